@@ -95,7 +95,7 @@ export class KeyVerdicts {
       } else if (part.rejection === undefined) {
         undecided.push(because('search-undecided', { part: label, why: whyUnknown(result, this.#timeMs) }));
       } else if (options.onlyPass === true) {
-        undecided.push(`${label} was rejected`);
+        undecided.push(because('rejection-unconfirmed', { part: label }));
       } else if (anomalies.length >= EXPLAIN_MAX || (explainBudgetMs <= 0 && !this.#explained.has(part))) {
         valid = false;
       } else {

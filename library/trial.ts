@@ -14,7 +14,7 @@ import { createSingleTrialOptions, withRunner } from '../series/runner.ts';
 import type { TrialEvent } from '../series/summary.ts';
 import type { AnySystem } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
-import { whyNoFailFast } from '../trial/live/live-judge.ts';
+import { whyNoFailFast, withFailFast } from '../trial/live/live-judge.ts';
 import { applyProject, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
 import {
   BUILT_IN_DEFINITIONS,
@@ -65,7 +65,7 @@ export interface TrialOptions {
   readonly time?: string | number;
   /** How long each fault lasts, written like `time`. Default: short and long ones. */
   readonly faultTime?: string | number;
-  /** Ends a trial on processes at its first violation. Default: `false`. */
+  /** Ends the trial at its first violation. Default: `false`. */
   readonly failFast?: boolean;
   /** Size of the cluster. Default: the system's. */
   readonly nodes?: number;
@@ -148,7 +148,9 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
       if (inProcess && 'fatal' in event) writeSync(2, `ordeal: broken: ${event.fatal.summary}\n`);
     };
     const settings = { ...createSingleTrialOptions(), store: database, failFast, onEvent };
-    const { stored } = await withRunner({ inProcess, showsOutput: true }, (runner) => runner.record(spec, settings));
+    const { stored } = await withRunner({ inProcess, showsOutput: true }, (runner) =>
+      runner.record(failFast ? withFailFast(spec) : spec, settings),
+    );
     const { id, reportPath } = stored;
     const data = loadTrialData(database, id);
     const { verdict } = data;

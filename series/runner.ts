@@ -41,7 +41,7 @@ export interface RunnerOptions {
   readonly showsOutput?: boolean;
 }
 
-export interface RunnerTrialOptions extends ChildRunOptions, ConfirmOptions {
+export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier'>, ConfirmOptions {
   /** Gets the trial, and its reruns if there are any. */
   readonly tally: Pick<Tally, 'add'>;
   /** Once this is aborted, the trial does not begin any more. */

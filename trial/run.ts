@@ -45,6 +45,8 @@ export interface RunOptions extends DriveOptions {
   readonly storesOnlyFailure?: boolean;
   /** Says what started the trial. It is stored with the trial's provenance. */
   readonly origin?: { readonly [name: string]: Json };
+  /** An unrecorded run of the same spec. If its trace recurs, no further run needs to show that the trial repeats. */
+  readonly earlier?: { readonly traceHash: string | null };
   /** Called with the trial's name once the trial is registered in the database. */
   readonly onBegan?: (id: string) => void;
   /** Called once a system on processes has been stopped, before its history is judged. */
@@ -134,7 +136,7 @@ async function runInSimulator(spec: CompleteSpec, id: string, options: RunOption
   options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.rewriteData(record.nodeEvents) });
   if (io !== undefined)
     options.store.writeIoRecord(id, { ...io, events: maskIoEvents(selectIoEvents(io.events, simulated)) });
-  const matchesRecordedTrace = traceHash === spec.environment?.trace;
+  const matchesRecordedTrace = traceHash === spec.environment?.trace || traceHash === options.earlier?.traceHash;
   const needsDeterminismCheck = verdict.outcome === 'violation' && trialTraits(spec).isTraced && !matchesRecordedTrace;
   const checked = needsDeterminismCheck ? await checkDeterminism(spec, verdict, traceHash, options.signal) : verdict;
   await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (rerunOptions) =>

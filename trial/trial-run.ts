@@ -15,6 +15,7 @@ import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
 import type { SanitizerDetail } from '../world/lifecycle/sanitizers/reader.ts';
 import type { RefusedCall } from '../world/refused-call.ts';
+import { watchForEarlyStop } from './live/early-stop.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
@@ -61,7 +62,7 @@ export class TrialRun {
   readonly #sanitizerReports = new Map<number, Anomaly>();
   readonly #terms = new TermRegressionCheck();
   readonly #coverage = new CoverageCounter();
-  #liveJudge: LiveJudge | null = null;
+  #liveJudge: Pick<LiveJudge, 'changes' | 'stop'> | null = null;
   /** Limits of the simulator that the servers ran into, such as an unreachable host. */
   #refusals: readonly RefusedCall[] = [];
   #obstacles: readonly Reason[] = [];
@@ -152,7 +153,9 @@ export class TrialRun {
       options.signal?.addEventListener('abort', () => driver.abandon(), { signal: listening.signal });
       const report = (): void => options.onProgress?.(driver.progress());
       const reporting = options.onProgress === undefined ? undefined : setInterval(report, PROGRESS_EVERY_MS);
-      this.#startLiveJudge(driver, options);
+      if (!trialTraits(spec).isDeterministic) this.#startLiveJudge(driver, options);
+      else if (spec.stopsEarly && spec.script === undefined)
+        this.#liveJudge = { changes: watchForEarlyStop(spec, system, this.faults, driver), stop() {} };
       start(driver);
       if (options.signal?.aborted) driver.abandon();
       if (this.failures.length > 0) this.#onProblem();
@@ -232,13 +235,13 @@ export class TrialRun {
     return {
       invoke: (invocation) => {
         const index = recorder.invoke(invocation);
-        this.#liveJudge?.invoked(index, invocation);
+        this.#liveJudge?.changes?.invoked(index, invocation);
         this.#terms.onInvoked(index);
         return index;
       },
       complete: (index, completion) => {
         recorder.complete(index, completion);
-        this.#liveJudge?.completed(index, completion);
+        this.#liveJudge?.changes?.completed(index, completion);
         this.#terms.onCompleted(index, completion);
       },
       fault: (record: FaultRecord) => {

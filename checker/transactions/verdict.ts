@@ -50,6 +50,8 @@ export const runIsolationCheck = (
     expect = ['strict-serializable'],
     timeMs = DEFAULT_TIME_MS,
     memoryBytes,
+    onlyPass,
+    stepsMax,
     everyKind: reportsAllAnomalies,
   }: JudgeOptions = {},
 ): JudgedHistory => {
@@ -61,6 +63,7 @@ export const runIsolationCheck = (
     alsoDecide: bounds.map(({ stronger }) => stronger),
     timeMs,
     memoryBytes,
+    workMax: onlyPass ? stepsMax : undefined,
     strongerMs: reportsAllAnomalies === true ? undefined : OTHER_LEVELS_MS,
   });
   const isVacuous = result.valid === true && neverSeesWrites(history);

@@ -9,7 +9,7 @@ import { createSingleTrialOptions, type Runner } from '../../series/runner.ts';
 import { runSeries } from '../../series/series.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
-import { whyNoFailFast } from '../../trial/live/live-judge.ts';
+import { whyNoFailFast, withFailFast } from '../../trial/live/live-judge.ts';
 import { chooseNetworkMode, requireSupportedNetwork } from '../../trial/project/network.ts';
 import { FIELD_NAMES } from '../../trial/spec/fields.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
@@ -77,7 +77,7 @@ export async function createRunCommand(
           'firewall, for nodes whose peer addresses cannot be configured',
       ),
     )
-    .option('--fail-fast', 'end a trial on processes at its first violation')
+    .option('--fail-fast', 'end the trial at its first violation')
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
     .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override');
   await addRunHelp(addOutputFlags(command), argv);
@@ -98,7 +98,10 @@ async function runFromFlags(flags: RunFlags, typedArgs: readonly string[]): Prom
   if (exitCode !== null) return exitCode;
   // A hunt takes no spec, and an option may hold a secret that must not reach a log.
   const canSuggestHunt = (flags.spec ?? flags.specOf ?? flags.set) === undefined;
-  return runAndPrint([spec], { ...flags, huntArgs: canSuggestHunt ? typedArgs : undefined });
+  return runAndPrint([flags.failFast ? withFailFast(spec) : spec], {
+    ...flags,
+    huntArgs: canSuggestHunt ? typedArgs : undefined,
+  });
 }
 
 type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults' | 'huntArgs'>;

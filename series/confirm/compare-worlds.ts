@@ -13,6 +13,7 @@
  */
 
 import type { CrossWorldResult } from '../../checker/verdict.ts';
+import { MS } from '../../history/time-units.ts';
 import { truncate } from '../../reports/wording.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -27,6 +28,8 @@ import { whyNotOnProcesses } from './udp-limits.ts';
 /** Limits for the trial on real processes, for which the user waits in real time. */
 const TIME_MAX_MS = 15_000;
 const RECOVERY_MAX_MS = 10_000;
+/** Without faults, a failure may take this much longer to show. */
+const SLACK_MS = 2000;
 
 export class WorldComparison {
   /**
@@ -77,7 +80,9 @@ export class WorldComparison {
     const kind = identifyKind(spec, failed);
     const cached = this.#resultsByKind.get(kind);
     if (this.#kindsNeedingFaults.has(kind) && !isFaultFree(spec)) return undefined;
-    const faultFree = isFaultFree(spec) ? failed : await run(buildFaultFreeSpec(spec));
+    // A trial that stopped early may have been planned for minutes.
+    const timeMs = spec.stopsEarly ? Math.min(spec.timeMs, Math.ceil(failed.virtualNs / MS) + SLACK_MS) : spec.timeMs;
+    const faultFree = isFaultFree(spec) ? failed : await run(buildFaultFreeSpec(spec, { timeMs }));
     if (faultFree === null) return cached?.withdrawn ? cached : undefined;
     if (!failsSameCheck(faultFree, failed)) {
       if (systemOf(spec).runsServers && failed.doubt === undefined) this.#kindsNeedingFaults.add(kind);

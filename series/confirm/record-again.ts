@@ -23,7 +23,7 @@ export async function recordAgain(
   spec: CompleteSpec,
   earlier: TrialIdentity,
   runner: Runner,
-  options: Pick<RunnerTrialOptions, 'tally' | 'origin'> & { readonly store: ResultsDatabase },
+  options: Pick<RunnerTrialOptions, 'tally' | 'origin' | 'earlier'> & { readonly store: ResultsDatabase },
 ): Promise<RecordingResult> {
   const trial = await runner.record(spec, { ...options, purpose: 'recording' });
   const reportedReason = trial.reasons.find(({ code }) => code === 'program-unrepeatable');

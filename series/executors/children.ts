@@ -88,10 +88,17 @@ export class TrialProcessPool {
       warnsEarly,
       examines,
       origin,
+      earlier,
     } = options;
     this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
     const child = this.#idle.pop() ?? this.#spawnChild();
-    const settings = { failFast, warnsEarly, examines, ...(origin && { origin }) };
+    const settings = {
+      failFast,
+      warnsEarly,
+      examines,
+      ...(origin && { origin }),
+      ...(earlier && { earlier: { traceHash: earlier.traceHash } }),
+    };
     const task = { spec, files: filesOf(spec), settings, directory, isScratch: database === undefined, onlyStart };
     const stop = (): void => child.stop();
     let id: string | undefined;

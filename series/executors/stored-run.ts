@@ -15,7 +15,7 @@ import { endAsBroken, watchUserCode } from '../fatal-end.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
 
-export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'report' | 'storesOnlyFailure'> {
+export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier' | 'report' | 'storesOnlyFailure'> {
   readonly failFast?: boolean | undefined;
   /** Adds the `fingerprints` of a violation to the summary. */
   readonly examines?: boolean | undefined;

@@ -61,7 +61,8 @@ export function buildSeedSpec(seed: number, hunt: Hunt): CompleteSpec {
     case 'programs':
       return buildProgramSpec(seed, hunt.hunted, hunt.plan, hunt.timeMs);
     case 'servers':
-      return buildServerSpec(seed, hunt);
+      // An expected failure must not end a trial that may hold another.
+      return { ...buildServerSpec(seed, hunt), ...(hunt.examines && { stopsEarly: false }) };
     case 'processes':
       return buildProcessSpec(seed, hunt.hunted, hunt.plan, hunt.bugs);
   }

@@ -28,7 +28,12 @@ export async function storeShrunkTrial(
     tally,
   }: { readonly store: ResultsDatabase; readonly runner: Runner; readonly tally: Tally },
 ): Promise<RecordedTrial | { readonly problem: string }> {
-  const options = { tally, store: database, ...(originalId !== null && { origin: { shrunkFrom: originalId } }) };
+  const options = {
+    tally,
+    store: database,
+    earlier: { traceHash },
+    ...(originalId !== null && { origin: { shrunkFrom: originalId } }),
+  };
   const { kept: recorded, inexact: difference } = await recordAgain(
     spec,
     { traceHash, answersDigest },

@@ -53,7 +53,13 @@ export async function minimizeEnvironment(
   spec: CompleteSpec,
   experiment: EnvironmentExperiment,
 ): Promise<RecordedEnvironment> {
-  const { trace, hasFailed, sources, traceWith } = experiment;
+  const { trace, hasFailed, sources } = experiment;
+  const traces = new Map<string, string | null>();
+  const traceWith = async (variables: EnvVariables): Promise<string | null> => {
+    const id = JSON.stringify(variables);
+    if (!traces.has(id)) traces.set(id, await experiment.traceWith(variables));
+    return traces.get(id) ?? null;
+  };
   const fromSpec = getSpecVariables(spec);
   const alreadyRecorded = getRecordedVariables(spec);
   const inherited = filterVariables(getInheritedVariables(spec), (name) => !Object.hasOwn(fromSpec, name));
@@ -86,10 +92,14 @@ export async function minimizeEnvironment(
     const rerunTrace = await traceWith({ ...buildPaddingEnv(encodeDroppedSizes(kept)), ...kept });
     return rerunTrace === null ? null : rerunTrace === trace;
   };
+  // Most failures need neither a variable nor the real names, which one run shows.
+  const needsNothing =
+    hasFailed &&
+    (await traceWith({ ...buildPaddingEnv(encodePaddingSizes(selectDropped(alwaysKept))), ...alwaysKept })) === trace;
   const { found, isConfirmed } =
-    hasFailed || suspects.length > 0
+    !needsNothing && (hasFailed || suspects.length > 0)
       ? await findMinimalSubset(candidates, (names) => reproduces(selectVariables(names)))
-      : { found: [], isConfirmed: false };
+      : { found: [], isConfirmed: needsNothing };
   for (const name of found) neededBefore.add(name);
 
   // If the search was cut short, keep all suspects, so that a rerun that lacks one cannot count as a pass.

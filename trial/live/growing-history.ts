@@ -4,18 +4,21 @@
  * excuse a violation found here.
  */
 
-import { judge } from '../../checker/judge.ts';
+import { judge, judgeOrError } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
+import { hasReason } from '../../history/reasons/reason.ts';
 
 interface KeyHistory {
   readonly operations: Map<number, Operation>;
-  /** How many operations it had when it was last judged. */
+  /** How many completed operations it had when it was last judged. */
   judgedCount: number;
 }
 
 const KEY_TIME_LIMIT_MS = 2000;
+/** Limits under which every machine comes to the same result. Only an explanation would need a time limit. */
+const DETERMINISTIC_LIMITS = { onlyPass: true, stepsMax: 200_000, timeMs: Number.MAX_SAFE_INTEGER };
 /** A key in use is judged again once it has grown by this factor, which keeps the total work linear. */
 const GROWTH_FACTOR = 1.1;
 
@@ -43,6 +46,25 @@ export class GrowingHistory {
     operations: readonly Operation[],
     faultsSoFar: Pick<JudgeOptions, 'clockFaults'> = {},
   ): Promise<Anomaly | null> {
+    for (const [key, history] of this.#takeGrownKeys(operations)) {
+      const { anomalies } = await judge(history, { ...this.#judgeOptions, ...faultsSoFar });
+      const anomaly = anomalies.find((candidate) => !isAbsence(candidate, key));
+      if (anomaly !== undefined) return { ...anomaly, key };
+    }
+    return null;
+  }
+
+  /** Like `add`, but synchronous and deterministic. Returns whether a key was rejected, and does not explain why. */
+  addAndReject(operations: readonly Operation[], faultsSoFar: Pick<JudgeOptions, 'clockFaults'> = {}): boolean {
+    return [...this.#takeGrownKeys(operations)].some(([key, history]) => {
+      const verdict = judgeOrError(history, { ...this.#judgeOptions, ...faultsSoFar, ...DETERMINISTIC_LIMITS });
+      if (verdict instanceof Error) return false;
+      return hasReason(verdict, 'rejection-unconfirmed') || verdict.anomalies.some((found) => !isAbsence(found, key));
+    });
+  }
+
+  /** Adds the operations, and yields the keys that are due to be judged again. */
+  *#takeGrownKeys(operations: readonly Operation[]): Generator<[key: string | null, history: Operation[]]> {
     const touched = new Map<string | null, KeyHistory>();
     for (const operation of operations) {
       if (this.#retired.has(operation.key)) continue;
@@ -52,19 +74,17 @@ export class GrowingHistory {
       touched.set(operation.key, key);
     }
     // An operation without a key, such as a transaction, may touch any of the other keys.
-    if (this.#keys.has(null) && this.#keys.size + this.#retired.size > 1) return null;
+    if (this.#keys.has(null) && this.#keys.size + this.#retired.size > 1) return;
     for (const [name, key] of touched) {
       const history = [...key.operations.values()];
       const isFull = name !== null && history.length === this.#operationsPerKey;
-      if (isFull && history.every(({ completedAt }) => completedAt !== null)) {
+      const completedCount = history.filter(({ completedAt }) => completedAt !== null).length;
+      if (isFull && completedCount === history.length) {
         this.#retired.add(name);
         this.#keys.delete(name);
-      } else if (history.length < key.judgedCount * GROWTH_FACTOR) continue;
-      key.judgedCount = history.length;
-      const { anomalies } = await judge(history, { ...this.#judgeOptions, ...faultsSoFar });
-      const anomaly = anomalies.find((candidate) => !isAbsence(candidate, name));
-      if (anomaly !== undefined) return { ...anomaly, key: name };
+      } else if (completedCount < key.judgedCount * GROWTH_FACTOR) continue;
+      key.judgedCount = completedCount;
+      yield [name, history];
     }
-    return null;
   }
 }

@@ -7,15 +7,14 @@ import { Worker } from 'node:worker_threads';
 import { modelTraits } from '../../checker/models/registry.ts';
 import { nameOfModel } from '../../checker/models/user/user-model.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import type { Operation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { compiledPath } from '../../runtime/compiled.ts';
 import { traitsOf } from '../../world/traits.ts';
-import type { DriverRecorder } from '../phases/clients.ts';
-import { filesOf, modelOf } from '../spec/definitions.ts';
+import { filesOf, modelOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clockFaultsOf } from '../verdict/clock-faults.ts';
 import { buildJudgeOptions } from '../verdict/judging.ts';
+import { OperationChanges } from './operation-changes.ts';
 import type { LiveBatch, LiveSettings } from './thread.ts';
 
 const SEND_EVERY_MS = 1000;
@@ -26,11 +25,20 @@ export function whyNoFailFast(spec: CompleteSpec): string | null {
   return why && `--fail-fast has no effect ${why}`;
 }
 
+/** In the simulator, failing fast is part of the spec, so that a rerun stops at the same event. */
+export const withFailFast = (spec: CompleteSpec): CompleteSpec =>
+  traitsOf(spec).isDeterministic && canJudgeLive(spec) ? { ...spec, stopsEarly: true } : spec;
+
 export const canJudgeLive = (spec: CompleteSpec): boolean => whyNotLive(spec) === null;
 
 function whyNotLive(spec: CompleteSpec): string | null {
-  if (traitsOf(spec).isDeterministic) return 'in the simulator, where a seed always gives the same whole trial';
   const model = modelOf(spec);
+  if (traitsOf(spec).isDeterministic) {
+    if (spec.script !== undefined) return 'on a simulated script';
+    // Only real time limits a user's code, and that must not decide where a simulated trial stops.
+    if (typeof model !== 'string') return 'in the simulator with a model or judge function of your own';
+    if (workloadOf(spec).traits.expiry === 'unknown') return 'in the simulator on a lock that may be a lease';
+  }
   if (model === 'auto') return 'unless the workload or --model names the model';
   if (typeof model === 'string')
     return modelTraits(model).isJudgedEarly ? null : `with the model ${model}, which needs the final reads`;
@@ -44,9 +52,8 @@ const findModelFiles = (spec: CompleteSpec) =>
   filesOf(spec).filter(({ role }) => role === (spec.model === undefined ? 'workload' : 'model'));
 
 export class LiveJudge {
-  readonly #inFlight = new Map<number, Operation>();
-  /** Operations that began or ended since the last batch. */
-  #changed = new Map<number, Operation>();
+  /** The caller reports all operations here. Null once the judge has stopped. */
+  changes: OperationChanges | null = new OperationChanges();
   #worker: Worker | null = null;
   #timer: NodeJS.Timeout | null;
   #isBusy = false;
@@ -79,40 +86,17 @@ export class LiveJudge {
         .on('error', () => this.stop());
       this.#isBusy = true;
       const batch: LiveBatch = {
-        operations: [...this.#changed.values()],
+        operations: this.changes?.take() ?? [],
         ...clockFaultsOf(spec, [...faults.values()]),
       };
       this.#worker.postMessage(batch);
-      this.#changed = new Map();
     }, SEND_EVERY_MS);
-  }
-
-  invoked(index: number, invocation: Parameters<DriverRecorder['invoke']>[0]): void {
-    if (this.#timer === null) return;
-    const operation: Operation = {
-      node: null,
-      ...invocation,
-      index,
-      outcome: 'info',
-      result: null,
-      error: null,
-      completedAt: null,
-    };
-    this.#inFlight.set(index, operation);
-    this.#changed.set(index, operation);
-  }
-
-  completed(index: number, completion: Parameters<DriverRecorder['complete']>[1]): void {
-    const invocation = this.#inFlight.get(index);
-    if (invocation === undefined) return;
-    // An indeterminate operation may be completed again, by a late reply.
-    if (completion.outcome !== 'info') this.#inFlight.delete(index);
-    this.#changed.set(index, { ...invocation, ...completion });
   }
 
   stop(): void {
     if (this.#timer !== null) clearInterval(this.#timer);
     this.#timer = null;
+    this.changes = null;
     void this.#worker?.terminate();
   }
 }

@@ -109,6 +109,8 @@ export interface DriveResult {
   readonly peersSilent?: boolean;
   readonly clientRestarts?: number | undefined;
   readonly elections?: ElectionTiming | undefined;
+  /** Why the main phase ended before its time. The later phases ran as usual. */
+  readonly stoppedEarly?: 'contradiction' | 'outage';
   /** The trial was aborted, so missing results prove nothing. */
   readonly abandoned: boolean;
 }
@@ -158,8 +160,14 @@ export class Driver {
   }
 
   /** Ends the main phase now. The other phases follow. */
-  stop(): void {
+  stop(cause?: DriveResult['stoppedEarly']): void {
+    if (cause !== undefined) this.#result.stoppedEarly = cause;
     this.#mainPhase.stop();
+  }
+
+  /** From now on, each client waits this long after each of its turns in the main phase. */
+  pauseClients(pauseNs: number): void {
+    this.#mainPhase.pauseNs = pauseNs;
   }
 
   /** Ends the trial as soon as the active faults are healed. */

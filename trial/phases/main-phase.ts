@@ -43,6 +43,8 @@ export class MainPhase {
   readonly healTimes = new Map<number, number>();
   readonly lostNodes: LostNodes;
   nemesis: Nemesis | null = null;
+  /** How long a client waits after each turn, on top of its pace. */
+  pauseNs = 0;
   readonly #trial: TrialContext;
   #pacing!: Pacing;
   #retries!: FaultRetries;
@@ -222,8 +224,8 @@ export class MainPhase {
     const runNext = (burst?: number): void => {
       if (this.#end === null) return;
       this.#turns.run(client, burst, () => {
-        if (client.count % OPERATIONS_PER_TURN_MAX === 0 && traitsOf(spec).hasRealTime)
-          clock.after(0, () => this.#schedule(client));
+        if (this.pauseNs > 0 || (client.count % OPERATIONS_PER_TURN_MAX === 0 && traitsOf(spec).hasRealTime))
+          clock.after(this.pauseNs, () => this.#schedule(client));
         else this.#schedule(client);
       });
     };

@@ -74,6 +74,11 @@ export const specSchema = z.strictObject({
   timeMs: z.number().int().min(100).max(86_400_000).default(DEFAULT_TIME_MS),
   /** How much longer they may run if failovers are slow. Default: none if `timeMs` is given. */
   overtimeMs: z.number().int().min(0).max(3_600_000).optional(),
+  /**
+   * In the simulator, clients and faults stop once answers contradict each other, or the store no longer serves.
+   * Recovery and the final reads follow. `--fail-fast` and hunts of servers set it.
+   */
+  stopsEarly: z.boolean().optional(),
   /** The shortest and the longest time that a drawn fault lasts. Default: short and long ones. */
   faultTimeMs: z
     .tuple([z.number().int().min(1), z.number().int().max(28_800_000)])

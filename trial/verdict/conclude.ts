@@ -127,7 +127,10 @@ const PRECEDENCE: readonly Rule[] = [
   // The cluster served only after the world's own faults had stopped.
   { outcome: 'vacuous', applies: ({ drive }) => drive?.neverServed && [because('start-too-harsh')] },
   { outcome: 'unknown', applies: ({ interrupted }) => interrupted && [because('interrupted')] },
-  { outcome: 'unknown', applies: ({ drive }) => drive?.abandoned && [because('ended-early')] },
+  {
+    outcome: 'unknown',
+    applies: ({ drive }) => (drive?.abandoned || drive?.stoppedEarly === 'contradiction') && [because('ended-early')],
+  },
   {
     outcome: 'unknown',
     applies: ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && [],
@@ -135,6 +138,7 @@ const PRECEDENCE: readonly Rule[] = [
   { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
   { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
   { outcome: 'unknown', applies: ({ judged }) => judged.outcome === 'unknown' && [] },
+  { outcome: 'vacuous', applies: ({ drive }) => drive?.stoppedEarly === 'outage' && [because('stopped-in-outage')] },
   { outcome: 'vacuous', applies: ({ judged }) => judged.outcome === 'vacuous' && [] },
   {
     outcome: 'vacuous',
@@ -173,8 +177,8 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
   const judged = drive?.isClientUnproven ? downgradeViolation(evidence.judged) : evidence.judged;
   const hasEnded = drive !== null && hasRunToEnd(spec, drive);
   const { anomaly, doubt } = hasEnded && !spec.idle ? assessRecovery(spec, drive) : {};
-  // The few calls of a script are no sample of the store's availability.
-  const availability = spec.script ? undefined : systemOf(spec).guarantees?.availability;
+  // The few calls of a script, or of a trial that stopped early, are no sample of the store's availability.
+  const availability = spec.script || drive?.stoppedEarly ? undefined : systemOf(spec).guarantees?.availability;
   const found = [
     ...evidence.anomalies,
     ...judged.anomalies,

@@ -47,6 +47,8 @@ export interface CheckOptions {
   readonly alsoDecide?: readonly LevelName[];
   /** Limits for the searches. Levels that need more stay undecided. */
   readonly timeMs?: number | undefined;
+  /** A limit for the searches that is the same on every machine. One unit is about one visit of an edge. */
+  readonly workMax?: number | undefined;
   readonly memoryBytes?: number | undefined;
   /** Gives all other levels only little effort, and at most this time. Default: they may use all that is left. */
   readonly strongerMs?: number | undefined;
@@ -66,7 +68,7 @@ const EXAMPLES_MS = 2000;
 /** Throws HistoryRefused for a history that can't be judged. */
 export const checkIsolation = (history: TransactionHistory, options: CheckOptions = {}): IsolationResult => {
   const { expect = ['strict-serializable'], alsoDecide = [], strongerMs } = options;
-  const budget = new Budget(options.timeMs, options.memoryBytes);
+  const budget = new Budget(options.timeMs, options.memoryBytes).createShare(options.workMax ?? Infinity);
   if (history.kind === 'rw-register' && hasRepeatedValues(history)) return checkRepeatedValues(history, expect, budget);
   const judge = history.kind === 'list-append' ? judgeLists : judgeRegisters;
   const writes = new WriteIndex(history);

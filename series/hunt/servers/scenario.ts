@@ -38,6 +38,7 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
   const schedule = withRushes(addCrashPoints(spec.schedule, seed, CRASH_POINT_PPM));
   return parseSpec({
     ...spec,
+    stopsEarly: true,
     ...(template.awaitsService && hunt.plan.timeMs === null && { timeMs: findLastFaultEndMs(schedule) + AFTERMATH_MS }),
     ratePerSecond: Math.min(spec.ratePerSecond, affordableRate),
     schedule: template.awaitsService ? schedule.map((planned) => ({ ...planned, ...serviceWait })) : schedule,

@@ -25,9 +25,9 @@ it.each(['g-set', 'broadcast', 'pn-counter'])('has no effect with %s, and says w
   expect(why({ workload })).toBe(`--fail-fast has no effect with the model ${workload}, which needs the final reads`);
 });
 
-it('has no effect with a judge function or in the simulator, and says why', () => {
+it('has no effect with a judge function or on a simulated script, and says why', () => {
   expect(why({ workload: addWorkload('judged', { ...gSet, judge: () => [] }) })).toMatch(/with a judge function/);
-  expect(whyNoFailFast(ownSpec({ seed: 1, world: 'simulator' }))).toMatch(/in the simulator/);
+  expect(whyNoFailFast(ownSpec({ seed: 1, world: 'simulator', script: [] }))).toMatch(/on a simulated script/);
 });
 
 it('ends a trial of a log at a duplicate', async () => {
