@@ -232,6 +232,8 @@ export interface StartPlan {
   readonly startMs?: number | undefined;
   /** For a system that `runsPrograms`, and for simulated servers. */
   readonly environment?: NodeEnvironment | undefined;
+  /** Simulated servers share one fixed boot, as the specs of version 1 expect. */
+  readonly sharesBoot?: boolean;
   /** For a system with roles. */
   readonly restartRules?: RestartRules | undefined;
 }

@@ -44,6 +44,7 @@ export async function startSystem(
       restartRules,
       equipment: hostRequirements,
       environment,
+      sharesBoot: spec.version === 1,
     },
     { ...spec, options: spec.options ?? {} },
     inheritsEnvironment ? new EnvironmentMask().wrapObserver(observer, watchOptions.recordMessages) : observer,

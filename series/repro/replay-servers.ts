@@ -9,7 +9,7 @@ import { addCrashPoints, isCrashFault } from '../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { pluralize } from '../../reports/wording.ts';
 import { draws } from '../../seed/draw.ts';
-import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { type CompleteSpec, SPEC_VERSION } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';
 import { buildFaultFreeSpec } from '../confirm/fault-free-spec.ts';
 import { CannotSimulateError, type DeterminismCheck } from '../hunt/programs/determinism-check.ts';
@@ -48,7 +48,7 @@ export function buildServerCandidate(recorded: CompleteSpec, suspects: readonly 
   const faults = `${schedule.length} of its ${pluralize(recorded.schedule.length, 'fault')}`;
   return {
     which: number,
-    spec: parseSpec({ ...base, schedule, ratePerSecond }),
+    spec: parseSpec({ ...base, version: SPEC_VERSION, schedule, ratePerSecond }),
     how: `${faults}${hasCrashPoints ? ', with crash points' : ''}; ${ratePerSecond} operations a second`,
   };
 }

@@ -208,7 +208,8 @@ export function formatRunCommand(given: CompleteSpec): string {
 
 function yieldsSameSpec(fields: SpecFields, spec: CompleteSpec): boolean {
   try {
-    return isDeepStrictEqual(parseSpec({ ...withoutUndefined(fields), definitions: spec.definitions }), spec);
+    const { version, definitions } = spec;
+    return isDeepStrictEqual(parseSpec({ ...withoutUndefined(fields), version, definitions }), spec);
   } catch {
     return false;
   }

@@ -19,9 +19,14 @@ export const DEFAULT_FAULTS = ['partition', 'kill', 'pause', 'clock'];
 
 export const DEFAULT_RATE = 400;
 
+export const SPEC_VERSION = 2;
+
 export const specSchema = z.strictObject({
-  /** The version of this format. Ordeal wrote 1 up to 0.3.0; in such a trial, power cuts never reorder a file's writes. */
-  version: z.literal([1, 2]).default(2),
+  /**
+   * The version of this format. Ordeal wrote 1 up to 0.3.0. In such a trial, power cuts never reorder a file's writes,
+   * and all simulated servers share one fixed boot.
+   */
+  version: z.literal([1, SPEC_VERSION]).default(SPEC_VERSION),
   /** Determines every random choice. Default: a new one. */
   seed: z.number().int().min(0).max(SEED_MAX),
   /** Whether the nodes run as real processes or in the simulator. */

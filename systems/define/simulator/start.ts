@@ -42,6 +42,7 @@ export async function startSimulated(
       project: project?.shown,
       hasLinks: hasLinks(system),
       environment: plan.environment,
+      sharesBoot: plan.sharesBoot,
       simulation,
       trace,
       listsFiles,

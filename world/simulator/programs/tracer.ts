@@ -47,6 +47,13 @@ export interface StepResult {
   readonly digest: number;
 }
 
+export interface TracerBoot {
+  /** A positive integer, from which the tracer makes `boot_id`. */
+  readonly id: number;
+  /** The machine's uptime minus the trial's time. */
+  readonly uptimeOriginMs: number;
+}
+
 export interface TracerLaunch {
   readonly command: readonly string[];
   readonly environment: readonly string[];
@@ -56,6 +63,8 @@ export interface TracerLaunch {
   readonly run: number;
   /** For a server or its client, which may use sockets: the number of its machine, from 1. */
   readonly machine?: number;
+  /** Programs without one share a fixed boot. */
+  readonly boot?: TracerBoot | undefined;
   /** What the tracer must know before the program exists. */
   readonly records?: readonly StepRecord[];
 }
@@ -135,10 +144,13 @@ export class Tracer {
   }
 
   /** The program runs nothing before its first step. */
-  start(slot: number, { command, environment, directory, seed, run, machine = 0, records }: TracerLaunch): StepResult {
+  start(slot: number, launch: TracerLaunch): StepResult {
+    const { command, environment, directory, seed, run, machine = 0, boot, records } = launch;
     const text = [directory, command.length, ...command, ...environment, ''].join('\0');
     const request = this.#prepareRequest('start', slot, text, records);
     request.writeUInt32LE(machine, REQUEST.offsets.machine);
+    request.writeDoubleLE(boot?.id ?? 0, REQUEST.offsets.bootId);
+    request.writeDoubleLE(boot?.uptimeOriginMs ?? 0, REQUEST.offsets.uptimeOriginMs);
     const isMaelstromNode = machine === 0;
     // Each start in each slot gets its own range of virtual process ids.
     const idRange = run * (isMaelstromNode ? MAELSTROM_SLOTS : SLOTS) + slot;

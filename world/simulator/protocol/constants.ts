@@ -30,7 +30,7 @@ export const SLOTS = 256;
 export const FIRST_VIRTUAL_ID = 5_000_000;
 export const IDS_PER_PROGRAM = 100_000;
 
-/** What CLOCK_MONOTONIC reads at the start of a trial. */
+/** What CLOCK_MONOTONIC reads at the start of a trial, for a program whose machine has no boot of its own. */
 export const MONOTONIC_ORIGIN_NS = 1_000_000_000_000;
 
 /** Each TCP acknowledgement costs a step, so they are batched. Every send buffer is at least twice this large. */

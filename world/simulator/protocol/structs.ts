@@ -44,6 +44,8 @@ export const REQUEST = defineStruct('request', {
   diskLatency: DISK_LATENCY,
   recordsLength: 'uint32_t',
   machine: 'uint32_t',
+  bootId: 'double',
+  uptimeOriginMs: 'double',
 });
 
 /** It is followed by standard output, standard error, the records, and one byte for each woken slot. */

@@ -49,6 +49,8 @@ export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly equipment?: readonly HostRequirement[] | undefined;
   /** The nodes that keep no data. */
   readonly diskless?: readonly NodeId[] | undefined;
+  /** Gives all machines one fixed boot, which outlasts power cuts. */
+  readonly sharesBoot?: boolean | undefined;
   readonly environment?: NodeEnvironment | undefined;
   readonly simulation?: Pick<SimulatorOptions, 'network' | 'disk'> | null | undefined;
   readonly trace?: ((event: TraceEvent) => void) | undefined;

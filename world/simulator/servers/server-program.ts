@@ -7,7 +7,7 @@
 import type { NodeId } from '../../world.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
 import { isJvmOptionsNotice, Stepper } from '../programs/stepper.ts';
-import type { StepResult } from '../programs/tracer.ts';
+import type { StepResult, TracerBoot } from '../programs/tracer.ts';
 import { SLOTS } from '../protocol/constants.ts';
 import { EVENT } from '../trace.ts';
 import { isUntracedDiskReport } from './disk/records.ts';
@@ -24,6 +24,7 @@ const WAKE_NS = 50_000;
 export interface ProgramMachine {
   readonly node: NodeId;
   readonly jumpedNs: number;
+  readonly boot: TracerBoot | undefined;
   launchRecords(): readonly StepRecord[];
   onRecord(record: EmittedRecord): void;
   /** Calls `fire` now, or when the node's pause ends. */
@@ -70,6 +71,7 @@ export class ServerProgram implements RunningProgram {
         run: slot.runs++,
         // The tracer numbers machines from 1. The clients' machine follows those of the nodes.
         machine: this.#machineIndex + 1,
+        boot: machine?.boot,
         records: [
           ...files.launchRecords(),
           ...network.launchRecords(this.node),

@@ -55,10 +55,10 @@ static void answer_zeros(struct thread *thread, int arg_index, size_t length, lo
 
 static void on_getcpu(struct thread *thread) { answer_zeros(thread, 0, sizeof(unsigned), 0); }
 static void on_getrusage(struct thread *thread) { answer_zeros(thread, 1, sizeof(struct rusage), 0); }
-static void on_times(struct thread *thread) { answer_zeros(thread, 0, sizeof(struct tms), now() / (10 * MS)); }
+static void on_times(struct thread *thread) { answer_zeros(thread, 0, sizeof(struct tms), uptime_ns() / CLOCK_TICK); }
 
 static void on_sysinfo(struct thread *thread) {
-  struct sysinfo reported = {.uptime = now() / SECOND,
+  struct sysinfo reported = {.uptime = uptime_ns() / SECOND,
                              .totalram = TOTAL_MEMORY_BYTES,
                              .freeram = FREE_MEMORY_BYTES,
                              .procs = 1,

@@ -120,6 +120,8 @@ static void start_program(const struct request *request, char *text) {
   strings[1 + argc] = NULL;
   kill_program();
   *program = (struct program){.seed = request->seed, .first_id = request->first_id, .machine = request->machine};
+  program->boot_id = request->boot_id;
+  program->uptime_origin_ns = (int64_t)request->uptime_origin_ms * MS;
   dispatch_records(text + request->length, request->records_length);
   launch_program(strings[0], strings + 1, strings + 2 + argc);
   free(strings);
@@ -130,6 +132,8 @@ static int64_t step_program(const struct request *request, const char *input) {
   if (program->outcome != OUTCOME_WAITING) return NEVER;
   // The program's own time may be a little ahead.
   if (request->steady_ns > now()) program->clock->steady_ns = request->steady_ns;
+  // The first process was created before the clock was set.
+  if (!program->has_executed) program->root->uptime_at_start_ns = uptime_ns();
   set_wall_origin((int64_t)request->wall_origin_ms * MS);
   program->disk_latency = request->disk_latency;
   add_input(input, request->length);

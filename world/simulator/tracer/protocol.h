@@ -244,8 +244,10 @@ struct request {
   struct disk_latency disk_latency;
   uint32_t records_length;
   uint32_t machine;
+  double boot_id;
+  double uptime_origin_ms;
 };
-_Static_assert(sizeof(struct request) == 88, "the simulator expects no padding");
+_Static_assert(sizeof(struct request) == 104, "the simulator expects no padding");
 
 struct reply {
   int32_t outcome;

@@ -125,6 +125,7 @@ struct process {
   struct program *program;
   pid_t pid;
   int id, pidfd;
+  int64_t uptime_at_start_ns;
   /* Where its executable has its entry point, if it has called exec. */
   uint64_t entry_address;
   bool is_go, has_long_turns, is_signalled, has_ended, is_reaped;
@@ -183,6 +184,8 @@ struct bytes {
 struct program {
   /* For a server or its client: the number of its simulated machine, from 1. It is 0 for a Maelstrom node. */
   int machine;
+  /* Its machine's boot (servers/node/boot.ts). Both are 0 if that has none of its own. */
+  int64_t boot_id, uptime_origin_ns;
   struct thread *threads, *aio_workers;
   struct process *processes, *root;
   struct timer *timers;
@@ -232,6 +235,8 @@ extern struct program *program;
 /* Servers and their clients get a simulated network and file system. Maelstrom nodes only have standard streams. */
 static inline bool is_server(void) { return program->machine != 0; }
 static inline int64_t now(void) { return program->clock->steady_ns; }
+static inline bool has_own_boot(void) { return program->boot_id != 0; }
+static inline int64_t uptime_ns(void) { return program->uptime_origin_ns + now(); }
 static inline void advance_time(int64_t ns) { program->clock->steady_ns += ns; }
 static inline long call_number(const struct thread *thread) { return thread->call.number; }
 static inline uint64_t argument(const struct thread *thread, int arg_index) {
@@ -396,6 +401,7 @@ handler on_write, on_sync, on_msync;
 
 /* files/machine.c */
 void write_cpu_files(void);
+void write_kernel_statistics(FILE *, int64_t boot_time_s);
 const char *find_machine_file(const char *path);
 handler on_affinity;
 

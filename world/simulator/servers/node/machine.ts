@@ -1,6 +1,6 @@
 /**
- * The machine under one simulated server. It holds the node's running programs and what outlasts them: the disk, the
- * crash point and the wall clock's offset. It exchanges records about these with the tracer, which runs the programs.
+ * The machine under one simulated server. It holds the node's running programs and what outlasts them: the boot, the
+ * disk, the crash point and the wall clock's offset. It tells the tracer, which runs the programs, about these.
  */
 
 import { MS } from '../../../../history/time-units.ts';
@@ -14,12 +14,14 @@ import { portsOfNode } from '../layout.ts';
 import { decodeObservation, encodeClockShift } from '../observations.ts';
 import { type ProgramMachine, ServerProgram, type ServerProgramPlan } from '../server-program.ts';
 import type { ServerSite } from '../site.ts';
+import { type Boot, drawBoot } from './boot.ts';
 
 export class ServerMachine implements ProgramMachine {
   readonly node: NodeId;
   readonly ports: readonly number[];
   readonly disk: ServerDisk;
   readonly crashPoint: NodeCrashPoint;
+  boot: Boot | undefined;
   jumpedNs = 0;
   readonly #site: ServerSite;
   readonly #programs: ServerProgram[] = [];
@@ -35,6 +37,7 @@ export class ServerMachine implements ProgramMachine {
     const isModelled = equipment.includes('mount') && !diskless.includes(node);
     const sendRecord = (record: StepRecord): void => this.#broadcastRecord(record);
     this.node = node;
+    this.boot = site.sharesBoot ? undefined : drawBoot(site, node);
     this.ports = portsOfNode(site.layout, node);
     this.disk = new ServerDisk({
       clock,
@@ -46,6 +49,15 @@ export class ServerMachine implements ProgramMachine {
     });
     this.crashPoint = new NodeCrashPoint({ clock, nodes, sendRecord });
     this.#site = site;
+  }
+
+  reboot(): void {
+    this.boot &&= drawBoot(this.#site, this.node, { ended: this.boot, atNs: this.#site.clock.now() });
+  }
+
+  afterStartDelay(start: () => void): void {
+    if (this.boot === undefined) start();
+    else this.#site.clock.after(this.boot.startDelayNs, start);
   }
 
   run(plan: ServerProgramPlan): void {

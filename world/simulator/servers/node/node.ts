@@ -58,11 +58,13 @@ export class ServerNode {
     this.#site.refusals.noteStart(id);
     this.#diskFaults.noteStart(this.machine.disk.counts);
     const directory = files.directoryOf(id);
-    system.commands(id, this.lifecycle.firstStart, (answer) => {
-      if (incarnation !== this.lifecycle.current) return;
-      if ('error' in answer) this.lifecycle.onLaunchFailed(incarnation, answer.error);
-      else this.#launch(incarnation, answer.programs, directory);
-    });
+    system.commands(id, this.lifecycle.firstStart, (answer) =>
+      this.machine.afterStartDelay(() => {
+        if (incarnation !== this.lifecycle.current) return;
+        if ('error' in answer) this.lifecycle.onLaunchFailed(incarnation, answer.error);
+        else this.#launch(incarnation, answer.programs, directory);
+      }),
+    );
   }
 
   kill(): Evidence {
@@ -99,6 +101,7 @@ export class ServerNode {
     // Without power, no peer is told that its connections have closed.
     network.setPower(this.#id, false);
     const { gone = null } = this.kill();
+    this.machine.reboot();
     return { node: this.#id, at: clock.now(), gone, ...this.machine.disk.cutPower(tearSeed) };
   }
 

@@ -1,6 +1,6 @@
 /**
  * Writes the fixed files in /etc and /proc that simulated servers see in place of the host's, so that a run does not
- * depend on the host. The tracer adds those about CPUs and processes.
+ * depend on the host. The tracer adds those about CPUs, processes and a machine's own boot.
  */
 
 import fs from 'node:fs';

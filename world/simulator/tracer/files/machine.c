@@ -35,18 +35,23 @@ static void write_number(const char *name, const char *prefix, int number) {
   if (fclose(file) != 0) die(name);
 }
 
+/* The text of /proc/stat. */
+void write_kernel_statistics(FILE *file, int64_t boot_time_s) {
+  fprintf(file, "cpu  0 0 0 0 0 0 0 0 0 0\n");
+  for (int i = 0; i < PROCESSORS; i++) fprintf(file, "cpu%d 0 0 0 0 0 0 0 0 0 0\n", i);
+  fprintf(file, "intr 0\nctxt 0\nbtime %ld\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n", (long)boot_time_s);
+}
+
 void write_cpu_files(void) {
   FILE *cpuinfo = create_file("/proc/cpuinfo"), *proc_stat = create_file("/proc/stat");
-  fprintf(proc_stat, "cpu  0 0 0 0 0 0 0 0 0 0\n");
   for (int i = 0; i < PROCESSORS; i++) {
     fprintf(cpuinfo, "processor\t: %d\nmodel name\t: Simulated processor\ncpu MHz\t\t: 1000.000\n", i);
     fprintf(cpuinfo, "physical id\t: 0\ncore id\t\t: %d\ncpu cores\t: %d\n\n", i, PROCESSORS);
-    fprintf(proc_stat, "cpu%d 0 0 0 0 0 0 0 0 0 0\n", i);
     char name[64];
     snprintf(name, sizeof name, PROCESSOR_FOLDER "/cpu%d/online", i);
     write_number(name, "", 1);
   }
-  fprintf(proc_stat, "intr 0\nctxt 0\nbtime 0\nprocesses 1\nprocs_running 1\nprocs_blocked 0\n");
+  write_kernel_statistics(proc_stat, 0);
   write_number(PROCESSOR_FOLDER "/online", "0-", PROCESSORS - 1);
   write_number(PROCESSOR_FOLDER "/possible", "0-", PROCESSORS - 1);
   write_number(PROCESSOR_FOLDER "/present", "0-", PROCESSORS - 1);

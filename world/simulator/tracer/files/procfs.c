@@ -32,9 +32,10 @@ static int parent_id(const struct task *task) {
 
 static void write_stat(FILE *file, const struct task *task) {
   enum { FIRST_ADDRESS = 26, STACK_ADDRESS = 28, FIELDS = 52 };
-  fprintf(file, "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 1 %d %d %lu", task->id, task->name,
+  long start_time = has_own_boot() ? task->process->uptime_at_start_ns / CLOCK_TICK : 1;
+  fprintf(file, "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 0 0 0 0 20 0 %d 0 %ld %d %d %lu", task->id, task->name,
           task->state[0], parent_id(task), to_virtual_id(getpgid(task->tid)), program->first_id,
-          count_live_threads(task->process), PAGES * PAGE_BYTES, PAGES, UINT64_MAX);
+          count_live_threads(task->process), start_time, PAGES * PAGE_BYTES, PAGES, UINT64_MAX);
   // Keep the real addresses of the code and the stack: some garbage collectors find the stack here.
   char real_stat[1024],
       *rest = read_proc(task->tid, "stat", real_stat, sizeof real_stat) ? strrchr(real_stat, ')') : NULL;
@@ -82,12 +83,27 @@ static void write_maps(FILE *file, const struct task *task) {
 
 static void write_uptime(FILE *file, const struct task *task) {
   (void)task;
-  fprintf(file, "%.2f 0.00\n", (double)(MONOTONIC_ORIGIN_NS + now()) / SECOND);
+  fprintf(file, "%.2f 0.00\n", (double)(program->clock->monotonic_origin_ns + now()) / SECOND);
+}
+
+/* As on Linux, the boot time moves with the wall clock. */
+static void write_machine_stat(FILE *file, const struct task *task) {
+  (void)task;
+  write_kernel_statistics(file, (program->clock->wall_origin_ns - program->uptime_origin_ns) / SECOND);
+}
+
+#define UUID_PATTERN "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n"
+
+static void write_boot_id(FILE *file, const struct task *task) {
+  (void)task;
+  uint64_t bits = program->boot_id;
+  for (const char *pattern = UUID_PATTERN; *pattern != 0; pattern++)
+    fputc(*pattern == 'x' ? "0123456789abcdef"[(bits = mix64(bits)) % 16] : *pattern, file);
 }
 
 static void write_uuid(FILE *file, const struct task *task) {
   (void)task;
-  for (const char *pattern = "xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx\n"; *pattern != 0; pattern++)
+  for (const char *pattern = UUID_PATTERN; *pattern != 0; pattern++)
     fputc(*pattern == 'x' ? "0123456789abcdef"[draw(DRAW_DATA, program->data_draws++, 0) % 16] : *pattern, file);
 }
 
@@ -112,17 +128,38 @@ static const struct proc_file KERNEL_FILES[] = {
     {0},
 };
 
+/* For a machine with its own boot, these replace the files that all others share. */
+static const struct proc_file BOOT_FILES[] = {
+    {"/uptime", write_uptime, NULL},
+    {"/stat", write_machine_stat, NULL},
+    {"/sys/kernel/random/boot_id", write_boot_id, NULL},
+    {0},
+};
+
 /* The kernel's own files are the same in every run, once the targets of links are translated. */
 static const char *const NATIVE_FILES[] = {"/exe", "/cwd", "/root", "/fd", "/cmdline", "/environ", "/comm", "/auxv"};
 
-static void write_proc_file(const struct proc_file *entry, const char *path, const char *real_path, struct task *task) {
+static const struct proc_file *find_proc_file(const struct proc_file *entry, const char *path) {
   while (entry->path != NULL && strcmp(entry->path, path) != 0) entry++;
-  FILE *file = entry->path == NULL ? NULL : fopen(real_path, "we");
+  return entry->path == NULL ? NULL : entry;
+}
+
+static void write_proc_file(const struct proc_file *entry, const char *real_path, struct task *task) {
+  FILE *file = entry == NULL ? NULL : fopen(real_path, "we");
   if (file == NULL) return;
   if (task != NULL && read_proc(task->tid, "comm", task->name, sizeof task->name)) *strchrnul(task->name, '\n') = 0;
   if (entry->write != NULL) entry->write(file, task);
   else fputs(entry->text, file);
   fclose(file);
+}
+
+static void write_kernel_file(const char *path, char real_path[PATH_MAX]) {
+  const struct proc_file *boot_file = has_own_boot() ? find_proc_file(BOOT_FILES, path) : NULL;
+  if (boot_file == NULL) return write_proc_file(find_proc_file(KERNEL_FILES, path), real_path, NULL);
+  // Each machine needs its own copy, because others may run between its open and its read.
+  char suffix[16];
+  sprintf(suffix, ".%d", program->machine);
+  if (concat_path(real_path, real_path, suffix)) write_proc_file(boot_file, real_path, NULL);
 }
 
 static bool find_task(const struct thread *caller, int id, struct task *task) {
@@ -150,8 +187,7 @@ bool generate_proc_entry(const struct thread *thread, struct resolved_path *reso
   int id, length;
   if (read_self_link(thread, resolved->virtual_path, text))
     return symlink(text, resolved->real_path) == 0 || errno == EEXIST;
-  if (sscanf(rest, "/%d%n", &id, &length) != 1)
-    return write_proc_file(KERNEL_FILES, rest, resolved->real_path, NULL), true;
+  if (sscanf(rest, "/%d%n", &id, &length) != 1) return write_kernel_file(rest, resolved->real_path), true;
   rest += length;
   if (sscanf(rest, "/task/%d%n", &id, &length) == 1) rest += length;
   if (!find_task(thread, id, &task)) return false;
@@ -159,7 +195,7 @@ bool generate_proc_entry(const struct thread *thread, struct resolved_path *reso
   for (size_t i = 0; i < COUNT_OF(NATIVE_FILES); i++)
     if (strip_folder(rest, NATIVE_FILES[i])) return concat_path(resolved->real_path, text, rest);
   if (*rest == 0 || strcmp(rest, "/task") == 0) mkdir(resolved->real_path, 0700);
-  else write_proc_file(TASK_FILES, rest, resolved->real_path, &task);
+  else write_proc_file(find_proc_file(TASK_FILES, rest), resolved->real_path, &task);
   return true;
 }
 

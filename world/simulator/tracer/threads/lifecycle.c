@@ -27,6 +27,7 @@ struct thread *add_process(pid_t pid, struct process *parent) {
   struct thread *thread = add_thread(pid, process);
   *process = (struct process){.next = program->processes, .parent = parent, .pid = pid, .id = thread->id};
   process->program = program;
+  process->uptime_at_start_ns = uptime_ns();
   program->processes = process;
   if (parent != NULL) process->limits = parent->limits;
   process->pidfd = syscall(SYS_pidfd_open, pid, 0);

@@ -12,6 +12,8 @@
 #define US 1000LL
 #define MS (1000 * US)
 #define SECOND (1000 * MS)
+/* The unit of times() and of the times in /proc. */
+#define CLOCK_TICK (10 * MS)
 
 #define PAGE_BYTES 4096
 /* The only id below CLOCK_TAI for which Linux has no clock. */
@@ -20,8 +22,8 @@
 struct clock_page {
   /* Time since the trial began. It never jumps. */
   int64_t steady_ns;
-  /* The wall clock's reading when `steady_ns` is 0. */
-  int64_t wall_origin_ns;
+  /* Each clock's reading when `steady_ns` is 0. */
+  int64_t wall_origin_ns, monotonic_origin_ns;
   /* The latest reading of each clock, without its origin. Reading one does not move the others. */
   int64_t last_wall_reading_ns, last_monotonic_ns, last_cycles;
   /*
@@ -40,7 +42,7 @@ static inline int is_wall_clock(int clock) {
 }
 
 static inline int64_t origin_of(const struct clock_page *page, int clock) {
-  return is_wall_clock(clock) ? page->wall_origin_ns : MONOTONIC_ORIGIN_NS;
+  return is_wall_clock(clock) ? page->wall_origin_ns : page->monotonic_origin_ns;
 }
 
 /* How many free readings one reading uses up. Larger steps cost more, so that no clock runs far ahead. */
@@ -54,11 +56,11 @@ static inline int64_t next_reading(struct clock_page *page, int64_t *latest, int
 /* Timestamps often have only microseconds. Deadlines come from the monotonic clock, so it moves as little as it can. */
 static inline int64_t read_clock(struct clock_page *page, int clock) {
   if (is_wall_clock(clock)) return page->wall_origin_ns + next_reading(page, &page->last_wall_reading_ns, US);
-  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->last_monotonic_ns, 1 + page->extra_step_ns);
+  return page->monotonic_origin_ns + next_reading(page, &page->last_monotonic_ns, 1 + page->extra_step_ns);
 }
 
 /* The processor's own counter, at 1 GHz. Go seeds each new thread's random numbers from it. */
 static inline int64_t read_cycles(struct clock_page *page) {
   enum { CYCLES_PER_READING = 101 };
-  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->last_cycles, CYCLES_PER_READING);
+  return page->monotonic_origin_ns + next_reading(page, &page->last_cycles, CYCLES_PER_READING);
 }

@@ -27,6 +27,7 @@ void create_clock(void) {
   if (page == MAP_FAILED) die("mmap");
   program->clock_file = file;
   program->clock = page;
+  program->clock->monotonic_origin_ns = has_own_boot() ? program->uptime_origin_ns : MONOTONIC_ORIGIN_NS;
 }
 
 void destroy_clock(void) {
