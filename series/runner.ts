@@ -26,7 +26,7 @@ import { simulateUnrecorded } from './executors/unrecorded-run.ts';
 import { AdmissionControl, watchLoad } from './machine-load.ts';
 import { needsRerunAlone, resolveRerun } from './overload.ts';
 import type { JobExecutor } from './series.ts';
-import type { RecordedTrial, TrialSummary } from './summary.ts';
+import type { RecordedTrial, TrialEvent, TrialSummary } from './summary.ts';
 import { Tally } from './tally.ts';
 
 export interface RunnerOptions {
@@ -39,6 +39,8 @@ export interface RunnerOptions {
   readonly inProcess?: boolean;
   /** Shows what users' code prints in child processes. */
   readonly showsOutput?: boolean;
+  /** Called once, when `preflightError` is set. */
+  readonly onPreflightError?: (error: string) => void;
 }
 
 export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier'>, ConfirmOptions {
@@ -83,6 +85,9 @@ export class Runner {
   runExclusively: RunExclusively = (signal, run) => run(signal);
   /** How long the last run with `onlyStart` took. */
   startMs: number | undefined;
+  /** The first error that kept the preflight of a trial waiting. That trial may never end within a budget. */
+  preflightError: string | undefined;
+  readonly #notePreflightError: (error: string) => void;
   readonly #threads: TrialThreadPool;
   readonly #children: TrialProcessPool;
   readonly #admission: AdmissionControl;
@@ -96,8 +101,12 @@ export class Runner {
   #isClosed = false;
   #overloadedMs = 0;
 
-  constructor({ max, inProcess = false, showsOutput = false }: RunnerOptions = {}) {
-    this.#threads = new TrialThreadPool(max ?? availableParallelism());
+  constructor({ max, inProcess = false, showsOutput = false, onPreflightError }: RunnerOptions = {}) {
+    this.#notePreflightError = (error) => {
+      if (this.preflightError === undefined) onPreflightError?.(error);
+      this.preflightError ??= error;
+    };
+    this.#threads = new TrialThreadPool(max ?? availableParallelism(), this.#notePreflightError);
     this.#children = new TrialProcessPool(showsOutput);
     this.#admission = new AdmissionControl(max ?? TRIALS_PER_CORE_MAX * availableParallelism());
     this.#inProcess = inProcess;
@@ -213,7 +222,9 @@ export class Runner {
       this.#admitNext();
     });
     if (!mayRun) return null;
-    const { store: database, onEvent = () => {} } = options;
+    const { store: database } = options;
+    const onEvent = (event: TrialEvent): void =>
+      'preflightError' in event ? this.#notePreflightError(event.preflightError) : options.onEvent?.(event);
     const run = async (signal: AbortSignal) => {
       const startedAt = performance.now();
       const overloadedMsBefore = this.#overloadedMs;
@@ -221,7 +232,7 @@ export class Runner {
       const runningAtStart = this.#running;
       const trial = await (this.#inProcess && database !== undefined
         ? runStored(spec, { ...options, store: database }, onEvent)
-        : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal }));
+        : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal, onEvent }));
       if (options.onlyStart) this.startMs = performance.now() - startedAt;
       const wasStopped = signal.aborted || this.#isClosed;
       if (wasStopped && database === undefined && !hasFailed(trial)) return null;

@@ -135,6 +135,7 @@ export type TrialEvent =
   | { readonly began: string }
   | { readonly progress: TrialProgress }
   | { readonly violation: Anomaly }
+  | { readonly preflightError: string }
   /** The user's code is ending the process. A listener in that process must be synchronous. */
   | { readonly fatal: RecordedTrial };
 

@@ -135,6 +135,12 @@ export class Tally {
     if (trial.outcome === 'violation' && this.finds.size === 0) this.add(trial);
   }
 
+  /** Ends the series before it begins, because an auxiliary trial was broken in a way that all trials would be. */
+  giveUpAfter(trial: TrialSummary): void {
+    this.brokenOrUnknown.push(trial);
+    this.gaveUp = true;
+  }
+
   #hasTraceOf(trial: TrialSummary): boolean {
     return (
       traitsOf(trial).isDeterministic && [...this.finds.keys()].some(({ traceHash }) => traceHash === trial.traceHash)

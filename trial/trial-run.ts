@@ -37,6 +37,8 @@ export interface DriveOptions {
   readonly onProgress?: (progress: TrialProgress) => void;
   /** Called when a violation is found while a trial on processes is still running. */
   readonly onViolation?: (anomaly: Anomaly) => void;
+  /** Called with the error of a call that has kept failing for seconds, while the preflight goes on trying. */
+  readonly onPreflightError?: ((error: string) => void) | undefined;
   /** Ends a trial on processes at its first violation. */
   readonly failFast?: boolean;
   /** Ends the trial early; the partial record is still judged and reported. */
@@ -145,6 +147,7 @@ export class TrialRun {
         this.recordFailure(world.clock.now(), reason);
         driver.abandon();
       };
+      driver.onPreflightError = options.onPreflightError;
       this.#operationOf = (client) => driver.operationOf(client);
       // A planted bug may crash a node. The trial then continues, to show the effect on clients.
       this.#onProblem = () => {

@@ -41,7 +41,7 @@ import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
-import { createStatusLine } from '../output/progress.ts';
+import { createStatusLine, printPreflightError } from '../output/progress.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findFirstSeeds, isRepeatedOnResume, saveNextSeed } from './continue.ts';
 import {
@@ -177,7 +177,8 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
   const exitCode = await reexecInPrivateNetwork(flags.network, flags.queue);
   if (exitCode !== null) return exitCode;
   if (flags.learn === true) printProblem('--learn has no effect any more: it did not find violations sooner');
-  return withInterruptibleRunner({ max: flags.threads }, async (runner, signal) => {
+  const onPreflightError = (error: string): void => printPreflightError(error, flags);
+  return withInterruptibleRunner({ max: flags.threads, onPreflightError }, async (runner, signal) => {
     const startBudget = () => ({ tally: new Tally(), cutoff: createCutoffSignal(flags.budget) });
     // Planning may run trials, which count against the budget of the first hunt.
     const firstBudget = startBudget();
@@ -273,6 +274,7 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
       brokenOrUnknown,
       kept,
       next,
+      preflightError: runner.preflightError,
       isUnreproducible: error instanceof NotRepeatable,
     };
     if (flags.json) printJson(buildHuntJson(result, flags));

@@ -52,6 +52,8 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
 export interface HuntResult extends HuntParts {
   /** A violation of a simulated node did not reproduce, so it may come from state that the trials share. */
   readonly isUnreproducible?: boolean;
+  /** The first error that kept a trial's preflight waiting. */
+  readonly preflightError?: string | undefined;
   readonly tally: Tally;
   /** The hunt's work, without storing and shrinking. */
   readonly effort: Effort;
@@ -140,10 +142,16 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
 }
 
 /** Says what to change, if the hunt proved less than it could. */
-function suggestRemedy({ tally, main }: HuntResult, { queue, budget, seeds, time }: HuntFlags): string | null {
+function suggestRemedy(
+  { tally, main, preflightError }: HuntResult,
+  { queue, budget, seeds, time }: HuntFlags,
+): string | null {
+  if (tally.gaveUp && tally.trials === 0)
+    return 'the hunt gave up; if the store is only slow to begin serving, raise --recovery-time';
   if (tally.gaveUp) return 'the hunt gave up, because it began with broken seeds';
   if (tally.hardlyServed) return HARDLY_SERVED_MESSAGE;
   if (tally.trials === 0 && queue !== undefined) return 'no worker finished a trial';
+  if (tally.trials === 0 && preflightError !== undefined) return `no trial ended; in the preflight, ${preflightError}`;
   if (tally.trials === 0 && !tally.interrupted && budget !== undefined)
     return 'no trial ended within the budget: give a longer --budget, or see with `ordeal run` whether the start hangs';
   if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)

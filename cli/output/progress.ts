@@ -5,6 +5,7 @@
 
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialProgress } from '../../trial/phases/driver.ts';
+import { printStderr } from './print.ts';
 
 const INTERVAL_MS = { terminal: 100, verboseLog: 5000, log: 30_000 };
 const ERASE_LINE = '\r\x1b[2K';
@@ -45,6 +46,13 @@ export function createStatusLine(stream: NodeJS.WriteStream, { quiet, verbose }:
     timer = undefined;
   };
   return { show, clear };
+}
+
+/** Says why a trial has not begun yet. On a terminal, the status line then goes on below. */
+export function printPreflightError(error: string, { quiet }: ProgressFlags): void {
+  if (quiet) return;
+  if (process.stderr.isTTY) process.stderr.write(ERASE_LINE);
+  printStderr(`the preflight is still trying: ${error}\n`);
 }
 
 /** Returns a listener that shows a trial's progress on `line`, with the rate since its previous call. */

@@ -23,7 +23,7 @@ import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { printProblem, printStderr } from '../output/print.ts';
-import { createProgressListener, createStatusLine } from '../output/progress.ts';
+import { createProgressListener, createStatusLine, printPreflightError } from '../output/progress.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { addRunHelp } from './help.ts';
 import { describeTrialStart, formatEarlyWarning, printTrial } from './output.ts';
@@ -110,7 +110,8 @@ type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults' | 'huntArgs
 export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): Promise<number> {
   for (const spec of specs) requireHostSupport(spec);
   const database = openResultsDatabase(flags.store, 'write');
-  return withInterruptibleRunner({ inProcess: true }, async (runner, signal) => {
+  const onPreflightError = (error: string): void => printPreflightError(error, flags);
+  return withInterruptibleRunner({ inProcess: true, onPreflightError }, async (runner, signal) => {
     const executor = {
       capacity: () => 1,
       run: async (spec: CompleteSpec) => [await runAndPrintTrial(spec, flags, runner, { store: database, signal })],

@@ -51,7 +51,8 @@ async function runTask(
   const database = openResultsDatabase(task.directory, 'write');
   try {
     if (!task.isScratch) return await runStored(spec, { ...task.settings, store: database, signal }, emit);
-    const emitOnlyBegan = (event: TrialEvent): void => void ('began' in event && emit(event));
+    const emitUnrecorded = (event: TrialEvent): void =>
+      void (('began' in event || 'preflightError' in event) && emit(event));
     const { failFast = true, examines } = task.settings;
     const settings = {
       store: database,
@@ -61,7 +62,7 @@ async function runTask(
       report: false,
       storesOnlyFailure: spec.timeMs <= IN_MEMORY_MS_MAX,
     };
-    const { stored, ...trial } = await runStored(spec, settings, emitOnlyBegan);
+    const { stored, ...trial } = await runStored(spec, settings, emitUnrecorded);
     // An unknown outcome that comes from an interruption is not worth keeping.
     const needsBundle = trial.outcome === 'unknown' ? !signal.aborted : ['violation', 'broken'].includes(trial.outcome);
     return { ...trial, ...(needsBundle && { bundle: packBundle(database, stored.id).toString('base64') }) };

@@ -44,6 +44,7 @@ export async function runStored(
     },
     onStopped: watch.allowLoops,
     onProgress: (progress) => emit({ progress }),
+    onPreflightError: (preflightError) => emit({ preflightError }),
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
   const faults = settings.store.readFaults(stored.id);

@@ -2,6 +2,7 @@
  * Entry point of the worker threads that threads.ts starts. Each simulates and judges one trial at a time, in memory.
  */
 
+import { parentPort } from 'node:worker_threads';
 import type { Definitions, UserFileRecord } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
@@ -25,7 +26,10 @@ export async function simulate({ spec: text, files, ...extras }: ThreadTask): Pr
   const definitions = definitionsCache.get(key) ?? loadDefinitions(files);
   definitionsCache.set(key, definitions);
   const spec: CompleteSpec = { ...JSON.parse(text), definitions: await definitions };
-  return simulateUnrecorded(spec, extras);
+  return simulateUnrecorded(spec, {
+    ...extras,
+    onPreflightError: (preflightError) => parentPort?.postMessage({ preflightError }),
+  });
 }
 
 export { doNothing } from '../../runtime/process/thread-pool.ts';

@@ -28,8 +28,10 @@ const TIMER_MAX_MS = 2 ** 31 - 1;
 export class TrialThreadPool {
   readonly count: number;
   #pool: Promise<Piscina> | null = null;
+  readonly #onPreflightError: (error: string) => void;
 
-  constructor(count: number) {
+  constructor(count: number, onPreflightError: (error: string) => void = () => {}) {
+    this.#onPreflightError = onPreflightError;
     this.count = count;
   }
 
@@ -49,7 +51,11 @@ export class TrialThreadPool {
       idleTimeout: 60_000,
       resourceLimits: MEMORY_LIMITS,
     };
-    this.#pool ??= import('piscina').then(({ Piscina }) => new Piscina(options).on('error', ignoreLateReplies));
+    this.#pool ??= import('piscina').then(({ Piscina }) =>
+      new Piscina(options)
+        .on('error', ignoreLateReplies)
+        .on('message', (message) => message?.preflightError && this.#onPreflightError(message.preflightError)),
+    );
     const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution, examines };
     const termination = new AbortController();
     const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, TIMER_MAX_MS))];

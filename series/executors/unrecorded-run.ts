@@ -20,9 +20,14 @@ export interface SummaryExtras {
 
 export async function simulateUnrecorded(
   spec: CompleteSpec,
-  { withExecution = false, examines, signal }: Pick<SimulateOptions, 'signal'> & SummaryExtras,
+  {
+    withExecution = false,
+    examines,
+    signal,
+    onPreflightError,
+  }: Pick<SimulateOptions, 'signal' | 'onPreflightError'> & SummaryExtras,
 ): Promise<TrialSummary> {
-  const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal });
+  const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal, onPreflightError });
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
   const { performed = [], mainBeganAt: clientsBeganAt = 0, elections } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;

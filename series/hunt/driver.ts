@@ -35,6 +35,7 @@ const SEEDS_AFTER_FIND_MAX = 10;
 /** The simulator goes first, so that a failure that both worlds can show is found where it reproduces exactly. */
 export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOptions): Promise<void> {
   const { from, seedsMax, tally, signal, keepGoing, afterFind, endsAt = () => true } = options;
+  if (tally.gaveUp) return;
   const stopsAtFind = !keepGoing && afterFind === undefined;
   if (stopsAtFind && [...tally.finds.keys()].some(endsAt)) {
     await runPart(main, { from, seedsMax: Math.min(seedsMax ?? Infinity, SEEDS_AFTER_FIND_MAX) }, 1, options);

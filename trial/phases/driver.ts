@@ -116,6 +116,7 @@ export interface DriveResult {
 }
 
 export class Driver {
+  onPreflightError: ((error: string) => void) | undefined;
   readonly #trial: TrialContext;
   readonly #mainPhase: MainPhase;
   readonly #onFinished: (result: DriveResult) => void;
@@ -270,7 +271,7 @@ export class Driver {
   *#runPreflight(): Coroutine {
     this.#phase = 'preflight';
     this.#result.isClientUnproven = !systemOf(this.#trial.spec).hasTrustedClient;
-    Object.assign(this.#result, yield* runPreflight(this.#trial), { isClientUnproven: false });
+    Object.assign(this.#result, yield* runPreflight(this.#trial, this.onPreflightError), { isClientUnproven: false });
   }
 
   *#recoverAndRead(): Coroutine {

@@ -22,14 +22,8 @@ import { trialTraits } from '../spec/traits.ts';
 import { checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, sleep } from './coroutine.ts';
-import {
-  type AnsweredCall,
-  findServingNodes,
-  PROBE_PAUSE_NS,
-  type ProbeSurvey,
-  probeNodes,
-  runProbe,
-} from './probe.ts';
+import { PreflightRetries } from './preflight-retries.ts';
+import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, runProbe } from './probe.ts';
 import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
 import { tryDelete } from './try-delete.ts';
 
@@ -46,17 +40,17 @@ export type PreflightResult =
 /** A follower may need a moment to learn of its leader. */
 const SURVEYS_MAX = 3;
 const SURVEY_PAUSE_NS = 250 * MS;
-const PAUSE_MAX_NS = 500 * MS;
 /** How long a store that answers everything may take to show a write, unless it may be late. */
 const READ_BACK_MS = 10_000;
 const NEVER_READ_BACK =
   'no write was ever read back: either the client reads or writes the wrong thing, or the store keeps nothing';
 
-export function* runPreflight(trial: TrialContext): Coroutine<PreflightResult> {
+export function* runPreflight(trial: TrialContext, onError?: (error: string) => void): Coroutine<PreflightResult> {
+  const retries = new PreflightRetries(trial, onError);
   const initialMembers = trial.clients.nodes;
   const isTrusted = systemOf(trial.spec).hasTrustedClient === true;
-  if (isTrusted) yield* awaitFirstChange(trial, initialMembers);
-  const clientMismatch = isTrusted ? null : yield* tryOperations(trial, initialMembers);
+  if (isTrusted) yield* awaitFirstChange(trial, initialMembers, retries);
+  const clientMismatch = isTrusted ? null : yield* tryOperations(trial, initialMembers, retries);
   if (clientMismatch !== null) return { clientMismatch };
   const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);
   // Trials that begin with faults need no such test: their nodes declare their operations, and have no user's client.
@@ -71,7 +65,7 @@ export function* runPreflight(trial: TrialContext): Coroutine<PreflightResult> {
 /**
  * The nodes may have to elect a leader first. If they never take a change, the trial goes on, and is vacuous at best.
  */
-function* awaitFirstChange(trial: TrialContext, nodes: readonly NodeId[]): Coroutine {
+function* awaitFirstChange(trial: TrialContext, nodes: readonly NodeId[], retries: PreflightRetries): Coroutine {
   const { spec, system, workload } = trial;
   const { clock } = system.world;
   const kinds = workload.unconditionalKinds().filter((kind) => workload.kinds().changes.includes(kind));
@@ -81,12 +75,17 @@ function* awaitFirstChange(trial: TrialContext, nodes: readonly NodeId[]): Corou
     workload.useNewProbeKey();
     yield* probeNodes(trial, nodes, kinds, survey, round);
     if (kinds.some((kind) => findServingNodes(survey, kind).length > 0)) return;
-    yield* sleep(clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_MAX_NS));
+    const [failed] = survey.get(kinds[0] ?? '')?.values() ?? [];
+    yield* retries.pause(round, deadline, failed ? buildPreflightMismatch(trial, failed) : null);
   }
 }
 
 /** Goes from node to node, one operation at a time, until everything has worked once. */
-function* tryOperations(trial: TrialContext, nodes: readonly NodeId[]): Coroutine<PreflightMismatch | null> {
+function* tryOperations(
+  trial: TrialContext,
+  nodes: readonly NodeId[],
+  retries: PreflightRetries,
+): Coroutine<PreflightMismatch | null> {
   const { spec, system, workload, clients } = trial;
   const { clock } = system.world;
   const attempts = new PreflightAttempts(trial);
@@ -125,7 +124,7 @@ function* tryOperations(trial: TrialContext, nodes: readonly NodeId[]): Coroutin
       if (attempts.definiteError !== null || attempts.findUnresolved() === null) return attempts.definiteError;
     }
     if (isLast) return attempts.findUnresolved();
-    yield* sleep(clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_MAX_NS));
+    yield* retries.pause(round, deadline, attempts.findFailingOperation());
   }
 }
 

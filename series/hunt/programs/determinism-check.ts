@@ -37,14 +37,16 @@ const REAL_START_MS = 5000;
 /** The reasons for which a comparison with real processes withdraws a violation. */
 const WITHDRAWALS = ['worlds-disagree', 'failed-after-refusal'];
 
+type ProbeRunner = Pick<Runner, 'run'> & Partial<Pick<Runner, 'preflightError'>>;
+
 export class DeterminismCheck {
-  readonly #runner: Pick<Runner, 'run'>;
+  readonly #runner: ProbeRunner;
   readonly #options: DeterminismCheckOptions;
   readonly #trials: TrialSummary[] = [];
   readonly #ended = new AbortController();
   #leftMs: number;
 
-  constructor(runner: Pick<Runner, 'run'>, options: DeterminismCheckOptions) {
+  constructor(runner: ProbeRunner, options: DeterminismCheckOptions) {
     this.#runner = runner;
     this.#options = options;
     this.#leftMs = options.limitMs;
@@ -76,7 +78,8 @@ export class DeterminismCheck {
     if (!needsComparison(spec, probed)) return;
     requireNoLeftoverFile(probed);
     const faultFree = buildFaultFreeSpec(spec, SIMULATED_SETTINGS);
-    const [simulated] = await this.#simulate(faultFree);
+    // A longer trial would begin with the same preflight.
+    const [simulated] = hasFailedPreflight(probed) ? [probed] : await this.#simulate(faultFree);
     if (!simulated || !needsComparison(faultFree, simulated)) return;
     requireNoLeftoverFile(simulated);
     if ((whyNotOnProcesses(probed) ?? whyNotOnProcesses(simulated)) !== null) return;
@@ -129,6 +132,9 @@ export class DeterminismCheck {
     const reason = reasons.find(({ code }) => SIMULATOR_REFUSALS.includes(code) || WITHDRAWALS.includes(code));
     if (reason !== undefined) return createRefusal(reason);
     if (!reasons.some(({ code }) => code === 'item-hung')) return undefined;
+    const { preflightError } = this.#runner;
+    if (preflightError)
+      return new CannotSimulateError(`the probe ran out of real time; in its preflight, ${preflightError}`);
     return new CannotSimulateError(
       'the probe ran out of real time: a thread hardly ever waits, or the program is too slow for the hunt’s time',
     );
@@ -141,6 +147,8 @@ export class DeterminismCheck {
     return this.#runner.run(spec, { purpose: 'probe', tally, signal, limitMs, withExecution: true });
   }
 }
+
+export const hasFailedPreflight = ({ reasons }: TrialSummary): boolean => reasons[0]?.code === 'preflight-failed';
 
 const findLeftoverFileReason = (trial: TrialSummary | null | undefined): Reason | undefined =>
   trial?.reasons.find(({ code }) => code === 'file-outlasts-trial');

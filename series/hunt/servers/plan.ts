@@ -12,7 +12,12 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { type ProcessPlan, planHunt } from '../processes/plan.ts';
-import { CannotSimulateError, DeterminismCheck, type DeterminismCheckOptions } from '../programs/determinism-check.ts';
+import {
+  CannotSimulateError,
+  DeterminismCheck,
+  type DeterminismCheckOptions,
+  hasFailedPreflight,
+} from '../programs/determinism-check.ts';
 import type { HuntTarget } from '../target.ts';
 
 /**
@@ -43,6 +48,8 @@ export async function planServerHunt(
       await check.requireService({ ...spec, startMs: startMs ?? namedSystem(target).startMs ?? REAL_START_MS }, trial);
     const addsLossy = mayAddLossy(target, spec, plan) && (await sendsDatagrams(spec, trial, check));
     check.finish(false);
+    // Every seed would fail the same preflight, after as long a wait.
+    if (trial !== null && hasFailedPreflight(trial)) options.tally.giveUpAfter(trial);
     return { plan: addsLossy ? withLossy(plan) : plan, refusal: null };
   } catch (error) {
     if (!(error instanceof CannotSimulateError)) throw error;
