@@ -176,6 +176,10 @@ const coverageSchema = z.object({
   uncalledMethods: list(z.string()).exactOptional(),
   /** Why no delete was sent, although the client has one. */
   noDeletes: z.string().exactOptional(),
+  /** The size to which values were padded on their way to the store. */
+  valueBytes: z.number().exactOptional(),
+  /** Why values were not padded, although the spec asked for it. */
+  noLargeValues: z.string().exactOptional(),
   /** The main phase's operations: how many its rate asked for (0 without a rate), ran and succeeded. */
   load: z
     .object({

@@ -114,6 +114,8 @@ export interface TrialSummary {
   readonly silentNodes?: readonly string[] | undefined;
   /** The methods of a user's client that no operation called. */
   readonly uncalledMethods?: readonly string[] | undefined;
+  /** Why the trial fell back from the spec's `valueBytes` to plain values. */
+  readonly noLargeValues?: string | undefined;
   /** The whole record in base64, for a trial on processes that failed and is not in the results database. */
   readonly bundle?: string | undefined;
   /** Present if the trial is in the user's results database. */
@@ -191,6 +193,7 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     droppedDatagrams: verdict.coverage?.datagrams?.toOutside,
     silentNodes: trialTraits(spec).startsFaultFree ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
+    noLargeValues: verdict.coverage?.noLargeValues,
     gaps: findCoverageGaps(spec, verdict),
     doubt: traitsOf(spec).hasRealTime || trialTraits(spec).isTraced ? classifyDoubt(verdict) : undefined,
   };

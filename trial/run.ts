@@ -17,6 +17,7 @@ import { EnvironmentMask } from './environment/masking.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { maskIoEvents } from './io/mask.ts';
 import { selectIoEvents } from './io/select.ts';
+import { withPlainValues } from './large-values/fallback.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { ReplDriver } from './repl/driver.ts';
@@ -125,10 +126,13 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs, marks, methods };
 }
 
-async function runInSimulator(spec: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
+async function runInSimulator(given: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
   const nodeFiles = nodeFilesOf(options.store.directory, id);
-  const simulated = await simulateTrial(spec, { ...options, nodeFiles, listsFiles: true });
+  const simulated = await simulateTrial(given, { ...options, nodeFiles, listsFiles: true });
   const { verdict, batch, traceHash, marks, virtualNs, methods, version, io } = simulated;
+  // The stored spec is that of the run in the record.
+  const spec = verdict.coverage?.noLargeValues === undefined ? given : withPlainValues(given);
+  if (spec !== given) options.store.saveSpec(id, spec as unknown as Json);
   if (version !== undefined) options.store.addProvenance(id, { systemVersion: version });
   const paths = new RelativePaths(spec, nodeFiles);
   const record = batch();

@@ -2,8 +2,9 @@
  * Runs and judges one simulated trial in memory. Nothing is written, because hunts (searches with random trials) and
  * shrinking run thousands of trials and store only the interesting ones.
  *
- * Three layers wrap `simulateOnce`, outermost first: the choice of environment variables; the preflight, a fault-free
- * run which checks that client and store work together; and the detection of infinite loops.
+ * Four layers wrap `simulateOnce`, outermost first: the choice of environment variables; the fallback from large values
+ * to plain ones; the preflight, a fault-free run which checks that client and store work together; and the detection
+ * of infinite loops.
  */
 
 import path from 'node:path';
@@ -19,6 +20,7 @@ import { summarizeClientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { simulateInMatchingEnvironment } from './environment/rerun.ts';
 import { InputError } from './input-error.ts';
+import { simulateWithValueFallback } from './large-values/fallback.ts';
 import type { Driver } from './phases/driver.ts';
 import type { PreflightResult } from './phases/preflight.ts';
 import { projectRoot } from './project/root.ts';
@@ -40,7 +42,7 @@ export type { SimulatedTrial, SimulateOptions };
  */
 export function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<SimulatedTrial> {
   return simulateInMatchingEnvironment(spec, options, (adjustedOptions) =>
-    simulateWithPreflight(spec, adjustedOptions),
+    simulateWithValueFallback(spec, adjustedOptions, simulateWithPreflight),
   );
 }
 

@@ -44,8 +44,13 @@ export function formatScriptSteps(data: TrialData): string[] {
       note: `${isScripted(operation) ? '' : ' (added by Ordeal)'}${operation.index === anomaly?.culprit ? '  ← wrong' : ''}`,
     }));
   const finding = anomaly?.core.length === 0 ? String(anomaly.facts.summary ?? anomaly.argument[0]?.text) : null;
+  const { valueBytes } = data.verdict.coverage;
+  const padding = valueBytes ? `; pad each value below to a text of ${pluralize(valueBytes, 'byte')}` : '';
   const steps: (TimedStep & { readonly note?: string })[] = [
-    { at: 0, text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}` },
+    {
+      at: 0,
+      text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}${padding}`,
+    },
     ...calls,
     ...faultPeriodsOf(data).flatMap((period) => describeFault(period, data)),
     ...(anomaly && finding ? [{ at: anomaly.at, text: truncate(finding, 200), note: '  ← wrong' }] : []),

@@ -95,6 +95,7 @@ const summarySchema = z.object({
   peersConnected: z.boolean().optional(),
   silentNodes: z.array(nameSchema).optional(),
   uncalledMethods: z.array(nameSchema).optional(),
+  noLargeValues: z.string().optional(),
   bundle: z.string().optional(),
 });
 

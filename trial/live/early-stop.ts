@@ -1,6 +1,6 @@
 /**
  * Ends the main phase of a simulated trial whose spec has `stopsEarly`, once answers contradict each other or the store
- * has stopped serving. It looks at fixed virtual times and counts search steps, so a spec always stops at the same event.
+ * has stopped serving. It looks at fixed virtual times and counts search steps, so all runs of a spec stop alike.
  *
  * It decides no verdict. Healing, recovery and the final reads follow as usual, so a lost write is still told from a
  * stale read. A trial that stopped and then shows no violation cannot pass (verdict/conclude.ts).
@@ -23,7 +23,7 @@ import { OperationChanges } from './operation-changes.ts';
 const LOOK_EVERY_NS = 100 * MS;
 /** A trial without faults runs at least this long, so that it has calls to shrink. */
 const FAULT_FREE_MIN_NS = 1000 * MS;
-/** The share of the recovery time that an outage may last. After all of it, the next fault stops waiting for service. */
+/** The share of the recovery time that an outage may last. After all of it, the next fault would begin. */
 const OUTAGE_SHARE = 0.8;
 /** In an outage that outlasts a failover by `afterMs`, each client pauses between its calls. */
 const BACKOFF = { afterMs: 2000, pauseNs: 2000 * MS };

@@ -7,10 +7,11 @@
 import { endTimeOf, type Invocation, type MutableOperation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
-import type { ClientAnswer, Connection, RunningSystem } from '../../systems/running-system.ts';
+import type { ClientAnswer, ClientIdentity, Connection, RunningSystem } from '../../systems/running-system.ts';
 import { isReadOnlyOperation, keysOf } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
+import { paddedBytesOf, withPaddedValues } from '../large-values/padding.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -88,7 +89,7 @@ export class Clients {
     this.#leaseHolders = holdMs === undefined ? null : new LeaseHolders(trial.system.world.clock, holdMs);
     this.all = Array.from({ length: trial.spec.clients }, (_, number) => {
       const home = this.#initialHomeOf(number);
-      const connection = trial.system.connect({ client: number, process: number, home });
+      const connection = this.#connect({ client: number, process: number, home });
       return { number, home, process: number, connection, count: 0, completedAt: -1, inFlightIndex: null };
     });
   }
@@ -99,7 +100,7 @@ export class Clients {
     else this.#leaseHolders.retire(client.connection);
     client.home = home;
     client.process += this.all.length;
-    client.connection = this.#trial.system.connect({ client: client.number, process: client.process, home });
+    client.connection = this.#connect({ client: client.number, process: client.process, home });
   }
 
   moveTo(client: TrialClient, home = this.#initialHomeOf(client.number)): void {
@@ -208,6 +209,13 @@ export class Clients {
     this.#stopped = true;
     this.#leaseHolders?.stop();
     this.history = [];
+  }
+
+  #connect(identity: ClientIdentity): Connection {
+    const { spec, system } = this.#trial;
+    const connection = system.connect(identity);
+    const bytes = paddedBytesOf(spec);
+    return bytes === undefined ? connection : withPaddedValues(connection, bytes, system.world);
   }
 
   #record(operation: Operation): void {

@@ -21,6 +21,8 @@ export const DEFAULT_RATE = 400;
 
 export const SPEC_VERSION = 2;
 
+export const SCRIPT_CALLS_MAX = 10_000;
+
 export const specSchema = z.strictObject({
   /**
    * The version of this format. Ordeal wrote 1 up to 0.3.0. In such a trial, power cuts never reorder a file's writes,
@@ -137,10 +139,15 @@ export const specSchema = z.strictObject({
    * Default: true, unless `schedule` is given or the built-in cluster is simulated.
    */
   deletes: z.boolean().optional(),
+  /**
+   * In the workloads `register` and `lin-kv`, the store gets each value as a text of this many bytes. The history keeps
+   * the small numbers. A simulated trial without a script falls back to plain values if the store cannot take these.
+   */
+  valueBytes: z.number().int().min(64).max(500_000).optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
   /** If set, clients send exactly these calls while the faults run. */
-  script: z.array(scriptCallSchema).max(10_000).optional(),
+  script: z.array(scriptCallSchema).max(SCRIPT_CALLS_MAX).optional(),
   /** If set, clients run only these operations. Each is a pair of client and zero-based sequence number. */
   operations: z
     .array(z.tuple([z.number().int().min(0), z.number().int().min(0).max(10_000_000)]))

@@ -9,6 +9,7 @@ import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DatagramCounts, NodeId, World } from '../../world/world.ts';
+import { paddedBytesOf } from '../large-values/padding.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { supportsDelete } from '../spec/deletes.ts';
@@ -116,6 +117,7 @@ export class CoverageCounter {
     // A built-in client has the methods of all workloads.
     const userMethods = isFileName(spec.system) ? [...this.methods] : [];
     const uncalled = userMethods.filter((name) => !called.has(name) && (name !== 'delete' || noDeletes === null));
+    const valueBytes = paddedBytesOf(spec);
     const platformGaps = listPlatformGaps(spec, effective);
     return {
       leaderChanges:
@@ -132,6 +134,7 @@ export class CoverageCounter {
       ...(spread !== null && { writesSpread: spread }),
       ...(skipped.length > 0 && { skippedOperations: skipped }),
       ...(uncalled.length > 0 && { uncalledMethods: uncalled }),
+      ...(valueBytes !== undefined && { valueBytes }),
       ...(noDeletes !== null && { noDeletes }),
       ...(this.#dependantExits.size > 0 && { dependantExits: Object.fromEntries(this.#dependantExits) }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),

@@ -58,7 +58,11 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
       const first = primaryAnomalyOf(data);
       if (first === undefined) return addHeading('Violation', joinReasons(verdict.reasons, 'no details were recorded'));
       const { whole, body } = buildHeadedAnomaly(data, first);
-      const clues = [...describeFurtherEvidence(data, first), ...describeMalformedAnswer(verdict)]
+      const clues = [
+        ...describeFurtherEvidence(data, first),
+        ...describeMalformedAnswer(verdict),
+        ...describePadding(verdict),
+      ]
         .map((clue) => ` ${clue}`)
         .join('');
       return { whole: whole + clues, body: body + clues };
@@ -94,6 +98,11 @@ export function explainBrokenOutcome(verdict: Verdict): string {
 export function describeMalformedAnswer(verdict: Verdict): string[] {
   const reason = reasonsOf(verdict).find(({ code }) => code === 'answer-malformed');
   return reason === undefined ? [] : [`There was also a malformed answer: ${truncate(reason.text, 300)}.`];
+}
+
+export function describePadding({ coverage }: Verdict): string[] {
+  const bytes = coverage?.valueBytes;
+  return bytes === undefined ? [] : [`The store got each value padded to a text of ${pluralize(bytes, 'byte')}.`];
 }
 
 export function describeUndecidedKeys(verdict: Verdict): string[] {

@@ -4,6 +4,7 @@
  * it shrink the drawn load instead.
  */
 
+import { withPlainValues } from '../../../trial/large-values/fallback.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyNotScriptable } from '../../../workload/script/rules.ts';
@@ -31,6 +32,13 @@ export interface ShrinkSearch {
   isOver(): boolean;
 }
 
+const PLAIN_VALUES: ShrinkStep = {
+  name: 'plain values',
+  propose: ({ spec }) => (spec.valueBytes === undefined ? [] : [withPlainValues(spec)]),
+  variations: 1,
+  trials: 2,
+};
+
 export async function searchInSteps(search: ShrinkSearch): Promise<void> {
   const { spec, trial: original } = search.best;
   const seen = new Set<string>();
@@ -46,10 +54,10 @@ export async function searchInSteps(search: ShrinkSearch): Promise<void> {
     }
   };
   const toScript = whyNotScriptable(workloadOf(spec), spec.options) === null ? [FIRST_SCRIPT] : [];
-  await runSteps(toScript);
+  await runSteps([PLAIN_VALUES, ...toScript]);
   // A smaller load gives another execution, which may be easier to freeze.
   if (search.best.spec.script === undefined) await runSteps([...LOAD_STEPS, ...toScript]);
-  if (search.best.spec.script !== undefined) await runSteps(SCRIPT_STEPS);
+  if (search.best.spec.script !== undefined) await runSteps([PLAIN_VALUES, ...SCRIPT_STEPS, PLAIN_VALUES]);
 }
 
 /** Each candidate that has not been `seen`, followed by its variations. */

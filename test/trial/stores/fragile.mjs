@@ -1,18 +1,36 @@
-// One node that logs and syncs each write. Its flaws show after a restart.
+// One node that logs and syncs each write. Its flaws show after a restart, or with large values.
 import { defineNode } from 'ordeal';
 
 const SECOND_NS = 1e9;
+const LOG_BYTES_MAX = 20_000;
 
 // biome-ignore lint/style/noDefaultExport: a system file has one
 export default defineNode({
   name: 'fragile',
   nodes: 1,
-  options: { flaw: ['none', 'forgets', 'corrupt', 'slow'] },
+  options: {
+    flaw: [
+      'none',
+      'forgets',
+      'corrupt',
+      'slow',
+      'parses',
+      'truncates',
+      'refuses',
+      'hangs',
+      'exits',
+      'overflows',
+      'unsynced',
+    ],
+  },
   operations: ['read', 'write'],
   start(host) {
     const { flaw } = host.options;
     const text = Buffer.from(host.disk.read('log') ?? []).toString();
-    const lines = text.split('\n').slice(0, -1);
+    const lines = text
+      .slice(0, flaw === 'overflows' ? LOG_BYTES_MAX : undefined)
+      .split('\n')
+      .slice(0, -1);
     host.disk.truncate('log', text.lastIndexOf('\n') + 1);
     const values = new Map(flaw === 'forgets' ? [] : lines.map((line) => JSON.parse(line)));
     let isDown = lines.length > 0 && ['corrupt', 'slow'].includes(flaw);
@@ -23,6 +41,20 @@ export default defineNode({
       request({ f, key, value }, reply) {
         if (isDown) return reply.notDone('bad page');
         if (f === 'read') return reply.ok(values.get(key) ?? null);
+        const isLarge = typeof value === 'string';
+        if (isLarge && flaw === 'refuses' && values.size > 3) return reply.notDone('full');
+        if (isLarge && flaw === 'hangs') return;
+        if (isLarge && flaw === 'exits') throw new Error('too long');
+        if (isLarge && flaw === 'parses') value = Number.parseInt(value.slice(1), 10);
+        if (isLarge && flaw === 'truncates') value = value.slice(0, 255);
+        if (isLarge && flaw === 'unsynced') {
+          values.set(key, value);
+          host.after(SECOND_NS / 2, () => {
+            host.disk.append('log', Buffer.from(`${JSON.stringify([key, value])}\n`));
+            host.disk.sync('log', () => {});
+          });
+          return reply.ok();
+        }
         host.disk.append('log', Buffer.from(`${JSON.stringify([key, value])}\n`));
         host.disk.sync('log', () => {
           values.set(key, value);

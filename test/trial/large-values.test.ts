@@ -1,0 +1,48 @@
+import { fileURLToPath } from 'node:url';
+import { deflateSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { MS } from '../../history/time-units.ts';
+import { padValue, restoreValue } from '../../trial/large-values/padding.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
+
+const system = fileURLToPath(new URL('stores/fragile.mjs', import.meta.url));
+await addFile('system', system);
+
+const schedule = [{ kind: 'kill', at: 1500 * MS, durationNs: 10 * MS, asked: { target: 'all', order: ['n1'] } }];
+const LOAD = { clients: 4, keys: 8, ratePerSecond: 50, timeMs: 2000, recoveryMs: 2000, valueBytes: 2000 };
+const simulate = (flaw: string) =>
+  simulateTrial(ownSpec({ seed: 1, world: 'simulator', system, schedule, ...LOAD, options: { flaw } }));
+
+it('a padded value has its size, hardly compresses, and is restored only if it is intact', () => {
+  const padded = padValue('k1', 7, 1001);
+  expect(padded).toHaveLength(1001);
+  expect(deflateSync(padded).length).toBeGreaterThan(700);
+  expect(restoreValue('k1', padded, 1001)).toBe(7);
+  const changed = [...padded].map((_, at) => `${padded.slice(0, at)}\0${padded.slice(at + 1)}`);
+  for (const damaged of [...changed, padded.slice(0, -1), `${padded}x`, padValue('k2', 7, 1001), 7, '', [padded]])
+    expect(restoreValue('k1', damaged, 1001)).toMatch(/damaged|cut off/);
+});
+
+it('a store that takes large values passes, and the history has small ones', async () => {
+  const { verdict, recording } = await simulate('none');
+  expect(verdict).toMatchObject({ outcome: 'pass', coverage: { valueBytes: 2000 } });
+  expect(recording.operations.filter(({ value, result }) => typeof (value ?? result) === 'string')).toEqual([]);
+});
+
+it.each(['parses', 'truncates', 'refuses', 'hangs', 'exits', 'overflows'])(
+  'a store that %s passes with plain values, and the pass says so',
+  async (flaw) => {
+    const { outcome, coverage } = (await simulate(flaw)).verdict;
+    expect({ outcome, valueBytes: coverage?.valueBytes }).toEqual({ outcome: 'pass', valueBytes: undefined });
+    expect(coverage?.allowedGaps?.join()).toContain('no large values (with 2000 bytes each');
+  },
+);
+
+it('a store that loses only large values in a crash is accused', async () => {
+  expect((await simulate('unsynced')).verdict).toMatchObject({ outcome: 'violation', coverage: { valueBytes: 2000 } });
+});
+
+it('a loss that needs no large values is still found', async () => {
+  expect((await simulate('forgets')).verdict.outcome).toBe('violation');
+});

@@ -1,0 +1,92 @@
+/**
+ * Keeps a simulated store from being blamed for large values, which it never promised to take. A padded trial that
+ * fails runs again with plain values if its preflight failed, or if a control fails too: the same changes, one at a
+ * time and without faults. A preflight alone is not enough. A store may fit one value but not eight, and may notice
+ * that only when it restarts.
+ */
+
+import { rmSync } from 'node:fs';
+import { endTimeOf } from '../../history/operation.ts';
+import { MS } from '../../history/time-units.ts';
+import { isCrashFault } from '../../nemesis/crash-point.ts';
+import { truncate } from '../../reports/wording.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
+import type { SimulatedTrial, SimulateOptions } from '../simulated.ts';
+import { type CompleteSpec, SCRIPT_CALLS_MAX } from '../spec/schema.ts';
+import { clientNodesOf, nodesOf, parseSpec } from '../spec/spec.ts';
+import { selectMainPhase } from '../verdict/figures.ts';
+import { paddedBytesOf } from './padding.ts';
+
+type Simulate = (spec: CompleteSpec, options: SimulateOptions) => Promise<SimulatedTrial>;
+
+/** How long the control's store is idle before its first change, and after its last. */
+const REST_NS = 2000 * MS;
+const STEP_MIN_NS = 20 * MS;
+
+/** The trace of the last failure whose control was clean. A failure runs several times while it is recorded. */
+let upheldTrace: string | undefined;
+
+export const withPlainValues = ({ valueBytes: _, ...spec }: CompleteSpec): CompleteSpec => spec;
+
+export async function simulateWithValueFallback(
+  spec: CompleteSpec,
+  options: SimulateOptions,
+  simulate: Simulate,
+): Promise<SimulatedTrial> {
+  // A script asks only about its own calls, as they are.
+  if (paddedBytesOf(spec) === undefined || spec.script !== undefined || options.debug) return simulate(spec, options);
+  const padded = await simulate(spec, { ...options, onPreflightError: undefined });
+  if (!['violation', 'broken'].includes(padded.verdict.outcome) || padded.traceHash === upheldTrace) return padded;
+  const { signal, inherited } = options;
+  const controlSpec = buildControlSpec(spec, padded);
+  const control =
+    controlSpec && (await simulate(controlSpec, { details: false, signal, ...(inherited && { inherited }) }));
+  const problem = describeProblem(control ?? padded);
+  if (problem === null) {
+    upheldTrace = padded.traceHash;
+    return padded;
+  }
+  if (options.nodeFiles) rmSync(options.nodeFiles, { recursive: true, force: true });
+  const plain = await simulate(withPlainValues(spec), options);
+  const { verdict } = plain;
+  if (verdict.coverage === undefined) return plain;
+  const noLargeValues = `with ${spec.valueBytes} bytes each, ${escapeToOneLine(truncate(problem, 160))}`;
+  const allowedGaps = [...(verdict.coverage.allowedGaps ?? []), `no large values (${noLargeValues})`];
+  return { ...plain, verdict: { ...verdict, coverage: { ...verdict.coverage, noLargeValues, allowedGaps } } };
+}
+
+/** Null if the trial did not get far enough to need a control. It ends with a restart if the trial had one. */
+function buildControlSpec(spec: CompleteSpec, { drive, recording, faults }: SimulatedTrial): CompleteSpec | null {
+  const acknowledged = recording.operations.filter(({ f, outcome }) => f === 'write' && outcome === 'ok');
+  if (drive?.firstMainIndex === undefined || acknowledged.length === 0) return null;
+  const nodes = clientNodesOf(spec);
+  const node = nodes.find((candidate) => candidate === acknowledged[0]?.node) ?? nodes[0];
+  const latencies = acknowledged.map((write) => endTimeOf(write) - write.invokedAt).sort((a, b) => a - b);
+  const stepNs = Math.max(STEP_MIN_NS, Math.round(2 * (latencies[latencies.length >> 1] ?? 0)));
+  const script = selectMainPhase(recording.operations, drive)
+    .filter((operation) => !isReadOnlyOperation(operation))
+    .slice(0, SCRIPT_CALLS_MAX)
+    .map(({ f, key, value }, position) => ({
+      at: REST_NS + position * stepNs,
+      client: 0,
+      node,
+      key,
+      ...(Array.isArray(value) ? { f: 'write', value: value[1] } : { f, value }),
+    }));
+  const asked = { target: 'all', order: nodesOf(spec) };
+  const kill = { kind: 'kill', at: script.length * stepNs + 2 * REST_NS, durationNs: STEP_MIN_NS, asked };
+  const schedule = faults.some(({ kind }) => isCrashFault(kind) || kind === 'chase') ? [kill] : [];
+  const plan = { script, schedule, faults: schedule.map(({ kind }) => kind), timeMs: REST_NS / MS };
+  return parseSpec({ ...spec, ...plan, operations: null, clientsAfterMs: null, simulation: undefined });
+}
+
+/** Null if the trial was clean, and all calls of its main phase succeeded. */
+function describeProblem({ verdict, recording, drive }: SimulatedTrial): string | null {
+  const { outcome, anomalies, reasons } = verdict;
+  const [anomaly] = anomalies;
+  if (anomaly !== undefined) return String(anomaly.facts.summary ?? anomaly.facts.reason ?? 'a read was wrong');
+  if (drive === null || !['pass', 'vacuous'].includes(outcome)) return reasons[0] ?? outcome;
+  const failed = selectMainPhase(recording.operations, drive).find((operation) => operation.outcome !== 'ok');
+  return failed === undefined ? null : `a ${failed.f} failed with "${failed.error}"`;
+}
