@@ -23,6 +23,7 @@ import { describePowerLoss, UNSEEN_CALLS_WARNING } from '../../reports/trial/sen
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
 import {
   describeMalformedAnswer,
+  describePadding,
   describeTrialVerdict,
   describeUndecidedKeys,
 } from '../../reports/trial/sentence/verdict.ts';
@@ -151,6 +152,7 @@ function listCaveats(data: TrialData): string[] {
       ...describeRefusedCalls(reasonsOf(verdict)),
       verdict.worlds?.text,
       ...describeMalformedAnswer(verdict),
+      ...describePadding(verdict),
       describePowerLoss(data).find((sentence) => sentence === UNSEEN_CALLS_WARNING),
     );
   return caveats.filter((caveat) => typeof caveat === 'string');

@@ -29,6 +29,7 @@ import {
   anomalyTitleOf,
   buildHeadedAnomaly,
   describeMalformedAnswer,
+  describePadding,
   describeUndecidedKeys,
 } from './sentence/verdict.ts';
 import { renderSystemAnomaly } from './system-anomaly.ts';
@@ -50,9 +51,11 @@ export function renderExplanation(context: SentenceContext): Markup | null {
     // For a file, these name the assumptions that the violation rests on.
     isImportedHistory(data.trial)
       ? data.verdict.reasons.map((note) => renderParagraph(`Note: ${note}`, 'meaning'))
-      : [...describeMalformedAnswer(data.verdict), ...describeUndecidedKeys(data.verdict)].map((note) =>
-          renderParagraph(note, 'meaning'),
-        ),
+      : [
+          ...describeMalformedAnswer(data.verdict),
+          ...describePadding(data.verdict),
+          ...describeUndecidedKeys(data.verdict),
+        ].map((note) => renderParagraph(note, 'meaning')),
     anomaly.core.length === 0 ? renderSystemAnomaly(data, anomaly) : renderProofSteps(data, anomaly, core),
     findSplitBrain(context).map((leader) => renderParagraph(describeMinorityLeader(leader, scale), 'meaning grave')),
     data.verdict.isolation === undefined ? renderConsistencyLevels(data) : null,

@@ -22,6 +22,8 @@ type Simulate = (spec: CompleteSpec, options: SimulateOptions) => Promise<Simula
 
 /** How long the control's store is idle before its first change, and after its last. */
 const REST_NS = 2000 * MS;
+/** After this long the kernel has written everything back, so a power cut is only a reboot. */
+const WRITEBACK_NS = 40_000 * MS;
 const STEP_MIN_NS = 20 * MS;
 
 /** The trace of the last failure whose control was clean. A failure runs several times while it is recorded. */
@@ -56,7 +58,7 @@ export async function simulateWithValueFallback(
   return { ...plain, verdict: { ...verdict, coverage: { ...verdict.coverage, noLargeValues, allowedGaps } } };
 }
 
-/** Null if the trial did not get far enough to need a control. It ends with a restart if the trial had one. */
+/** Null if the trial did not get far enough to need a control. It restarts and reboots nodes if the trial did. */
 function buildControlSpec(spec: CompleteSpec, { drive, recording, faults }: SimulatedTrial): CompleteSpec | null {
   const acknowledged = recording.operations.filter(({ f, outcome }) => f === 'write' && outcome === 'ok');
   if (drive?.firstMainIndex === undefined || acknowledged.length === 0) return null;
@@ -77,6 +79,8 @@ function buildControlSpec(spec: CompleteSpec, { drive, recording, faults }: Simu
   const asked = { target: 'all', order: nodesOf(spec) };
   const kill = { kind: 'kill', at: script.length * stepNs + 2 * REST_NS, durationNs: STEP_MIN_NS, asked };
   const schedule = faults.some(({ kind }) => isCrashFault(kind) || kind === 'chase') ? [kill] : [];
+  if (faults.some(({ kind }) => kind === 'power'))
+    schedule.push({ ...kill, kind: 'power', at: kill.at + WRITEBACK_NS });
   const plan = { script, schedule, faults: schedule.map(({ kind }) => kind), timeMs: REST_NS / MS };
   return parseSpec({ ...spec, ...plan, operations: null, clientsAfterMs: null, simulation: undefined });
 }
