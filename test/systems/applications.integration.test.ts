@@ -3,7 +3,7 @@
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
-import { lacks } from '../needs.ts';
+import { lacks, lacksPtrace } from '../needs.ts';
 import { CHECKOUT, inProcessShellIn, projectWith } from '../project/projects.ts';
 
 function runner(name: string, spec: object) {
@@ -62,3 +62,15 @@ it.skipIf(lacks('redis-server'))(
     expect(await run('servers=forgetful', 1)).toContain('Lease held twice');
   },
 );
+
+it.skipIf(await lacksPtrace())("a kill within the embedded library's own checkpoint loses its log", async () => {
+  const point = { call: 'rename', when: 'before', limitNs: 2e9 };
+  const schedule = [{ kind: 'kill', at: 59e9, durationNs: 1e8, asked: { target: 'one', order: ['n1'], point } }];
+  const load = { timeMs: 62_000, clients: 2, ratePerSecond: 0.5 };
+  const spec = JSON.stringify({ seed: 1, world: 'simulator', ...load, schedule });
+  const ordeal = inProcessShellIn(projectWith({ 'spec.json': spec }));
+  const run = 'run --quiet --system ./embedded.mjs --spec spec.json';
+  expect(await ordeal('init --example embedded', 0)).toContain('--set checkpoint=unsafe');
+  expect(await ordeal(`${run} --set checkpoint=unsafe`, 1)).toContain('Acknowledged write lost');
+  await ordeal(run, 0);
+});

@@ -12,7 +12,7 @@ import { SCHEMA_FILE } from './templates.ts';
 const TOY_STORE = 'store.mjs';
 const STORES = ['nats', 'mongodb', 'galera'];
 /** Each has a folder, with a system file of its own name. */
-const APPLICATIONS = ['shop', 'bullmq', 'redlock'];
+const APPLICATIONS = ['shop', 'bullmq', 'redlock', 'embedded'];
 /** Each has a folder, with a YAML file of its own name. */
 const YAML_SYSTEMS = ['zookeeper', 'etcd', 'patroni'];
 export const EXAMPLES = [...STORES, ...YAML_SYSTEMS, ...APPLICATIONS];
