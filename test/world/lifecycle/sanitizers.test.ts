@@ -56,6 +56,8 @@ it.each([
     ['undefined behavior at a-2.pb.cc:1:2'],
     ['', 'at 30...', '9%', 'n:', '.', '[1]../'].map((text) => `${text}a-2.pb.cc:1:2: runtime error: x`).join('\n'),
   ],
+  [['undefined behavior at gram.y:7:3'], 'gram.y:7:3: runtime error: division by zero'],
+  [['undefined behavior at ops.def:7:3'], "ops.def:7:3: runtime error: index 4 out of bounds for type 'int [4]'"],
   [[], 'panic: runtime error: index out of range\nrule.lua:1:2: runtime error: nil'],
   [[], 'FATAL: ThreadSanitizer: unexpected memory mapping\n==7==ERROR: AddressSanitizer: out of memory: 9'],
 ])('the output has the reports %j', async (names, output) => {

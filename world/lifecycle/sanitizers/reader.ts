@@ -36,9 +36,14 @@ const REPORT_LINES_MAX = 1000;
 const POSSIBLE_HEADING = /Sanitizer: |DATA RACE|runtime error: /;
 const TSAN_HEADING = /WARNING: (ThreadSanitizer): ([^(]+) (?:\(.*\) )?\(pid=\d+\)$/;
 const ERROR_HEADING = /==ERROR: ((?:Address|Thread|UndefinedBehavior)Sanitizer): (?:attempting )?([\w-]+)/;
-/** Interpreters print runtime errors in the same form, so the file must be C or C++. */
-const UBSAN_HEADING =
-  /(\S+\.(?:[ch](?:c|h|pp|xx|\+\+)?|in[cl]|ipp|tcc):\d+(?::\d+)?|\/c\+\+\/\S+:\d+|<unknown>): runtime error: (.*)/i;
+const UBSAN_HEADING = /(\S+:\d+|<unknown>): runtime error: (.*)/;
+/**
+ * Interpreters print runtime errors in the same form, so the file must be C or C++, or the message one of UBSan's own.
+ * Generated code can name any file, such as its grammar.
+ */
+const C_SOURCE = /\.(?:[ch](?:c|h|pp|xx|\+\+)?|in[cl]|ipp|tcc|yy?|ll?|[yl]pp|rl):\d[\d:]*$|\/c\+\+\/|^<unknown>$/i;
+const UBSAN_MESSAGE =
+  /(?:represented in|out of bounds for|valid value for|-bit|(?:pointer|object|representable values) of) type '|misaligned address 0x|^shift exponent -\d|^left shift of negative value|declared to never be null/;
 /** UBSan starts no new line, so the file's name may follow the program's own output, as in "loading 12...". */
 const UNFINISHED_LINE = /^(?:.*(?:\.\.|[^\p{L}\w.+-]))?[.-]*(?=[\p{L}\w][\p{L}\w.+-]*\.[\w+]+:\d)/u;
 /** The machine's limit is no mistake of the program. */
@@ -116,7 +121,7 @@ function parseHeading(line: string): Heading | null {
   const [, tool, kind = ''] = TSAN_HEADING.exec(line) ?? ERROR_HEADING.exec(line) ?? [];
   if (tool !== undefined) return OUT_OF_MEMORY.test(line) ? null : { tool, kind };
   const [, source, message = ''] = UBSAN_HEADING.exec(line) ?? [];
-  if (source === undefined) return null;
+  if (source === undefined || !(C_SOURCE.test(source) || UBSAN_MESSAGE.test(message))) return null;
   return {
     tool: 'UBSan',
     kind: 'undefined behavior',
