@@ -14,6 +14,7 @@
 
 /* RWF_HIPRI, RWF_DSYNC, RWF_SYNC, RWF_NOWAIT and RWF_APPEND. */
 #define KNOWN_FLAGS 0x1f
+#define SECTOR_BYTES 512
 
 enum operation { UNSUPPORTED, READ, WRITE, SYNC };
 
@@ -24,7 +25,7 @@ struct aio_request {
   uint64_t iocb_address;
   struct iocb iocb;
   enum operation operation;
-  bool is_asynchronous;
+  bool is_asynchronous, is_misaligned;
   /* Duplicates, because the program may close its descriptors meanwhile. `eventfd` may be -1. */
   int file, eventfd;
   /* The program's buffers, and ours. The data of a write is copied at once, so that it can outlast its process. */
@@ -91,6 +92,20 @@ static struct held_write write_of(const struct aio_request *request) {
                              request->buffers.length};
 }
 
+/* The real files may be in memory, which takes any direct transfer. A read beyond the end does not reach the drive. */
+static bool is_misaligned(const struct aio_request *request) {
+  struct stat status;
+  off_t offset = request->iocb.aio_offset;
+  if (request->operation == READ && fstat(request->file, &status) == 0 && offset >= status.st_size) return false;
+  return request->buffers.length > 0 && (offset % SECTOR_BYTES != 0 || request->buffers.length % SECTOR_BYTES != 0);
+}
+
+static bool copy_write_data(pid_t tid, const struct aio_request *request) {
+  const struct buffers *buffers = &request->buffers;
+  struct iovec local = {request->data, buffers->length};
+  return process_vm_readv(tid, &local, 1, buffers->parts, buffers->count, 0) == (ssize_t)buffers->length;
+}
+
 /* Parks the thread if the request must wait for the disk. A write whose buffers cannot be read keeps no data. */
 static void begin_request(struct thread *thread, struct aio_request *request) {
   char path[PATH_MAX];
@@ -99,12 +114,10 @@ static void begin_request(struct thread *thread, struct aio_request *request) {
     if (find_path_by_fd(request->file, path)) begin_sync(thread, DISK_SYNCING, path, inode);
     return;
   }
-  const struct buffers *buffers = &request->buffers;
-  request->data = allocate_aligned(buffers->length);
+  if (request->is_misaligned) return;
+  request->data = allocate_aligned(request->buffers.length);
   if (request->operation == READ) return;
-  struct iovec local = {request->data, buffers->length};
-  if (process_vm_readv(thread->tid, &local, 1, buffers->parts, buffers->count, 0) == (ssize_t)buffers->length)
-    begin_held_write(thread, write_of(request));
+  if (copy_write_data(thread->tid, request)) begin_held_write(thread, write_of(request));
   else {
     free(request->data);
     request->data = NULL;
@@ -146,6 +159,7 @@ long submit_request(struct thread *thread, struct aio_context *context, uint64_t
   // Appends must keep their order.
   int flags = apply_write_flags(fcntl(draft.file, F_GETFL), iocb->aio_rw_flags);
   draft.is_asynchronous = draft.operation == SYNC || (flags & (O_DIRECT | O_APPEND)) == O_DIRECT;
+  draft.is_misaligned = draft.is_asynchronous && is_misaligned(&draft);
 
   struct aio_request *request = memcpy(xrealloc(NULL, sizeof draft), &draft, sizeof draft);
   context->used++;
@@ -169,7 +183,8 @@ static long finish_read(const struct aio_request *request) {
 static void finish_request(struct aio_request *request) {
   struct thread *worker = &request->worker;
   char path[PATH_MAX];
-  if (request->operation == READ) answer_call(worker, finish_read(request));
+  if (request->is_misaligned) answer_call(worker, -EINVAL);
+  else if (request->operation == READ) answer_call(worker, finish_read(request));
   else if (request->operation == WRITE && request->data == NULL) answer_call(worker, -EFAULT);
   else if (request->operation == WRITE) finish_held_write(worker, write_of(request));
   else if (!find_path_by_fd(request->file, path)) answer_call(worker, 0);
@@ -202,9 +217,13 @@ static void remove_request(struct thread **link) {
 int64_t complete_aio_requests(void) {
   for (struct thread *worker; (worker = program->aio_workers) != NULL && !is_halted_at_crash_point();) {
     if (worker->deadline > now()) return worker->deadline;
-    finish_request(request_of(worker));
+    struct aio_request *request = request_of(worker);
+    // A drive reads the program's memory as late as this, so a buffer that is reused too early changes the write.
+    if (request->is_asynchronous && request->operation == WRITE && request->data != NULL)
+      copy_write_data(worker->tid, request);
+    finish_request(request);
     if (worker->state != DEAD) break;
-    post_event(request_of(worker));
+    post_event(request);
     remove_request(&program->aio_workers);
   }
   return NEVER;

@@ -23,6 +23,16 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('copies and AIO on a 
     expect(machine.read('f')).toBe('new');
   });
 
+  it.skipIf(lacks('direct-writes'))(
+    'a direct write needs whole sectors, and its buffer until it completes',
+    async () => {
+      const machine = await createMachine();
+      expect(machine.run(`${SETUP}; f = opened('f', O_DIRECT); aio.write(f, b'a', 0); aio.wait()`)).toBe('EINVAL');
+      machine.run("aio.write(f, b'a' * 4096, 0); aio.page[:6] = b'reused'; aio.wait()");
+      expect(machine.read('f')).toBe('reused'.padEnd(4096, 'a'));
+    },
+  );
+
   it('a request with RWF_DSYNC fails with its sync, and reaches a crash point', async () => {
     const machine = await createMachine();
     machine.run(SETUP);

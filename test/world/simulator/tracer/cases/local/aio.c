@@ -3,6 +3,8 @@
 #include "../cases.h"
 
 #include <linux/aio_abi.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
 
 static aio_context_t context;
 static struct io_event events[4];
@@ -65,6 +67,25 @@ CASE(aio_signals_its_eventfd_and_outlasts_its_descriptor) {
   SHOW(submit(request(IOCB_CMD_FSYNC, NULL, 0, 0)));
   SHOW(syscall(SYS_io_destroy, context));
   puts(block);
+}
+
+CASE(direct_aio_takes_only_whole_sectors) {
+  static _Alignas(4096) char block[4096];
+  set_up();
+  SHOW(write(file, block, sizeof block));
+  struct statfs system;
+  // Other file systems may accept these requests. The simulator poses as ext4.
+  bool is_strict = fstatfs(file, &system) == 0 && system.f_type == EXT4_SUPER_MAGIC && !fcntl(file, F_SETFL, O_DIRECT);
+  struct iocb misaligned[] = {request(IOCB_CMD_PWRITE, block, 100, 0), request(IOCB_CMD_PWRITE, block, 512, 100),
+                              request(IOCB_CMD_PREAD, block, 100, 0)};
+  for (int i = 0; i < COUNT_OF(misaligned); i++) {
+    SHOW(submit(misaligned[i]));
+    SHOW(syscall(SYS_io_getevents, context, 1L, 1L, events, NULL));
+    SHOW(!is_strict || events[0].res == -EINVAL);
+  }
+  SHOW(submit(request(IOCB_CMD_PREAD, block, 100, 5000)));
+  SHOW(syscall(SYS_io_getevents, context, 1L, 1L, events, NULL));
+  SHOW(!is_strict || events[0].res == 0);
 }
 
 CASE(a_wait_for_aio_ends_by_a_completion_or_a_signal) {
