@@ -33,6 +33,8 @@ export interface NemesisObserver {
   healing?(index: number): void;
   /** Asks clients for a burst of operations. Called `rushNs` before a fault whose schedule entry sets that field. */
   rush?(index: number, rushNs: number): void;
+  /** Returns the entry of the schedule as it should begin now, with its crash sites named. */
+  aim?(index: number): ScheduledFault | undefined;
 }
 
 export interface Nemesis {
@@ -174,7 +176,7 @@ export function startNemesis(
       }
       stepDone();
     };
-    const { asked, pinned } = aimPairedFault(context, planned, firstTargets.get(index - 1));
+    const { asked, pinned } = aimPairedFault(context, observer.aim?.(index) ?? planned, firstTargets.get(index - 1));
     const begin: Fault['begin'] = (cluster, params, done) =>
       wrapWithWitness(definition, world.witness)(pinned ? { ...cluster, pinned } : cluster, params, done);
     if (canRetarget(context, definition, planned)) beginOnUsedLinks(context, definition, planned, onBegun);
@@ -266,6 +268,8 @@ export function startNemesis(
       for (const cancel of cancels) cancel();
       pendingSteps++;
       onStopped = () => restoreCluster(context, done);
+      // A wait for a crash site may have minutes left.
+      world.crashPoints?.disarm();
       for (const index of [...activeFaults.keys()]) healFault(index);
       stepDone();
     },

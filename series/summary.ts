@@ -8,6 +8,7 @@ import { namesOfFault } from '../history/fault-names.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { Fingerprint } from '../history/store/nightly-run.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
+import type { CrashSiteResult } from '../nemesis/crash-sites/chooser.ts';
 import { listProvedChaseFaults } from '../nemesis/faults/chase/chase.ts';
 import { describeFaultDifferences, listIneffectiveKinds } from '../nemesis/rerun/differences.ts';
 import type { ScheduledFault } from '../nemesis/scheduling/schedule.ts';
@@ -52,7 +53,7 @@ export interface TrialSummary {
   readonly world: WorldKind;
   /** The runner sets this. A trial that comes from a queue has none, which means 'seed'. */
   readonly purpose?: Purpose;
-  /** The runner adds this to a violation, except in a hunt, where the spec can be rebuilt from the seed. */
+  /** The runner adds this to a violation, except in a hunt whose specs can be rebuilt from their seeds. */
   readonly spec?: CompleteSpec;
   readonly outcome: TrialOutcome;
   /** The check and the kind of the first anomaly. Null unless the outcome is a violation. */
@@ -85,6 +86,8 @@ export interface TrialSummary {
   readonly marks: { readonly [name: string]: number };
   /** The workload, and the kinds of fault that took effect. */
   readonly tested: readonly string[];
+  /** Set for an unrecorded trial of simulated servers. */
+  readonly crashSites?: CrashSiteResult | undefined;
   /** The pairs of faults that took effect, if any. */
   readonly pairs?: readonly string[] | undefined;
   /** Set if the faults of a rerun differed from those of the recorded trial: a sentence for each. */

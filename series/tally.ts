@@ -14,6 +14,7 @@ import { isAlsoVacuous } from '../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../world/traits.ts';
 import { CoverageGaps } from './coverage-gaps.ts';
 import { whyInconclusive } from './evidence.ts';
+import { learnFromTrial, NOTHING_LEARNED } from './hunt/servers/learning.ts';
 import { effectOf, purposeOf } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 
@@ -95,6 +96,8 @@ export class Tally {
   /** In a hunt on processes: the time before its first seed, and what a trial needs to start, recover and be judged. */
   planningMs: number | undefined;
   overheadMs = 0;
+  /** In a hunt of simulated servers: what its trials have shown of the store. */
+  learned = NOTHING_LEARNED;
   readonly gaps = new CoverageGaps();
   /** The simulated seeds that were vacuous because too little succeeded. */
   #unservedSeeds = 0;
@@ -150,6 +153,7 @@ export class Tally {
   #count(trial: TrialSummary): void {
     const { outcome, reasons } = trial;
     this.trials++;
+    this.learned = learnFromTrial(this.learned, trial);
     this.highestSeed = Math.max(this.highestSeed, trial.seed);
     if (traitsOf(trial).hasRealTime) this.onProcesses++;
     this.outcomes[outcome]++;

@@ -221,7 +221,11 @@ export interface Power {
 
 /** A moment between two system calls of a node: just before or after its `count`-th such call from now, from 1. */
 export type CrashPoint = {
-  readonly call: 'sync' | 'rename' | 'send';
+  readonly call: 'sync' | 'rename' | 'send' | 'site';
+  /** For 'site': counts the calls at any of these crash sites (crash-sites.ts). */
+  readonly sites?: readonly string[] | undefined;
+  /** Counts from the node's next start, and only until it has recovered. */
+  readonly inRecovery?: boolean;
   readonly when: 'before' | 'after';
   readonly count: number;
   /** Counts only sends to clients, or only those to other nodes. */
@@ -232,7 +236,9 @@ export type CrashPoint = {
 
 /** Where a node has halted. Paths are relative to its folder. */
 export type CrashLocation = {
-  /** The file that is synced, or the new name in a rename. */
+  /** Which of the point's sites it reached. */
+  readonly site?: string;
+  /** The file of the call, or the new name in a rename. */
   readonly file?: string;
   /** The receiver of a send: a node, or "clients". */
   readonly peer?: string;
@@ -248,6 +254,11 @@ export interface CrashPoints {
    * come there within `limitNs`, has gone down, or is armed already.
    */
   readonly arm: (node: NodeId, point: CrashPoint, limitNs: number, done: Done<CrashLocation | null>) => void;
+  /** Ends the waits for this point on all nodes, or without one, all waits for sites. Their `done` gets null. */
+  readonly disarm: (point?: CrashPoint) => void;
+  readonly isAwaitingSite: () => boolean;
+  /** From now on, reports each call at a crash site, with how long the node had run without one at that site. */
+  readonly watchSites: (onCall: (node: NodeId, site: string, gapNs: number) => void) => void;
 }
 
 /**

@@ -13,10 +13,16 @@ import { pluralize, truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
-import { formatHuntCommand, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
+import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/hunt/keep-finds.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
+import {
+  computeSiteCoverage,
+  describeSiteCoverage,
+  listSites,
+  ONLY_APPENDS_WARNING,
+} from '../../series/hunt/servers/site-coverage.ts';
 import { findOmissions } from '../../series/hunt/untested.ts';
 import { describeNotSimulated, HARDLY_SERVED_MESSAGE, type HuntParts, huntPartOf } from '../../series/hunt/worlds.ts';
 import { formatTrialName, purposeOf } from '../../series/purposes.ts';
@@ -28,7 +34,7 @@ import { plantedBugs } from '../../trial/spec/choices.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { describeReduction, describeSizeBriefly, linkToTrial } from '../output/failures.ts';
-import { formatResult, type Result, type Row } from '../output/result.ts';
+import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
 import { validityOf } from '../run/output.ts';
 import { explainHuntGaps, listHuntGaps, listPairRows, listVacuousCauses } from './coverage.ts';
 
@@ -123,18 +129,25 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
   // Coverage is meaningless if the hunt stopped at its first failure, or if nothing passed.
   const hasRunToEnd = (finds.length === 0 || flags.keepGoing) && !tally.gaveUp;
   const hasCoverage = hasRunToEnd && tally.outcomes.pass > 0;
+  const sites = computeSiteCoverage(main, tally);
   return formatResult(
     {
       headline: appendTestedSystem(`${outcomeOf(result).toUpperCase()}  ${totals}.`, describeTestedSystem(main.hunted)),
       failures: [...listFinds(result, flags), ...listBrokenOrUnknown(result, flags)],
       notes: [
         ...(tally.outcome === 'vacuous' ? listVacuousCauses(tally).slice(0, 1) : []),
+        ['sites', hasCoverage && sites && describeSiteCoverage(sites)],
+        ['warning', hasCoverage && sites?.onlyAppends && ONLY_APPENDS_WARNING],
         ['note', unsimulated && describeNotSimulated(unsimulated)],
         ['note', tally.peersConnected === false ? NO_PEER_CONNECTED : tally.independentNodes && INDEPENDENT_NODES],
         ['hint', suggestRemedy(result, flags)],
       ],
       gaps: hasCoverage ? listHuntGaps(main, tally) : [],
-      details: [...(hasRunToEnd ? explainHuntGaps(main, tally) : []), ...listSeedDetails(result, flags)],
+      details: [
+        ...(hasRunToEnd ? explainHuntGaps(main, tally) : []),
+        ...listSeedDetails(result, flags),
+        ...labelRows('site', sites ? listSites(sites) : []),
+      ],
       next: [['next', (hasRunToEnd || flags.verbose) && next?.command]],
     },
     flags,
@@ -227,12 +240,12 @@ function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, fl
 function formatSeedCommand(
   { seed }: Pick<TrialSummary, 'seed'>,
   hunt: Hunt,
-  { config, network, store }: HuntFlags,
+  { config, network, store, seed: firstSeed }: HuntFlags,
 ): string {
   const extraArgs = Object.entries({ '--config': config, '--network': network }).flatMap(([flag, value]) =>
     value ? [flag, value] : [],
   );
-  return formatHuntCommand(hunt, seed, 1, ...extraArgs, ...buildStoreArgs(store));
+  return formatSeedRerun(hunt, firstSeed, seed, ...extraArgs, ...buildStoreArgs(store));
 }
 
 function formatReproCommand(trial: string, { store }: HuntFlags): string {
@@ -330,6 +343,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     ...findOmissions(main, tally),
     classics: computeStandardCoverage(main, tally),
+    crashSites: computeSiteCoverage(main, tally),
     pairs: Object.fromEntries(tally.pairs),
     silentNodes: tally.gaps.shared.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,

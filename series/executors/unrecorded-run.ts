@@ -29,13 +29,14 @@ export async function simulateUnrecorded(
 ): Promise<TrialSummary> {
   const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal, onPreflightError });
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
-  const { performed = [], mainBeganAt: clientsBeganAt = 0, elections } = simulated.drive ?? {};
+  const { performed = [], mainBeganAt: clientsBeganAt = 0, elections, crashSites } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
   const { loadedFiles, hasOnlyRecordedVariables } = simulated;
   const { verdict, recording } = simulated;
   return {
     ...summarizeTrial(spec, simulated),
     ...(verdict.outcome === 'violation' && { answersDigest: digestAnswers(recording.operations) }),
+    ...(crashSites && { crashSites }),
     ...(shrinksToScript(spec) && { frozen: freezeRun(spec, simulated) }),
     ...(examines && { fingerprints: listAllFingerprints(spec, verdict, recording.operations) }),
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),

@@ -1,6 +1,7 @@
 /**
  * Defines a hunt: a search for violations through many short, varied trials. A `Hunt` is plain data that maps each seed
- * to the spec of one trial, so a worker on another machine derives the same trial from the same seed.
+ * to the spec of one trial, so a worker on another machine derives the same trial from the same seed. For
+ * simulated servers, the spec also depends on what earlier trials have shown (servers/learning.ts).
  *
  * Three terms, from general to specific:
  * - A plan is made once for a hunt. It lists what the seeds may choose from, such as faults and workloads.
@@ -20,6 +21,7 @@ import { buildProcessSpec } from './processes/scenario.ts';
 import { programPlanSchema } from './programs/plan.ts';
 import { buildProgramSpec } from './programs/scenario.ts';
 import { buildScenarioSpec } from './scenario-spec.ts';
+import { countSeedsToLearnFrom, NOTHING_LEARNED } from './servers/learning.ts';
 import { buildServerSpec } from './servers/scenario.ts';
 import type { HuntTarget } from './target.ts';
 import { chooseHostedWorkloads } from './workloads.ts';
@@ -54,7 +56,7 @@ export const createHostedHunt = (target: HuntTarget, bugs: readonly string[], ti
   timeMs,
 });
 
-export function buildSeedSpec(seed: number, hunt: Hunt): CompleteSpec {
+export function buildSeedSpec(seed: number, hunt: Hunt, learned = NOTHING_LEARNED): CompleteSpec {
   switch (hunt.kind) {
     case 'hosted':
       return buildScenarioSpec(seed, hunt);
@@ -62,7 +64,7 @@ export function buildSeedSpec(seed: number, hunt: Hunt): CompleteSpec {
       return buildProgramSpec(seed, hunt.hunted, hunt.plan, hunt.timeMs);
     case 'servers':
       // An expected failure must not end a trial that may hold another.
-      return { ...buildServerSpec(seed, hunt), ...(hunt.examines && { stopsEarly: false }) };
+      return { ...buildServerSpec(seed, hunt, learned), ...(hunt.examines && { stopsEarly: false }) };
     case 'processes':
       return buildProcessSpec(seed, hunt.hunted, hunt.plan, hunt.bugs);
   }
@@ -99,6 +101,13 @@ export function formatHuntCommand(hunt: Hunt, from: number, seeds: number, ...ex
   const { hunted: target, world, bugs } = hunt;
   const flags = formatFlags({ system: DEFAULT_SYSTEM, ...target, world, ...timeFieldsOf(hunt), bugs: [...bugs] });
   return ordealCommand('hunt', ...flags, '--seed', from, '--seeds', seeds, ...extraArgs);
+}
+
+/** The command that tries one seed again. A seed of simulated servers needs those before it, from which it learned. */
+export function formatSeedRerun(hunt: Hunt, firstSeed: number, seed: number, ...extraArgs: readonly string[]): string {
+  return hunt.kind === 'servers' && countSeedsToLearnFrom(seed - firstSeed) > 0
+    ? formatHuntCommand(hunt, firstSeed, seed - firstSeed + 1, '--keep-going', ...extraArgs)
+    : formatHuntCommand(hunt, seed, 1, ...extraArgs);
 }
 
 function timeFieldsOf(hunt: Hunt): SpecFields {

@@ -11,10 +11,13 @@ import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import type { JobExecutor } from '../series.ts';
 import { buildSeedSpec, type Hunt } from './hunt.ts';
+import type { Learned } from './servers/learning.ts';
 
 export interface SeedBatch {
   readonly from: number;
   readonly count: number;
+  /** Set for simulated servers, whose trials depend on it. */
+  readonly learned?: Learned | undefined;
 }
 
 export interface SeedExecutor extends JobExecutor<SeedBatch> {
@@ -39,8 +42,8 @@ export function createLocalExecutor(hunt: Hunt, runner: Runner, limitMs?: () => 
     startMs: runner.startMs,
     hasDeadline: !hasRealTime && limitMs !== undefined,
     capacity: () => runner.capacity(world),
-    async run({ from: seed }, signals) {
-      const spec = buildSeedSpec(seed, hunt);
+    async run({ from: seed, learned }, signals) {
+      const spec = buildSeedSpec(seed, hunt, learned);
       const settings = hasRealTime
         ? { failFast: spec.timeMs + (spec.overtimeMs ?? 0) >= LIVE_CHECK_MIN_MS }
         : { limitMs: limitMs?.() };

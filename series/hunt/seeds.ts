@@ -12,10 +12,11 @@ import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { withCutoff } from './budget.ts';
-import { buildSeedSpec, formatHuntCommand, type Hunt, slowPlanOf } from './hunt.ts';
+import { buildSeedSpec, formatHuntCommand, formatSeedRerun, type Hunt, slowPlanOf } from './hunt.ts';
 import { SeedOrder } from './processes/seed-order.ts';
 import { estimateMainPhaseMs } from './processes/trial-length.ts';
 import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
+import { withLearning } from './servers/learning.ts';
 
 export interface HuntLimits
   extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless'> {
@@ -39,7 +40,8 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
     : { jobs: generateBatches(from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
   const isFirstPart = tally.trials === 0;
   const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
-  const limited = cutoff === undefined ? executor : applyCutoff(cutoff, hunt, executor, tally);
+  const learning = hunt.kind === 'servers' ? withLearning(withNamedSites(hunt, executor), tally.learned) : executor;
+  const limited = cutoff === undefined ? learning : applyCutoff(cutoff, hunt, learning, limits);
   // A short budget may skip the lowest seeds.
   let firstSeed: number | undefined;
   const run: SeedExecutor['run'] = (seeds, signals) => {
@@ -59,6 +61,19 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
 
 function* generateBatches(from: number, end: number, size: number): Generator<SeedBatch> {
   for (let seed = from; seed < end; seed += size) yield { from: seed, count: Math.min(size, end - seed) };
+}
+
+/** Gives each trial that did not pass a spec that names its crash sites, and so needs nothing that the hunt learned. */
+function withNamedSites(hunt: Hunt, executor: JobExecutor<SeedBatch>): JobExecutor<SeedBatch> {
+  const addSpec = (trial: TrialSummary, { learned }: SeedBatch): TrialSummary => {
+    if (!isCounted(trial) || trial.outcome === 'pass') return trial;
+    const { crashCounts: _, ...spec } = buildSeedSpec(trial.seed, hunt, learned);
+    return { ...trial, spec: { ...spec, schedule: (trial.crashSites ?? spec).schedule } };
+  };
+  return {
+    capacity: () => executor.capacity(),
+    run: async (seeds, signals) => (await executor.run(seeds, signals)).map((trial) => addSpec(trial, seeds)),
+  };
 }
 
 /** Yields seeds in the order that `SeedOrder` chooses, and wraps the executor to report each result back to it. */
@@ -84,7 +99,7 @@ function applyCutoff(
   cutoff: AbortSignal,
   hunt: Hunt,
   executor: JobExecutor<SeedBatch>,
-  tally: Tally,
+  { tally, from: firstSeed }: HuntLimits,
 ): JobExecutor<SeedBatch> {
   const { hasRealTime } = traitsOf(hunt);
   const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
@@ -93,7 +108,8 @@ function applyCutoff(
     plannedMs: ({ from }) => (slowPlanOf(hunt) ? estimateMainPhaseMs(buildSeedSpec(from, hunt), tally.overheadMs) : 0),
     onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, offset) => from + offset)),
     overdue({ from, count }, seconds) {
-      const reason = because(code, { seconds, command: formatHuntCommand(hunt, from, count) });
+      const command = count === 1 ? formatSeedRerun(hunt, firstSeed, from) : formatHuntCommand(hunt, from, count);
+      const reason = because(code, { seconds, command });
       return summarizeWithoutVerdict({ seed: from, world: hunt.world }, 'unknown', reason);
     },
   });

@@ -10,6 +10,8 @@ import { because } from '../../history/reasons/reason.ts';
 import { reasonSchema } from '../../history/reasons/schema.ts';
 import { fingerprintSchema } from '../../history/store/nightly-run.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
+import { crashCountsSchema } from '../../nemesis/crash-sites/counts.ts';
+import { scheduledFaultSchema } from '../../nemesis/scheduling/schedule.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -24,6 +26,7 @@ import { WORLD_KINDS } from '../../world/traits.ts';
 import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
 import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/seed-executor.ts';
+import { learnedSchema, NOTHING_LEARNED } from '../hunt/servers/learning.ts';
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -67,6 +70,7 @@ export const huntWorkSchema = z.object({
 export const batchJobSchema = z.strictObject({
   from: countSchema.max(SEED_MAX),
   count: countSchema.min(1).max(SEEDS_PER_BATCH),
+  learned: learnedSchema.optional(),
 });
 
 const summarySchema = z.object({
@@ -86,6 +90,7 @@ const summarySchema = z.object({
   answersDigest: nameSchema.optional(),
   marks: z.record(nameSchema, countSchema),
   tested: z.array(nameSchema),
+  crashSites: z.object({ counts: crashCountsSchema, schedule: z.array(scheduledFaultSchema) }).optional(),
   pairs: z.array(nameSchema).optional(),
   gaps: z.object({ uncovered: z.array(z.string()), allowed: z.array(z.string()) }).optional(),
   methods: z.object({ offered: z.array(nameSchema), succeeded: z.array(nameSchema) }).optional(),
@@ -206,16 +211,19 @@ export function acceptHunt(
 /** Runs the seeds in sequence, because the worker already takes as many jobs at once as its machine can handle. */
 export async function runBatch(
   hunt: Hunt,
-  { from, count: seedsMax }: SeedBatch,
+  { from, count: seedsMax, learned = NOTHING_LEARNED }: SeedBatch,
   runner: Runner,
   signal: AbortSignal,
   stopAtFind = true,
 ): Promise<TrialSummary[]> {
   const trials: TrialSummary[] = [];
-  const onTrial = (trial: TrialSummary): void => void trials.push({ ...trial, bundle: dropIfTooLarge(trial.bundle) });
+  const onTrial = ({ spec: _, ...trial }: TrialSummary): void =>
+    void trials.push({ ...trial, bundle: dropIfTooLarge(trial.bundle) });
   const createExecutor = (): SeedExecutor => ({ ...createLocalExecutor(hunt, runner), capacity: () => 1 });
   // Only the sender sees all seeds, so only it may give up.
   const limits = { from, seedsMax, signal, keepGoing: !stopAtFind, isHopeless: undefined };
-  await runHunt({ main: hunt }, { ...limits, tally: new Tally(), createExecutor, onTrial });
+  const tally = new Tally();
+  tally.learned = learned;
+  await runHunt({ main: hunt }, { ...limits, tally, createExecutor, onTrial });
   return trials;
 }

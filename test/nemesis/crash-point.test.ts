@@ -1,6 +1,4 @@
 import { expect, it } from 'vitest';
-import { crashPointSchema, drawCrashPoint } from '../../nemesis/crash-point.ts';
-import { draws } from '../../seed/draw.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
@@ -12,17 +10,14 @@ function specOf(fault: object, fields: object = {}) {
   return parseSpec({ seed: 1, world: 'simulator', nodes: 3, timeMs: 4000, ...load, schedule, ...fields });
 }
 
-it('drawn points are valid, and lie on both sides of each call', () => {
-  const points = Array.from({ length: 200 }, (_, which) =>
-    crashPointSchema.parse(drawCrashPoint(draws(1, 'test'), which, { kind: 'kill', asked: all })),
-  );
-  expect(new Set(points.map(({ call, when }) => `${when} ${call}`)).size).toBe(6);
-});
-
 it('a mistake in a point is refused by its place', () => {
   const withPoint = (point: object) => () => specOf({ asked: { ...all, point } });
   expect(withPoint({ call: 'fsync', when: 'after' })).toThrow('schedule.0.asked.point.call');
   expect(withPoint({ call: 'sync', when: 'after', to: 'clients' })).toThrow('only a send');
+  expect(withPoint({ call: 'sync' })).toThrow('point.when');
+  expect(withPoint({ when: 'after' })).toThrow('exactly one of');
+  expect(withPoint({ sites: ['fsync log'], when: 'after' })).toThrow('not the name of a crash site');
+  expect(withPoint({ sites: ['sync log', 'sync log in recovery'], when: 'after' })).toThrow('all or none');
 });
 
 it('a world without crash points makes it a plain kill', async () => {

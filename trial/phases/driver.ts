@@ -13,6 +13,7 @@
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
+import type { CrashSiteResult } from '../../nemesis/crash-sites/chooser.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
 import type { ElectionTiming, RunningSystem } from '../../systems/running-system.ts';
@@ -83,6 +84,7 @@ export interface DriveResult {
   readonly firstMainIndex?: number;
   /** When each scheduled fault began to heal, by its index. */
   readonly healTimes?: ReadonlyMap<number, number>;
+  readonly crashSites?: CrashSiteResult;
   /** When the last heal had taken effect. */
   readonly healedAt: number;
   /** How long after healing the system served again. Null if it did not. */
@@ -360,6 +362,7 @@ export class Driver {
     if (system.traffic !== undefined) this.#result.stalledShare = system.traffic.stalledNs / system.world.clock.now();
     this.#result.damaged = this.#mainPhase.lostNodes.damagedNodes(system.world);
     if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();
+    if (this.#mainPhase.crashSites) this.#result.crashSites = this.#mainPhase.crashSites.result;
     if (system.elections !== undefined) this.#result.elections = system.elections();
     if (clients.timedOut.size > 0) this.#result.timedOut = clients.timedOut;
     clients.stop();

@@ -5,6 +5,7 @@
 
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { CrashSiteChooser } from '../../nemesis/crash-sites/chooser.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
@@ -45,6 +46,8 @@ export class MainPhase {
   nemesis: Nemesis | null = null;
   /** How long a client waits after each turn, on top of its pace. */
   pauseNs = 0;
+  /** Only for simulated servers. */
+  crashSites: CrashSiteChooser | undefined;
   readonly #trial: TrialContext;
   #pacing!: Pacing;
   #retries!: FaultRetries;
@@ -90,10 +93,11 @@ export class MainPhase {
         guessLeader: this.#createLeaderGuesser(),
       };
       const faults = faultsOf(systemOf(spec), spec.world);
+      this.crashSites = world.crashPoints && new CrashSiteChooser(spec, world.crashPoints);
       // Faults are retried only on real or simulated servers. In other simulations, trying another seed is cheap, and a
       // stored spec must keep its trace hash.
       const mayRetry = trialTraits(spec).recoversSlowly && spec.script === undefined;
-      this.#retries = new FaultRetries(context, mayRetry ? spec.schedule : [], faults, this);
+      this.#retries = new FaultRetries(context, mayRetry ? (this.crashSites ?? spec).schedule : [], faults, this);
       this.nemesis = startNemesis(
         context,
         spec.schedule,
@@ -101,6 +105,7 @@ export class MainPhase {
           fault: (record) => this.record(record),
           faultActed: (record) => recorder.fault(record),
           healing: (index) => this.healTimes.set(index, world.clock.now()),
+          aim: (index) => this.crashSites?.aim(index),
           rush: (index, rushNs) => {
             this.#turns.onRush();
             this.#rush?.begin(index, rushNs);
@@ -131,6 +136,7 @@ export class MainPhase {
     const { spec, system, recorder } = this.#trial;
     recorder.fault(fault);
     this.#retries.note(fault);
+    if (fault.endedAt === null && !this.isOver()) this.crashSites?.noteFault(fault);
     this.#turns.onFault(fault);
     this.#rush?.end(fault.index);
     // Added latency causes no sudden change of state, so it gets no burst.
@@ -152,7 +158,10 @@ export class MainPhase {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
     const overtimeNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
-    const catchesUp = this.#isPlayingScript || (this.nemesis?.hasRequiredFaultsLeft() && overtimeNs < CATCH_UP_MAX_NS);
+    const catchesUp =
+      this.#isPlayingScript ||
+      system.world.crashPoints?.isAwaitingSite() ||
+      (this.nemesis?.hasRequiredFaultsLeft() && overtimeNs < CATCH_UP_MAX_NS);
     if (this.#end === null || (overtimeNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }

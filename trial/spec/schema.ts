@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import { crashCountsSchema } from '../../nemesis/crash-sites/counts.ts';
 import { scheduledFaultSchema } from '../../nemesis/scheduling/schedule.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { holdTimeSchema } from '../../systems/define/schema.ts';
@@ -146,6 +147,8 @@ export const specSchema = z.strictObject({
   valueBytes: z.number().int().min(64).max(500_000).optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
+  /** Set by a hunt: the crash sites of its earlier trials, each with its crashes. A point with `choose` prefers others. */
+  crashCounts: crashCountsSchema.optional(),
   /** If set, clients send exactly these calls while the faults run. */
   script: z.array(scriptCallSchema).max(SCRIPT_CALLS_MAX).optional(),
   /** If set, clients run only these operations. Each is a pair of client and zero-based sequence number. */

@@ -1,6 +1,7 @@
 /** Upper bounds on a trial's wall time, for telling a slow trial from one that hangs. */
 
 import { MS } from '../../history/time-units.ts';
+import { crashPointOf } from '../../nemesis/crash-point.ts';
 import type { CompleteSpec } from './schema.ts';
 import { trialTraits } from './traits.ts';
 
@@ -21,6 +22,10 @@ export function serviceWaitsMs({ schedule }: Pick<CompleteSpec, 'schedule'>, eac
     .reduce((sum, limitNs) => sum + Math.min(eachMs, Math.ceil(limitNs / MS)), 0);
 }
 
+/** The most that faults wait for their crash points. */
+export const crashPointWaitsMs = ({ schedule }: CompleteSpec): number =>
+  schedule.reduce((sum, fault) => sum + Math.ceil((crashPointOf(fault)?.limitNs ?? 0) / MS), 0);
+
 /** How long a trial's phases may take together on a slow but working system. */
 export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
@@ -40,7 +45,8 @@ export function trialTimeLimitMs(spec: CompleteSpec): number {
   if (simulatesServers) {
     const operations = Math.ceil(((spec.ratePerSecond || SERVERS.fullRate) * spec.timeMs) / 1000);
     const starts = spec.nodes * (1 + spec.schedule.length);
-    return SERVERS.slowdown * longestTrialMs(spec) + operations * SERVERS.operationMs + starts * SERVERS.startMs;
+    const virtualMs = longestTrialMs(spec) + crashPointWaitsMs(spec);
+    return SERVERS.slowdown * virtualMs + operations * SERVERS.operationMs + starts * SERVERS.startMs;
   }
   const startMs = spec.definitions.systems.get(spec.system)?.runsPrograms ? spec.nodes * SIMULATED.programStartMs : 0;
   return startMs + SIMULATED.slowdown * (spec.timeMs + serviceWaitsMs(spec)) + spec.check.timeMs + SIMULATED.slackMs;

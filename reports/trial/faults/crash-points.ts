@@ -1,6 +1,6 @@
 /**
  * Describes where in a node's work a kill or a power cut struck. Such a fault can wait for a crash point: just before
- * or after a sync, a rename or a send. The nemesis records the point that was reached in the fault's `asked`
+ * or after a call on a file, or a send. The nemesis records the point that was reached in the fault's `asked`
  * parameters.
  */
 
@@ -8,6 +8,7 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
+import { isRecoverySite } from '../../../world/crash-sites.ts';
 import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, truncate, truncateMiddle } from '../../wording.ts';
@@ -21,6 +22,17 @@ import { faultPeriodsOf, strikeTimeOf } from './periods.ts';
  * another node, to which the client's library has failed over.
  */
 const IN_FLIGHT_NS = 15 * MS;
+
+const FILE_VERBS = new Map([
+  ['write', 'wrote to'],
+  ['overwrite', 'overwrote a part of'],
+  ['sync', 'synced'],
+  ['truncate', 'set the size of'],
+  ['allocate', 'allocated space for'],
+  ['create', 'created'],
+  ['rename', 'renamed a file to'],
+  ['remove', 'removed'],
+]);
 
 /** "n1 was killed just after it answered client 3". Null unless one of the period's nodes reached a crash point. */
 export function describeCrashPoint(period: FaultRecord, data: TrialData, preferredAnswer?: Operation): string | null {
@@ -71,14 +83,12 @@ function describeSystemCall(point: Json, subject: string): string {
   const when = fieldOf(point, 'when') === 'before' ? 'just before' : 'just after';
   const file = textFieldOf(point, 'file');
   const peer = textFieldOf(point, 'peer');
-  switch (fieldOf(point, 'call')) {
-    case 'sync':
-      return `${when} ${subject} synced ${file === null ? 'its files' : formatPath(file)}`;
-    case 'rename':
-      return `${when} ${subject} renamed a file${file === null ? '' : ` to ${formatPath(file)}`}`;
-    default:
-      return `${when} ${subject} sent data${peer === null ? '' : ` to ${peer === 'clients' ? 'a client' : truncate(peer, 24)}`}`;
-  }
+  const verb = FILE_VERBS.get(textFieldOf(point, 'call') ?? '');
+  const action =
+    verb === undefined
+      ? `sent data${peer === null ? '' : ` to ${peer === 'clients' ? 'a client' : truncate(peer, 24)}`}`
+      : `${verb} ${file === null ? 'its files' : formatPath(file)}`;
+  return `${when} ${subject} ${action}${isRecoverySite(textFieldOf(point, 'site') ?? '') ? ' during its recovery' : ''}`;
 }
 
 /** A node always has some file to write or sync, so this names only one that lost the missing value. */

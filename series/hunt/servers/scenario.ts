@@ -8,53 +8,83 @@
 import { MS } from '../../../history/time-units.ts';
 import { addCrashPoints } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { chance, draws, pick } from '../../../seed/draw.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
 import { countPairTurns } from '../pairs/catalogue.ts';
+import type { ProcessPlan } from '../processes/plan.ts';
 import { allowsDelaysOnly, drawSpecFromTemplate, type PlannedHunt } from '../processes/scenario.ts';
+import { isRegister } from '../workloads.ts';
+import { type CrashSeries, drawCrashSchedule, RUSH_NS } from './crash-schedule.ts';
+import type { Learned } from './learning.ts';
 import { SERVER_TEMPLATE_ROTATION, type ServerTemplate } from './templates.ts';
 
 const CRASH_POINT_PPM = 800_000;
-/** The first rush fills the store, and lets each kind of operation succeed. */
-const RUSH_NS = { first: 150 * MS, later: 40 * MS };
 /** Apart from rushes, a long trial has no more operations than this, as far as the lowest rate allows. */
 const OPERATIONS_MAX = 200;
 const RATE_MIN = 5;
 /** How long clients continue after the last fault. */
 const AFTERMATH_MS = 600;
+/** Only a hunt that has come this far spends some seeds on very long waits. */
+const PATIENCE = { afterTrials: 20, ppm: 333_000 };
 
-export function buildServerSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
+export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learned): CompleteSpec {
   const templates = SERVER_TEMPLATE_ROTATION.filter((candidate) => isApplicable(candidate, hunt));
   const template = templates[seed % templates.length] as ServerTemplate;
   const pairTurn = countPairTurns(seed, templates.length, (slot) => templates[slot]?.hasPairs === true);
-  const spec = drawSpecFromTemplate(seed, template, pairTurn, hunt);
+  // Only registers take large values.
+  const registers = template.valueBytes ? hunt.plan.workloads.filter(isRegister) : [];
+  const plan = registers.length > 0 ? { ...hunt.plan, workloads: registers } : hunt.plan;
+  const spec = drawSpecFromTemplate(seed, template, pairTurn, { ...hunt, plan });
+  const isPatient = learned.trials >= PATIENCE.afterTrials && chance(draws(seed, 'hunt.patience')(), PATIENCE.ppm);
+  const series = template.crashSeries?.({ nodes: spec.nodes, isPatient });
+  const sizes = registers.length > 0 && !learned.refusesLargeValues ? template.valueBytes : undefined;
+  return parseSpec({
+    ...spec,
+    ...(series ? drawCrashFields(spec, series, plan, learned) : adaptDrawnFaults(spec, template, plan)),
+    ...(sizes && { valueBytes: pick(draws(seed, 'hunt.values')(), sizes) }),
+    ...(learned.trials > 0 && { crashCounts: learned.crashCounts }),
+    stopsEarly: true,
+  });
+}
+
+function drawCrashFields(spec: CompleteSpec, series: CrashSeries, plan: ProcessPlan, { crashCounts }: Learned) {
+  const faults = plan.faults.flatMap((name) => faultsOf(systemOf(spec), spec.world).get(name) ?? []);
+  const schedule = drawCrashSchedule(spec, faults, series, crashCounts);
+  const naturalMs = findLastFaultEndMs(schedule) + AFTERMATH_MS;
+  // With `--time`, the first crash comes at once, and the time may be up before the others.
+  const withinTime = schedule.map((fault) => ({ ...fault, at: fault.at - (schedule[0]?.at ?? 0), optional: true }));
+  return {
+    schedule: plan.timeMs === null ? schedule : withinTime.filter(({ at }) => at < spec.timeMs * MS),
+    timeMs: plan.timeMs ?? naturalMs,
+    faults: undefined,
+    // Reading them again after each crash would cost more than the rest of the trial.
+    writeOnceKeys: false,
+  };
+}
+
+function adaptDrawnFaults(spec: CompleteSpec, template: ServerTemplate, plan: ProcessPlan) {
   const { failoverMs = 0 } = systemOf(spec);
   const trialMs =
     spec.timeMs + (template.awaitsService ? spec.schedule.length * failoverMs : serviceWaitsMs(spec, failoverMs));
   const affordableRate = Math.max(RATE_MIN, Math.floor((1000 * OPERATIONS_MAX) / trialMs));
-  const serviceWait = { awaitServiceNs: spec.recoveryMs * MS, ...(hunt.plan.timeMs !== null && { optional: true }) };
-  const schedule = withRushes(addCrashPoints(spec.schedule, seed, CRASH_POINT_PPM));
-  return parseSpec({
-    ...spec,
-    stopsEarly: true,
-    ...(template.awaitsService && hunt.plan.timeMs === null && { timeMs: findLastFaultEndMs(schedule) + AFTERMATH_MS }),
+  const serviceWait = { awaitServiceNs: spec.recoveryMs * MS, ...(plan.timeMs !== null && { optional: true }) };
+  const schedule = withRushes(addCrashPoints(spec.schedule, spec.seed, CRASH_POINT_PPM));
+  return {
+    ...(template.awaitsService && plan.timeMs === null && { timeMs: findLastFaultEndMs(schedule) + AFTERMATH_MS }),
     ratePerSecond: Math.min(spec.ratePerSecond, affordableRate),
     schedule: template.awaitsService ? schedule.map((planned) => ({ ...planned, ...serviceWait })) : schedule,
-  });
+  };
 }
 
 const findLastFaultEndMs = (schedule: readonly ScheduledFault[]): number =>
   Math.ceil(Math.max(0, ...schedule.map(({ at, durationNs }) => at + durationNs)) / MS);
 
-function isApplicable(
-  { faults, preferredFault, precondition }: ServerTemplate,
-  { hunted: target, plan }: PlannedHunt,
-): boolean {
-  if (precondition === 'peers' && plan.sizes[0] === 1) return false;
-  // The hunt must allow the template's preferred fault, on all nodes ("kill") or on one role ("kill:cache").
-  if (precondition === 'favourite') return plan.faults.some((name) => name.split(':')[0] === preferredFault);
+function isApplicable({ faults, suits }: ServerTemplate, { hunted: target, plan }: PlannedHunt): boolean {
+  if (suits?.(plan) === false) return false;
   const hasFaults = plan.faults.length > 0;
   return faults === 'none' ? !hasFaults || allowsDelaysOnly(target, plan) : hasFaults;
 }

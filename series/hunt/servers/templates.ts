@@ -4,24 +4,34 @@
  * tenth of a second of idle time, so clients are few and slow, and faults may be long.
  */
 
+import { isCrashFault } from '../../../nemesis/crash-point.ts';
+import type { ProcessPlan } from '../processes/plan.ts';
 import { drawStragglerDelays, drawUnevenDelays } from '../processes/schedule.ts';
 import type { ScenarioTemplate } from '../processes/templates.ts';
+import type { CrashSeries } from './crash-schedule.ts';
 
 export interface ServerTemplate extends ScenarioTemplate {
   /** Each fault waits until the system serves again. The trial gets longer by that. */
   readonly awaitsService: boolean;
-  /**
-   * The template is skipped unless the hunt allows its `preferredFault` ('favourite'), or has several nodes ('peers').
-   */
-  readonly precondition?: 'favourite' | 'peers';
+  /** Whether the template suits a hunt. Default: always. */
+  readonly suits?: (plan: ProcessPlan) => boolean;
+  /** Replaces the drawn faults by a series of crashes at crash sites. */
+  readonly crashSeries?: (trial: { readonly nodes: number; readonly isPatient: boolean }) => CrashSeries;
+  /** The sizes to which values are padded. */
+  readonly valueBytes?: readonly number[];
 }
 
-/** Kills nodes while clients write, mostly at a chosen system call. */
-const crashes: ServerTemplate = {
+const hasPeers = ({ sizes }: ProcessPlan): boolean => sizes[0] !== 1;
+/** The fault may hit all nodes ("kill") or one role ("kill:cache"). */
+const allowsFault = ({ faults }: ProcessPlan, kind: string): boolean =>
+  faults.some((name) => name.split(':')[0] === kind);
+const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(isCrashFault);
+/** A `--time` leaves no room to wait for rare sites. */
+const mayWaitForSites = (plan: ProcessPlan): boolean => allowsCrashes(plan) && plan.timeMs === null;
+
+const briefFaults: ServerTemplate = {
   faults: 'removing',
-  preferredFault: 'kill',
   preferredFaultPpm: 1_000_000,
-  precondition: 'favourite',
   faultKindCounts: [1],
   faultTiming: () => ({
     trialMs: 2000,
@@ -42,12 +52,53 @@ const crashes: ServerTemplate = {
   registerLoads: [{ keys: 8, readPercent: 10 }],
 };
 
-const powerCuts: ServerTemplate = { ...crashes, preferredFault: 'power' };
+/** Crashes in the code that each write takes, and in recovery. A cluster takes longer to restart, so it gets fewer. */
+const crashes: ServerTemplate = {
+  ...briefFaults,
+  suits: allowsCrashes,
+  crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 10 : 5, choose: 'frequent', waitMs: 1000 }),
+  // Retired keys keep their values until the final reads, which then show the loss of old data.
+  registerLoads: [
+    { keys: 3, readPercent: 10, operationsPerKey: 30 },
+    { keys: 8, readPercent: 10, operationsPerKey: 20 },
+  ],
+};
 
-const { precondition: _, ...unconditional } = crashes;
+const clusterCrashes: ServerTemplate = { ...crashes, suits: (plan) => allowsCrashes(plan) && hasPeers(plan) };
+
+/**
+ * Waits under a trickle of calls until the store's own timers fire. Most have a period of up to a minute, and some of
+ * five. The heartbeats of a cluster make waiting ten times as expensive.
+ */
+const timers: ServerTemplate = {
+  ...crashes,
+  suits: mayWaitForSites,
+  crashSeries: ({ nodes, isPatient }) =>
+    isPatient
+      ? { crashes: nodes === 1 ? 3 : 1, choose: 'rare', waitMs: 340_000 }
+      : { crashes: nodes === 1 ? 8 : 2, choose: 'rare', waitMs: 70_000 },
+  rates: [0.3],
+};
+
+const singleNodeTimers: ServerTemplate = { ...timers, suits: (plan) => mayWaitForSites(plan) && !hasPeers(plan) };
+
+/** Fills logs and memtables, so that the store rotates and flushes them. */
+const largeValues: ServerTemplate = {
+  ...crashes,
+  suits: mayWaitForSites,
+  crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 4 : 2, choose: 'rare', waitMs: 4000 }),
+  valueBytes: [5000, 60_000, 60_000],
+  rates: [30],
+};
+
+const compactions: ServerTemplate = {
+  ...crashes,
+  suits: (plan) => mayWaitForSites(plan) && allowsFault(plan, 'compact'),
+  crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 10 : 4, choose: 'rare', waitMs: 2000, compacts: true }),
+};
 
 const baseTemplate: ServerTemplate = {
-  ...unconditional,
+  ...briefFaults,
   preferredFault: 'partition',
   hasReaders: true,
   keys: [1, 2, 4],
@@ -72,7 +123,7 @@ const faultPairs: ServerTemplate = {
 };
 
 /** A single node has few pairs, and gets fewer seeds for them. */
-const clusterPairs: ServerTemplate = { ...faultPairs, precondition: 'peers' };
+const clusterPairs: ServerTemplate = { ...faultPairs, suits: hasPeers };
 
 /** One fault that outlasts long timeouts and leases. */
 const longOutage: ServerTemplate = {
@@ -90,7 +141,8 @@ const longOutage: ServerTemplate = {
 
 /** Datagrams are lost and duplicated, and often reordered too. It takes seconds, because gossip is sparse. */
 const lossyDatagrams: ServerTemplate = {
-  ...crashes,
+  ...briefFaults,
+  suits: (plan) => allowsFault(plan, 'lossy'),
   preferredFault: 'lossy',
   faultKindCounts: [1, 1, 2],
   faultTiming: () => ({ trialMs: 10_000, lengthMs: [2500, 5000], gapMs: [200, 500], atLeaderPpm: 300_000 }),
@@ -132,10 +184,10 @@ const hotKeyRace: ServerTemplate = {
 /** A race in which only one node's messages are late. */
 const straggler: ServerTemplate = {
   ...hotKeyRace,
-  precondition: 'peers',
+  suits: hasPeers,
   delays: drawStragglerDelays,
   readPercents: [75, 85],
 };
 
 // biome-ignore format: one turn of the cycle
-export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, clusterPairs, crashes, powerCuts, lossyDatagrams, hotKeyRace, sequentialFaults, crashes, faultPairs, straggler, clusterPairs, powerCuts, clusterPairs, crashes, sequentialFaults, clusterPairs];
+export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, clusterPairs, crashes, clusterCrashes, singleNodeTimers, lossyDatagrams, hotKeyRace, compactions, sequentialFaults, largeValues, timers, faultPairs, straggler, clusterPairs, crashes, clusterPairs, singleNodeTimers, sequentialFaults, clusterPairs];

@@ -7,7 +7,7 @@ import { because } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { formatCount, pluralize } from '../../../reports/wording.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
-import { formatHuntCommand } from '../../hunt/hunt.ts';
+import { formatSeedRerun } from '../../hunt/hunt.ts';
 import {
   type KeepOptions,
   type KeptFind,
@@ -86,7 +86,7 @@ export async function keepFind(
   const names = {
     id: isCounted(find) ? `${item.id}/s${seed}` : `${item.id}/s${item.seed}-${purposeOf(find)}-${number}`,
     title: `found by hunting, ${formatTrialName(find)}`,
-    again: formatHuntCommand(huntPartOf(context.parts, find), seed, 1),
+    again: formatSeedRerun(huntPartOf(context.parts, find), item.seed, seed),
   };
   if (keptFind === undefined) {
     if (error instanceof NotRepeatable) throw error;

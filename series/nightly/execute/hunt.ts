@@ -18,6 +18,7 @@ import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
 import { canBeKept } from '../../hunt/keep-finds.ts';
 import { computeStandardCoverage, describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
+import { computeSiteCoverage, describeSiteCoverage, ONLY_APPENDS_WARNING } from '../../hunt/servers/site-coverage.ts';
 import { describeOmissions, describeUntested } from '../../hunt/untested.ts';
 import {
   describeNotSimulated,
@@ -51,7 +52,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
   const cutoff = createCutoffSignal(budgetMs);
   const lateOrInterrupted = abortAfter(budgetMs + GRACE_MS, signal);
-  const parts = await planHuntParts(item.hunted, runner, {
+  const planned = await planHuntParts(item.hunted, runner, {
     world: item.mayUseBothWorlds ? undefined : item.world,
     maySimulateServers: true,
     bugs: item.bugs,
@@ -60,6 +61,12 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     tally,
     signal: lateOrInterrupted,
   });
+  const examines = context.known?.expectsAny;
+  const parts: HuntParts = {
+    ...planned,
+    main: { ...planned.main, examines },
+    ...(planned.onProcesses && { onProcesses: { ...planned.onProcesses, examines } }),
+  };
   const keepContext = { ...context, parts, tally, signal: lateOrInterrupted };
   const finds = new HuntFinds(item, keepContext);
   const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
@@ -73,9 +80,8 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     cutoff,
     tally,
     signal,
-    createExecutor(part) {
-      const hunt = { ...part, examines: context.known?.expectsAny };
-      const limitMs = slowPlanOf(part) ? undefined : () => leftMs() + HANG_LIMIT_MS;
+    createExecutor(hunt) {
+      const limitMs = slowPlanOf(hunt) ? undefined : () => leftMs() + HANG_LIMIT_MS;
       return context.createExecutor?.(hunt) ?? createLocalExecutor(hunt, runner, limitMs);
     },
     endsAt: (find) => !finds.looksKnown(find),
@@ -142,6 +148,7 @@ function listHuntOmissions({ main, unsimulated }: HuntParts, tally: Tally): stri
   return [
     tally.peersConnected === false && 'traffic between the nodes (none connected to another)',
     scenarios > 0 && `${pluralize(scenarios, 'classic scenario')} of the hunt`,
+    computeSiteCoverage(main, tally)?.onlyAppends === true && 'checkpoints (the store only appended to its files)',
     tally.hardlyServed && 'most simulated seeds (the program hardly served)',
     unsimulated !== undefined && 'a hunt in the simulator',
   ].filter((phrase) => phrase !== false);
@@ -169,6 +176,8 @@ function describeHunt(
   const formatRemedy = (budget: string): string =>
     `the hunt needs ${budget} of the nightly run${hasFixedTrialLength ? ', and no "time"' : ''}`;
   if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, formatRemedy));
+  const sites = outcome === 'pass' ? computeSiteCoverage(parts.main, tally) : null;
+  if (sites !== null) clauses.push(describeSiteCoverage(sites), ...(sites.onlyAppends ? [ONLY_APPENDS_WARNING] : []));
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
   if (problemTrial !== undefined)
     clauses.push(`${formatTrialName(problemTrial)} ended ${problemTrial.outcome}: ${problemTrial.summary}`);

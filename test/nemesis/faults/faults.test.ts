@@ -51,6 +51,9 @@ describe('faults of nodes', () => {
     const armed: object[] = [];
     cluster = new ScriptedCluster({
       crashPoints: {
+        disarm() {},
+        isAwaitingSite: () => false,
+        watchSites() {},
         arm(node, point, limitNs, done) {
           armed.push({ node, condition: point.while, limitNs });
           done(null);

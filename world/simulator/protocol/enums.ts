@@ -105,11 +105,23 @@ export const DISK_FAULTS = ['none', 'slow', 'full', 'write-error', 'sync-error']
 export const VIEW_RECORDS = ['mount', 'host-folder', 'user-path', 'standard-path'] as const;
 
 /** The fields of a crash point, and what the tracer reports on reaching it (servers/crash-points.ts). */
-export const CRASH_CALLS = ['none', 'sync', 'rename', 'send'] as const;
+export const CRASH_CALLS = [
+  'none',
+  'sync',
+  'rename',
+  'send',
+  'write',
+  'overwrite',
+  'truncate',
+  'allocate',
+  'create',
+  'remove',
+  'site',
+] as const;
 export const CRASH_SIDES = ['before', 'after'] as const;
 export const CRASH_RECEIVERS = ['any', 'clients', 'nodes'] as const;
 export const CRASH_CONDITIONS = ['none', 'unwritten', 'unsynced'] as const;
-export const CRASH_REPORTS = ['unwritten', 'unsynced', 'halted'] as const;
+export const CRASH_REPORTS = ['unwritten', 'unsynced', 'halted', 'site'] as const;
 
 /** Observation records from the tracer (servers/observations.ts). */
 export const OBSERVATIONS = ['read-shifted-clock', 'left-processes'] as const;

@@ -1,9 +1,10 @@
 /**
- * A crash point crashes a simulated server just before or after its n-th sync, rename or send. This class arms one
- * node's crash point, and collects the report. The tracer, which intercepts the node's system calls, counts them and
- * halts the node (tracer/disk/crash-points.c).
+ * A crash point crashes a simulated server just before or after its n-th sync, rename or send, or at a crash site. This
+ * class arms one node's crash point, and collects the report. The tracer, which intercepts the node's system calls,
+ * counts them and halts the node (tracer/disk/crash-points.c).
  */
 
+import { isSendSite, withoutRecovery } from '../../crash-sites.ts';
 import type { Clock, CrashLocation, CrashPoint, Done, NodeId } from '../../world.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
 import {
@@ -14,6 +15,7 @@ import {
   CRASH_SIDES,
   decodeEnum,
 } from '../protocol/enums.ts';
+import { RECOVERY_AFTER_READY_MAX_NS, SiteCalls } from './node/site-calls.ts';
 
 export interface CrashPointPlan {
   readonly clock: Clock;
@@ -31,11 +33,18 @@ interface ArmedCrashPoint {
   readonly unwritten: Set<string>;
   readonly unsynced: Set<string>;
   cancelTimer: () => void;
+  isReached: boolean;
 }
 
+export const isSiteReport = ({ subject, kind }: EmittedRecord): boolean =>
+  subject === 'crash-point' && decodeEnum(CRASH_REPORTS, kind) === 'site';
+
 export class NodeCrashPoint {
+  readonly calls = new SiteCalls();
   readonly #plan: CrashPointPlan;
   #armed: ArmedCrashPoint | null = null;
+  #forNextStart: ArmedCrashPoint | null = null;
+  #lastSite = '';
   /** All programs of the node get the same records. The tracer ignores a version that it has already seen. */
   #version = 0;
 
@@ -44,37 +53,65 @@ export class NodeCrashPoint {
   }
 
   launchRecords(): StepRecord[] {
-    return [this.#encodeState()];
+    return [this.#encodeState({ isStarting: true })];
   }
 
   /** `done` gets null if the point is not reached within `limitNs`. Otherwise it must kill the halted node. */
   arm(point: CrashPoint, limitNs: number, done: Done<CrashLocation | null>): void {
     const { clock, sendRecord } = this.#plan;
-    if (this.#armed !== null) return void clock.after(0, () => done(null));
-    const cancelTimer = clock.after(limitNs, () => {
-      this.#setArmed(null);
+    if ((point.inRecovery ? this.#forNextStart : this.#armed) !== null) return void clock.after(0, () => done(null));
+    const cancelTimer = clock.after(limitNs, () => this.#giveUp(armed));
+    const files = { unwritten: new Set<string>(), unsynced: new Set<string>() };
+    const armed: ArmedCrashPoint = { point, atNs: clock.now(), done, ...files, cancelTimer, isReached: false };
+    if (point.inRecovery) this.#forNextStart = armed;
+    else {
+      this.#setArmed(armed);
       sendRecord(this.#encodeState());
-      done(null);
-    });
-    this.#setArmed({ point, atNs: clock.now(), done, unwritten: new Set(), unsynced: new Set(), cancelTimer });
-    sendRecord(this.#encodeState());
+    }
+  }
+
+  /** Gives up this point, or without one, any wait for a site. */
+  disarm(point?: CrashPoint): void {
+    for (const armed of [this.#armed, this.#forNextStart])
+      if (armed !== null && (point ? armed.point === point : armed.point.call === 'site')) this.#giveUp(armed);
+  }
+
+  get isAwaitingSite(): boolean {
+    return this.#armed?.point.call === 'site' || this.#forNextStart !== null;
+  }
+
+  noteStart(isFirstStart: boolean): void {
+    this.calls.noteStart(this.#plan.clock.now(), isFirstStart);
+    if (isFirstStart) return;
+    this.#setArmed(this.#forNextStart);
+    this.#forNextStart = null;
+  }
+
+  noteReady(): void {
+    this.calls.noteReady(this.#plan.clock.now());
+    this.#endRecoveryAfter(RECOVERY_AFTER_READY_MAX_NS);
   }
 
   /**
-   * The tracer reports each unwritten or unsynced file, with its path as `data`, and then 'halted'. For a send,
-   * `peerNumber` is the receiving node, counted from 1, or 0 for the clients.
+   * The tracer reports each site by its name. At the point, it reports each unwritten or unsynced file by its path, and
+   * then 'halted'. For a send, `peerNumber` is the receiving node, counted from 1, or 0 for the clients.
    */
   onRecord({ kind, atNs, values: [peerNumber], data }: EmittedRecord): void {
     const armed = this.#armed;
     const report = decodeEnum(CRASH_REPORTS, kind);
+    if (report === 'site') return void this.#noteSite(String(data), atNs);
     if (armed === null) throw new Error('a node halted without a crash point');
     if (report !== 'halted') return void armed[report].add(String(data));
     const { clock, nodes } = this.#plan;
+    const site = armed.point.sites?.find((name) => withoutRecovery(name) === this.#lastSite);
+    const isSend = site === undefined ? armed.point.call === 'send' : isSendSite(site);
     const location: CrashLocation = {
-      ...(armed.point.call === 'send' ? { peer: nodes[peerNumber - 1] ?? 'clients' } : { file: String(data) || '.' }),
+      ...(site !== undefined && { site }),
+      ...(isSend ? { peer: nodes[peerNumber - 1] ?? 'clients' } : { file: String(data) || '.' }),
       unwritten: [...armed.unwritten],
       unsynced: [...new Set([...armed.unwritten, ...armed.unsynced])],
     };
+    armed.isReached = true;
     armed.cancelTimer();
     // The node's own time is a little ahead, and all that it has sent must be under way first.
     armed.cancelTimer = clock.after(Math.max(0, atNs - clock.now()), () => {
@@ -91,24 +128,49 @@ export class NodeCrashPoint {
     this.#plan.clock.after(0, () => armed.done(null));
   }
 
+  #noteSite(name: string, atNs: number): void {
+    this.#lastSite = name;
+    this.calls.noteCall(name, atNs);
+    if (!this.calls.isRecovering(atNs)) this.#endRecoveryAfter(0);
+  }
+
+  #endRecoveryAfter(delayNs: number): void {
+    const armed = this.#armed;
+    if (armed?.point.inRecovery) this.#plan.clock.after(delayNs, () => this.#giveUp(armed));
+  }
+
+  /** Does nothing once the node has halted, or the wait has ended. */
+  #giveUp(armed: ArmedCrashPoint): void {
+    if (armed === this.#forNextStart) this.#forNextStart = null;
+    else if (armed === this.#armed && !armed.isReached) {
+      this.#setArmed(null);
+      this.#plan.sendRecord(this.#encodeState());
+    } else return;
+    armed.cancelTimer();
+    armed.done(null);
+  }
+
   #setArmed(armed: ArmedCrashPoint | null): void {
     this.#armed = armed;
     this.#version++;
   }
 
-  #encodeState(): StepRecord {
+  #encodeState({ isStarting = false } = {}): StepRecord {
     const {
       call = 'none',
       when = 'before',
       to = 'any',
       while: condition = 'none',
       count = 0,
+      sites = [],
     } = this.#armed?.point ?? {};
+    const fields = [CRASH_SIDES.indexOf(when), CRASH_RECEIVERS.indexOf(to), CRASH_CONDITIONS.indexOf(condition)];
+    const names = Buffer.from(`\n${sites.map(withoutRecovery).join('\n')}\n`);
     return {
       subject: 'crash-point',
       kind: CRASH_CALLS.indexOf(call),
       values: [this.#version, count, this.#armed?.atNs ?? 0],
-      data: Uint8Array.of(CRASH_SIDES.indexOf(when), CRASH_RECEIVERS.indexOf(to), CRASH_CONDITIONS.indexOf(condition)),
+      data: Uint8Array.of(...fields, Number(isStarting), ...names),
     };
   }
 }

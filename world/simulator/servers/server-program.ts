@@ -10,6 +10,7 @@ import { isJvmOptionsNotice, Stepper } from '../programs/stepper.ts';
 import type { StepResult, TracerBoot } from '../programs/tracer.ts';
 import { SLOTS } from '../protocol/constants.ts';
 import { EVENT } from '../trace.ts';
+import { isSiteReport } from './crash-points.ts';
 import { isUntracedDiskReport } from './disk/records.ts';
 import { START_RECORDING } from './io/records.ts';
 import { isUdpBinding } from './network/records.ts';
@@ -135,8 +136,9 @@ export class ServerProgram implements RunningProgram {
         this.#site.io?.onRecord(this, record);
         continue;
       }
-      // A UDP socket that sends nothing must not change the trace of a stored trial.
-      if (!isUntracedDiskReport(record) && !isUdpBinding(record)) clock.traceRecord(this.#machineIndex, record);
+      // Neither a UDP socket that sends nothing nor the name of a site may change the trace of a stored trial.
+      if (!isUntracedDiskReport(record) && !isUdpBinding(record) && !isSiteReport(record))
+        clock.traceRecord(this.#machineIndex, record);
       if (record.subject === 'network') network.onRecord(this, record);
       else this.#plan.machine?.onRecord(record);
     }

@@ -73,8 +73,15 @@ export class ServerWorld implements World {
   readonly crashPoints: CrashPoints = {
     arm: (id, point, limitNs, done) => {
       const { lifecycle, machine } = this.#node(id);
-      if (lifecycle.current === null) this.#defer(done)(null);
+      if (lifecycle.current === null && !point.inRecovery) this.#defer(done)(null);
       else machine.crashPoint.arm(point, limitNs, done);
+    },
+    disarm: (point) => {
+      for (const { machine } of this.#nodes.values()) machine.crashPoint.disarm(point);
+    },
+    isAwaitingSite: () => [...this.#nodes.values()].some(({ machine }) => machine.crashPoint.isAwaitingSite),
+    watchSites: (onCall) => {
+      for (const [id, { machine }] of this.#nodes) machine.crashPoint.calls.onCall = (...call) => onCall(id, ...call);
     },
   };
   readonly pauses: Pauses = {

@@ -56,6 +56,7 @@ export class ServerNode {
     if (!this.lifecycle.begin(incarnation)) return;
     network.setPower(id, true);
     this.#site.refusals.noteStart(id);
+    this.machine.crashPoint.noteStart(this.lifecycle.firstStart);
     this.#diskFaults.noteStart(this.machine.disk.counts);
     const directory = files.directoryOf(id);
     system.commands(id, this.lifecycle.firstStart, (answer) =>
@@ -143,6 +144,7 @@ export class ServerNode {
     const ready = (): void => {
       if (incarnation !== this.lifecycle.current) return;
       this.machine.disk.noteServing();
+      this.machine.crashPoint.noteReady();
       this.#site.refusals.noteReady(this.#id);
       this.lifecycle.onReady(incarnation);
     };

@@ -85,6 +85,8 @@ static long write_held_data(int descriptor, const struct file_write *write) {
 
 static void finish_write(struct thread *thread, const struct open_file *file, struct file_write *write) {
   if (inject_write_fault(thread, needs_space(file, write->offset + write->length))) return;
+  enum crash_call call = classify_write(file->path, write->offset, write->length, file->status.st_size);
+  if (check_file_crash_point(thread, CRASH_BEFORE, call, file->path)) return;
   long written = write->held_data == NULL ? run_to_syscall_stop(thread) : write_held_data(file->copy, write);
   require_host_space(written);
   if (written <= 0) {
@@ -100,6 +102,7 @@ static void finish_write(struct thread *thread, const struct open_file *file, st
     char *data = report_with_data(REPORT_WRITTEN, file->path, write->offset, is_direct, written);
     copy_written_bytes(thread, write, data, written);
   }
+  if (check_file_crash_point(thread, CRASH_AFTER, call, file->path)) return;
   // O_SYNC includes the bit of O_DSYNC.
   bool is_data_only = (file->flags & O_SYNC) != O_SYNC;
   if (file->flags & O_DSYNC) end_sync(thread, file->path, is_data_only, written);
@@ -165,7 +168,9 @@ static long resize_file(const struct open_file *file, off_t size) {
 }
 
 static void on_ftruncate(struct thread *thread, struct open_file *file) {
+  if (check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_TRUNCATE, file->path)) return;
   answer_call(thread, resize_file(file, argument(thread, 1)));
+  check_file_crash_point(thread, CRASH_AFTER, CRASH_AT_TRUNCATE, file->path);
 }
 
 /* It allocates nothing. The files are in memory, where a store's large, empty logs would cost more than the trial. */
@@ -178,6 +183,7 @@ static void on_fallocate(struct thread *thread, struct open_file *file) {
   if (length > INT64_MAX - offset) return answer_call(thread, -EFBIG);
   off_t end = offset + length;
   if (inject_write_fault(thread, mode != PUNCH && needs_space(file, end))) return;
+  if (check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_ALLOCATE, file->path)) return;
   struct written_file *written = note_written(file->status.st_ino);
   bool zeroes_range = mode & ~KEEP;
   if (zeroes_range) {
@@ -190,6 +196,7 @@ static void on_fallocate(struct thread *thread, struct open_file *file) {
     report_change(REPORT_RESERVED, file->path, offset, end);
   }
   answer_call(thread, mode & KEEP || end <= file->status.st_size ? 0 : resize_file(file, end));
+  check_file_crash_point(thread, CRASH_AFTER, CRASH_AT_ALLOCATE, file->path);
 }
 
 static void note_mapping(struct thread *thread) {

@@ -1,7 +1,8 @@
 /*
- * A crash point is a fault that crashes a node just before or after its n-th sync, rename or send. The simulator arms
- * it (servers/crash-points.ts). This file counts the calls, halts all programs of the node, and reports which files
- * were still unwritten or unsynced. The simulator then kills the node.
+ * A crash point is a fault that crashes a node just before or after its n-th sync, rename or send, or its n-th call at
+ * certain crash sites (crash-sites.c). The simulator arms it (servers/crash-points.ts). This file reports each site,
+ * counts the calls, halts all programs of the node, and reports which files were still unwritten or unsynced. The
+ * simulator then kills the node.
  */
 
 #include "../tracer.h"
@@ -11,7 +12,8 @@
 /* The peer of a send is the number of a node's machine, from 1, or this. */
 #define CLIENT_PEER 0
 /*
- * While armed for a send, writes and syncs take this much longer, so that a premature acknowledgement overtakes them.
+ * While armed for a send or a site, writes and syncs take this much longer, so that a premature acknowledgement
+ * overtakes them.
  */
 #define DELAY_MIN_NS MS
 #define DELAY_MAX_NS (5 * MS)
@@ -25,7 +27,12 @@ struct crash_point {
   enum crash_condition condition;
   int64_t calls_left, armed_at;
   bool is_reached;
+  /* For CRASH_AT_SITE: their names, each between two newlines. */
+  char *sites;
 };
+
+/* The site of the call in progress. No other thread runs between the checks before and after a call. */
+static char current_site[SITE_NAME_BYTES];
 
 static struct crash_point *current_point(void) {
   static struct crash_point points[MACHINES_MAX];
@@ -35,6 +42,9 @@ static struct crash_point *current_point(void) {
 void on_crash_point_record(const struct record *record, const char *data) {
   const double *values = record->values;
   if (values[0] <= current_point()->version) return;
+  bool is_node_starting = data[3];
+  if (is_node_starting) forget_call_history();
+  free(current_point()->sites);
   *current_point() = (struct crash_point){.version = values[0],
                                           .call = record->kind,
                                           .side = data[0],
@@ -42,13 +52,14 @@ void on_crash_point_record(const struct record *record, const char *data) {
                                           .condition = data[2],
                                           .calls_left = values[1],
                                           .armed_at = values[2],
-                                          .is_reached = false};
+                                          .is_reached = false,
+                                          .sites = strndup(data + 4, record->length - 4)};
 }
 
 bool is_halted_at_crash_point(void) { return current_point()->is_reached; }
 
 int64_t draw_crash_point_delay(const struct thread *thread) {
-  if (current_point()->call != CRASH_AT_SEND) return 0;
+  if (current_point()->call != CRASH_AT_SEND && current_point()->call != CRASH_AT_SITE) return 0;
   // The inverted id makes this draw independent of the thread's ordinary disk latency.
   return DELAY_MIN_NS + draw(DRAW_DISK_LATENCY, now(), ~thread->id) % (DELAY_MAX_NS - DELAY_MIN_NS);
 }
@@ -114,17 +125,31 @@ static bool count_call(struct thread *thread, const char *path, int peer) {
 }
 
 static bool is_armed_for(enum crash_side side, enum crash_call call) {
-  return current_point()->call == call && current_point()->side == side;
+  if (current_point()->side != side) return false;
+  if (current_point()->call != CRASH_AT_SITE) return current_point()->call == call;
+  char line[SITE_NAME_BYTES + 2];
+  snprintf(line, sizeof line, "\n%s\n", current_site);
+  return *current_site != 0 && strstr(current_point()->sites, line) != NULL;
 }
 
 bool check_file_crash_point(struct thread *thread, enum crash_side side, enum crash_call call, const char *path) {
   // The AIO requests that outlast their process do not count.
-  return is_armed_for(side, call) && !thread->process->has_ended && count_call(thread, path, 0);
+  if (thread->process->has_ended) return false;
+  if (side == CRASH_BEFORE) {
+    name_file_site(call, path, current_site);
+    emit_report(CRASH_REPORT_SITE, current_site, 0);
+  }
+  return is_armed_for(side, call) && count_call(thread, path, 0);
 }
 
 /* What a node sends to itself does not count. */
 static bool check_send_crash_point(struct thread *thread, enum crash_side side, int peer) {
-  if (!is_armed_for(side, CRASH_AT_SEND) || peer == program->machine) return false;
+  if (peer == program->machine) return false;
+  if (side == CRASH_BEFORE) {
+    name_send_site(peer == CLIENT_PEER, current_site);
+    if (*current_site != 0) emit_report(CRASH_REPORT_SITE, current_site, 0);
+  }
+  if (!is_armed_for(side, CRASH_AT_SEND)) return false;
   bool awaits_other_receiver = current_point()->receivers == (peer == CLIENT_PEER ? CRASH_TO_NODES : CRASH_TO_CLIENTS);
   if (awaits_other_receiver) return false;
   return is_condition_met() && count_call(thread, "", peer);

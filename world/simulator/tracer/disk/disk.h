@@ -101,6 +101,13 @@ bool sync_file(struct thread *);
 bool sync_mappings(struct thread *);
 bool sync_everything(struct thread *);
 
+/* crash-sites.c */
+#define SITE_NAME_BYTES 288
+void forget_call_history(void);
+enum crash_call classify_write(const char *path, off_t offset, size_t length, off_t file_size);
+void name_file_site(enum crash_call, const char *path, char name[SITE_NAME_BYTES]);
+void name_send_site(bool is_to_client, char name[SITE_NAME_BYTES]);
+
 /* crash-points.c. A peer is the number of a node's machine, or 0 for the clients. */
 record_handler on_crash_point_record;
 bool is_halted_at_crash_point(void);

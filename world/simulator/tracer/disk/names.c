@@ -89,6 +89,24 @@ static void report_before_losing_name(const struct name *name) {
   nftw(name->real_path, report_inode_number, 16, FTW_PHYS);
 }
 
+/* Leaves out the calls that are known to change nothing in the folder. */
+static enum crash_call classify_crash_call(void) {
+  enum action action = operation.action;
+  if (action == LINK || action == RENAME) {
+    if (!second.is_inside || (first.is_inside && !did_exist(&first))) return CRASH_AT_NONE;
+    return action == LINK ? CRASH_AT_CREATE : CRASH_AT_RENAME;
+  }
+  if (!did_exist(&first)) return is_creating() ? CRASH_AT_CREATE : CRASH_AT_NONE;
+  if (!is_modelled_type(first.status.st_mode)) return CRASH_AT_NONE;
+  if (action == REMOVE) return CRASH_AT_REMOVE;
+  return action == TRUNCATE || operation.flags & O_TRUNC ? CRASH_AT_TRUNCATE : CRASH_AT_NONE;
+}
+
+static bool check_name_crash_point(struct thread *thread, enum crash_side side) {
+  enum crash_call call = classify_crash_call();
+  return call != CRASH_AT_NONE && check_file_crash_point(thread, side, call, (second.is_inside ? &second : &first)->path);
+}
+
 /* Takes real paths without links. Returns false if it has answered the call, or the node has halted. */
 bool before_path_call(struct thread *thread, const char *path, const char *second_path) {
   first.real_path = NULL;
@@ -106,9 +124,7 @@ bool before_path_call(struct thread *thread, const char *path, const char *secon
     report_before_losing_name(&first);
     report_before_losing_name(&second);
   }
-  // A crash point counts renames to a name in the folder, except those whose source is known to be missing.
-  bool may_crash = action == RENAME && second.is_inside && (did_exist(&first) || !first.is_inside);
-  return !may_crash || !check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_RENAME, second.path);
+  return !check_name_crash_point(thread, CRASH_BEFORE);
 }
 
 static void note_new_file(void) {
@@ -143,19 +159,12 @@ static void report_two_paths(enum disk_report kind, bool is_exchange) {
   memcpy(report_with_data(kind, first.path, is_exchange, 0, length), second.path, length);
 }
 
-static void note_renamed(struct thread *thread) {
+static void note_renamed(void) {
   if (!(operation.flags & EXCHANGE)) note_unlinked(&second);
   report_two_paths(REPORT_RENAMED, operation.flags & EXCHANGE);
-  if (second.is_inside) check_file_crash_point(thread, CRASH_AFTER, CRASH_AT_RENAME, second.path);
 }
 
-void after_path_call(struct thread *thread, long result) {
-  // Report the file at its opening: it may become stderr, whose writes the tracer does not see.
-  if (operation.action == OPEN && first.real_path != NULL && result >= 0) note_changed_elsewhere(first.real_path);
-  if (!first.is_inside && !second.is_inside) return;
-  require_host_space(result);
-  if (result < 0) return;
-  if (second.is_inside && !did_exist(&first)) watch_if_mapped(thread, second.real_path, second.path);
+static void note_path_call(const struct thread *thread) {
   switch (operation.action) {
   case OPEN:
     if (!did_exist(&first)) note_new_file();
@@ -168,7 +177,18 @@ void after_path_call(struct thread *thread, long result) {
     if (is_modelled_type(first.status.st_mode)) report_change(REPORT_REMOVED, first.path, 0, 0);
     return;
   case LINK: return report_two_paths(REPORT_LINKED, false);
-  case RENAME: return note_renamed(thread);
+  case RENAME: return note_renamed();
   case NONE: return;
   }
+}
+
+void after_path_call(struct thread *thread, long result) {
+  // Report the file at its opening: it may become stderr, whose writes the tracer does not see.
+  if (operation.action == OPEN && first.real_path != NULL && result >= 0) note_changed_elsewhere(first.real_path);
+  if (!first.is_inside && !second.is_inside) return;
+  require_host_space(result);
+  if (result < 0) return;
+  if (second.is_inside && !did_exist(&first)) watch_if_mapped(thread, second.real_path, second.path);
+  note_path_call(thread);
+  check_name_crash_point(thread, CRASH_AFTER);
 }

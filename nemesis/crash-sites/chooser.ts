@@ -1,0 +1,139 @@
+/**
+ * Chooses the crash site of each fault whose point says `choose`, as that fault begins. It takes a site that has had
+ * the fewest crashes, in this trial and in those that the spec's `crashCounts` sums up.
+ *
+ * The choice is made within the trial, because only the trial shows which sites its workload, values and timers reach,
+ * and how long to wait for each. It leaves no mark in the trace, so `schedule`, which names the chosen sites, gives the
+ * same execution.
+ */
+
+import { MS, SECOND } from '../../history/time-units.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { between, type Draw, draws, shuffle } from '../../seed/draw.ts';
+import { isRecoverySite, isSendSite } from '../../world/crash-sites.ts';
+import type { CrashPoints, NodeId } from '../../world/world.ts';
+import { crashPointOf, type PlannedCrashPoint, reachedSiteOf, withCrashPoint } from '../crash-point.ts';
+import type { ScheduledFault } from '../scheduling/schedule.ts';
+import { addCrashCounts, type CrashCounts, countCrashes, listUncrashedSites, SITES_MAX } from './counts.ts';
+
+/** Calls at one site that follow each other this closely form a run, such as the writes of one snapshot. */
+const RUN_GAP_NS = 100 * MS;
+/** A crash comes at one of this many first calls of a run. */
+const COUNT_MAX = 6;
+/** How many sites that only earlier trials have reached a fault also waits for. */
+const UNSEEN_SITES_MAX = 4;
+/** A wait in vain counts like this many crashes, so that sites which seldom recur do not take over. */
+const MISS_WEIGHT = 3;
+/** For nodes that have written no file. */
+const AFTER_SEND = { call: 'send', when: 'after', limitNs: 100 * MS } as const;
+
+const DRAW_KEY = { site: 0, count: 1 } as const;
+
+/** What this trial has seen of a site. */
+interface SiteCalls {
+  readonly nodes: Set<NodeId>;
+  calls: number;
+  longestGapNs: number;
+  currentRun: number;
+  longestRun: number;
+}
+
+export interface CrashSiteResult {
+  /** The sites and crashes of this trial alone. */
+  readonly counts: CrashCounts;
+  /** The schedule, in which each fault that has begun names its sites. */
+  readonly schedule: ScheduledFault[];
+}
+
+interface ChooserSpec {
+  readonly seed: number;
+  readonly schedule: readonly ScheduledFault[];
+  readonly crashCounts?: CrashCounts | undefined;
+}
+
+export class CrashSiteChooser {
+  readonly schedule: ScheduledFault[];
+  readonly #draw: Draw;
+  readonly #drawOrder: Draw;
+  readonly #earlierCounts: CrashCounts;
+  readonly #seen = new Map<string, SiteCalls>();
+  #counts: CrashCounts = {};
+  #hasJustMissed = false;
+
+  constructor({ seed, schedule, crashCounts = {} }: ChooserSpec, crashPoints: Pick<CrashPoints, 'watchSites'>) {
+    this.schedule = [...schedule];
+    this.#draw = draws(seed, 'nemesis.site');
+    this.#drawOrder = draws(seed, 'nemesis.site.order');
+    this.#earlierCounts = crashCounts;
+    crashPoints.watchSites((node, site, gapNs) => this.#noteCall(node, site, gapNs));
+  }
+
+  get result(): CrashSiteResult {
+    const seen = Object.fromEntries([...this.#seen.keys()].map((site) => [site, {}]));
+    return { counts: addCrashCounts(seen, this.#counts), schedule: this.schedule };
+  }
+
+  /** Returns the entry of the schedule, with its sites named. */
+  aim(index: number): ScheduledFault {
+    const planned = this.schedule[index] as ScheduledFault;
+    const point = crashPointOf(planned);
+    if (point?.choose === undefined) return planned;
+    this.schedule[index] = withCrashPoint(planned, this.#choosePoint(index, planned, point));
+    return this.schedule[index];
+  }
+
+  /** Takes the record of a fault that has just struck. */
+  noteFault(record: FaultRecord): void {
+    const planned = this.schedule[record.index];
+    const { sites: [chosen] = [], when } = (planned && crashPointOf(planned)) ?? {};
+    if (chosen === undefined) return;
+    const reached = reachedSiteOf(record);
+    const counter = reached === undefined ? 'missed' : `${record.kind} ${when}`;
+    this.#counts = addCrashCounts(this.#counts, { [reached ?? chosen]: { [counter]: 1 } });
+    this.#hasJustMissed = reached === undefined;
+  }
+
+  #noteCall(node: NodeId, site: string, gapNs: number): void {
+    const seen = this.#seen.get(site) ?? { nodes: new Set(), calls: 0, longestGapNs: 0, currentRun: 0, longestRun: 0 };
+    if (this.#seen.size < SITES_MAX) this.#seen.set(site, seen);
+    seen.nodes.add(node);
+    seen.calls++;
+    seen.longestGapNs = Math.max(seen.longestGapNs, gapNs);
+    seen.currentRun = gapNs < RUN_GAP_NS ? seen.currentRun + 1 : 1;
+    seen.longestRun = Math.max(seen.longestRun, seen.currentRun);
+  }
+
+  #choosePoint(index: number, planned: ScheduledFault, point: PlannedCrashPoint): Partial<PlannedCrashPoint> {
+    const { choose, limitNs } = point;
+    const counts = addCrashCounts(this.#earlierCounts, this.#counts);
+    const kind = planned.kind.startsWith('power') ? 'power' : 'kill';
+    const nodes: readonly NodeId[] = Object(planned.asked).order;
+    const isInPhase = (site: string): boolean => isRecoverySite(site) === (choose === 'recovery');
+    const [best] = [...this.#seen]
+      .filter(([site, seen]) => isInPhase(site) && nodes.some((node) => seen.nodes.has(node)))
+      .map(([site, seen], position) => {
+        const {
+          missed = 0,
+          [`${kind} before` as const]: before = 0,
+          [`${kind} after` as const]: after = 0,
+        } = counts[site] ?? {};
+        // Most losses need an answer that has left the node, and data that has not reached the disk.
+        const when = after < before || (after === before && isSendSite(site)) ? 'after' : 'before';
+        const luck = this.#draw(index, DRAW_KEY.site, position);
+        // A file with a random name never comes again, so after a miss, take a site that is known to recur.
+        const isDoubtful = this.#hasJustMissed && seen.calls === 1 && !(site in this.#earlierCounts);
+        const tries = countCrashes(counts[site]) + 2 * Math.min(before, after) + MISS_WEIGHT * missed;
+        const tieBreak = choose === 'rare' ? luck * seen.calls : luck / seen.calls;
+        return { site, seen, when, tries: isDoubtful ? Number.MAX_SAFE_INTEGER : tries, tieBreak } as const;
+      })
+      .sort((a, b) => a.tries - b.tries || a.tieBreak - b.tieBreak);
+    if (best === undefined) return choose === 'recovery' ? point : AFTER_SEND;
+    const unseen = listUncrashedSites(counts).filter((site) => isInPhase(site) && !this.#seen.has(site));
+    return {
+      sites: [best.site, ...shuffle(this.#drawOrder, index, unseen).slice(0, UNSEEN_SITES_MAX)],
+      when: point.when ?? best.when,
+      count: between(this.#draw(index, DRAW_KEY.count), 1, Math.min(COUNT_MAX, best.seen.longestRun)),
+      limitNs: choose === 'recovery' ? limitNs : Math.min(limitNs, Math.ceil(1.5 * best.seen.longestGapNs) + SECOND),
+    };
+  }
+}

@@ -1,0 +1,47 @@
+/** Says at which crash sites a hunt of simulated servers has crashed the store, and what that leaves untested. */
+
+import { isCrashFault } from '../../../nemesis/crash-point.ts';
+import { type CrashCounts, countCrashes, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
+import { pluralize } from '../../../reports/wording.ts';
+import { callOfSite, isRecoverySite } from '../../../world/crash-sites.ts';
+import type { Tally } from '../../tally.ts';
+import type { Hunt } from '../hunt.ts';
+
+export interface SiteCoverage {
+  /** How many sites the trials reached, and at how many of them they crashed. */
+  readonly seen: number;
+  readonly crashed: number;
+  readonly onlyAppends: boolean;
+  readonly sites: CrashCounts;
+}
+
+/** No checkpoint or compaction can do without one of these. */
+const REWRITING_CALLS = ['overwrite', 'truncate', 'rename', 'remove'];
+
+export const ONLY_APPENDS_WARNING =
+  'the store only appended to its files, so no checkpoint or compaction was tested: hunt longer, lower its thresholds, or give the system `admin.compact`';
+
+/** Null unless the hunt crashes simulated servers. */
+export function computeSiteCoverage(hunt: Hunt, { learned }: Tally): SiteCoverage | null {
+  if (hunt.kind !== 'servers' || !hunt.plan.faults.some(isCrashFault) || learned.trials === 0) return null;
+  const sites = learned.crashCounts;
+  const names = Object.keys(sites);
+  const calls = names.filter((site) => !isRecoverySite(site)).map(callOfSite);
+  return {
+    seen: names.length,
+    crashed: names.length - listUncrashedSites(sites).length,
+    onlyAppends: calls.includes('write') && !calls.some((call) => REWRITING_CALLS.includes(call)),
+    sites,
+  };
+}
+
+export function describeSiteCoverage({ seen, crashed, sites }: SiteCoverage): string {
+  if (seen === 0) return 'found no crash site, because the nodes wrote nothing to their folders while they served';
+  const crashes = Object.values(sites).reduce((sum, counts) => sum + countCrashes(counts), 0);
+  return `crashed at ${crashed} of ${pluralize(seen, 'site')} in the storage code, ${pluralize(crashes, 'time')} in all`;
+}
+
+export const listSites = ({ sites }: SiteCoverage): string[] =>
+  Object.entries(sites)
+    .map(([site, counts]) => `${site}: ${pluralize(countCrashes(counts), 'crash', 'crashes')}`)
+    .sort();

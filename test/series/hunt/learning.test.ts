@@ -1,0 +1,59 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, it } from 'vitest';
+import { because } from '../../../history/reasons/reason.ts';
+import type { CrashCounts } from '../../../nemesis/crash-sites/counts.ts';
+import { below, draws } from '../../../seed/draw.ts';
+import { formatSeedRerun, type Hunt } from '../../../series/hunt/hunt.ts';
+import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
+import { runSeeds } from '../../../series/hunt/seeds.ts';
+import { computeSiteCoverage, describeSiteCoverage } from '../../../series/hunt/servers/site-coverage.ts';
+import { batchJobSchema } from '../../../series/queue/hunt.ts';
+import { summarizeWithoutVerdict } from '../../../series/summary.ts';
+import { Tally } from '../../../series/tally.ts';
+
+const plan = { workloads: ['register'], sizes: [1], faults: ['kill'], timeMs: null, leftOut: {} };
+const hunt: Hunt = { kind: 'servers', world: 'simulator', hunted: { system: 'etcd' }, bugs: [], plan };
+
+const buildPass = (seed: number, counts: CrashCounts) => ({
+  ...summarizeWithoutVerdict({ seed, world: 'simulator' }, 'pass', because('interrupted')),
+  crashSites: { counts, schedule: [] },
+});
+
+/** The sites that each seed was told of, as a worker receives them. Trials take random times. */
+async function listKnownSites(threads: number): Promise<string[][]> {
+  const known: string[][] = [];
+  const run: SeedExecutor['run'] = async (job) => {
+    const { from, learned } = batchJobSchema.parse(JSON.parse(JSON.stringify(job)));
+    known[from] = Object.keys(learned?.crashCounts ?? {});
+    for (let turns = below(draws(threads, 'test')(from), 30); turns > 0; turns--) await nextTurn();
+    return [buildPass(from, { [`write ${from}`]: {} })];
+  };
+  await runSeeds(hunt, { seedsPerJob: 1, capacity: () => threads, run }, { from: 0, seedsMax: 60, tally: new Tally() });
+  return known;
+}
+
+it('each seed learns from the same earlier seeds, however many threads there are', async () => {
+  const known = await listKnownSites(1);
+  expect(known[9]).toEqual(['write 0', 'write 1']);
+  expect(known).toHaveLength(60);
+  for (const threads of [2, 5, 100]) expect(await listKnownSites(threads)).toEqual(known);
+});
+
+it('the command for one seed includes the seeds that it learned from', () => {
+  expect(formatSeedRerun(hunt, 100, 103)).toMatch(/--seed 103 --seeds 1$/);
+  expect(formatSeedRerun(hunt, 100, 120)).toMatch(/--seed 100 --seeds 21 --keep-going$/);
+});
+
+it.each([
+  { site: 'sync log after write', onlyAppends: true },
+  { site: 'truncate log in recovery', onlyAppends: true },
+  { site: 'rename snapshot', onlyAppends: false },
+  { site: 'overwrite log', onlyAppends: false },
+])('a hunt counts its sites, and knows whether the store only appended: %j', ({ site, onlyAppends }) => {
+  const tally = new Tally();
+  tally.add(buildPass(1, { 'write log': { 'kill after': 2 } }));
+  tally.add(buildPass(2, { 'write log': { 'kill before': 1 }, [site]: { missed: 1 } }));
+  const coverage = computeSiteCoverage(hunt, tally)!;
+  expect(coverage.onlyAppends).toBe(onlyAppends);
+  expect(describeSiteCoverage(coverage)).toBe('crashed at 1 of 2 sites in the storage code, 3 times in all');
+});

@@ -1,0 +1,25 @@
+/**
+ * A crash site is a call of a simulated server that changes durable state, or the first send after one. The tracer
+ * names it (simulator/tracer/disk/crash-sites.c) by the call, its file and the call before: "sync wal-#.log after
+ * write". While a node recovers, the same call is another site.
+ */
+
+import { z } from 'zod';
+
+const IN_RECOVERY = ' in recovery';
+const FILE_CALL = '(write|overwrite|sync|truncate|allocate|create|rename|remove)';
+const SITE_NAME = new RegExp(
+  `^(${FILE_CALL} [!-~]+( after ${FILE_CALL}( [!-~]+)?)?|(answer|send) after ${FILE_CALL})(${IN_RECOVERY})?$`,
+);
+
+export const crashSiteSchema = z
+  .string()
+  .max(300)
+  .regex(SITE_NAME, 'not the name of a crash site, such as "sync wal.log after write"; `hunt --verbose` lists them');
+
+export const isRecoverySite = (site: string): boolean => site.endsWith(IN_RECOVERY);
+export const toRecoverySite = (site: string): string => site + IN_RECOVERY;
+export const withoutRecovery = (site: string): string => site.replace(IN_RECOVERY, '');
+
+export const callOfSite = (site: string): string => site.slice(0, site.indexOf(' '));
+export const isSendSite = (site: string): boolean => ['answer', 'send'].includes(callOfSite(site));

@@ -1,0 +1,44 @@
+/**
+ * Follows the calls of one node at crash sites (world/crash-sites.ts), and decides which belong to its recovery.
+ *
+ * Many servers open their port before they replay their log. So a recovery lasts beyond the readiness check, until the
+ * node first sends something after a call on a file.
+ */
+
+import { SECOND } from '../../../../history/time-units.ts';
+import { isSendSite, toRecoverySite } from '../../../crash-sites.ts';
+
+export const RECOVERY_AFTER_READY_MAX_NS = SECOND;
+
+export class SiteCalls {
+  /** `gapNs` is the time since the last call at that site, or else since the node started, but at least a second. */
+  onCall: (site: string, gapNs: number) => void = () => {};
+  readonly #lastCallTimes = new Map<string, number>();
+  #startedAt = 0;
+  #recoveredAt = 0;
+  /** No store promises to survive a crash while it first sets up its folder, so those calls are no sites. */
+  #isFirstStart = true;
+
+  noteStart(atNs: number, isFirstStart: boolean): void {
+    this.#lastCallTimes.clear();
+    this.#startedAt = atNs;
+    this.#recoveredAt = Infinity;
+    this.#isFirstStart = isFirstStart;
+  }
+
+  noteReady(atNs: number): void {
+    this.#recoveredAt = atNs + RECOVERY_AFTER_READY_MAX_NS;
+  }
+
+  isRecovering(atNs: number): boolean {
+    return atNs < this.#recoveredAt;
+  }
+
+  noteCall(name: string, atNs: number): void {
+    if (isSendSite(name) && this.#recoveredAt !== Infinity) this.#recoveredAt = 0;
+    if (this.isRecovering(atNs) && this.#isFirstStart) return;
+    const site = this.isRecovering(atNs) ? toRecoverySite(name) : name;
+    this.onCall(site, atNs - (this.#lastCallTimes.get(site) ?? Math.min(this.#startedAt, atNs - SECOND)));
+    this.#lastCallTimes.set(site, atNs);
+  }
+}
