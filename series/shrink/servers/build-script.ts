@@ -1,6 +1,7 @@
 /** Builds the spec of a script from some of a frozen run's calls and faults. */
 
 import { MS } from '../../../history/time-units.ts';
+import { crashPointOf, isRecoveryPoint, withCrashPoint } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -9,9 +10,12 @@ import { ScriptRules } from '../../../workload/script/rules.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
 import { withSchedule } from '../processes/candidates.ts';
 import type { FrozenCall, FrozenFault } from './freeze.ts';
+import { moveStart } from './move-fault.ts';
 
 /** A crash point is moved to a change that was sent at most this long before the crash. */
 const CRASH_POINT_REACH_NS = 150 * MS;
+const TIMER_WAIT_MIN_NS = 4000 * MS;
+const DOWNTIME_NS = 200 * MS;
 const TIME_MIN_MS = 100;
 /** Small enough to keep the order of the steps and the store's timers, and no multiple of a usual clock tick. */
 const SHIFT_NS = 137_000;
@@ -29,17 +33,29 @@ export function buildScript(
   return { ...withSchedule(spec, schedule), script, operations: null, clientsAfterMs: null, timeMs: TIME_MIN_MS };
 }
 
-/** "The fifth send" means nothing once calls are gone. So the crash point becomes the first after the last change. */
-export function aimCrashPoint({ fault, struckNs }: FrozenFault, calls: readonly FrozenCall[]): ScheduledFault {
-  const { point } = Object(fault.asked);
-  const last = calls.findLast(({ call, mayHaveChanged }) => mayHaveChanged && call.at < struckNs)?.call;
-  if (point === undefined || last === undefined || last.at < struckNs - CRASH_POINT_REACH_NS) return fault;
-  return { ...moveStart(fault, last.at), asked: { ...Object(fault.asked), point: { ...point, count: 1 } } };
+/** Whether a crash waited so long for its site that one of the store's timers must have brought it there. */
+export function waitedForTimer({ fault, struckNs }: FrozenFault): boolean {
+  const point = crashPointOf(fault);
+  return point?.sites !== undefined && !isRecoveryPoint(point) && struckNs - fault.at > TIMER_WAIT_MIN_NS;
 }
 
-/** The fault ends when it did before. */
-export function moveStart(fault: ScheduledFault, at: number): ScheduledFault {
-  return { ...fault, at, durationNs: Math.max(0, fault.at + fault.durationNs - at) };
+/**
+ * "The fifth send" means nothing once calls are gone. So the crash point becomes the first after the last change.
+ *
+ * A timer's site keeps its count, but comes at another time once an earlier restart is gone. So it is awaited from the
+ * last change on, and if no call follows, the nodes restart as soon as they have crashed.
+ */
+export function aimCrashPoint(frozen: FrozenFault, calls: readonly FrozenCall[]): ScheduledFault {
+  const { fault, struckNs } = frozen;
+  const point = crashPointOf(fault);
+  const last = calls.findLast(({ call, mayHaveChanged }) => mayHaveChanged && call.at < struckNs)?.call;
+  if (point === undefined || isRecoveryPoint(point)) return fault;
+  if (waitedForTimer(frozen)) {
+    const moved = moveStart(fault, Math.max(fault.at, last?.at ?? 0));
+    return calls.some(({ call }) => call.at > struckNs) ? moved : { ...moved, durationNs: DOWNTIME_NS };
+  }
+  if (last === undefined || last.at < struckNs - CRASH_POINT_REACH_NS) return fault;
+  return withCrashPoint(moveStart(fault, last.at), { ...point, count: 1 });
 }
 
 /**

@@ -6,6 +6,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
+import { crashPointOf, reachedSiteOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { readRecordedTargets } from '../../../nemesis/records.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
@@ -19,6 +20,7 @@ import { selectMainPhase } from '../../../trial/verdict/figures.ts';
 import { isReadOnlyOperation, keysOf } from '../../../workload/operation-kinds.ts';
 import type { ScriptCall } from '../../../workload/script/script.ts';
 import { listSymptoms } from '../../equivalent-anomalies.ts';
+import { toPlainCrash } from './move-fault.ts';
 
 /** All times count from the start of the main phase. */
 export interface FrozenRun {
@@ -120,7 +122,16 @@ function freezeFault(record: FaultRecord, { schedule }: CompleteSpec, drive: Dri
     },
   };
   const struckAt = numberFieldOf(asked, 'struckAt') ?? startedAt + stallNs;
-  return { fault, index, struckNs: Math.round(struckAt - drive.mainBeganAt) };
+  const struckNs = Math.round(struckAt - drive.mainBeganAt);
+  return { fault: keepReachedSite(fault, record, struckNs), index, struckNs };
+}
+
+/** A fault that reached none of its sites becomes a plain crash. */
+function keepReachedSite(fault: ScheduledFault, record: FaultRecord, struckNs: number): ScheduledFault {
+  const point = crashPointOf(fault);
+  const site = reachedSiteOf(record);
+  if (point === undefined || point.call !== undefined) return fault;
+  return site === undefined ? toPlainCrash(fault, struckNs) : withCrashPoint(fault, { ...point, sites: [site] });
 }
 
 /** An outage is reported only after the recovery time. It began with the fault that followed the last change. */

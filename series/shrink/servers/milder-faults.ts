@@ -4,9 +4,10 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
+import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { withSchedule } from '../processes/candidates.ts';
-import { moveStart } from './build-script.ts';
+import { moveStart, toPlainCrash } from './move-fault.ts';
 import type { ShrinkStep } from './step.ts';
 
 /** `waitedNs` is how long the fault took to hit its nodes. Returns null if the fault has no such milder form. */
@@ -22,15 +23,11 @@ const toKill: Softener = (fault, waitedNs) => {
   return asked.point === undefined ? moveStart(kill, fault.at + waitedNs) : kill;
 };
 
-const withoutCrashPoint: Softener = (fault, waitedNs) => {
-  const { point, holdNs: _, ...asked } = Object(fault.asked);
-  return point === undefined ? null : moveStart({ ...fault, asked }, fault.at + waitedNs + PAST_CRASH_POINT_NS);
-};
+const withoutCrashPoint: Softener = (fault, waitedNs) =>
+  crashPointOf(fault) ? toPlainCrash(fault, fault.at + waitedNs + PAST_CRASH_POINT_NS) : null;
 
-const withoutStall: Softener = (fault, waitedNs) => {
-  const { holdNs: _, ...asked } = Object(fault.asked);
-  return waitedNs === 0 || asked.point !== undefined ? null : moveStart({ ...fault, asked }, fault.at + waitedNs);
-};
+const withoutStall: Softener = (fault, waitedNs) =>
+  waitedNs === 0 || crashPointOf(fault) ? null : toPlainCrash(fault, fault.at + waitedNs);
 
 const onOneNode: Softener = (fault) => {
   const { recorded } = fault;

@@ -6,10 +6,11 @@
 import { MS } from '../../../history/time-units.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { isReadOnlyOperation, keysOf } from '../../../workload/operation-kinds.ts';
-import { aimCrashPoint, buildScript, useFewerClients } from './build-script.ts';
+import { aimCrashPoint, buildScript, useFewerClients, waitedForTimer } from './build-script.ts';
 import { hasDistinctiveValues, withDistinctiveValues } from './distinctive-values.ts';
 import type { FrozenCall, FrozenFault, FrozenProof } from './freeze.ts';
 import { MILDER_FAULTS } from './milder-faults.ts';
+import { SHORTER_WAITS } from './shorter-waits.ts';
 import type { FailingRun, ShrinkStep } from './step.ts';
 
 export const FIRST_SCRIPT: ShrinkStep = { name: 'a script', propose: proposeFirstScripts, variations: 2, trials: 24 };
@@ -21,6 +22,7 @@ export const SCRIPT_STEPS: readonly ShrinkStep[] = [
   { name: 'the end of the proof', propose: proposeEndOfProof, variations: 5, trials: 6 },
   { name: 'fewer calls', propose: proposeFewerCalls, variations: 0, trials: 30 },
   FEWER_FAULTS,
+  SHORTER_WAITS,
   ...MILDER_FAULTS,
   { name: 'distinctive values', propose: proposeDistinctiveValues, variations: 1, trials: 2 },
 ];
@@ -71,7 +73,16 @@ function* proposeFirstScripts(failing: FailingRun): Iterable<CompleteSpec> {
   const lastChanges = [...earlier.map(({ struckNs }) => struckNs), proof.toNs].map((ns) =>
     calls.findLast(({ call, mayHaveChanged }) => mayHaveChanged && call.at < ns),
   );
+  // A checkpoint works on what earlier ones have stored, so the key's earlier changes matter. The final reads follow.
+  const timerGuesses = selectNearFaults(faults, proof)
+    .filter(waitedForTimer)
+    .slice(-1)
+    .map((crash): [FrozenCall[], FrozenFault[]] => [
+      calls.filter((frozen) => frozen.mayHaveChanged && isOnProofKey(frozen) && frozen.call.at < crash.struckNs),
+      [crash],
+    ]);
   const guesses: (readonly [readonly FrozenCall[], FrozenFault[]])[] = [
+    ...timerGuesses,
     [useFewerClients(spec, selectProofCalls(calls, proof)), selectNearFaults(faults, proof)],
     [selectCalls(failing, (frozen) => proof.positions.length === 0 && lastChanges.includes(frozen)), earlier],
     [selectCalls(failing, (frozen) => frozen.mayHaveChanged && isOnProofKey(frozen)), earlier],
