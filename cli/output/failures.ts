@@ -18,9 +18,11 @@ export function linkToTrial({ id, reportPath }: KeptTrial, resultsFolder: string
 export const describeSizeBriefly = ({ operations, faults }: TrialSize): string =>
   `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
 
-export function describeReduction({ before, after, minimal, change }: ShrunkFind): string {
+export function describeReduction({ before, after, minimal, change, steps }: ShrunkFind): string {
   const sizes = `from ${describeSizeBriefly(before)} to ${describeSizeBriefly(after)}`;
-  return [sizes, !minimal && 'the search ended early', change].filter(Boolean).join('; ');
+  const onlyProbes =
+    after.operations === 0 && steps.length > 0 && 'the calls that Ordeal adds to every trial are enough';
+  return [sizes, onlyProbes, !minimal && 'the search ended early', change].filter(Boolean).join('; ');
 }
 
 export function listViolations({ finds }: Tally, resultsFolder: string): Result[] {

@@ -1,13 +1,14 @@
 /**
  * Tells a trial that ran a script as numbered steps, which can be pasted into a bug report. They come from the record,
  * so they show what each call answered and when each fault really struck. Of Ordeal's own probes and final reads, only
- * those in the proof appear.
+ * those in the proof appear, and the changes that came before a shown call on the same key.
  */
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { returnsFoundValue } from '../../history/operation-names.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { isReadOnlyOperation, keysOf } from '../../workload/operation-kinds.ts';
 import { fieldOf } from '../json-field.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { formatTime } from '../times.ts';
@@ -37,8 +38,19 @@ export function formatScriptSteps(data: TrialData): string[] {
   if (data.verdict.coverage?.load?.firstScripted === undefined) return [];
   const [anomaly] = rankAnomalies(data);
   const isScripted = ({ index }: Operation): boolean => isScriptedCall(data, index);
+  const isNeeded = (operation: Operation): boolean =>
+    isScripted(operation) || !!anomaly?.core.includes(operation.index);
+  const lastUses = new Map(
+    data.operations
+      .filter(isNeeded)
+      .flatMap((operation) => keysOf(operation).map((key) => [key, operation.index] as const)),
+  );
+  const setsUp = (operation: Operation): boolean =>
+    operation.outcome !== 'fail' &&
+    !isReadOnlyOperation(operation) &&
+    keysOf(operation).some((key) => operation.index < (lastUses.get(key) ?? 0));
   const calls = data.operations
-    .filter((operation) => isScripted(operation) || anomaly?.core.includes(operation.index))
+    .filter((operation) => isNeeded(operation) || setsUp(operation))
     .map((operation) => ({
       ...describeCall(operation),
       note: `${isScripted(operation) ? '' : ' (added by Ordeal)'}${operation.index === anomaly?.culprit ? '  ← wrong' : ''}`,
