@@ -2,7 +2,8 @@
  * Measures real servers in the deterministic simulator. Run `npx tsx bench/world/simulated-servers.ts` with:
  *
  *   repeat [--seeds 100] [--busy]   with safe settings: are two runs of a seed the same, and free of violations?
- *   findings [--budget 2m]          does a hunt find each known failure, and does its shrunk trial reproduce?
+ *   findings [--budget 2m]          how much processor time does a hunt need for each known failure, on an idle machine?
+ *                                   Unless `--no-shrink`: does its shrunk trial reproduce?
  *   speed [--budget 60s]            seeds of etcd a minute, on real processes and simulated
  *
  * `--only NAME,…` chooses rows, and `--system FILE` takes a system of your own in their place. `--old-etcd FOLDER`
@@ -11,6 +12,7 @@
 
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
+import { cpus } from 'node:os';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { ordealDirectory } from '../../runtime/compiled.ts';
@@ -24,6 +26,7 @@ const { values, positionals } = parseArgs({
   options: {
     seeds: { type: 'string', default: '100' },
     budget: { type: 'string' },
+    'no-shrink': { type: 'boolean' },
     busy: { type: 'boolean' },
     only: { type: 'string' },
     system: { type: 'string' },
@@ -116,16 +119,22 @@ function createProject({ system, programs }: Row, name: string, uid?: number) {
   };
 }
 
+/** The processor time of the whole machine. A command's own would leave out the servers of trials that it has stopped. */
+const readBusySeconds = (): number =>
+  cpus().reduce((sum, { times: { user, nice, sys, irq } }) => sum + user + nice + sys + irq, 0) / 1000;
+
 function findAndReproduce(name: string, row: Row): string {
   const { options = {}, nodes, workload, faults } = row;
   const flags = Object.entries({ nodes, workload, faults, budget: values.budget ?? '2m', world: 'simulator' })
     .flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]))
     .concat(Object.entries(options).map(([option, value]) => `--set=${option}=${value}`));
   const runInProject = createProject(row, name);
-  const began = performance.now();
-  const { finds, seeds, outcome } = runInProject('hunt', '--no-shrink', ...flags);
-  const seconds = Math.round((performance.now() - began) / 1000);
-  if (finds.length === 0) return `not found: ${outcome} after ${seeds} seeds`;
+  const busyBefore = readBusySeconds();
+  // A second thread would spend time on seeds beyond the find.
+  const { finds, seeds, outcome } = runInProject('hunt', '--no-shrink', '--threads=1', ...flags);
+  const effort = `${(readBusySeconds() - busyBefore).toFixed(1)} processor seconds and ${seeds} seeds`;
+  if (finds.length === 0) return `not found: ${outcome} after ${effort}`;
+  if (values['no-shrink']) return `${finds[0].shape} after ${effort}`;
   const { trial, before, after, tried } = runInProject('shrink', finds[0].trial);
   const { operations: withProbes } = runInProject('show', trial);
   const bundle = path.join(scratchDirectory, `${name}.ordeal`);
@@ -142,7 +151,7 @@ function findAndReproduce(name: string, row: Row): string {
   );
   const exact = runs.filter(({ runs: [{ same, sameTrace }] }) => same > 0 && sameTrace);
   return [
-    `${finds[0].shape} after ${seconds} s and ${seeds} seeds`,
+    `${finds[0].shape} after ${effort}`,
     `shrunk from ${before.operations} calls and ${before.faults} faults to ${after.operations} and ${after.faults} in ${tried} tries`,
     `${withProbes} operations with Ordeal's probes`,
     `the same trace in ${exact.length} of ${REPRODUCTIONS}, half of them from the bundle`,
