@@ -164,7 +164,7 @@ function suggestRemedy(
   if (tally.gaveUp) return 'the hunt gave up, because it began with broken seeds';
   if (tally.hardlyServed) return HARDLY_SERVED_MESSAGE;
   if (tally.trials === 0 && queue !== undefined) return 'no worker finished a trial';
-  if (tally.trials === 0 && preflightError !== undefined) return `no trial ended; in the preflight, ${preflightError}`;
+  if (tally.ok === 0 && preflightError !== undefined) return `no seed was served; in the preflight, ${preflightError}`;
   if (tally.trials === 0 && !tally.interrupted && budget !== undefined)
     return 'no trial ended within the budget: give a longer --budget, or see with `ordeal run` whether the start hangs';
   if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
