@@ -209,7 +209,7 @@ export interface FileSystems {
   readonly damage: (node: NodeId, damage: FileDamage, done: Done) => void;
 }
 
-/** Selects the unsynced data that survives a power cut. With null none does, and with `inOrder` a prefix of each file's. */
+/** Selects the unsynced data that survives a power cut. With null none does, and with `inOrder` only a prefix. */
 export type TearSeed = number | null | { readonly inOrder: number };
 
 export interface Power {

@@ -121,7 +121,7 @@ export class DiskModel {
   }
 
   /**
-   * Gives a name to an inode from outside the root, or without one, moves the name's inode out. The other end of the move
+   * Gives a name to an inode from outside the root, or without one, moves the name's inode out. The move's other end
    * is never undone, so this end is durable at once, unless it would overtake other changes in the journal.
    */
   moveAcross(directory: Inode, name: string, arriving?: Inode): void {

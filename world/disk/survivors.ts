@@ -8,7 +8,7 @@
 import { below, draws } from '../../seed/draw.ts';
 import type { TearSeed } from '../world.ts';
 import { BLOCK_BYTES } from './blocks.ts';
-import type { ByteRange, FileChange } from './undo-log.ts';
+import type { FileChange, FileRange } from './undo-log.ts';
 
 const SECTOR_BYTES = 512;
 
@@ -19,7 +19,7 @@ export interface Survivors {
    * For each of a file's changes, the ranges that survive, ascending. A surviving truncation has one, which is empty.
    * Changes whose number is above `lastCommitted` came after a record that the journal has lost.
    */
-  drawRanges(log: readonly FileChange[], lastCommitted: number): ByteRange[][];
+  drawRanges(log: readonly FileChange[], lastCommitted: number): FileRange[][];
 }
 
 /** Draws the next number from 0 to `count` - 1. */
@@ -42,7 +42,7 @@ export function createSurvivors(seed: TearSeed): Survivors {
 
 const sectorOf = (offset: number): number => Math.floor(offset / SECTOR_BYTES);
 const countSectors = ({ at, length }: FileChange): number => sectorOf(at + length - 1) - sectorOf(at) + 1;
-const keepWhole = ({ at, length }: FileChange): ByteRange[] => [[at, at + length]];
+const keepWhole = ({ at, length }: FileChange): FileRange[] => [[at, at + length]];
 
 /** A coin for each sector would hardly ever keep or lose a large write whole, so most patterns single out one write. */
 function drawPattern(log: readonly FileChange[], drawBelow: DrawBelow): Pattern {
@@ -94,16 +94,16 @@ function drawPattern(log: readonly FileChange[], drawBelow: DrawBelow): Pattern 
  * - The file's size covers an append only with all earlier ones.
  * - Truncations and holes survive only through the journal. A write that needs the journal does not overtake it.
  */
-function selectSectors(log: readonly FileChange[], lastCommitted: number, pattern: Pattern): ByteRange[][] {
+function selectSectors(log: readonly FileChange[], lastCommitted: number, pattern: Pattern): FileRange[][] {
   const staleSectors = new Set<number>();
   const staleBlocks = new Set<number>();
   let firstTruncatedSector = Number.POSITIVE_INFINITY;
   let size = log[0]?.sizeBefore ?? 0;
   const lastDurable = log.findLast(({ isDurable }) => isDurable)?.number ?? 0;
 
-  function selectFromWrite(write: FileChange): ByteRange[] {
+  function selectFromWrite(write: FileChange): FileRange[] {
     const { at, length, number, sizeBefore, isInPlace, isMetadata } = write;
-    const kept: ByteRange[] = [];
+    const kept: FileRange[] = [];
     for (let sector = sectorOf(at); sector * SECTOR_BYTES < at + length; sector++) {
       const start = Math.max(at, sector * SECTOR_BYTES);
       const end = Math.min(at + length, (sector + 1) * SECTOR_BYTES);

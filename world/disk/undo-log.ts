@@ -10,7 +10,7 @@ import type { LostData } from './loss.ts';
 export const RECORD_BYTES = 400;
 const NO_BYTES = new Uint8Array(0);
 
-export type ByteRange = readonly [start: number, end: number];
+export type FileRange = readonly [start: number, end: number];
 
 /** Is told which range of a file a power cut has taken from one write. */
 export type UndoListener = (start: number, end: number) => void;
@@ -106,7 +106,7 @@ export class UndoLog {
   }
 
   /** Rolls a file back to the first change that lost anything, and reapplies the ranges that `selectKept` returns. */
-  undo(file: Inode, selectKept: (log: readonly FileChange[]) => ByteRange[][]): Pick<LostData, 'bytes' | 'reordered'> {
+  undo(file: Inode, selectKept: (log: readonly FileChange[]) => FileRange[][]): Pick<LostData, 'bytes' | 'reordered'> {
     const log = this.#changes.get(file) ?? [];
     const fates = selectKept(log).map((kept, index) => {
       const change = log[index] as FileChange;
@@ -171,8 +171,8 @@ export class UndoLog {
 }
 
 /** The parts of a write that lie outside the kept ranges. */
-function findLostRanges({ at, length }: FileChange, kept: readonly ByteRange[]): ByteRange[] {
+function findLostRanges({ at, length }: FileChange, kept: readonly FileRange[]): FileRange[] {
   return [at, ...kept.map(([, end]) => end)]
-    .map((start, index): ByteRange => [start, kept[index]?.[0] ?? at + length])
+    .map((start, index): FileRange => [start, kept[index]?.[0] ?? at + length])
     .filter(([start, end]) => start < end);
 }

@@ -27,7 +27,7 @@ export type DiskReport = { readonly path: string } & (
   /** A rename or a link to a name outside the folder. */
   | { readonly kind: 'moved-out' | 'linked-out' }
   /**
-   * A rename or a link from outside, or an entry of a directory that came that way. `target` is that of a symbolic link,
+   * A rename or a link from outside, or an entry of a directory that came that way. `target` is a symbolic link's,
    * or another name that a file has in the folder. Without such a name, the file's data follows.
    */
   | { readonly kind: 'moved-in' | 'moved-along'; readonly mode: number; readonly size: number; readonly target: string }
