@@ -136,6 +136,7 @@ export async function startAdapter<World extends NodeControl>(
       clientLocation: locateFunction('client'),
       watcher: outageCheck,
       texts: new TextValues(operations),
+      isDown: (id: string) => world.nodes.includes(id) && !['running', 'paused'].includes(world.view(id).state),
       isJoining: (id: string) => joins?.has(id) === true,
     };
     const running: Adapter<World>['running'] = {

@@ -37,11 +37,13 @@ export function restoreValue(key: string | null, found: Json, bytes: number): nu
 }
 
 export function withPaddedValues(connection: Connection, bytes: number, world: World): Connection {
+  const isDown = (node: string) =>
+    world.nodes.includes(node) && ['killed', 'starting'].includes(world.view(node).state);
   const restoreAnswer = ({ f, key }: Invocation, answer: ClientAnswer): ClientAnswer => {
     if (f !== 'read' || answer.outcome !== 'ok') return JSON.parse(JSON.stringify(answer).replace(QUOTED_VALUE, '$1…'));
     const result = restoreValue(key, answer.result, bytes);
     // A client that reads until the connection closes takes half an answer for a whole one. Stored damage shows again.
-    if (typeof result === 'string' && ['killed', 'starting'].includes(world.view(answer.node).state))
+    if (typeof result === 'string' && isDown(answer.node))
       return { ...answer, outcome: 'info', result: null, error: `the node crashed while it answered (${result})` };
     return { ...answer, result };
   };

@@ -4,7 +4,7 @@
  */
 
 import type { Completion, Json } from '../../../history/operation.ts';
-import { returnsFoundValue } from '../../../history/operation-names.ts';
+import { putsValue, returnsFoundValue } from '../../../history/operation-names.ts';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { isResponse, messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { ClientAnswer } from '../../running-system.ts';
@@ -25,8 +25,14 @@ export interface CallOutcome extends Completion, Pick<ClientAnswer, 'nullFor'> {
  * Never throws. Only the body of an HTTP response is awaited; any other answer is copied at once, before its owner can
  * change it.
  */
-export function outcomeOfCall(f: string, answer: unknown): CallOutcome | Promise<CallOutcome> {
-  return isResponse(answer) ? outcomeOfResponse(f, answer).catch(outcomeOfError) : outcomeOfValue(f, answer);
+export function outcomeOfCall(
+  f: string,
+  answer: unknown,
+  isNodeDown = () => false,
+): CallOutcome | Promise<CallOutcome> {
+  return isResponse(answer)
+    ? outcomeOfResponse(f, answer, isNodeDown).catch(outcomeOfError)
+    : outcomeOfValue(f, answer);
 }
 
 /**
@@ -53,13 +59,22 @@ export function outcomeOfError(thrown: unknown): CallOutcome {
   return { outcome: isNotDone(thrown) ? 'fail' : 'info', result: null, error: messageOf(thrown), thrown };
 }
 
-async function outcomeOfResponse(f: string, response: Response): Promise<CallOutcome> {
+async function outcomeOfResponse(f: string, response: Response, isNodeDown: () => boolean): Promise<CallOutcome> {
   if (response.status === 404 && returnsFoundValue(f)) return drainNotFound(response);
   const text = await readSuccessText(response);
+  // The status alone acknowledges a write.
+  if (!putsValue(f) && mayBeCutOff(response, text) && isNodeDown())
+    throw new Error('the node crashed while it answered, and the response has no Content-Length');
   const contentType = response.headers.get('content-type') ?? '';
   const outcome = outcomeOfValue(f, parseJsonOrText(text));
   if (outcome.outcome !== 'ok' || contentType.includes('json')) return outcome;
   return { ...outcome, body: { text, claimsText: contentType.startsWith('text/') } };
+}
+
+/** A body without a stated length ends when its connection does, so `fetch` takes a part of it for the whole. */
+function mayBeCutOff({ status, headers }: Response, text: string): boolean {
+  if (status === 204 || headers.has('content-length') || headers.has('transfer-encoding')) return false;
+  return text === '' || parseJsonOrText(text) === text;
 }
 
 function outcomeOfValue(f: string, value: unknown): CallOutcome {

@@ -53,6 +53,8 @@ export interface ConnectionSettings {
   readonly texts?: TextValues;
   /** True for a node that Ordeal has emptied. What it answers before it is a member says nothing about the store. */
   isJoining?(node: NodeId): boolean;
+  /** True from a node's crash until it is ready again. */
+  isDown?(node: NodeId): boolean;
 }
 
 export class UserConnection implements Connection {
@@ -117,7 +119,12 @@ export class UserConnection implements Connection {
       if (this.#settings.isJoining?.(this.#node))
         return complete({ outcome: 'fail', result: null, error: `not sent: ${this.#node} has not joined yet` });
       texts?.onInvoke(operation);
-      const pendingOutcome = invokeMethod(connected.value, operation, prefix);
+      const pendingOutcome = invokeMethod(
+        connected.value,
+        operation,
+        prefix,
+        () => this.#settings.isDown?.(this.#node) === true,
+      );
       this.#awaitWithTimeout(pendingOutcome, deadline - this.#clock.now(), (settled) => {
         if (settled === null) return complete({ outcome: 'info', result: null, error: 'timeout: no answer' });
         const { thrown, body, ...outcome } = 'value' in settled ? settled.value : outcomeOfError(settled.error);
@@ -176,7 +183,12 @@ export class UserConnection implements Connection {
 }
 
 /** Calls the client's method. Rejects if the method throws. */
-async function invokeMethod(client: Client, invocation: Invocation, prefix: string): Promise<CallOutcome> {
+async function invokeMethod(
+  client: Client,
+  invocation: Invocation,
+  prefix: string,
+  isNodeDown: () => boolean,
+): Promise<CallOutcome> {
   const { f, key, value, ignoresResult } = invocation;
   const method = client[f] as ((...input: unknown[]) => unknown) | undefined;
   if (typeof method !== 'function') throw new NonsenseError(because('method-missing', { name: f }));
@@ -188,7 +200,11 @@ async function invokeMethod(client: Client, invocation: Invocation, prefix: stri
   const args = f === 'cas' && Array.isArray(input) ? input : input === null ? [] : [input];
   const call = (): unknown => method.apply(client, key === null ? args : [prefix + key, ...args]);
   if (ignoresResult) return outcomeOfDelete(await callWatchingFetch(call, 'delete'));
-  const answer = await outcomeOfCall(f, await callWatchingFetch(call, returnsFoundValue(f) ? 'read' : 'change'));
+  const answer = await outcomeOfCall(
+    f,
+    await callWatchingFetch(call, returnsFoundValue(f) ? 'read' : 'change'),
+    isNodeDown,
+  );
   if (!prefixesStepKeys || answer.outcome !== 'ok') return answer;
   return { ...answer, result: renameStepKeys(answer.result, (stepKey) => stepKey.slice(prefix.length)) };
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Invocation, Json } from '../../../../history/operation.ts';
+import { outcomeOfCall } from '../../../../systems/define/client/call-outcome.ts';
 import { listOperations, UserConnection } from '../../../../systems/define/client/user-client.ts';
 import { type Client, NotDone } from '../../../../systems/define/system.ts';
 import type { ClientAnswer } from '../../../../systems/running-system.ts';
@@ -21,6 +22,20 @@ async function answer(client: Client, operation: Partial<Invocation>, timeoutNs 
 }
 
 const write = (act: () => unknown) => answer({ write: act }, {});
+
+it.each([
+  { f: 'read', body: '', outcome: 'info' },
+  { f: 'read', body: '[1, 2', outcome: 'info' },
+  { f: 'read', body: '7', outcome: 'ok' },
+  { f: 'read', body: '', headers: { 'content-length': '0' }, outcome: 'ok' },
+  { f: 'read', body: '', isDown: false, outcome: 'ok' },
+  { f: 'write', body: '', outcome: 'ok' },
+])(
+  'a body that a crash may have cut off is no answer: %o',
+  async ({ f, body, headers = {}, isDown = true, outcome }) => {
+    expect(await outcomeOfCall(f, new Response(body, { headers }), () => isDown)).toMatchObject({ outcome });
+  },
+);
 
 describe("the return value of a user's client", () => {
   it('is recorded as the result', async () => {
