@@ -6,6 +6,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
+import { withPlainValues } from '../../trial/large-values/fallback.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isCounted } from '../purposes.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
@@ -67,7 +68,8 @@ function* generateBatches(from: number, end: number, size: number): Generator<Se
 function withNamedSites(hunt: Hunt, executor: JobExecutor<SeedBatch>): JobExecutor<SeedBatch> {
   const addSpec = (trial: TrialSummary, { learned }: SeedBatch): TrialSummary => {
     if (!isCounted(trial) || trial.outcome === 'pass') return trial;
-    const { crashCounts: _, ...spec } = buildSeedSpec(trial.seed, hunt, learned);
+    const { crashCounts: _, ...drawn } = buildSeedSpec(trial.seed, hunt, learned);
+    const spec = trial.noLargeValues === undefined ? drawn : withPlainValues(drawn);
     return { ...trial, spec: { ...spec, schedule: (trial.crashSites ?? spec).schedule } };
   };
   return {
