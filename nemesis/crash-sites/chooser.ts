@@ -10,11 +10,18 @@
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { between, type Draw, draws, shuffle } from '../../seed/draw.ts';
-import { isRecoverySite, isSendSite } from '../../world/crash-sites.ts';
+import { callOfSite, isRecoverySite, isSendSite } from '../../world/crash-sites.ts';
 import type { CrashPoints, NodeId } from '../../world/world.ts';
 import { crashPointOf, type PlannedCrashPoint, reachedSiteOf, withCrashPoint } from '../crash-point.ts';
 import type { ScheduledFault } from '../scheduling/schedule.ts';
-import { addCrashCounts, type CrashCounts, countCrashes, listUncrashedSites, SITES_MAX } from './counts.ts';
+import {
+  addCrashCounts,
+  type CrashCounts,
+  countCrashes,
+  listUncrashedSites,
+  SITES_MAX,
+  type SiteCounts,
+} from './counts.ts';
 
 /** Calls at one site that follow each other this closely form a run, such as the writes of one snapshot. */
 const RUN_GAP_NS = 100 * MS;
@@ -22,8 +29,8 @@ const RUN_GAP_NS = 100 * MS;
 const COUNT_MAX = 6;
 /** How many sites that only earlier trials have reached a fault also waits for. */
 const UNSEEN_SITES_MAX = 4;
-/** A wait in vain counts like this many crashes, so that sites which seldom recur do not take over. */
-const MISS_WEIGHT = 3;
+/** Just before a sync, the most data is unsynced, and each power cut keeps other sectors of it. */
+const CUTS_BEFORE_SYNC_PER_ROUND = 8;
 /** For nodes that have written no file. */
 const AFTER_SEND = { call: 'send', when: 'after', limitNs: 100 * MS } as const;
 
@@ -111,29 +118,37 @@ export class CrashSiteChooser {
     const isInPhase = (site: string): boolean => isRecoverySite(site) === (choose === 'recovery');
     const [best] = [...this.#seen]
       .filter(([site, seen]) => isInPhase(site) && nodes.some((node) => seen.nodes.has(node)))
-      .map(([site, seen], position) => {
-        const {
-          missed = 0,
-          [`${kind} before` as const]: before = 0,
-          [`${kind} after` as const]: after = 0,
-        } = counts[site] ?? {};
-        // Most losses need an answer that has left the node, and data that has not reached the disk.
-        const when = after < before || (after === before && isSendSite(site)) ? 'after' : 'before';
+      .flatMap(([site, seen], position) => {
         const luck = this.#draw(index, DRAW_KEY.site, position);
+        const drawnRank = choose === 'rare' ? luck * seen.calls : luck / seen.calls;
         // A file with a random name never comes again, so after a miss, take a site that is known to recur.
         const isDoubtful = this.#hasJustMissed && seen.calls === 1 && !(site in this.#earlierCounts);
-        const tries = countCrashes(counts[site]) + 2 * Math.min(before, after) + MISS_WEIGHT * missed;
-        const tieBreak = choose === 'rare' ? luck * seen.calls : luck / seen.calls;
-        return { site, seen, when, tries: isDoubtful ? Number.MAX_SAFE_INTEGER : tries, tieBreak } as const;
+        return (point.when ? [point.when] : listSides(site)).map((when) => {
+          const rounds = countRounds(site, `${kind} ${when}`, counts[site]);
+          return { site, seen, when, ranks: [Number(isDoubtful), rounds, countCrashes(counts[site]), drawnRank] };
+        });
       })
-      .sort((a, b) => a.tries - b.tries || a.tieBreak - b.tieBreak);
+      .sort((a, b) => a.ranks.map((rank, at) => rank - (b.ranks[at] ?? 0)).find(Boolean) ?? 0);
     if (best === undefined) return choose === 'recovery' ? point : AFTER_SEND;
     const unseen = listUncrashedSites(counts).filter((site) => isInPhase(site) && !this.#seen.has(site));
     return {
       sites: [best.site, ...shuffle(this.#drawOrder, index, unseen).slice(0, UNSEEN_SITES_MAX)],
-      when: point.when ?? best.when,
+      when: best.when,
       count: between(this.#draw(index, DRAW_KEY.count), 1, Math.min(COUNT_MAX, best.seen.longestRun)),
       limitNs: choose === 'recovery' ? limitNs : Math.min(limitNs, Math.ceil(1.5 * best.seen.longestGapNs) + SECOND),
     };
   }
+}
+
+/** The more telling side comes first: most losses need an answer that has left the node, or data that is not stored. */
+const listSides = (site: string): ('before' | 'after')[] =>
+  isSendSite(site) ? ['after', 'before'] : ['before', 'after'];
+
+/**
+ * Sites take turns, and each gets each variant of crash in a round. A wait in vain costs a site a round, so that those
+ * which seldom recur do not take over.
+ */
+function countRounds(site: string, variant: keyof SiteCounts, counts: SiteCounts = {}): number {
+  const crashesPerRound = variant === 'power before' && callOfSite(site) === 'sync' ? CUTS_BEFORE_SYNC_PER_ROUND : 1;
+  return (counts[variant] ?? 0) / crashesPerRound + (counts.missed ?? 0);
 }
