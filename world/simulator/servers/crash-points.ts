@@ -15,7 +15,7 @@ import {
   CRASH_SIDES,
   decodeEnum,
 } from '../protocol/enums.ts';
-import { RECOVERY_AFTER_READY_MAX_NS, SiteCalls } from './node/site-calls.ts';
+import { type NodeStart, RECOVERY_AFTER_READY_MAX_NS, SiteCalls } from './node/site-calls.ts';
 
 export interface CrashPointPlan {
   readonly clock: Clock;
@@ -80,9 +80,9 @@ export class NodeCrashPoint {
     return this.#armed?.point.call === 'site' || this.#forNextStart !== null;
   }
 
-  noteStart(isFirstStart: boolean): void {
-    this.calls.noteStart(this.#plan.clock.now(), isFirstStart);
-    if (isFirstStart) return;
+  noteStart(start: NodeStart): void {
+    this.calls.noteStart(this.#plan.clock.now(), start);
+    if (start.isFirstStart) return;
     this.#setArmed(this.#forNextStart);
     this.#forNextStart = null;
   }

@@ -56,7 +56,7 @@ export class ServerNode {
     if (!this.lifecycle.begin(incarnation)) return;
     network.setPower(id, true);
     this.#site.refusals.noteStart(id);
-    this.machine.crashPoint.noteStart(this.lifecycle.firstStart);
+    this.machine.crashPoint.noteStart({ isFirstStart: this.lifecycle.firstStart, hasReadyCheck: system.hasReady(id) });
     this.#diskFaults.noteStart(this.machine.disk.counts);
     const directory = files.directoryOf(id);
     system.commands(id, this.lifecycle.firstStart, (answer) =>

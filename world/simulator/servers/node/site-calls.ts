@@ -10,6 +10,12 @@ import { isSendSite, toRecoverySite } from '../../../crash-sites.ts';
 
 export const RECOVERY_AFTER_READY_MAX_NS = SECOND;
 
+export interface NodeStart {
+  readonly isFirstStart: boolean;
+  /** Whether the system asks the node if it is ready, and does not just wait for its port. */
+  readonly hasReadyCheck: boolean;
+}
+
 export class SiteCalls {
   /** `gapNs` is the time since the last call at that site, or else since the node started, but at least a second. */
   onCall: (site: string, gapNs: number) => void = () => {};
@@ -18,16 +24,20 @@ export class SiteCalls {
   #recoveredAt = 0;
   /** No store promises to survive a crash while it first sets up its folder, so those calls are no sites. */
   #isFirstStart = true;
+  /** Until such a check has passed, an answer may only say that the node is not ready. */
+  #awaitsReadyCheck = false;
 
-  noteStart(atNs: number, isFirstStart: boolean): void {
+  noteStart(atNs: number, { isFirstStart, hasReadyCheck }: NodeStart): void {
     this.#lastCallTimes.clear();
     this.#startedAt = atNs;
     this.#recoveredAt = Infinity;
     this.#isFirstStart = isFirstStart;
+    this.#awaitsReadyCheck = hasReadyCheck;
   }
 
   noteReady(atNs: number): void {
-    this.#recoveredAt = atNs + RECOVERY_AFTER_READY_MAX_NS;
+    this.#recoveredAt = Math.min(this.#recoveredAt, atNs + RECOVERY_AFTER_READY_MAX_NS);
+    this.#awaitsReadyCheck = false;
   }
 
   isRecovering(atNs: number): boolean {
@@ -35,7 +45,7 @@ export class SiteCalls {
   }
 
   noteCall(name: string, atNs: number): void {
-    if (isSendSite(name) && this.#recoveredAt !== Infinity) this.#recoveredAt = 0;
+    if (isSendSite(name) && !this.#awaitsReadyCheck) this.#recoveredAt = 0;
     if (this.isRecovering(atNs) && this.#isFirstStart) return;
     const site = this.isRecovering(atNs) ? toRecoverySite(name) : name;
     this.onCall(site, atNs - (this.#lastCallTimes.get(site) ?? Math.min(this.#startedAt, atNs - SECOND)));

@@ -80,7 +80,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash site', () =>
     const machine = await createMachine();
     const restart = (): void => {
       machine.kill();
-      machine.crashPoint.noteStart(false);
+      machine.crashPoint.noteStart({ isFirstStart: false, hasReadyCheck: false });
     };
     const point = { sites: ['sync . in recovery'], inRecovery: true };
     const reached = arm(machine, point);
