@@ -39,8 +39,8 @@ it.each(['parses', 'truncates', 'refuses', 'hangs', 'exits', 'overflows'])(
   },
 );
 
-it('a store that loses only large values in a crash is accused', async () => {
-  expect((await simulate('unsynced')).verdict).toMatchObject({ outcome: 'violation', coverage: { valueBytes: 2000 } });
+it.each(['unsynced', 'drops'])('a store that silently loses only large values is accused: %s', async (flaw) => {
+  expect((await simulate(flaw)).verdict).toMatchObject({ outcome: 'violation', coverage: { valueBytes: 2000 } });
 });
 
 it('a loss that needs no large values is still found', async () => {

@@ -3,6 +3,8 @@
  * fails runs again with plain values if its preflight failed, or if a control fails too: the same changes, one at a
  * time and without faults. A preflight alone is not enough. A store may fit one value but not eight, and may notice
  * that only when it restarts.
+ *
+ * A store that takes every change without complaint, and then returns an old value or none, has no such excuse.
  */
 
 import { rmSync } from 'node:fs';
@@ -45,7 +47,7 @@ export async function simulateWithValueFallback(
   const control =
     controlSpec && (await simulate(controlSpec, { details: false, signal, ...(inherited && { inherited }) }));
   const problem = describeProblem(control ?? padded);
-  if (problem === null) {
+  if (problem === null || (control !== null && losesSilently(control))) {
     upheldTrace = padded.traceHash;
     return padded;
   }
@@ -93,4 +95,13 @@ function describeProblem({ verdict, recording, drive }: SimulatedTrial): string 
   if (drive === null || !['pass', 'vacuous'].includes(outcome)) return reasons[0] ?? outcome;
   const failed = selectMainPhase(recording.operations, drive).find((operation) => operation.outcome !== 'ok');
   return failed === undefined ? null : `a ${failed.f} failed with "${failed.error}"`;
+}
+
+/** Whether intact values came back, and nothing went wrong but that answers contradict each other. */
+function losesSilently({ verdict: { anomalies }, recording: { operations }, drive }: SimulatedTrial): boolean {
+  // padding.ts turns an intact value into a number, and a damaged one into a text.
+  const readTypes = new Set(operations.filter(({ f }) => f === 'read').map(({ result }) => typeof result));
+  const tookEveryChange = drive !== null && selectMainPhase(operations, drive).every(({ outcome }) => outcome === 'ok');
+  const onlyContradicts = anomalies.length > 0 && anomalies.every(({ core }) => core.length > 0);
+  return tookEveryChange && onlyContradicts && readTypes.has('number') && !readTypes.has('string');
 }

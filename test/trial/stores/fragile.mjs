@@ -20,6 +20,7 @@ export default defineNode({
       'hangs',
       'exits',
       'overflows',
+      'drops',
       'unsynced',
     ],
   },
@@ -27,8 +28,9 @@ export default defineNode({
   start(host) {
     const { flaw } = host.options;
     const text = Buffer.from(host.disk.read('log') ?? []).toString();
+    if (flaw === 'overflows' && text.length > LOG_BYTES_MAX) throw new Error('the log does not fit the buffer');
     const lines = text
-      .slice(0, flaw === 'overflows' ? LOG_BYTES_MAX : undefined)
+      .slice(0, flaw === 'drops' ? LOG_BYTES_MAX : undefined)
       .split('\n')
       .slice(0, -1);
     host.disk.truncate('log', text.lastIndexOf('\n') + 1);
