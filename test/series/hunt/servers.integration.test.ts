@@ -1,10 +1,12 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, vi } from 'vitest';
+import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
 import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
 import { planHuntParts } from '../../../series/hunt/worlds.ts';
 import { withRunner } from '../../../series/runner.ts';
 import { Tally } from '../../../series/tally.ts';
+import { simulateTrial } from '../../../trial/simulate.ts';
 import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
 import { withFile } from '../../../trial/spec/user-files.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
@@ -34,6 +36,19 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
       });
     });
     expect(planning.tally.brokenOrUnknown).toEqual([]);
+  }, 300_000);
+
+  it('is crashed at its own sites, and the schedule that names them gives the same trace', async () => {
+    const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
+    const hunted = { system, definitions, options: { answers: 'late' }, faults: ['kill'] };
+    const plan = { workloads: ['register'], sizes: [1], faults: ['kill'], timeMs: null, leftOut: {} };
+    const spec = buildSeedSpec(1, { kind: 'servers', world: 'simulator', hunted, bugs: [], plan });
+    const { verdict, traceHash, drive } = await simulateTrial(spec, { details: false });
+    const { counts, schedule } = drive!.crashSites!;
+    expect(verdict.outcome).toBe('pass');
+    expect(Object.values(counts).filter(countCrashes).length).toBeGreaterThanOrEqual(2);
+    expect(JSON.stringify(schedule)).not.toContain('frequent');
+    expect((await simulateTrial({ ...spec, schedule })).traceHash).toBe(traceHash);
   }, 300_000);
 
   it('loses a write at a crash point, but not once it is mended', async () => {
