@@ -31,6 +31,7 @@ const COUNT_MAX = 6;
 const UNSEEN_SITES_MAX = 4;
 /** Just before a sync, the most data is unsynced, and each power cut keeps other sectors of it. */
 const CUTS_BEFORE_SYNC_PER_ROUND = 8;
+const TELLING_WEIGHT = 4;
 /** For nodes that have written no file. */
 const AFTER_SEND = { call: 'send', when: 'after', limitNs: 100 * MS } as const;
 
@@ -119,8 +120,8 @@ export class CrashSiteChooser {
     const [best] = [...this.#seen]
       .filter(([site, seen]) => isInPhase(site) && nodes.some((node) => seen.nodes.has(node)))
       .flatMap(([site, seen], position) => {
-        const luck = this.#draw(index, DRAW_KEY.site, position);
-        const drawnRank = choose === 'rare' ? luck * seen.calls : luck / seen.calls;
+        const weight = (isTelling(site, kind) ? TELLING_WEIGHT : 1) * seen.calls ** (choose === 'rare' ? -2 : 2);
+        const drawnRank = this.#draw(index, DRAW_KEY.site, position) / weight;
         // A file with a random name never comes again, so after a miss, take a site that is known to recur.
         const isDoubtful = this.#hasJustMissed && seen.calls === 1 && !(site in this.#earlierCounts);
         return (point.when ? [point.when] : listSides(site)).map((when) => {
@@ -139,6 +140,10 @@ export class CrashSiteChooser {
     };
   }
 }
+
+/** A sync changes nothing that a kill could show, and a write nothing that a power cut must keep. */
+const isTelling = (site: string, kind: 'kill' | 'power'): boolean =>
+  !callOfSite(site).endsWith(kind === 'kill' ? 'sync' : 'write');
 
 /** The more telling side comes first: most losses need an answer that has left the node, or data that is not stored. */
 const listSides = (site: string): ('before' | 'after')[] =>

@@ -181,13 +181,15 @@ const hotKeyRace: ServerTemplate = {
   readPercents: [undefined, 75],
 };
 
+/** Races are the cheapest trials of a cluster. */
+const clusterRace: ServerTemplate = { ...hotKeyRace, suits: hasPeers };
+
 /** A race in which only one node's messages are late. */
 const straggler: ServerTemplate = {
-  ...hotKeyRace,
-  suits: hasPeers,
+  ...clusterRace,
   delays: drawStragglerDelays,
   readPercents: [75, 85],
 };
 
 // biome-ignore format: one turn of the cycle
-export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, clusterPairs, crashes, clusterCrashes, singleNodeTimers, lossyDatagrams, hotKeyRace, compactions, sequentialFaults, largeValues, timers, faultPairs, straggler, clusterPairs, crashes, clusterPairs, singleNodeTimers, sequentialFaults, clusterPairs];
+export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, clusterPairs, hotKeyRace, straggler, crashes, singleNodeTimers, clusterRace, lossyDatagrams, compactions, sequentialFaults, largeValues, clusterCrashes, timers, faultPairs, clusterPairs, crashes, clusterPairs, singleNodeTimers, sequentialFaults, clusterPairs];
