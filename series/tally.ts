@@ -14,7 +14,7 @@ import { isAlsoVacuous } from '../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../world/traits.ts';
 import { CoverageGaps } from './coverage-gaps.ts';
 import { whyInconclusive } from './evidence.ts';
-import { learnFromTrial, NOTHING_LEARNED } from './hunt/servers/learning.ts';
+import { learnFromTrial, NOTHING_LEARNED } from './hunt/servers/learned.ts';
 import { effectOf, purposeOf } from './purposes.ts';
 import type { TrialSummary } from './summary.ts';
 

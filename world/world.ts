@@ -222,7 +222,7 @@ export interface Power {
 /** A moment between two system calls of a node: just before or after its `count`-th such call from now, from 1. */
 export type CrashPoint = {
   readonly call: 'sync' | 'rename' | 'send' | 'site';
-  /** For 'site': counts the calls at any of these crash sites (crash-sites.ts). */
+  /** For 'site': counts the calls at any of these crash sites (history/crash-sites.ts). */
   readonly sites?: readonly string[] | undefined;
   /** Counts from the node's next start, and only until it has recovered. */
   readonly inRecovery?: boolean;

@@ -7,10 +7,10 @@
  * same execution.
  */
 
+import { callOfSite, isRecoverySite, isSendSite } from '../../history/crash-sites.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { between, type Draw, draws, shuffle } from '../../seed/draw.ts';
-import { callOfSite, isRecoverySite, isSendSite } from '../../world/crash-sites.ts';
 import type { CrashPoints, NodeId } from '../../world/world.ts';
 import { crashPointOf, type PlannedCrashPoint, reachedSiteOf, withCrashPoint } from '../crash-point.ts';
 import type { ScheduledFault } from '../scheduling/schedule.ts';

@@ -1,7 +1,7 @@
-/** Counts the crashes at each crash site (world/crash-sites.ts), for one trial or a whole hunt. */
+/** Counts the crashes at each crash site (history/crash-sites.ts), for one trial or a whole hunt. */
 
 import { z } from 'zod';
-import { crashSiteSchema } from '../../world/crash-sites.ts';
+import { crashSiteSchema } from '../../history/crash-sites.ts';
 
 /** Files with random names may give ever new sites. Further ones are ignored. */
 export const SITES_MAX = 2000;

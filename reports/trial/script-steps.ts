@@ -6,10 +6,10 @@
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { returnsFoundValue } from '../../history/operation-names.ts';
+import { isReadOnly, returnsFoundValue } from '../../history/operation-names.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { isReadOnlyOperation, keysOf } from '../../workload/operation-kinds.ts';
 import { fieldOf } from '../json-field.ts';
+import { keysOf } from '../log/entries.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { formatTime } from '../times.ts';
 import { formatClient, joinWithAnd, pluralize, truncate } from '../wording.ts';
@@ -47,7 +47,7 @@ export function formatScriptSteps(data: TrialData): string[] {
   );
   const setsUp = (operation: Operation): boolean =>
     operation.outcome !== 'fail' &&
-    !isReadOnlyOperation(operation) &&
+    !isReadOnly(operation.f) &&
     keysOf(operation).some((key) => operation.index < (lastUses.get(key) ?? 0));
   const calls = data.operations
     .filter((operation) => isNeeded(operation) || setsUp(operation))

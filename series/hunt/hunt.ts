@@ -1,7 +1,7 @@
 /**
  * Defines a hunt: a search for violations through many short, varied trials. A `Hunt` is plain data that maps each seed
  * to the spec of one trial, so a worker on another machine derives the same trial from the same seed. For
- * simulated servers, the spec also depends on what earlier trials have shown (servers/learning.ts).
+ * simulated servers, the spec also depends on what earlier trials have shown (servers/learned.ts).
  *
  * Three terms, from general to specific:
  * - A plan is made once for a hunt. It lists what the seeds may choose from, such as faults and workloads.
@@ -21,7 +21,7 @@ import { buildProcessSpec } from './processes/scenario.ts';
 import { programPlanSchema } from './programs/plan.ts';
 import { buildProgramSpec } from './programs/scenario.ts';
 import { buildScenarioSpec } from './scenario-spec.ts';
-import { countSeedsToLearnFrom, NOTHING_LEARNED } from './servers/learning.ts';
+import { countSeedsToLearnFrom, NOTHING_LEARNED } from './servers/learned.ts';
 import { buildServerSpec } from './servers/scenario.ts';
 import type { HuntTarget } from './target.ts';
 import { chooseHostedWorkloads } from './workloads.ts';

@@ -11,7 +11,7 @@ import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import type { JobExecutor } from '../series.ts';
 import { buildSeedSpec, type Hunt } from './hunt.ts';
-import type { Learned } from './servers/learning.ts';
+import type { Learned } from './servers/learned.ts';
 
 export interface SeedBatch {
   readonly from: number;

@@ -6,7 +6,6 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
-import { withPlainValues } from '../../trial/large-values/fallback.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isCounted } from '../purposes.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
@@ -41,7 +40,7 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
     : { jobs: generateBatches(from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
   const isFirstPart = tally.trials === 0;
   const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
-  const learning = hunt.kind === 'servers' ? withLearning(withNamedSites(hunt, executor), tally.learned) : executor;
+  const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, tally.learned) : executor;
   const limited = cutoff === undefined ? learning : applyCutoff(cutoff, hunt, learning, limits);
   // A short budget may skip the lowest seeds.
   let firstSeed: number | undefined;
@@ -62,20 +61,6 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
 
 function* generateBatches(from: number, end: number, size: number): Generator<SeedBatch> {
   for (let seed = from; seed < end; seed += size) yield { from: seed, count: Math.min(size, end - seed) };
-}
-
-/** Gives each trial that did not pass a spec that names its crash sites, and so needs nothing that the hunt learned. */
-function withNamedSites(hunt: Hunt, executor: JobExecutor<SeedBatch>): JobExecutor<SeedBatch> {
-  const addSpec = (trial: TrialSummary, { learned }: SeedBatch): TrialSummary => {
-    if (!isCounted(trial) || trial.outcome === 'pass') return trial;
-    const { crashCounts: _, ...drawn } = buildSeedSpec(trial.seed, hunt, learned);
-    const spec = trial.noLargeValues === undefined ? drawn : withPlainValues(drawn);
-    return { ...trial, spec: { ...spec, schedule: (trial.crashSites ?? spec).schedule } };
-  };
-  return {
-    capacity: () => executor.capacity(),
-    run: async (seeds, signals) => (await executor.run(seeds, signals)).map((trial) => addSpec(trial, seeds)),
-  };
 }
 
 /** Yields seeds in the order that `SeedOrder` chooses, and wraps the executor to report each result back to it. */

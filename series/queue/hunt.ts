@@ -26,7 +26,7 @@ import { WORLD_KINDS } from '../../world/traits.ts';
 import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
 import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/seed-executor.ts';
-import { learnedSchema, NOTHING_LEARNED } from '../hunt/servers/learning.ts';
+import { learnedSchema, NOTHING_LEARNED } from '../hunt/servers/learned.ts';
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';

@@ -147,7 +147,7 @@ export const specSchema = z.strictObject({
   valueBytes: z.number().int().min(64).max(500_000).optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
-  /** Set by a hunt: the crash sites of its earlier trials, each with its crashes. A point with `choose` prefers others. */
+  /** Set by a hunt: how often its earlier trials crashed at each crash site, for the points with `choose`. */
   crashCounts: crashCountsSchema.optional(),
   /** If set, clients send exactly these calls while the faults run. */
   script: z.array(scriptCallSchema).max(SCRIPT_CALLS_MAX).optional(),

@@ -5,10 +5,10 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { isRecoverySite } from '../../../history/crash-sites.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { isRecoverySite } from '../../../world/crash-sites.ts';
 import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, truncate, truncateMiddle } from '../../wording.ts';

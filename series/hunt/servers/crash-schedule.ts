@@ -3,6 +3,7 @@
  * until the store serves again, and then for a crash site, which nemesis/crash-sites/chooser.ts chooses.
  */
 
+import { isRecoverySite } from '../../../history/crash-sites.ts';
 import { MS } from '../../../history/time-units.ts';
 import { isCrashFault, withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { type CrashCounts, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
@@ -11,7 +12,6 @@ import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
-import { isRecoverySite } from '../../../world/crash-sites.ts';
 
 export interface CrashSeries {
   readonly crashes: number;

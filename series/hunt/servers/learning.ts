@@ -1,45 +1,15 @@
-/**
- * A hunt of simulated servers learns from its trials: which crash sites the store has, where it has crashed, and
- * whether it takes large values. Each seed is sent to its thread or worker together with what has been learned.
- *
- * The result must not depend on which trial ends first. So a seed learns from exactly those seeds that lie a fixed
- * distance behind it, and waits for them. That distance limits how many trials run at once, and grows with the hunt.
- */
+/** Gives each seed of a hunt of simulated servers what earlier seeds have learned (learned.ts). */
 
-import { z } from 'zod';
-import { addCrashCounts, crashCountsSchema } from '../../../nemesis/crash-sites/counts.ts';
+import { withPlainValues } from '../../../trial/large-values/fallback.ts';
 import { isCounted } from '../../purposes.ts';
 import type { JobExecutor } from '../../series.ts';
 import type { TrialSummary } from '../../summary.ts';
+import { buildSeedSpec, type Hunt } from '../hunt.ts';
 import type { SeedBatch } from '../seed-executor.ts';
-
-export const learnedSchema = z.strictObject({
-  trials: z.number().int().min(0),
-  crashCounts: crashCountsSchema,
-  refusesLargeValues: z.boolean(),
-});
-
-export type Learned = Readonly<z.output<typeof learnedSchema>>;
-
-export const NOTHING_LEARNED: Learned = { trials: 0, crashCounts: {}, refusesLargeValues: false };
-
-const DISTANCE = { min: 7, share: 0.25 };
-
-/** How many of the first seeds the seed at this position learns from. */
-export const countSeedsToLearnFrom = (position: number): number =>
-  Math.max(0, position - Math.max(DISTANCE.min, Math.floor(DISTANCE.share * position)));
-
-export function learnFromTrial(learned: Learned, trial: TrialSummary | undefined): Learned {
-  if (trial?.crashSites === undefined) return learned;
-  return {
-    trials: learned.trials + 1,
-    crashCounts: addCrashCounts(learned.crashCounts, trial.crashSites.counts),
-    refusesLargeValues: learned.refusesLargeValues || trial.noLargeValues !== undefined,
-  };
-}
+import { countSeedsToLearnFrom, type Learned, learnFromTrial } from './learned.ts';
 
 /** Wraps an executor whose jobs are single seeds, in order. */
-export function withLearning(executor: JobExecutor<SeedBatch>, initial: Learned): JobExecutor<SeedBatch> {
+export function withLearning(hunt: Hunt, executor: JobExecutor<SeedBatch>, initial: Learned): JobExecutor<SeedBatch> {
   /** By position, the trials that have ended and are not yet part of `learned`. */
   const ended = new Map<number, TrialSummary | undefined>();
   let learned = initial;
@@ -54,9 +24,18 @@ export function withLearning(executor: JobExecutor<SeedBatch>, initial: Learned)
     capacity: () => (catchUp() ? executor.capacity() : 0),
     async run(seeds, signals) {
       const position = startedCount++;
-      const trials = await executor.run({ ...seeds, learned }, signals);
+      const job = { ...seeds, learned };
+      const trials = await executor.run(job, signals);
       ended.set(position, trials.findLast(isCounted));
-      return trials;
+      return trials.map((trial) => addSpec(trial, hunt, job.learned));
     },
   };
+}
+
+/** Gives a trial that did not pass a spec that names its crash sites, and so needs nothing that the hunt learned. */
+function addSpec(trial: TrialSummary, hunt: Hunt, learned: Learned): TrialSummary {
+  if (!isCounted(trial) || trial.outcome === 'pass') return trial;
+  const { crashCounts: _, ...drawn } = buildSeedSpec(trial.seed, hunt, learned);
+  const spec = trial.noLargeValues === undefined ? drawn : withPlainValues(drawn);
+  return { ...trial, spec: { ...spec, schedule: (trial.crashSites ?? spec).schedule } };
 }

@@ -19,7 +19,7 @@ import type { ProcessPlan } from '../processes/plan.ts';
 import { allowsDelaysOnly, drawSpecFromTemplate, type PlannedHunt } from '../processes/scenario.ts';
 import { isRegister } from '../workloads.ts';
 import { type CrashSeries, drawCrashSchedule, RUSH_NS } from './crash-schedule.ts';
-import type { Learned } from './learning.ts';
+import type { Learned } from './learned.ts';
 import { SERVER_TEMPLATE_ROTATION, type ServerTemplate } from './templates.ts';
 
 const CRASH_POINT_PPM = 800_000;

@@ -1,9 +1,9 @@
 /** Says at which crash sites a hunt of simulated servers has crashed the store, and what that leaves untested. */
 
+import { callOfSite, isRecoverySite } from '../../../history/crash-sites.ts';
 import { isCrashFault } from '../../../nemesis/crash-point.ts';
 import { type CrashCounts, countCrashes, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
 import { pluralize } from '../../../reports/wording.ts';
-import { callOfSite, isRecoverySite } from '../../../world/crash-sites.ts';
 import type { Tally } from '../../tally.ts';
 import type { Hunt } from '../hunt.ts';
 

@@ -4,7 +4,7 @@
  * counts them and halts the node (tracer/disk/crash-points.c).
  */
 
-import { isSendSite, withoutRecovery } from '../../crash-sites.ts';
+import { isSendSite, withoutRecovery } from '../../../history/crash-sites.ts';
 import type { Clock, CrashLocation, CrashPoint, Done, NodeId } from '../../world.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
 import {
@@ -15,7 +15,7 @@ import {
   CRASH_SIDES,
   decodeEnum,
 } from '../protocol/enums.ts';
-import { type NodeStart, RECOVERY_AFTER_READY_MAX_NS, SiteCalls } from './node/site-calls.ts';
+import { RECOVERY_AFTER_READY_MAX_NS, SiteCalls, type StartConditions } from './node/site-calls.ts';
 
 export interface CrashPointPlan {
   readonly clock: Clock;
@@ -80,7 +80,7 @@ export class NodeCrashPoint {
     return this.#armed?.point.call === 'site' || this.#forNextStart !== null;
   }
 
-  noteStart(start: NodeStart): void {
+  noteStart(start: StartConditions): void {
     this.calls.noteStart(this.#plan.clock.now(), start);
     if (start.isFirstStart) return;
     this.#setArmed(this.#forNextStart);

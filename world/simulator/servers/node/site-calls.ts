@@ -1,16 +1,16 @@
 /**
- * Follows the calls of one node at crash sites (world/crash-sites.ts), and decides which belong to its recovery.
+ * Follows the calls of one node at crash sites (history/crash-sites.ts), and decides which belong to its recovery.
  *
  * Many servers open their port before they replay their log. So a recovery lasts beyond the readiness check, until the
  * node first sends something after a call on a file.
  */
 
+import { isSendSite, toRecoverySite } from '../../../../history/crash-sites.ts';
 import { SECOND } from '../../../../history/time-units.ts';
-import { isSendSite, toRecoverySite } from '../../../crash-sites.ts';
 
 export const RECOVERY_AFTER_READY_MAX_NS = SECOND;
 
-export interface NodeStart {
+export interface StartConditions {
   readonly isFirstStart: boolean;
   /** Whether the system asks the node if it is ready, and does not just wait for its port. */
   readonly hasReadyCheck: boolean;
@@ -27,7 +27,7 @@ export class SiteCalls {
   /** Until such a check has passed, an answer may only say that the node is not ready. */
   #awaitsReadyCheck = false;
 
-  noteStart(atNs: number, { isFirstStart, hasReadyCheck }: NodeStart): void {
+  noteStart(atNs: number, { isFirstStart, hasReadyCheck }: StartConditions): void {
     this.#lastCallTimes.clear();
     this.#startedAt = atNs;
     this.#recoveredAt = Infinity;

@@ -1,6 +1,6 @@
 /**
  * A crash site is a call of a simulated server that changes durable state, or the first send after one. The tracer
- * names it (simulator/tracer/disk/crash-sites.c) by the call, its file and the call before: "sync wal-#.log after
+ * names it (world/simulator/tracer/disk/crash-sites.c) by the call, its file and the call before: "sync wal-#.log after
  * write". While a node recovers, the same call is another site.
  */
 

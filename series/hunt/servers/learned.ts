@@ -1,0 +1,36 @@
+/**
+ * A hunt of simulated servers learns from its trials: which crash sites the store has, where it has crashed, and
+ * whether it takes large values. Each seed is sent to its thread or worker together with what has been learned.
+ *
+ * The result must not depend on which trial ends first. So a seed learns from exactly those seeds that lie a fixed
+ * distance behind it, and waits for them. That distance limits how many trials run at once, and grows with the hunt.
+ */
+
+import { z } from 'zod';
+import { addCrashCounts, crashCountsSchema } from '../../../nemesis/crash-sites/counts.ts';
+import type { TrialSummary } from '../../summary.ts';
+
+export const learnedSchema = z.strictObject({
+  trials: z.number().int().min(0),
+  crashCounts: crashCountsSchema,
+  refusesLargeValues: z.boolean(),
+});
+
+export type Learned = Readonly<z.output<typeof learnedSchema>>;
+
+export const NOTHING_LEARNED: Learned = { trials: 0, crashCounts: {}, refusesLargeValues: false };
+
+const DISTANCE = { min: 7, share: 0.25 };
+
+/** How many of the first seeds the seed at this position learns from. */
+export const countSeedsToLearnFrom = (position: number): number =>
+  Math.max(0, position - Math.max(DISTANCE.min, Math.floor(DISTANCE.share * position)));
+
+export function learnFromTrial(learned: Learned, trial: TrialSummary | undefined): Learned {
+  if (trial?.crashSites === undefined) return learned;
+  return {
+    trials: learned.trials + 1,
+    crashCounts: addCrashCounts(learned.crashCounts, trial.crashSites.counts),
+    refusesLargeValues: learned.refusesLargeValues || trial.noLargeValues !== undefined,
+  };
+}
