@@ -87,7 +87,7 @@ export class Runner {
   startMs: number | undefined;
   /** The first error that kept the preflight of a trial waiting. That trial may never end within a budget. */
   preflightError: string | undefined;
-  readonly #notePreflightError: (error: string) => void;
+  readonly notePreflightError: (error: string) => void;
   readonly #threads: TrialThreadPool;
   readonly #children: TrialProcessPool;
   readonly #admission: AdmissionControl;
@@ -102,11 +102,11 @@ export class Runner {
   #overloadedMs = 0;
 
   constructor({ max, inProcess = false, showsOutput = false, onPreflightError }: RunnerOptions = {}) {
-    this.#notePreflightError = (error) => {
+    this.notePreflightError = (error) => {
       if (this.preflightError === undefined) onPreflightError?.(error);
       this.preflightError ??= error;
     };
-    this.#threads = new TrialThreadPool(max ?? availableParallelism(), this.#notePreflightError);
+    this.#threads = new TrialThreadPool(max ?? availableParallelism(), this.notePreflightError);
     this.#children = new TrialProcessPool(showsOutput);
     this.#admission = new AdmissionControl(max ?? TRIALS_PER_CORE_MAX * availableParallelism());
     this.#inProcess = inProcess;
@@ -224,7 +224,7 @@ export class Runner {
     if (!mayRun) return null;
     const { store: database } = options;
     const onEvent = (event: TrialEvent): void =>
-      'preflightError' in event ? this.#notePreflightError(event.preflightError) : options.onEvent?.(event);
+      'preflightError' in event ? this.notePreflightError(event.preflightError) : options.onEvent?.(event);
     const run = async (signal: AbortSignal) => {
       const startedAt = performance.now();
       const overloadedMsBefore = this.#overloadedMs;

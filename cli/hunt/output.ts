@@ -100,7 +100,7 @@ const outcomeOf = ({ isUnreproducible, tally }: HuntResult) => (isUnreproducible
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
 export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): string {
   const crashes = [...finds.keys()].filter(({ oracle }) => oracle?.violation === 'crash').length;
-  return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)}, ${pluralize(finds.size, 'violation')}, ${pluralize(crashes, 'crash', 'crashes')}`;
+  return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)}, ${pluralize(finds.size, 'violation')}, ${pluralize(crashes, 'unexpected exit')}`;
 }
 
 /** The speed of a hunt on a queue, and the seeds and time that are left. */

@@ -12,7 +12,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { isCrashFault } from '../../nemesis/crash-point.ts';
+import { crashPointOf, isCrashFault, reachedSiteOf } from '../../nemesis/crash-point.ts';
 import { fieldOf } from '../../reports/json-field.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -77,11 +77,24 @@ export function classifyGaps(
       ...allowed,
       ...describeUnprovedTargets(faults),
       ...describeMissedMessageTypes(spec, faults),
+      ...describeMissedSites(spec, faults),
       ...describeSparedFiles(faults),
       ...describeUncheckedInvariants(spec),
       ...describeDroppedDatagrams(coverage),
     ],
   };
+}
+
+/** The sites that the spec names, and at which no fault struck. A hunt (`crashCounts`) sums them up itself. */
+function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: readonly FaultRecord[]): string[] {
+  const reached = new Set(faults.map(reachedSiteOf));
+  const [first, second] = new Set(
+    schedule.flatMap((fault) => {
+      const { sites = [] } = crashPointOf(fault) ?? {};
+      return sites.some((site) => reached.has(site)) ? [] : sites;
+    }),
+  );
+  return first && !crashCounts ? [`no node came to the crash site "${first}"${second ? ', among others' : ''}`] : [];
 }
 
 /** A node that the system's hard-coded member list omits must have answered, to show that it joined the cluster. */

@@ -127,7 +127,11 @@ export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly
     describeCrashPoint(crash, data, lostWrite ?? answer) ??
     (answer &&
       `${describeCrash(crash, answer.node ?? '')} while ${formatClient(answer, data.notation)}'s answer was on its way`);
-  return description ? [`At ${formatTime(crash.startedAt)}, ${description}.`] : [];
+  // Of a crash and a second one during its recovery, either may have done the harm.
+  const second = crashes.find((other) => other.index === crash.index + 1 && describeCrashPoint(other, data));
+  const isInRecovery = second && isRecoverySite(textFieldOf(fieldOf(second.asked, 'crashPoint'), 'site') ?? '');
+  const sequel = isInRecovery ? ` Then ${describeCrashPoint(second, data)}.` : '';
+  return description ? [`At ${formatTime(crash.startedAt)}, ${description}.${sequel}`] : [];
 }
 
 const describeCrash = ({ kind }: FaultRecord, node: string): string =>

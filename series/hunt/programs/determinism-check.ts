@@ -37,7 +37,7 @@ const REAL_START_MS = 5000;
 /** The reasons for which a comparison with real processes withdraws a violation. */
 const WITHDRAWALS = ['worlds-disagree', 'failed-after-refusal'];
 
-type ProbeRunner = Pick<Runner, 'run'> & Partial<Pick<Runner, 'preflightError'>>;
+type ProbeRunner = Pick<Runner, 'run'> & Partial<Pick<Runner, 'preflightError' | 'notePreflightError'>>;
 
 export class DeterminismCheck {
   readonly #runner: ProbeRunner;
@@ -77,6 +77,8 @@ export class DeterminismCheck {
   async requireService(spec: CompleteSpec, probed: TrialSummary): Promise<void> {
     if (!needsComparison(spec, probed)) return;
     requireNoLeftoverFile(probed);
+    // On processes, the wait for that node takes real time.
+    if (probed.reasons[0]?.code === 'node-not-ready') this.#runner.notePreflightError?.(probed.summary);
     const faultFree = buildFaultFreeSpec(spec, SIMULATED_SETTINGS);
     // A longer trial would begin with the same preflight.
     const [simulated] = hasFailedPreflight(probed) ? [probed] : await this.#simulate(faultFree);
