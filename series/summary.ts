@@ -88,6 +88,8 @@ export interface TrialSummary {
   readonly tested: readonly string[];
   /** Set for an unrecorded trial of simulated servers. */
   readonly crashSites?: CrashSiteResult | undefined;
+  /** In a hunt of simulated servers: the seed whose template it took. */
+  readonly modelSeed?: number;
   /** The pairs of faults that took effect, if any. */
   readonly pairs?: readonly string[] | undefined;
   /** Set if the faults of a rerun differed from those of the recorded trial: a sentence for each. */

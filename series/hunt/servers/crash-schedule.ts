@@ -17,7 +17,7 @@ export interface CrashSeries {
   readonly crashes: number;
   /** Which sites go first among those with equally few crashes. */
   readonly choose: 'frequent' | 'rare';
-  /** The longest wait for a site. Before the first crash at a rare site, the store runs undisturbed for as long. */
+  /** How long the store runs undisturbed to show its rare sites. A crash waits at most twice as long for its site. */
   readonly waitMs: number;
   /** Whether the store is asked to compact during each wait. */
   readonly compacts?: boolean;
@@ -37,7 +37,8 @@ export function drawCrashSchedule(
   crashCounts: CrashCounts,
 ): ScheduledFault[] {
   const draw = draws(spec.seed, 'hunt.crashes');
-  const limitNs = waitMs * MS;
+  const waitNs = waitMs * MS;
+  const limitNs = 2 * waitNs;
   // Each wait for service includes the previous crash's wait for its site.
   const awaitServiceNs = spec.recoveryMs * MS + limitNs;
   const kinds = faults.filter(({ name }) => isCrashFault(name));
@@ -67,11 +68,11 @@ export function drawCrashSchedule(
     const uncrashed = listUncrashedSites(crashCounts).filter((site) => !isRecoverySite(site));
     const sites = shuffle(draws(spec.seed, 'hunt.sites'), 0, uncrashed).slice(0, OPENING_SITES_MAX);
     if (sites.length > 0 && chance(draw(0, DRAW_KEY.opening), CHANCE_PPM.opening)) {
-      addCrash(at, { sites, when: pick(draw(1, DRAW_KEY.opening), ['before', 'after'] as const), limitNs });
-      at += limitNs;
+      addCrash(at, { sites, when: pick(draw(1, DRAW_KEY.opening), ['before', 'after'] as const), limitNs: waitNs });
+      at += waitNs;
     }
     addCompaction(at + GAP_NS);
-    at += limitNs;
+    at += waitNs;
   }
   for (let crash = 0; crash < crashes; crash++) addCrash(at + crash * GAP_NS, { choose, limitNs });
   return schedule;

@@ -7,18 +7,22 @@
  */
 
 import { z } from 'zod';
+import { crashSiteSchema } from '../../../history/crash-sites.ts';
 import { addCrashCounts, crashCountsSchema } from '../../../nemesis/crash-sites/counts.ts';
+import { SEED_MAX } from '../../../seed/draw.ts';
 import type { TrialSummary } from '../../summary.ts';
 
 export const learnedSchema = z.strictObject({
   trials: z.number().int().min(0),
   crashCounts: crashCountsSchema,
+  /** For each site, a seed of the template that first reached it. */
+  firstSeeds: z.record(crashSiteSchema, z.number().int().min(0).max(SEED_MAX)),
   refusesLargeValues: z.boolean(),
 });
 
 export type Learned = Readonly<z.output<typeof learnedSchema>>;
 
-export const NOTHING_LEARNED: Learned = { trials: 0, crashCounts: {}, refusesLargeValues: false };
+export const NOTHING_LEARNED: Learned = { trials: 0, crashCounts: {}, firstSeeds: {}, refusesLargeValues: false };
 
 const DISTANCE = { min: 7, share: 0.25 };
 
@@ -28,9 +32,13 @@ export const countSeedsToLearnFrom = (position: number): number =>
 
 export function learnFromTrial(learned: Learned, trial: TrialSummary | undefined): Learned {
   if (trial?.crashSites === undefined) return learned;
+  const crashCounts = addCrashCounts(learned.crashCounts, trial.crashSites.counts);
   return {
     trials: learned.trials + 1,
-    crashCounts: addCrashCounts(learned.crashCounts, trial.crashSites.counts),
+    crashCounts,
+    firstSeeds: Object.fromEntries(
+      Object.keys(crashCounts).map((site) => [site, learned.firstSeeds[site] ?? trial.modelSeed ?? trial.seed]),
+    ),
     refusesLargeValues: learned.refusesLargeValues || trial.noLargeValues !== undefined,
   };
 }

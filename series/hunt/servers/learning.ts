@@ -5,11 +5,17 @@ import { isCounted } from '../../purposes.ts';
 import type { JobExecutor } from '../../series.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
+import type { PlannedHunt } from '../processes/scenario.ts';
 import type { SeedBatch } from '../seed-executor.ts';
 import { countSeedsToLearnFrom, type Learned, learnFromTrial } from './learned.ts';
+import { chooseModelSeed } from './scenario.ts';
 
 /** Wraps an executor whose jobs are single seeds, in order. */
-export function withLearning(hunt: Hunt, executor: JobExecutor<SeedBatch>, initial: Learned): JobExecutor<SeedBatch> {
+export function withLearning(
+  hunt: Hunt & PlannedHunt,
+  executor: JobExecutor<SeedBatch>,
+  initial: Learned,
+): JobExecutor<SeedBatch> {
   /** By position, the trials that have ended and are not yet part of `learned`. */
   const ended = new Map<number, TrialSummary | undefined>();
   let learned = initial;
@@ -25,7 +31,8 @@ export function withLearning(hunt: Hunt, executor: JobExecutor<SeedBatch>, initi
     async run(seeds, signals) {
       const position = startedCount++;
       const job = { ...seeds, learned };
-      const trials = await executor.run(job, signals);
+      const modelSeed = chooseModelSeed(seeds.from, hunt, learned);
+      const trials = (await executor.run(job, signals)).map((trial) => ({ ...trial, modelSeed }));
       ended.set(position, trials.findLast(isCounted));
       return trials.map((trial) => addSpec(trial, hunt, job.learned));
     },

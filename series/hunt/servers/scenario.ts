@@ -5,8 +5,10 @@
  * chosen system call.
  */
 
+import { isRecoverySite } from '../../../history/crash-sites.ts';
 import { MS } from '../../../history/time-units.ts';
 import { addCrashPoints } from '../../../nemesis/crash-point.ts';
+import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws, pick } from '../../../seed/draw.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
@@ -28,27 +30,48 @@ const OPERATIONS_MAX = 200;
 const RATE_MIN = 5;
 /** How long clients continue after the last fault. */
 const AFTERMATH_MS = 600;
-/** Only a hunt that has come this far spends some seeds on very long waits. */
+/** Only a hunt that has come this far lets a cluster wait for slow timers. */
 const PATIENCE = { afterTrials: 20, ppm: 333_000 };
+const REVISIT = { belowTries: 4, ppm: 667_000 };
 
 export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learned): CompleteSpec {
-  const templates = SERVER_TEMPLATE_ROTATION.filter((candidate) => isApplicable(candidate, hunt));
-  const template = templates[seed % templates.length] as ServerTemplate;
+  const templates = listTemplates(hunt);
+  const modelSeed = chooseModelSeed(seed, hunt, learned);
+  const template = templates[modelSeed % templates.length] as ServerTemplate;
   const pairTurn = countPairTurns(seed, templates.length, (slot) => templates[slot]?.hasPairs === true);
   // Only registers take large values.
   const registers = template.valueBytes ? hunt.plan.workloads.filter(isRegister) : [];
   const plan = registers.length > 0 ? { ...hunt.plan, workloads: registers } : hunt.plan;
   const spec = drawSpecFromTemplate(seed, template, pairTurn, { ...hunt, plan });
-  const isPatient = learned.trials >= PATIENCE.afterTrials && chance(draws(seed, 'hunt.patience')(), PATIENCE.ppm);
+  const isPatient = learned.trials >= PATIENCE.afterTrials && chance(draws(modelSeed, 'hunt.patience')(), PATIENCE.ppm);
   const series = template.crashSeries?.({ nodes: spec.nodes, isPatient });
-  const sizes = registers.length > 0 && !learned.refusesLargeValues ? template.valueBytes : undefined;
+  const valueBytes = registers.length > 0 && !learned.refusesLargeValues ? template.valueBytes : undefined;
   return parseSpec({
     ...spec,
     ...(series ? drawCrashFields(spec, series, plan, learned) : adaptDrawnFaults(spec, template, plan)),
-    ...(sizes && { valueBytes: pick(draws(seed, 'hunt.values')(), sizes) }),
+    ...(valueBytes && { valueBytes }),
     ...(learned.trials > 0 && { crashCounts: learned.crashCounts }),
     stopsEarly: true,
   });
+}
+
+const listTemplates = (hunt: PlannedHunt): ServerTemplate[] =>
+  SERVER_TEMPLATE_ROTATION.filter((candidate) => isApplicable(candidate, hunt));
+
+/**
+ * The seed whose template this one takes, which is usually itself. But often only one template reaches a site. So while
+ * sites have had few tries, most series of crashes follow the seed that first reached the one with the fewest.
+ */
+export function chooseModelSeed(seed: number, hunt: PlannedHunt, { crashCounts, firstSeeds }: Learned): number {
+  const draw = draws(seed, 'hunt.revisit');
+  const templates = listTemplates(hunt);
+  const hasSeries = (anySeed: number): boolean => templates[anySeed % templates.length]?.crashSeries !== undefined;
+  const countTries = (site: string): number => countCrashes(crashCounts[site]) + (crashCounts[site]?.missed ?? 0);
+  const sites = Object.entries(firstSeeds).filter(([site, first]) => !isRecoverySite(site) && hasSeries(first));
+  const fewest = Math.min(...sites.map(([site]) => countTries(site)));
+  const models = sites.filter(([site]) => countTries(site) === fewest).map(([, first]) => first);
+  const revisits = hasSeries(seed) && fewest < REVISIT.belowTries && chance(draw(0), REVISIT.ppm);
+  return revisits ? pick(draw(1), models) : seed;
 }
 
 function drawCrashFields(spec: CompleteSpec, series: CrashSeries, plan: ProcessPlan, { crashCounts }: Learned) {

@@ -19,7 +19,7 @@ export interface SiteCoverage {
 const REWRITING_CALLS = ['overwrite', 'truncate', 'rename', 'remove'];
 
 export const ONLY_APPENDS_WARNING =
-  'the store only appended to its files, so no checkpoint or compaction was tested: hunt longer, lower its thresholds, or give the system `admin.compact`';
+  'while it served, the store only appended to its files, so no checkpoint was tested: hunt longer, lower its thresholds, or make `admin.compact` start one';
 
 /** Null unless the hunt crashes simulated servers. */
 export function computeSiteCoverage(hunt: Hunt, { learned }: Tally): SiteCoverage | null {
@@ -38,7 +38,8 @@ export function computeSiteCoverage(hunt: Hunt, { learned }: Tally): SiteCoverag
 export function describeSiteCoverage({ seen, crashed, sites }: SiteCoverage): string {
   if (seen === 0) return 'found no crash site, because the nodes wrote nothing to their folders while they served';
   const crashes = Object.values(sites).reduce((sum, counts) => sum + countCrashes(counts), 0);
-  return `crashed at ${crashed} of ${pluralize(seen, 'site')} in the storage code, ${pluralize(crashes, 'time')} in all`;
+  const advice = crashed < seen ? '; a longer hunt tries the others' : '';
+  return `crashed at ${crashed} of ${pluralize(seen, 'site')} in the storage code, ${pluralize(crashes, 'time')} in all${advice}`;
 }
 
 export const listSites = ({ sites }: SiteCoverage): string[] =>

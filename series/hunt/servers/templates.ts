@@ -17,8 +17,8 @@ export interface ServerTemplate extends ScenarioTemplate {
   readonly suits?: (plan: ProcessPlan) => boolean;
   /** Replaces the drawn faults by a series of crashes at crash sites. */
   readonly crashSeries?: (trial: { readonly nodes: number; readonly isPatient: boolean }) => CrashSeries;
-  /** The sizes to which values are padded. */
-  readonly valueBytes?: readonly number[];
+  /** The size to which values are padded. */
+  readonly valueBytes?: number;
 }
 
 const hasPeers = ({ sizes }: ProcessPlan): boolean => sizes[0] !== 1;
@@ -74,20 +74,25 @@ const timers: ServerTemplate = {
   ...crashes,
   suits: mayWaitForSites,
   crashSeries: ({ nodes, isPatient }) =>
-    isPatient
-      ? { crashes: nodes === 1 ? 3 : 1, choose: 'rare', waitMs: 340_000 }
-      : { crashes: nodes === 1 ? 8 : 2, choose: 'rare', waitMs: 70_000 },
+    isPatient || nodes === 1
+      ? { crashes: nodes === 1 ? 4 : 1, choose: 'rare', waitMs: 340_000 }
+      : { crashes: 2, choose: 'rare', waitMs: 70_000 },
   rates: [0.3],
 };
 
-const singleNodeTimers: ServerTemplate = { ...timers, suits: (plan) => mayWaitForSites(plan) && !hasPeers(plan) };
+const singleNodeTimers: ServerTemplate = {
+  ...timers,
+  suits: (plan) => mayWaitForSites(plan) && !hasPeers(plan),
+  crashSeries: () => ({ crashes: 8, choose: 'rare', waitMs: 70_000 }),
+};
 
 /** Fills logs and memtables, so that the store rotates and flushes them. */
 const largeValues: ServerTemplate = {
   ...crashes,
   suits: mayWaitForSites,
-  crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 4 : 2, choose: 'rare', waitMs: 4000 }),
-  valueBytes: [5000, 60_000, 60_000],
+  crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 6 : 2, choose: 'rare', waitMs: 5000 }),
+  // Many protocols end at 64 KB.
+  valueBytes: 60_000,
   rates: [30],
 };
 
@@ -192,4 +197,4 @@ const straggler: ServerTemplate = {
 };
 
 // biome-ignore format: one turn of the cycle
-export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, clusterPairs, hotKeyRace, straggler, crashes, singleNodeTimers, clusterRace, lossyDatagrams, compactions, sequentialFaults, largeValues, clusterCrashes, timers, faultPairs, clusterPairs, crashes, clusterPairs, singleNodeTimers, sequentialFaults, clusterPairs];
+export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, clusterPairs, hotKeyRace, straggler, crashes, singleNodeTimers, clusterRace, lossyDatagrams, compactions, largeValues, sequentialFaults, clusterCrashes, timers, faultPairs, clusterPairs, crashes, clusterPairs, singleNodeTimers, sequentialFaults, clusterPairs];

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import type { CrashCounts } from '../../../nemesis/crash-sites/counts.ts';
 import { below, draws } from '../../../seed/draw.ts';
-import { formatSeedRerun, type Hunt } from '../../../series/hunt/hunt.ts';
+import { buildSeedSpec, formatSeedRerun, type Hunt } from '../../../series/hunt/hunt.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { computeSiteCoverage, describeSiteCoverage } from '../../../series/hunt/servers/site-coverage.ts';
@@ -39,6 +39,15 @@ it('each seed learns from the same earlier seeds, however many threads there are
   for (const threads of [2, 5, 100]) expect(await listKnownSites(threads)).toEqual(known);
 });
 
+it('a site without a crash brings more seeds to the scenario that reached it', () => {
+  const tally = new Tally();
+  const listPaddedSeeds = () =>
+    Array.from({ length: 45 }, (_, seed) => seed).filter((seed) => buildSeedSpec(seed, hunt, tally.learned).valueBytes);
+  const before = listPaddedSeeds();
+  tally.add(buildPass(before[0]!, { 'rename snapshot': {} }));
+  expect(listPaddedSeeds().length).toBeGreaterThan(2 * before.length);
+});
+
 it('the command for one seed includes the seeds that it learned from', () => {
   expect(formatSeedRerun(hunt, 100, 103)).toMatch(/--seed 103 --seeds 1$/);
   expect(formatSeedRerun(hunt, 100, 120)).toMatch(/--seed 100 --seeds 21 --keep-going$/);
@@ -55,5 +64,5 @@ it.each([
   tally.add(buildPass(2, { 'write log': { 'kill before': 1 }, [site]: { missed: 1 } }));
   const coverage = computeSiteCoverage(hunt, tally)!;
   expect(coverage.onlyAppends).toBe(onlyAppends);
-  expect(describeSiteCoverage(coverage)).toBe('crashed at 1 of 2 sites in the storage code, 3 times in all');
+  expect(describeSiteCoverage(coverage)).toContain('crashed at 1 of 2 sites in the storage code, 3 times in all');
 });

@@ -20,6 +20,7 @@ export class SiteCalls {
   /** `gapNs` is the time since the last call at that site, or else since the node started, but at least a second. */
   onCall: (site: string, gapNs: number) => void = () => {};
   readonly #lastCallTimes = new Map<string, number>();
+  readonly #servingSites = new Set<string>();
   #startedAt = 0;
   #recoveredAt = 0;
   /** No store promises to survive a crash while it first sets up its folder, so those calls are no sites. */
@@ -46,8 +47,11 @@ export class SiteCalls {
 
   noteCall(name: string, atNs: number): void {
     if (isSendSite(name) && !this.#awaitsReadyCheck) this.#recoveredAt = 0;
-    if (this.isRecovering(atNs) && this.#isFirstStart) return;
-    const site = this.isRecovering(atNs) ? toRecoverySite(name) : name;
+    // Once the node is ready, a call that it makes while it serves is taken for a client's first write.
+    const isRecovering = this.isRecovering(atNs) && !(this.#recoveredAt !== Infinity && this.#servingSites.has(name));
+    if (isRecovering && this.#isFirstStart) return;
+    if (!isRecovering) this.#servingSites.add(name);
+    const site = isRecovering ? toRecoverySite(name) : name;
     this.onCall(site, atNs - (this.#lastCallTimes.get(site) ?? Math.min(this.#startedAt, atNs - SECOND)));
     this.#lastCallTimes.set(site, atNs);
   }
