@@ -25,6 +25,8 @@ const LOOK_EVERY_NS = 100 * MS;
 const FAULT_FREE_MIN_NS = 1000 * MS;
 /** The share of the recovery time that an outage may last. After all of it, the next fault would begin. */
 const OUTAGE_SHARE = 0.8;
+/** Under a trickle of calls, it takes long until each client has noticed that a restart closed its connection. */
+const FAILURES_PER_CLIENT_MIN = 3;
 /** In an outage that outlasts a failover by `afterMs`, each client pauses between its calls. */
 const BACKOFF = { afterMs: 2000, pauseNs: 2000 * MS };
 
@@ -43,6 +45,7 @@ export function watchForEarlyStop(
   let isContradicted = false;
   let hasEverChanged = false;
   let mainNs = 0;
+  let failuresSinceChange = 0;
   /** The time without an active fault since a call failed. Null if a change has succeeded since. */
   let outageNs: number | null = null;
 
@@ -56,13 +59,15 @@ export function watchForEarlyStop(
       spec.schedule.length === 0 ? mainNs >= FAULT_FREE_MIN_NS : records.some(({ endedAt }) => endedAt !== null);
 
     const completed = operations.filter(({ completedAt }) => completedAt !== null);
-    const hasFailure = completed.some((operation) => operation.outcome !== 'ok' && !isObservedMismatch(operation));
+    const failures = completed.filter((operation) => operation.outcome !== 'ok' && !isObservedMismatch(operation));
+    const hasFailure = failures.length > 0;
     const hasChange = completed.some((operation) => operation.outcome === 'ok' && !isReadOnlyOperation(operation));
     hasEverChanged ||= hasChange;
+    failuresSinceChange = hasChange ? 0 : failuresSinceChange + (hasActiveFault ? 0 : failures.length);
     if (hasChange || !hasEverChanged) outageNs = null;
     else if (hasFailure || outageNs !== null) outageNs = (outageNs ?? 0) + (hasActiveFault ? 0 : LOOK_EVERY_NS);
     const hasLasted = (ns: number): boolean => !hasActiveFault && outageNs !== null && outageNs > ns;
-    const isDown = hasLasted(backoffAfterNs);
+    const isDown = hasLasted(backoffAfterNs) && failuresSinceChange >= FAILURES_PER_CLIENT_MIN * spec.clients;
     driver.pauseClients(isDown ? BACKOFF.pauseNs : 0);
 
     if (isContradicted && mayStop) driver.stop('contradiction');
