@@ -131,7 +131,10 @@ export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly
   const second = crashes.find((other) => other.index === crash.index + 1 && describeCrashPoint(other, data));
   const isInRecovery = second && isRecoverySite(textFieldOf(fieldOf(second.asked, 'crashPoint'), 'site') ?? '');
   const sequel = isInRecovery ? ` Then ${describeCrashPoint(second, data)}.` : '';
-  return description ? [`At ${formatTime(crash.startedAt)}, ${description}.${sequel}`] : [];
+  const others = new Set(crashes.map(({ index }) => index)).size - (isInRecovery ? 2 : 1);
+  const doubt =
+    others > 0 ? ` The cause may also be ${others === 1 ? 'one other crash' : `one of ${others} other crashes`}.` : '';
+  return description ? [`At ${formatTime(crash.startedAt)}, ${description}.${sequel}${doubt}`] : [];
 }
 
 const describeCrash = ({ kind }: FaultRecord, node: string): string =>
