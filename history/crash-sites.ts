@@ -4,18 +4,11 @@
  * write". While a node recovers, the same call is another site.
  */
 
-import { z } from 'zod';
-
 const IN_RECOVERY = ' in recovery';
 const FILE_CALL = '(write|overwrite|sync|truncate|allocate|create|rename|remove)';
-const SITE_NAME = new RegExp(
+export const SITE_NAME = new RegExp(
   `^(${FILE_CALL} [!-~]+( after ${FILE_CALL}( [!-~]+)?)?|(answer|send) after ${FILE_CALL})(${IN_RECOVERY})?$`,
 );
-
-export const crashSiteSchema = z
-  .string()
-  .max(300)
-  .regex(SITE_NAME, 'not the name of a crash site, such as "sync wal.log after write"; `hunt --verbose` lists them');
 
 export const isRecoverySite = (site: string): boolean => site.endsWith(IN_RECOVERY);
 export const toRecoverySite = (site: string): string => site + IN_RECOVERY;

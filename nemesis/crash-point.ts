@@ -6,11 +6,12 @@
  */
 
 import { z } from 'zod';
-import { callOfSite, crashSiteSchema, isRecoverySite } from '../history/crash-sites.ts';
+import { callOfSite, isRecoverySite } from '../history/crash-sites.ts';
 import { MS } from '../history/time-units.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { chance, draws } from '../seed/draw.ts';
 import { type CrashLocation, type CrashPoint, type Evidence, type NodeId, requireControl } from '../world/world.ts';
+import { crashSiteSchema } from './crash-sites/counts.ts';
 import { type ScheduledFault, SERVICE_WAIT_MAX_NS } from './scheduling/schedule.ts';
 import { type ClusterView, likelyLeader } from './targets/targets.ts';
 

@@ -1,7 +1,12 @@
 /** Counts the crashes at each crash site (history/crash-sites.ts), for one trial or a whole hunt. */
 
 import { z } from 'zod';
-import { crashSiteSchema } from '../../history/crash-sites.ts';
+import { SITE_NAME } from '../../history/crash-sites.ts';
+
+export const crashSiteSchema = z
+  .string()
+  .max(300)
+  .regex(SITE_NAME, 'not the name of a crash site, such as "sync wal.log after write"; `hunt --verbose` lists them');
 
 /** Files with random names may give ever new sites. Further ones are ignored. */
 export const SITES_MAX = 2000;

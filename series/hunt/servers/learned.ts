@@ -7,8 +7,7 @@
  */
 
 import { z } from 'zod';
-import { crashSiteSchema } from '../../../history/crash-sites.ts';
-import { addCrashCounts, crashCountsSchema } from '../../../nemesis/crash-sites/counts.ts';
+import { addCrashCounts, crashCountsSchema, crashSiteSchema } from '../../../nemesis/crash-sites/counts.ts';
 import { SEED_MAX } from '../../../seed/draw.ts';
 import type { TrialSummary } from '../../summary.ts';
 

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { crashSiteSchema } from '../../../../../history/crash-sites.ts';
 import { SECOND } from '../../../../../history/time-units.ts';
+import { crashSiteSchema } from '../../../../../nemesis/crash-sites/counts.ts';
 import type { CrashPoint } from '../../../../../world/world.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
 import { createMachine, type Machine } from './machine.ts';
