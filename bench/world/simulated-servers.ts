@@ -2,7 +2,7 @@
  * Measures real servers in the deterministic simulator. Run `npx tsx bench/world/simulated-servers.ts` with:
  *
  *   repeat [--seeds 100] [--busy]   with safe settings: are two runs of a seed the same, and free of violations?
- *   findings [--budget 2m]          how much processor time does a hunt need for each known failure, on an idle machine?
+ *   findings [--budget 5m]          how much processor time does a hunt need for each known failure, on an idle machine?
  *                                   Unless `--no-shrink`: does its shrunk trial reproduce?
  *   speed [--budget 60s]            seeds of etcd a minute, on real processes and simulated
  *
@@ -125,7 +125,7 @@ const readBusySeconds = (): number =>
 
 function findAndReproduce(name: string, row: Row): string {
   const { options = {}, nodes, workload, faults } = row;
-  const flags = Object.entries({ nodes, workload, faults, budget: values.budget ?? '2m', world: 'simulator' })
+  const flags = Object.entries({ nodes, workload, faults, budget: values.budget ?? '5m', world: 'simulator' })
     .flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}=${value}`]))
     .concat(Object.entries(options).map(([option, value]) => `--set=${option}=${value}`));
   const runInProject = createProject(row, name);
