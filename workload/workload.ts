@@ -3,7 +3,7 @@
  * that an operation depends on comes from its Turn, so a seed reproduces the run.
  */
 
-import type { Judge, Model } from '../checker/models/user/user-model.ts';
+import type { BasicModel, Judge, Model } from '../checker/models/user/user-model.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
 
 /** An operation produced by a workload. `f` names both the client method and the model's operation. */
@@ -50,11 +50,11 @@ export interface Workload {
   /** What clients do, in one line. */
   readonly summary?: string;
   /** The model that judges the history: a name (see `ordeal check --help`), or a model of your own. */
-  readonly model?: string | Model;
+  readonly model?: string | Model | BasicModel;
   /**
    * In place of `model`: a function that returns the violations in the whole history. A model is accepted here, too.
    */
-  readonly judge?: Judge | string | Model;
+  readonly judge?: Judge | string | Model | BasicModel;
   /** The operations that the client must have. Any other operation is skipped if the client lacks it. */
   readonly needs?: readonly string[];
   /** How many keys are in use at a time, unless `--keys` says otherwise. Default: 4. */

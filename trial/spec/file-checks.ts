@@ -2,7 +2,7 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
-import { type Model, OPTIONAL_FUNCTIONS, type OptionalFunction } from '../../checker/models/user/user-model.ts';
+import { type BasicModel, OPTIONAL_FUNCTIONS } from '../../checker/models/user/user-model.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';
@@ -10,18 +10,13 @@ import type { System } from '../../systems/define/system.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { findClosestName } from '../input-error.ts';
 
-const optionalFunctions = Object.fromEntries(OPTIONAL_FUNCTIONS.map((name) => [name, functionSchema.optional()])) as {
-  [Name in OptionalFunction]: z.ZodOptional<typeof functionSchema>;
-};
-
-const modelSchema = schemaMatching<Model>()(
+const modelSchema = schemaMatching<BasicModel>()(
   z.object({
     name: z.string().optional(),
     init: functionSchema,
     step: functionSchema,
     key: functionSchema.optional(),
     nondeterministic: z.boolean().optional(),
-    ...optionalFunctions,
   }),
 );
 
@@ -61,7 +56,8 @@ const SCHEMAS = {
     path: ['model'],
     message: 'exactly one of "model" and "judge" is required',
   }),
-  model: modelSchema,
+  // A member that has the name of a hint may be the model's own, of any type.
+  model: modelSchema.extend(Object.fromEntries(OPTIONAL_FUNCTIONS.map((name) => [name, z.unknown().optional()]))),
 };
 
 type ExportKind = keyof typeof SCHEMAS;

@@ -22,7 +22,7 @@ export function adaptUserModel(
 
 /** The resulting model accepts every operation name in the history. */
 function adaptStateMachine(name: string, userModel: Model, operations: readonly Operation[]): HistoryModel {
-  const model = guardUserModel(name, userModel);
+  const model = guardUserModel(name, userModel, operations);
   return {
     name,
     summary: '',

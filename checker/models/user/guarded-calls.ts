@@ -8,10 +8,15 @@ import { isReadOnly } from '../../../history/operation-names.ts';
 import { guardModel, inspectValue } from '../../porcupine-ts/src/guard-model.ts';
 import type { Model as CheckedModel, GivenModel } from '../../porcupine-ts/src/model.ts';
 import { ModelError } from '../history-model.ts';
+import { collectHints } from './hints.ts';
 import { createDefaultStateKey } from './state-key.ts';
-import { type Finding, type Judge, type Model, OPTIONAL_FUNCTIONS } from './user-model.ts';
+import type { Finding, Judge, Model } from './user-model.ts';
 
-export function guardUserModel(name: string, userModel: Model): CheckedModel<unknown, Invocation, Json> {
+export function guardUserModel(
+  name: string,
+  userModel: Model,
+  operations: readonly Operation[],
+): CheckedModel<unknown, Invocation, Json> {
   const errorPrefixOf = (method: string): string => `${method} of the model ${name} threw: `;
   const init = wrapErrors(() => userModel.init(), errorPrefixOf('init'));
   const keyOf = createDefaultStateKey(name, init);
@@ -20,16 +25,11 @@ export function guardUserModel(name: string, userModel: Model): CheckedModel<unk
     (state, { f, key, value }, result) => userModel.step(state, { f, key, value: deepCopy(value) }, deepCopy(result)),
     errorPrefixOf('step'),
   );
-  const optional = OPTIONAL_FUNCTIONS.flatMap((method) => {
-    const given: unknown = userModel[method];
-    return typeof given === 'function'
-      ? [[method, wrapErrors(given.bind(userModel), errorPrefixOf(method))] as const]
-      : [];
-  });
+  const hints = collectHints(name, userModel, operations);
   const key = wrapErrors((state: unknown) => userModel.key?.(state) ?? keyOf(state), errorPrefixOf('key'));
-  const comparesByEqual = userModel.key === undefined && typeof userModel.equal === 'function';
+  const comparesByEqual = userModel.key === undefined && hints.equal !== undefined;
   const usable = guardModel({
-    ...Object.fromEntries(optional),
+    ...hints,
     ...(!comparesByEqual && { key }),
     name,
     nondeterministic: userModel.nondeterministic,

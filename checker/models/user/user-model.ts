@@ -25,12 +25,20 @@ export const OPTIONAL_FUNCTIONS = [
 ] as const;
 export type OptionalFunction = (typeof OPTIONAL_FUNCTIONS)[number];
 
+/** `Function` admits a helper that has the name of a hint (hints.ts), and still lets an editor complete the hint. */
+type Hints<State> = {
+  // biome-ignore lint/complexity/noBannedTypes: a second signature would leave the hint's parameters without types
+  [Name in OptionalFunction]?: NonNullable<ModelByEquality<State, Invocation, Json>[Name]> | Function;
+};
+
 /**
  * Each key is judged separately. The functions must be pure and must not modify their arguments. A nondeterministic
  * model has the type `Model<State, State[]>`.
  */
-export interface Model<State = unknown, Next = State>
-  extends Partial<Pick<ModelByEquality<State, Invocation, Json>, OptionalFunction>> {
+export interface Model<State = unknown, Next = State> extends BasicModel<State, Next>, Hints<State> {}
+
+/** A model whose other members are its own, whatever their names and types. */
+export interface BasicModel<State = unknown, Next = State> {
   readonly name?: string;
   /** If true, `init` and `step` return a list of all possible states, which is empty if `result` is impossible. */
   readonly nondeterministic?: boolean;
