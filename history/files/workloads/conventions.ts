@@ -50,12 +50,17 @@ const detectNotFoundWords: ConventionDetector = (operations) => {
  */
 const detectReturnedTotals: ConventionDetector = (operations, functionNames) => {
   if (![...functionNames].some(isIncOrDec)) return null;
-  const sums = new Set(
-    operations.filter(({ f, outcome }) => isIncOrDec(f) && outcome === 'ok').map((operation) => operation.result),
-  );
-  if (sums.size < 2 || ![...sums].every(Number.isInteger)) return null;
-  // Some counters return the previous value, so the first increment returns 0.
-  const returnsPrevious = !functionNames.has('dec') && sums.has(0);
+  const changes = operations.filter(({ f }) => isIncOrDec(f));
+  const totals = changes.filter(({ outcome }) => outcome === 'ok').map(({ result }) => result);
+  const distinctCount = new Set(totals).size;
+  if (distinctCount < 2 || !totals.every(Number.isInteger)) return null;
+  // Some counters return the previous value, so the first increment returns 0. But a counter may also fall to 0, and
+  // a timeout may hide the 0. The model then tries both meanings.
+  const returnsPrevious = totals.includes(0);
+  const isAmbiguous = returnsPrevious
+    ? changes.some(({ f, value }) => f === 'dec' || Number(value ?? 1) <= 0)
+    : distinctCount === totals.length && changes.some(({ outcome }) => outcome === 'info');
+  if (isAmbiguous) return null;
   return {
     note: `increments return the ${returnsPrevious ? 'previous' : 'new'} total: judged as add-and-get`,
     apply(operation) {

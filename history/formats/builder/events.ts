@@ -29,7 +29,7 @@ import { type ClientId, HistoryBuilder } from './builder.ts';
 import { requireConsistentResult } from './contradictions.ts';
 import { backdateInvocations, EventOrder } from './event-order.ts';
 import { type Call, type CallId, IDLE, OpenCalls, readCallId } from './open-calls.ts';
-import { errorText, readError, readOutcome, readStatus, readVagueStatus, toOperationOutcome } from './outcomes.ts';
+import { errorText, readError, readOutcome, readStatus, readVagueStatus, setOutcome } from './outcomes.ts';
 import { readResult } from './replies/signals.ts';
 
 const OVERLAP_NOTE = 'calls that returned after their client had begun another, taken to have no client';
@@ -243,9 +243,9 @@ export class EventsBuilder extends HistoryBuilder {
       ? typeOrAbsence(fields, type, f)
       : (readStatus(fields) ?? (isTypeLiterallyOk && !readError(fields) ? 'ok' : null));
     const reported = readOutcome(fields, status, this.defersFlag(f, status)) ?? 'ok';
-    operation.outcome = toOperationOutcome(f, reported);
     if (record[FIELD.error] !== undefined)
       operation.error = typeDecides ? errorText(record[FIELD.error]) : readError(fields);
+    setOutcome(operation, reported);
     if (status === 'info' && !typeDecides) operation.error ??= readVagueStatus(fields);
     const signals = this.replies.observe(fields, operation.index, f, status !== null);
     if (this.isFinal() && isRead(f)) operation.value = FINAL_READ;
@@ -286,7 +286,9 @@ export class EventsBuilder extends HistoryBuilder {
 
 /** Beside a type that gives the outcome, a status matters only if it says that the key is missing. */
 const typeOrAbsence = ({ record }: RecordFields, type: OperationOutcome, f: string): ReportedOutcome =>
-  record[FIELD.outcome] !== undefined && isRead(f) && parseOutcome(record[FIELD.outcome] as Json) === 'absent'
+  record[FIELD.outcome] !== undefined &&
+  (isRead(f) || type === 'fail' || (type === 'ok' && f === 'delete')) &&
+  parseOutcome(record[FIELD.outcome] as Json) === 'absent'
     ? 'absent'
     : type;
 

@@ -4,7 +4,7 @@
  * user declared with `--columns` overrides them all.
  */
 
-import type { Json, OperationOutcome } from '../../operation.ts';
+import type { Json, MutableOperation } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 import { FIELD, type FileColumn } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
@@ -25,9 +25,13 @@ export const errorText = (error: Json = null): string | null =>
 export const readError = ({ record }: RecordFields): string | null =>
   record[FIELD.error] === undefined || isNoError(record[FIELD.error] as Json) ? null : errorText(record[FIELD.error]);
 
-/** "Not found" means that a read returned null, or that any other operation had no effect. */
-export const toOperationOutcome = (f: string, reported: ReportedOutcome): OperationOutcome =>
-  reported !== 'absent' ? reported : isRead(f) ? 'ok' : 'fail';
+/** "Not found" means that a read returned null. Any other operation had no effect, and its error tells the checker why. */
+export function setOutcome(operation: MutableOperation, reported: ReportedOutcome): void {
+  const { f, error } = operation;
+  operation.outcome = reported !== 'absent' ? reported : isRead(f) ? 'ok' : 'fail';
+  if (reported === 'absent' && !isRead(f) && parseOutcome(error) !== 'absent')
+    operation.error = error === null ? 'key not found' : `key not found: ${error}`;
+}
 
 /** Databases store booleans as 0 and 1, but a status code of 0 may mean success, so go by the field's name. */
 const readFlag = ({ values }: RecordFields, { at, isFlag }: FileColumn): boolean | undefined =>

@@ -25,7 +25,7 @@ import {
 import { excerpt, shortJson } from '../format.ts';
 import { type ClientId, HistoryBuilder } from './builder.ts';
 import { requireConsistentResult } from './contradictions.ts';
-import { errorText, readError, readOutcome, readStatus, readVagueStatus, toOperationOutcome } from './outcomes.ts';
+import { errorText, readError, readOutcome, readStatus, readVagueStatus, setOutcome } from './outcomes.ts';
 import { readResult } from './replies/signals.ts';
 
 const EXPORT_FIELDS = 'index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node';
@@ -80,8 +80,8 @@ export class WholeOperationsBuilder extends HistoryBuilder {
     const argument = this.requireArgument(f, value);
     const operation = this.addOperation(clientId, f, this.readKey(value), argument, start);
     operation.completedAt = end;
-    operation.outcome = toOperationOutcome(f, reported ?? (end === null ? 'info' : 'ok'));
     operation.error = isOrdealExport ? errorText(record[FIELD.error]) : readError(fields);
+    setOutcome(operation, reported ?? (end === null ? 'info' : 'ok'));
     if (parsedStatus === 'info' && !isOrdealExport) operation.error ??= readVagueStatus(fields);
     const signals =
       isOrdealExport && !fields.plan.hasFlags

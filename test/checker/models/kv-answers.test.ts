@@ -98,6 +98,20 @@ test.each([
   expect((await checkRecords(...records)).anomalies.map(kindOf)).toMatchObject([{ title }]);
 });
 
+test.each(['new', 'previous'] as const)('a file of %s totals passes, wherever the counter is 0', async (meaning) => {
+  const amounts = fc.array(fc.integer({ min: -2, max: 2 }), { minLength: 2, maxLength: 6 });
+  const property = fc.asyncProperty(amounts, fc.boolean(), async (drawn, hasDec) => {
+    let total = 0;
+    const changes = drawn.map((amount) => {
+      total += amount;
+      const result = meaning === 'new' ? total : total - amount;
+      return hasDec && amount < 0 ? { op: 'dec', value: -amount, result } : { op: 'inc', value: amount, result };
+    });
+    expect((await checkRecords(...changes, { op: 'read', result: total })).outcome).toBe('pass');
+  });
+  await fc.assert(property, { numRuns: seriesLength({ suite: 50, nightly: 2000 }) });
+});
+
 test('the proof leaves out the chain of puts before the contradiction', async () => {
   const chain = Array.from({ length: 20 }, (_, at) => put(`v${at + 1}`, `v${at}`));
   const { anomalies } = await checkRecords(put('v0'), ...chain, put('last', 'v19'));

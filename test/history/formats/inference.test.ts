@@ -23,7 +23,7 @@ test.each<[string, object[], Partial<Operation>]>([
     { outcome: 'info' },
   ],
   ['an abort leaves a failure definite', [put({ status: 'fail', aborted: true })], { outcome: 'fail' }],
-  ['an update of a missing key has no effect', [put({ status: 404 })], { outcome: 'fail' }],
+  ['an update of a missing key has no effect', [put({ status: 404 })], { outcome: 'fail', error: 'key not found' }],
   ['a swap without success or reason is unknown', [put({ ok: true }), cas({ ok: false })], { outcome: 'info' }],
   ['it has failed where errors have reasons', [put({ ok: true, error: '' }), cas({ ok: false })], { outcome: 'fail' }],
   [
@@ -52,14 +52,6 @@ test.each<[string, object[], Partial<Operation>]>([
     'a reply without its value found nothing',
     [get({ output: { value: 1, term: 3 } }), get({ output: { term: 3 } })],
     { result: null },
-  ],
-  [
-    'a decrement to zero returns the new total',
-    [
-      { op: 'inc', value: 2, result: 2 },
-      { op: 'dec', value: 2, result: 0 },
-    ],
-    { f: 'add-and-get', value: -2, result: 0 },
   ],
   [
     'a previous total gains the amount',

@@ -26,7 +26,7 @@ import { returnsFoundValue } from '../../../operation-names.ts';
 import { isEventDialect } from '../../dialect/dialect.ts';
 import { isBlank, isGenericStatus, isOutcomeWord, parseOutcome } from '../../dialect/vocabulary.ts';
 import type { HistoryBuilder } from '../builder.ts';
-import { toOperationOutcome } from '../outcomes.ts';
+import { setOutcome } from '../outcomes.ts';
 import { isKnownFunction, SIGNAL } from './signals.ts';
 import { createWrittenValueSet } from './written-values.ts';
 
@@ -117,7 +117,7 @@ function convertResultToOutcome(builder: HistoryBuilder, at: number, resultField
   // The word may replace an ok. It replaces another outcome only with a definite failure, and only if no status gave
   // that outcome.
   const mayOverrideOutcome = operation.outcome === 'ok' || (reported === 'fail' && !replies.has(at, SIGNAL.hasStatus));
-  if (mayOverrideOutcome) operation.outcome = toOperationOutcome(operation.f, reported ?? 'info');
+  if (mayOverrideOutcome) setOutcome(operation, reported ?? 'info');
   if (reported === 'info' && !isGenericStatus(word)) operation.error ??= String(word);
   operation.result = null;
   if (reported === 'ok' && returnsFoundValue(operation.f)) builder.takeValueAsResult(at);
