@@ -1,6 +1,6 @@
 /** Users' programs, which must keep working unchanged. */
 
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import { ordealDirectory } from '../../runtime/compiled.ts';
@@ -29,6 +29,7 @@ it.concurrent('programs that use the types compile', async () => {
   const types = join(folder, 'node_modules/ordeal/dist/types');
   expect(await tsc('--project', join(root, 'tsconfig.types.json'), '--outDir', types)).toMatchObject(clean);
   const flags = '--noEmit --strict --skipDefaultLibCheck --module nodenext --target es2022 --types node'.split(' ');
-  const programs = ['programs/types.ts', 'programs/workload.ts'];
+  copyFileSync(new URL('../format-6-programs/data/programs/library.ts', import.meta.url), join(folder, 'format-6.ts'));
+  const programs = ['format-6.ts', 'programs/types.ts', 'programs/workload.ts'];
   expect(await tsc('--typeRoots', join(root, 'node_modules/@types'), ...flags, ...programs)).toMatchObject(clean);
 });

@@ -1,0 +1,19 @@
+/** A server with a build step, a map, a nondeterministic model and a program that uses the library. */
+
+import { beforeAll, expect, it } from 'vitest';
+import { lacksPtrace } from '../needs.ts';
+import { installOrdeal, runNode, testRunning } from '../stored-format.ts';
+import { FORMAT, WITH_SERVER } from './commands.ts';
+
+const noPtrace = await lacksPtrace();
+const running = FORMAT.running.map((asked) => ({ ...asked, lacksProgram: noPtrace && WITH_SERVER.includes(asked) }));
+const folder = testRunning({ ...FORMAT, running });
+
+beforeAll(() => installOrdeal(folder));
+
+// The test of format 2 compiles this program, so that Ordeal's declarations are built only once.
+it.concurrent('a program that uses the library gets the same answers', async () => {
+  const { code, out, err } = await runNode(folder, ['--experimental-strip-types', 'programs/library.ts']);
+  expect(code, err).toBe(0);
+  expect(JSON.parse(out)).toEqual([['violation'], 3, 'pass', 'violation', 'pass', 'violation']);
+});
