@@ -85,6 +85,8 @@ export const PROPERTIES = {
     return Object.values<number | null>(EXIT).includes(exitCode) ? null : 'it hung or crashed';
   },
 
+  'every stored record can be exported and read again': ({ roundTripLoss }) => roundTripLoss,
+
   'a provably wrong answer is never passed'(run) {
     const trial = run.truth.trials.find(({ contradiction, garbage }) => contradiction ?? garbage);
     if (trial === undefined || !passed(run)) return null;

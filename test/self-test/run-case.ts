@@ -8,6 +8,7 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { PLAIN, repeatsFailure, simulatesServers } from './case.ts';
 import { type Attempt, ENTRY, wordsOf } from './command-line.ts';
+import { findRoundTripLoss } from './oracle/round-trip.ts';
 import { readTruth, type Truth } from './oracle/truth.ts';
 import { writeProject } from './project.ts';
 
@@ -33,6 +34,8 @@ export interface Run extends Ended {
   /** The trials that the command added to Ordeal's results, oldest first. */
   readonly stored: readonly StoredTrial[];
   readonly truth: Truth;
+  /** What is lost when the stored records are exported and read again; null if nothing is. */
+  readonly roundTripLoss: string | null;
 }
 
 const HANG_MS = 300_000;
@@ -68,7 +71,7 @@ async function runOnce(ordeal: string, folder: string, attempt: Attempt): Promis
   const before = storedIn(folder).map(({ id }) => id);
   const ended = await execute(ordeal, folder, wordsOf(attempt), { timeout: hangMsOf(attempt) });
   const stored = storedIn(folder).filter(({ id }) => !before.includes(id));
-  return { ...ended, attempt, folder, stored, truth: readTruth(folder) };
+  return { ...ended, attempt, folder, stored, truth: readTruth(folder), roundTripLoss: findRoundTripLoss(folder) };
 }
 
 export function execute(

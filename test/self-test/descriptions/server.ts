@@ -43,6 +43,14 @@ function overLink(to: string, text: string): void {
   if (!thisCase.quirks.includes('independent')) (streams.get(to) ?? connect(to)).write(text);
 }
 
+/** Puts a datagram among the stored I/O events. */
+function pingSelf(): void {
+  const socket = createSocket('udp4');
+  socket.on('message', () => socket.close());
+  socket.bind(0, '127.0.0.1', () => socket.send('ping', socket.address().port, '127.0.0.1'));
+}
+
+if (isSimulatedServer) pingSelf();
 const send = makes('peers-use-udp') ? overUdp() : overLink;
 note(`label ${label}`);
 if (thisCase.quirks.includes('detaches-worker')) detachWorker();

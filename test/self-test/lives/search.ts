@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
+import { findRoundTripLoss } from '../oracle/round-trip.ts';
 import { quoteOutput } from '../search.ts';
 import type { Life, Step } from './life.ts';
 import { advance, createModel, isPossible, type Model } from './model.ts';
@@ -36,12 +37,14 @@ export async function tryLife(ordeal: string, { steps, ...life }: Life): Promise
   const addFailure = (property: string, problem: string | null, run: CommandRun): void => {
     if (problem !== null) failures.push({ property, problem, run, stepNumber: model.past.length });
   };
+  let lastRun: CommandRun | undefined;
   const toCommand = (step: Step): fc.AsyncCommand<Model, User> => ({
     check: () => isPossible(model, step),
     async run(_, user) {
       advance(model, step);
       const seen = await user.take(step);
       if (seen === null) return;
+      lastRun = seen.run;
       for (const [property, check] of Object.entries(PROPERTIES)) addFailure(property, check(seen), seen.run);
     },
   });
@@ -51,6 +54,7 @@ export async function tryLife(ordeal: string, { steps, ...life }: Life): Promise
     if (error instanceof CommandError) addFailure('each step can be taken', error.message, error.run);
     else if (!(error instanceof FlawNotFound)) throw error;
   }
+  if (lastRun) addFailure('every stored record can be exported and read again', findRoundTripLoss(folder), lastRun);
   if (failures.length === 0) rmSync(folder, { recursive: true, force: true });
   return { life: { ...life, steps: model.past }, failures, folder };
 }
