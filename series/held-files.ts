@@ -51,10 +51,15 @@ export function takeFiles(bundle: string, to: string): void {
   if (files === undefined) return;
   try {
     moveNodeFiles(files.folder, to);
-  } catch {
+  } catch (error) {
     // The failure's record is stored, and must be reported even if the disk has no room for more.
+    warnOfLostFiles(error);
   }
   dropFiles(key, files);
+}
+
+export function warnOfLostFiles(error: unknown): void {
+  console.warn(`ordeal: the nodes' files of a failed trial could not be kept: ${(error as Error).message}`);
 }
 
 export function dropFilesOf(owner: object): void {

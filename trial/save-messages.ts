@@ -39,7 +39,8 @@ export function saveMessages(
     const mask = new EnvironmentMask();
     const masked = messages.map((message) => ({ ...message, detail: mask.maskData(message.detail) }));
     if (masked.length > 0) database.writeBatch(id, { ...emptyBatch(), messages: masked });
-  } catch {
+  } catch (error) {
     // The verdict is stored, and the report can do without messages.
+    console.warn(`ordeal: the messages of trial ${id} could not be stored: ${(error as Error).message}`);
   }
 }

@@ -83,8 +83,19 @@ export class NightlyRunLog {
   }
 }
 
-/** Returns null for a record that another version of Ordeal wrote in an incompatible format, so that it is ignored. */
-function parseNightlyRun(record: unknown): NightlyRun | null {
-  const parsed = nightlyRunSchema.safeParse(JSON.parse(record as string));
-  return parsed.success ? parsed.data : null;
+/** The service reads the same records again and again. */
+const printedWarnings = new Set<string>();
+
+/** Warns and returns null if the record is invalid, as one that a later version of Ordeal wrote may be. */
+function parseNightlyRun(text: unknown): NightlyRun | null {
+  const record = JSON.parse(text as string);
+  const { data, error } = nightlyRunSchema.safeParse(record);
+  if (data !== undefined) return data;
+  const field = JSON.stringify(error.issues[0]?.path.join('.') || 'top level');
+  const warning =
+    `ordeal: the stored nightly run ${JSON.stringify(record?.id)} is invalid at ${field}, so it and its failures are ` +
+    'left out; if a newer Ordeal wrote it, upgrade';
+  if (!printedWarnings.has(warning)) console.warn(warning);
+  printedWarnings.add(warning);
+  return null;
 }

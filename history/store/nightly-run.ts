@@ -8,12 +8,12 @@ import { z } from 'zod';
 import { migrateFingerprint } from '../reasons/failure-id.ts';
 import { OUTCOMES } from '../trial-records.ts';
 
-const TEXT_CHARS_MAX = 4000;
 /** The maximum number of items in a nightly run. A larger matrix is rejected much earlier. */
 export const NIGHTLY_ITEMS_MAX = 20_000;
 
-const text = z.string().max(TEXT_CHARS_MAX);
-const name = z.string().min(1).max(300);
+// Texts and names come from users. A limit here would make a run with a long one unreadable.
+const text = z.string();
+const name = z.string().min(1);
 const count = z.number().int().min(0);
 /** Milliseconds or nanoseconds, as the field's name says. */
 const duration = z.number().min(0);
@@ -176,7 +176,7 @@ export const nightlyRunSchema = z.strictObject({
   folder: text.optional(),
   host: text,
   /** Bugs planted in every item except the canaries. */
-  bugs: z.array(name).max(20),
+  bugs: z.array(name),
   budgetMs: duration,
   /**
    * The configuration file's path as given, relative to the run's working directory; null if the defaults were used.

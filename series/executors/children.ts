@@ -20,7 +20,7 @@ import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { endAsBroken, explainProcessExit } from '../fatal-end.ts';
-import { dropFilesOf, holdFiles } from '../held-files.ts';
+import { dropFilesOf, holdFiles, warnOfLostFiles } from '../held-files.ts';
 import { summarizeWithoutVerdict, type TrialEvent, type TrialSummary } from '../summary.ts';
 import type { ChildResult, ChildTask } from './child-main.ts';
 import type { StoredRunSettings } from './stored-run.ts';
@@ -65,7 +65,9 @@ export class TrialProcessPool {
       const trial = await this.#runInDirectory(scratch, spec, limitMs, { ...options, onEvent });
       // A failure counts even if its files cannot be held.
       if (trial.bundle !== undefined)
-        await holdFiles(this, nodeFilesOf(scratch, id), trial.bundle, trial.shape ?? trial.outcome).catch(() => {});
+        await holdFiles(this, nodeFilesOf(scratch, id), trial.bundle, trial.shape ?? trial.outcome).catch(
+          warnOfLostFiles,
+        );
       return trial;
     } finally {
       if (this.#isClosed) dropFilesOf(this);

@@ -6,7 +6,7 @@
 import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { readBundle } from '../../history/bundle/bundle.ts';
+import { readBundle, verifyBundle } from '../../history/bundle/bundle.ts';
 import { because } from '../../history/reasons/reason.ts';
 import {
   NIGHTLY_ITEM_KINDS,
@@ -161,24 +161,28 @@ export function copyShardFiles({ results }: Shards, out: string): void {
 
 /**
  * Imports one trial of each distinct violation into the results database, for the next nightly run to replay. Returns
- * the record with the trials' new ids.
+ * the record with the trials' new ids, and with a broken item for each bundle that cannot be read or stored.
  */
 export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRun {
-  if (run.bugs.length > 0) return run;
   const stored = new Map<NightlyItem, string>();
+  const problems: NightlyItem[] = [];
   const database = openResultsDatabase(paths.store, 'write');
-  for (const item of rankExamples(run.items)) {
+  for (const item of new Set([...rankExamples(run.items), ...run.items])) {
+    if (item.bundle === null) continue;
+    const file = join(paths.out, item.bundle);
     const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
-    if (item.outcome !== 'violation' || item.bundle === null || isKept) continue;
     try {
-      stored.set(item, readBundle(join(paths.out, item.bundle), database, requireValidVerdict));
+      if (item.outcome !== 'violation' || isKept || run.bugs.length > 0) verifyBundle(file);
+      else stored.set(item, readBundle(file, database, requireValidVerdict));
     } catch (error) {
-      // The violation counts without its bundle. The next nightly run reports that it has no trial to replay.
       if (!(error instanceof StoreError)) throw error;
+      const sentence = `the bundle of ${item.id} cannot be replayed: ${error.message}`.slice(0, PROBLEM_CHARS_MAX);
+      problems.push(buildBrokenItem(`shard/bundle-${problems.length + 1}`, item.shard, sentence));
     }
   }
   database.close();
-  return { ...run, items: run.items.map((item) => ({ ...item, trial: stored.get(item) ?? item.trial })) };
+  const items = run.items.map((item) => ({ ...item, trial: stored.get(item) ?? item.trial }));
+  return { ...run, items: [...items, ...problems] };
 }
 
 /** The merged index is two folders further up than the shard's was. */

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { type NightlyItem, type NightlyRun, nightlyRunSchema } from '../../../history/store/nightly-run.ts';
 import { nightlyExitCodeOf, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { copyShardFiles, mergeShards, readShards } from '../../../series/nightly/merge.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from './records.ts';
 
@@ -141,4 +142,18 @@ it('a merged night spans its shards, and has the replays and files of all', () =
   copyShardFiles(readShards([first, second]), at);
   expect(readFileSync(join(at, 'shards/2/reports/v'), 'utf8')).toBe('href="../../../index.html"');
   expect(readdirSync(join(at, 'shards/2/bundles'))).toEqual(['v']);
+});
+
+it('merge names each bundle that it cannot read, and keeps its failure', async () => {
+  const at = root();
+  const first = shard(at, 1, [{ ...buildFailedItem('violation', 'lost'), bundle: 'bundles/damaged.ordeal' }]);
+  const second = shard(at, 2, [{ ...buildFailedItem('unknown', 'slow'), bundle: 'bundles/missing.ordeal' }]);
+  mkdirSync(join(first, 'bundles'));
+  writeFileSync(join(first, 'bundles/damaged.ordeal'), 'text');
+  const { code, out } = await ordealInProcess(at, 'merge', first, second, '--out', 'merged');
+  expect(code).toBe(1);
+  for (const text of [out, readFileSync(join(at, 'merged/junit.xml'), 'utf8')]) {
+    expect(text).toMatch(/damaged.ordeal\s+is\s+not/);
+    expect(text).toMatch(/missing.ordeal\s+\(ENOENT/);
+  }
 });
