@@ -6,7 +6,7 @@
 
 import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
-import { reasonSchema } from '../history/reasons/schema.ts';
+import { reasonSchema } from '../history/schemas/reason.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
 import { EXPECTATIONS, isIsolationExpectation, WEAK_CONSISTENCY_MODELS } from './expectations.ts';
 import { KIND_OF_ISOLATION_ANOMALY } from './explain/kinds/isolation-names.ts';

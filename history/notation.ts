@@ -3,46 +3,15 @@
  * verdicts and reports use this record to show them again as the file did.
  */
 
-export type FileClock = {
-  /** Plain numbers, or times of day. */
-  readonly style: 'number' | 'time';
-  /** The file's time at the operations' time 0, in nanoseconds, as digits. */
-  readonly zero: string;
-  /**
-   * Nanoseconds in one of the file's units. Null if the unit is unknown: operations then hold the file's own numbers.
-   */
-  readonly unitNs: number | null;
-  /** The offset from UTC in which times of day are written. */
-  readonly zoneMinutes: number;
-  /** Set if the file writes some times in another zone. */
-  readonly showsZone?: boolean;
-};
+import type { z } from 'zod';
+import type { fileClockSchema, fileTraitsSchema, notationSchema } from './schemas/notation.ts';
+
+export type FileClock = Readonly<z.output<typeof fileClockSchema>>;
 
 /** Properties of a file that affect how it is judged. The reader's notes describe them to the user. */
-export type FileTraits = {
-  /** The file has no times, so positions of events stand for them. */
-  readonly timeless?: boolean;
-  /** The file begins in the middle of a run, so what the store held at its start is unknown. */
-  readonly excerpt?: boolean;
-  /** An operation that empties a queue (Jepsen's `:drain`) succeeded, and was expanded into dequeues. */
-  readonly drained?: boolean;
-  /** Set if some ok operations have no recorded result: the note that says so. */
-  readonly untold?: string;
-  /** Set if some operations have no client: a sentence that says so, and how to name the clients. */
-  readonly unnamed?: string;
-  /** The ignored fields that seem to hold arguments or answers, separated by commas. */
-  readonly unjudgedFields?: string;
-};
+export type FileTraits = Readonly<z.output<typeof fileTraitsSchema>>;
 
-export type Notation = {
-  readonly traits?: FileTraits;
-  /** By process number, for clients that have a name. */
-  readonly clients?: { readonly [process: string]: string };
-  /** Set if the file names no clients, so that each operation has a process of its own. */
-  readonly anonymous?: boolean;
-  /** Absent if times are nanoseconds since the start, as in Jepsen's files and ours. */
-  readonly clock?: FileClock;
-};
+export type Notation = Readonly<z.output<typeof notationSchema>>;
 
 /** Writes an operation's time as its file does. */
 export function formatFileTime(time: number, { style, zero, unitNs, zoneMinutes, showsZone }: FileClock): string {

@@ -1,12 +1,16 @@
 /** The record of one client operation. All parts of Ordeal use this type, whichever tool recorded the history. */
 
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
+import type { z } from 'zod';
+import type { Json } from './json.ts';
+import type { operationSchema } from './schemas/records.ts';
+
+export type { Json };
 
 /**
  * Jepsen's terms. ok: took effect and returned a result. fail: definitely did not take effect. info: unknown; the
  * operation may take effect at any later time, or never.
  */
-export type OperationOutcome = 'ok' | 'fail' | 'info';
+export type OperationOutcome = Operation['outcome'];
 
 /**
  * The error of a compare-and-set that was refused because its key was missing. It says as much as a read that finds
@@ -43,33 +47,7 @@ export interface Invocation extends Pick<Operation, 'f' | 'key' | 'value'> {
 /** The outcome of an operation, as its client saw it. */
 export type Completion = Pick<Operation, 'outcome' | 'result' | 'error'>;
 
-export interface Operation {
-  /** The operation's zero-based position in invocation order. */
-  readonly index: number;
-  /** Identifies a client that runs one operation at a time. After an `info` outcome, the number is never used again. */
-  readonly process: number;
-  /** The function, as the workload names it: `read`, `write`, `cas`, `append`, … */
-  readonly f: string;
-  /** The key it acts on, or null where the history has no keys. */
-  readonly key: string | null;
-  /**
-   * The argument: the value for a write, `[expected, new]` for a cas. A read has null, or `'final'` if it is marked as
-   * a final read.
-   */
-  readonly value: Json;
-  /** `'ok'`: it took effect. `'fail'`: it surely did not. `'info'`: it may take effect at any later time, or never. */
-  readonly outcome: OperationOutcome;
-  /** What the system answered: the value read, or null. It has no meaning unless the outcome is `'ok'`. */
-  readonly result: Json;
-  /** Why it failed or is unknown, as the client saw it. */
-  readonly error: string | null;
-  /** When it began, in nanoseconds since the start of the trial, on the recording process's clock. */
-  readonly invokedAt: number;
-  /** When the client got an answer or gave up; null when the record ends before either. */
-  readonly completedAt: number | null;
-  /** The last node that the client contacted, or null if that was not recorded. */
-  readonly node: string | null;
-}
+export interface Operation extends Readonly<z.output<typeof operationSchema>> {}
 
 export const isRecord = (json: Json | undefined): json is { readonly [name: string]: Json } =>
   typeof json === 'object' && json !== null && !Array.isArray(json);

@@ -2,40 +2,19 @@
  * The records that a trial keeps besides its operations. Times are integer nanoseconds since the start of the trial.
  */
 
+import type { z } from 'zod';
 import type { Json } from './operation.ts';
+import type { faultSchema, logLineSchema, messageSchema, nodeEventSchema } from './schemas/records.ts';
 
 /** The five outcomes of a trial (docs/reference/outcomes.md), in the order of their exit codes. */
 export const OUTCOMES = ['pass', 'violation', 'unknown', 'vacuous', 'broken'] as const;
 export type TrialOutcome = (typeof OUTCOMES)[number];
 
 /** A fault's requested parameters, together with evidence of its actual effect. */
-export interface FaultRecord {
-  readonly index: number;
-  /** The kind of fault, such as "partition" or "kill". It matches the name of the fault's source file. */
-  readonly kind: string;
-  readonly targets: readonly string[];
-  readonly startedAt: number;
-  /** When the fault ended; null while it lasts. */
-  readonly endedAt: number | null;
-  /** Fault-specific parameters generated from the seed, with a human-readable `summary`. */
-  readonly asked: Json;
-  /** Evidence of the fault's effect, such as the messages dropped per link. Null until some has been collected. */
-  readonly effect: Json;
-  /** Whether the evidence shows that the fault took effect (it "bit"). The database and JSON output use this name. */
-  readonly bit: boolean;
-}
+export type FaultRecord = Readonly<z.output<typeof faultSchema>>;
 
 /** An event that a node reported or that was observed from outside. */
-export interface NodeEvent {
-  readonly at: number;
-  readonly node: string;
-  readonly kind: 'started' | 'serving' | 'exited' | 'status' | 'paused' | 'resumed' | 'clock';
-  readonly role: string | null;
-  readonly term: number | null;
-  readonly commitIndex: number | null;
-  readonly appliedIndex: number | null;
-  /** Depends on `kind`: exit code and last lines of output, clock offset and rate, … */
-  readonly detail: Json;
+export interface NodeEvent extends Readonly<z.output<typeof nodeEventSchema>> {
   /** Set if the user's node file is faulty. Such an event makes the trial broken, and is not recorded. */
   readonly mistake?: NodeMistake;
 }
@@ -72,28 +51,10 @@ export type LogExcerpt = {
 };
 
 /** A line a node wrote to its log. */
-export interface LogLine {
-  readonly at: number;
-  readonly node: string;
-  readonly level: 'debug' | 'info' | 'warn' | 'error';
-  readonly text: string;
-}
+export type LogLine = Readonly<z.output<typeof logLineSchema>>;
 
 /** A message between nodes. The simulator records all; a trial on processes keeps those that its report needs. */
-export interface MessageRecord {
-  readonly id: number;
-  readonly from: string;
-  readonly to: string;
-  readonly type: string;
-  readonly term: number;
-  readonly sentAt: number;
-  /**
-   * Null if the message was lost; `loss` and `lostAt` in the detail then say why and when. Each duplicate has its own
-   * record.
-   */
-  readonly arrivedAt: number | null;
-  readonly detail: Json;
-}
+export type MessageRecord = Readonly<z.output<typeof messageSchema>>;
 
 /** The `loss` of a message that was neither delivered nor lost. It is a stored code: never reword it. */
 export const STILL_IN_FLIGHT = 'under way when the trial ended';

@@ -8,7 +8,7 @@ import type { Anomaly } from '../checker/verdict.ts';
 import { stablePartsOf } from '../history/reasons/failure-id.ts';
 import { parseLegacyReason } from '../history/reasons/legacy-sentences.ts';
 import type { Reason } from '../history/reasons/reason.ts';
-import { reasonSchema } from '../history/reasons/schema.ts';
+import { reasonSchema } from '../history/schemas/reason.ts';
 import { describeOracle, isSameOracle, type Oracle, oracleOfAnomaly } from '../trial/verdict/oracle.ts';
 
 /**

@@ -1,131 +1,41 @@
 /**
  * Validates the results database inside a bundle (one trial in a portable file). Bundles are untrusted, and SQLite
- * allows text in an integer column or a view in place of a table. Every row is checked up front, so that the rest of
- * Ordeal can trust what it reads.
+ * allows text in an integer column or a view in place of a table. Every record is checked up front, so that the rest
+ * of Ordeal can trust what it reads.
  */
 
+import { dirname } from 'node:path';
 import type { Database } from 'better-sqlite3';
 import { z } from 'zod';
-import { openConnection } from '../store/results-database.ts';
+import { count } from '../schemas/fields.ts';
+import { ioListingSchema } from '../schemas/io-events.ts';
+import { faultSchema, logLineSchema, messageSchema, nodeEventSchema, operationSchema } from '../schemas/records.ts';
+import { reproCountSchema, trialRowSchema } from '../schemas/trial.ts';
+import { unpackColumn } from '../store/io-record.ts';
+import { readReproCounts } from '../store/repro-counts.ts';
+import { openConnection, openResultsDatabase } from '../store/results-database.ts';
+import type { PER_TRIAL_TABLES } from '../store/schema.ts';
 import { asStoreError, StoreError } from '../store/store-error.ts';
-import { OUTCOMES } from '../trial-records.ts';
-import { ioRecordRowSchema } from './io-record-schema.ts';
 
-const integer = z.number().int();
-const nonNegative = integer.min(0);
-const text = z.string();
-const name = z.string().max(200);
-/** JSON text. */
-const json = text.refine((source) => {
-  try {
-    JSON.parse(source);
-    return true;
-  } catch {
-    return false;
-  }
+type TableCheck = readonly [schema: z.ZodType, read: () => Iterable<unknown>];
+
+/** The columns that the readers rely on, but that no record shows. */
+const trialKeysSchema = z.object({ number: z.int(), writer_pid: z.int().nullable() });
+
+const compressed = (isValid: (unpacked: Buffer) => boolean) =>
+  z.instanceof(Buffer).refine((column) => {
+    try {
+      return isValid(unpackColumn(column));
+    } catch {
+      return false;
+    }
+  });
+
+/** Checked while packed, because unpacking trusts the listing's counts. */
+const ioRowSchema = z.object({
+  listing: compressed((json) => ioListingSchema.safeParse(JSON.parse(String(json))).success),
+  payloads: compressed(() => true),
 });
-/** A cell holds null, a plain number, or any other value as JSON text. */
-const jsonCell = z.union([z.null(), z.number(), json]);
-const jsonOf = (schema: z.ZodType) => json.refine((source) => schema.safeParse(JSON.parse(source)).success);
-const outcome = z.enum(OUTCOMES);
-
-const ROW_SCHEMAS: { readonly [table: string]: z.ZodType } = {
-  trials: z.object({
-    number: integer,
-    id: z.string().regex(/^[\w.-]{1,120}$/),
-    spec: json,
-    seed: nonNegative.nullable(),
-    system: name.nullable(),
-    world: name.nullable(),
-    workload: name.nullable(),
-    nodes: jsonOf(z.array(name).max(1000)),
-    // The largest time that a Date can represent.
-    started_at: nonNegative.max(8.64e15),
-    duration_ns: nonNegative.nullable(),
-    state: z.enum(['running', 'finished']),
-    outcome: outcome.nullable(),
-    verdict: json.nullable(),
-    provenance: jsonOf(z.record(text, z.unknown())),
-    marks: jsonOf(z.record(text, z.number())),
-    trace_hash: name.nullable(),
-    anomaly: name.nullish(),
-    history_digest: z.hash('sha256').nullish(),
-    writer_host: text.nullable(),
-    writer_pid: integer.nullable(),
-    writer_born: text.nullable(),
-    heartbeat_at: integer.nullable(),
-  }),
-  operations: z.object({
-    position: nonNegative,
-    process: integer,
-    f: text,
-    key: text.nullable(),
-    value: jsonCell,
-    outcome: z.enum(['ok', 'fail', 'info']),
-    result: jsonCell,
-    error: text.nullable(),
-    invoked_at: integer,
-    completed_at: integer.nullable(),
-    node: text.nullable(),
-  }),
-  faults: z.object({
-    position: nonNegative,
-    kind: text,
-    targets: jsonOf(z.array(text)),
-    started_at: integer,
-    ended_at: integer.nullable(),
-    // `asked` holds the fault's parameters, and `bit` is 1 if it took effect.
-    asked: json,
-    effect: json,
-    bit: z.union([z.literal(0), z.literal(1)]),
-  }),
-  node_events: z.object({
-    position: nonNegative,
-    at: integer,
-    node: text,
-    kind: z.enum(['started', 'serving', 'exited', 'status', 'paused', 'resumed', 'clock']),
-    role: text.nullable(),
-    term: integer.nullable(),
-    commit_index: integer.nullable(),
-    applied_index: integer.nullable(),
-    detail: json,
-  }),
-  log_lines: z.object({
-    position: nonNegative,
-    at: integer,
-    node: text,
-    level: z.enum(['debug', 'info', 'warn', 'error']),
-    text,
-  }),
-  messages: z.object({
-    position: nonNegative,
-    id: integer,
-    source: text,
-    target: text,
-    type: text,
-    term: integer,
-    sent_at: integer,
-    arrived_at: integer.nullable(),
-    detail: json,
-  }),
-};
-/** Tables that a bundle of an earlier version lacks. */
-const OPTIONAL_ROW_SCHEMAS: typeof ROW_SCHEMAS = {
-  repro_counts: z
-    .object({
-      position: nonNegative,
-      at: nonNegative.max(8.64e15),
-      code: name.nullable(),
-      oracle: name.nullable(),
-      // Of `tries` reruns, `same` matched the recorded trial and `other` failed differently.
-      tries: nonNegative.min(1),
-      same: nonNegative,
-      other: nonNegative,
-    })
-    .refine(({ tries, same, other }) => same + other <= tries),
-  source_lines: z.object({ lines: jsonOf(z.array(nonNegative.nullable())) }),
-  io_records: ioRecordRowSchema,
-};
 
 /**
  * Validates the database that was unpacked to `path`. Throws StoreError unless it has our tables, exactly one trial and
@@ -136,12 +46,9 @@ export function verifyBundledDatabase(path: string, bundle: string): void {
   try {
     db.pragma('trusted_schema = OFF');
     requireOnlyPlainTables(db, bundle);
-    for (const [table, schema] of Object.entries(ROW_SCHEMAS)) verifyRows(db, table, schema, bundle);
-    for (const [table, schema] of Object.entries(OPTIONAL_ROW_SCHEMAS))
-      if (db.prepare('SELECT 1 FROM sqlite_master WHERE name = ?').get(table) !== undefined)
-        verifyRows(db, table, schema, bundle);
     const trials = db.prepare('SELECT count(*) FROM trials').pluck().get();
     if (trials !== 1) throw createInvalidBundleError(bundle, `${trials} trials instead of one`);
+    verifyRecords(db, dirname(path), bundle);
   } catch (error) {
     throw asStoreError(error, bundle);
   } finally {
@@ -161,12 +68,48 @@ function requireOnlyPlainTables(db: Database, bundle: string): void {
     throw createInvalidBundleError(bundle, `a view, a trigger or a virtual table (${JSON.stringify(foreign)})`);
 }
 
-function verifyRows(db: Database, table: string, schema: z.ZodType, bundle: string): void {
-  for (const row of db.prepare(`SELECT * FROM ${table}`).iterate()) {
-    const parsed = schema.safeParse(row);
-    if (parsed.success) continue;
-    const field = parsed.error.issues[0]?.path.join('.') ?? '';
-    throw createInvalidBundleError(bundle, `a row of ${table} whose ${field} is invalid`);
+/** Reads the records as the rest of Ordeal will. */
+function verifyRecords(db: Database, directory: string, bundle: string): void {
+  // A bundle of an earlier version lacks some tables.
+  const readRows = (table: string): unknown[] =>
+    db.prepare('SELECT 1 FROM sqlite_master WHERE name = ?').get(table)
+      ? db.prepare(`SELECT * FROM ${table}`).all()
+      : [];
+  const bundled = openResultsDatabase(directory, 'read');
+  try {
+    verifyTable('trials', [trialKeysSchema, () => readRows('trials')], bundle);
+    verifyTable('trials', [trialRowSchema, () => bundled.listTrials()], bundle);
+    const { id } = bundled.getTrial('latest');
+    const checks: Record<(typeof PER_TRIAL_TABLES)[number], TableCheck> = {
+      operations: [operationSchema, () => bundled.readOperations(id)],
+      faults: [faultSchema, () => bundled.readFaults(id)],
+      node_events: [nodeEventSchema, () => bundled.readNodeEvents(id)],
+      log_lines: [logLineSchema, () => bundled.readLogLines(id)],
+      messages: [messageSchema, () => bundled.readMessages(id)],
+      repro_counts: [reproCountSchema, () => readReproCounts(directory, id)],
+      source_lines: [z.array(count.nullable()).nullable(), () => [bundled.readSourceLines(id)]],
+      io_records: [ioRowSchema, () => readRows('io_records')],
+    };
+    for (const [table, check] of Object.entries(checks)) verifyTable(table, check, bundle);
+  } finally {
+    bundled.close();
+  }
+}
+
+function verifyTable(table: string, check: TableCheck, bundle: string): void {
+  const problem = findInvalidRecord(check);
+  if (problem !== null) throw createInvalidBundleError(bundle, `a row of ${table} ${problem}`);
+}
+
+function findInvalidRecord([schema, read]: TableCheck): string | null {
+  try {
+    for (const record of read()) {
+      const issue = schema.safeParse(record).error?.issues[0];
+      if (issue !== undefined) return `whose ${issue.path.join('.') || 'value'} is invalid`;
+    }
+    return null;
+  } catch (error) {
+    return `that cannot be read (${(error as Error).message})`;
   }
 }
 

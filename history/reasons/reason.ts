@@ -3,14 +3,12 @@
  * that a version that does not know the code can still show it.
  */
 
+import type { z } from 'zod';
+import type { reasonSchema } from '../schemas/reason.ts';
 import { parseLegacyReason } from './legacy-sentences.ts';
 import { type ReasonCode, SENTENCES } from './sentences.ts';
 
-export type Reason = {
-  readonly code: string;
-  readonly data: { readonly [field: string]: string | number };
-  readonly text: string;
-};
+export type Reason = Readonly<z.output<typeof reasonSchema>>;
 
 /** Creates a reason: `because('node-threw', { node, cause })`. */
 export function because<Code extends ReasonCode>(code: Code, ...args: Parameters<(typeof SENTENCES)[Code]>): Reason {

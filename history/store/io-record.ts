@@ -4,7 +4,9 @@
  */
 
 import { gunzipSync, gzipSync } from 'node:zlib';
-import type { CallFrame, IoEvent, IoRecord } from '../io-events.ts';
+import type { z } from 'zod';
+import type { IoEvent, IoRecord } from '../io-events.ts';
+import type { ioListingSchema } from '../schemas/io-events.ts';
 
 /** Both columns are compressed with gzip. */
 export interface IoRecordRow {
@@ -14,12 +16,7 @@ export interface IoRecordRow {
   readonly payloads: Buffer;
 }
 
-interface EventListing {
-  readonly total: number;
-  readonly stacks: readonly (readonly CallFrame[])[];
-  /** Here `stack` is an index into `stacks`, and `bytes` is a count. The other fields are those of an `IoEvent`. */
-  readonly events: readonly { readonly stack: number | undefined; readonly bytes: number | undefined }[];
-}
+type EventListing = z.output<typeof ioListingSchema>;
 
 const UNPACKED_BYTES_MAX = 64 * 2 ** 20;
 
@@ -31,11 +28,10 @@ export function packIoRecord({ events, total }: IoRecord): IoRecordRow {
   const listing: EventListing = {
     total,
     stacks,
-    events: events.map((event) => ({
-      ...event,
-      stack: event.stack && stackIndexes.get(event.stack),
-      bytes: 'bytes' in event ? event.bytes.length : undefined,
-    })),
+    events: events.map((event) => {
+      const stack = event.stack && stackIndexes.get(event.stack);
+      return 'bytes' in event ? { ...event, stack, bytes: event.bytes.length } : { ...event, stack };
+    }),
   };
   const payloads = events.map((event) => ('bytes' in event ? event.bytes : '')).join('');
   return { listing: gzipSync(JSON.stringify(listing)), payloads: gzipSync(Buffer.from(payloads, 'latin1')) };
@@ -45,13 +41,11 @@ export function unpackIoRecord(row: IoRecordRow): IoRecord {
   const listing: EventListing = JSON.parse(String(unpackColumn(row.listing)));
   const payloads = unpackColumn(row.payloads);
   let end = 0;
-  const events = listing.events.map(({ stack, bytes, ...fields }) => {
-    end += bytes ?? 0;
-    return {
-      ...fields,
-      ...(bytes !== undefined && { bytes: payloads.toString('latin1', end - bytes, end) }),
-      ...(stack !== undefined && { stack: listing.stacks[stack] }),
-    } as IoEvent;
+  const events = listing.events.map(({ stack: index, ...fields }): IoEvent => {
+    const stack = index === undefined ? {} : { stack: listing.stacks[index]! };
+    if (!('bytes' in fields)) return { ...fields, ...stack };
+    end += fields.bytes;
+    return { ...fields, bytes: payloads.toString('latin1', end - fields.bytes, end), ...stack };
   });
   return { events, total: listing.total };
 }

@@ -3,22 +3,12 @@
  * table. The rows are included in the trial's bundle.
  */
 
+import type { z } from 'zod';
+import type { reproCountSchema } from '../schemas/trial.ts';
 import { findTrialNumber } from './results-database.ts';
 import { withConnection } from './with-connection.ts';
 
-export interface ReproCount {
-  /** Milliseconds since 1970. */
-  readonly at: number;
-  /** The commit used for the reruns; null if unknown. */
-  readonly commit: string | null;
-  /** The oracle that the recorded trial failed, e.g. "linearizability"; null if it did not fail. */
-  readonly oracle: string | null;
-  readonly tries: number;
-  /** The number of reruns that matched the recorded trial, by failing the same oracle or by also not failing. */
-  readonly same: number;
-  /** Tries that failed in a different way. */
-  readonly other: number;
-}
+export type ReproCount = Readonly<z.output<typeof reproCountSchema>>;
 
 /** Adds a count to a trial. Throws StoreError. */
 export function saveReproCount(directory: string, id: string, count: ReproCount): void {

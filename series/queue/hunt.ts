@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import { worldsSchema } from '../../checker/verdict-schema.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { reasonSchema } from '../../history/reasons/schema.ts';
+import { reasonSchema } from '../../history/schemas/reason.ts';
 import { fingerprintSchema } from '../../history/store/nightly-run.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { crashCountsSchema } from '../../nemesis/crash-sites/counts.ts';

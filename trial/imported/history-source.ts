@@ -6,10 +6,9 @@
 import { z } from 'zod';
 import { judgingSchema } from '../../checker/verdict-schema.ts';
 import { parseLegacyTraits } from '../../history/reasons/legacy-sentences.ts';
+import { notationSchema } from '../../history/schemas/notation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 
-const trait = z.boolean().exactOptional();
-const sentence = z.string().exactOptional();
 const historySourceSchema = judgingSchema.extend({
   /** The original file name. */
   history: z.string(),
@@ -21,31 +20,7 @@ const historySourceSchema = judgingSchema.extend({
   /** Notes from the file's parser. */
   notes: z.array(z.string()),
   /** What the file could not express, and how it wrote clients and times, so that reports can do the same. */
-  notation: z
-    .object({
-      traits: z
-        .object({
-          timeless: trait,
-          excerpt: trait,
-          drained: trait,
-          untold: sentence,
-          unnamed: sentence,
-          unjudgedFields: sentence,
-        })
-        .exactOptional(),
-      clients: z.record(z.string(), z.string()).exactOptional(),
-      anonymous: z.boolean().exactOptional(),
-      clock: z
-        .object({
-          style: z.enum(['number', 'time']),
-          zero: z.string().regex(/^-?\d{1,40}$/),
-          unitNs: z.int().positive().nullable(),
-          zoneMinutes: z.int(),
-          showsZone: z.boolean().exactOptional(),
-        })
-        .exactOptional(),
-    })
-    .exactOptional(),
+  notation: notationSchema.exactOptional(),
   /** The number of operations in the file. If the database has fewer, the import was cut short. */
   operations: z.number().int(),
 });

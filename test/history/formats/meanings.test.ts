@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../../../checker/files/check-history.ts';
 import { meansAbsent } from '../../../history/formats/dialect/absence.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
-import { reasonSchema } from '../../../history/reasons/schema.ts';
+import { reasonSchema } from '../../../history/schemas/reason.ts';
 import { seriesLength } from '../../series-length.ts';
 import { table } from './dialects.ts';
 import { readText } from './text.ts';

@@ -197,7 +197,8 @@ test('a bundle carries counts, lines and title but no local paths, and is told f
 
 test.each([
   ["UPDATE trials SET id = 'a/b'", 'whose id'],
-  ["UPDATE operations SET value = '{' WHERE position = 2", 'whose value'],
+  ["UPDATE operations SET value = '{' WHERE position = 2", 'a row of operations that cannot be read'],
+  ["UPDATE operations SET invoked_at = 'soon'", 'whose invokedAt'],
   ['INSERT INTO repro_counts VALUES (1, 0, 0, NULL, NULL, 1, 1, 1)', 'repro_counts'],
   ['CREATE VIEW v AS SELECT 1', 'a view'],
   ['CREATE TRIGGER t AFTER DELETE ON trials BEGIN SELECT 1; END', 'a trigger'],

@@ -1,0 +1,91 @@
+/** I/O events (../io-events.ts), and the listing in which they are stored (../store/io-record.ts). */
+
+import { z } from 'zod';
+import { count, name } from './fields.ts';
+
+export const callFrameSchema = z.strictObject({
+  /** With its package, such as "go.etcd.io/etcd/wal.(*WAL).Save". */
+  function: z.string(),
+  /** The path that the compiler recorded. */
+  file: z.string(),
+  line: z.int(),
+});
+const stack = z.array(callFrameSchema).max(4096).readonly();
+
+const numbered = {
+  /** From 1, and the same in every replay. A cause has a lower number than its effect. */
+  number: count,
+  /** A program runs up to a millisecond ahead of the others, so a higher number may have an earlier time. */
+  at: count,
+  node: name,
+  /** For a call of a Go program: its stack, the innermost frame first. */
+  stack: stack.exactOptional(),
+};
+
+const payload = {
+  /** The position of the first byte in the file, or in this direction of the connection. */
+  offset: z.number(),
+  /** How many bytes the call transferred. */
+  length: count,
+  /**
+   * One character for each byte (Latin-1), not escaped. Each byte of a known secret is "*". It is shorter than
+   * `length` if the record has left out the end.
+   */
+  bytes: z.string(),
+};
+
+/** A call on the node's data folder. Its number and time are those of its beginning. */
+const onFile = {
+  /** Relative to the folder, which is ".". A sync of all files has "*". */
+  file: name,
+  /** Null if the program or the trial ended first. `after` is the number of the last event before the end. */
+  end: z.strictObject({ at: count, after: count, error: name.exactOptional() }).nullable(),
+};
+
+/** A program has handed bytes to a socket, or has read them from it. */
+const transfer = z.strictObject({
+  ...numbered,
+  ...payload,
+  kind: z.enum(['send', 'receive']),
+  peer: name,
+  /** Both ends have the same number. Each UDP datagram has one of its own, which its duplicate shares. */
+  connection: count,
+  /** For a datagram, the address to which it was sent. If no program of the trial has that, `peer` is the sender. */
+  datagramTo: name.exactOptional(),
+});
+
+/** Without an `end`, or with an error, its bytes never reached the file. */
+const write = z.strictObject({
+  ...numbered,
+  ...payload,
+  ...onFile,
+  kind: z.literal('write'),
+  /** What a power cut at this time undid: ranges of positions in the file, each without its end. */
+  lost: z.strictObject({ at: count, ranges: z.array(z.tuple([count, count]).readonly()).readonly() }).exactOptional(),
+});
+
+/** A write with O_SYNC or O_DSYNC is followed by a sync of its own. */
+const sync = z.strictObject({ ...numbered, ...onFile, kind: z.literal('sync') });
+
+/** One for each running program of the node. The end of the trial has none. */
+const kill = z.strictObject({ ...numbered, kind: z.literal('kill'), isPowerCut: z.boolean() });
+
+export const ioEventSchema = z.discriminatedUnion('kind', [transfer, write, sync, kill]);
+
+/** In a listing, `stack` is an index into `stacks`, and `bytes` is a count. */
+const listed = { stack: count.optional() };
+const listedEvent = z.discriminatedUnion('kind', [
+  transfer.extend({ ...listed, bytes: count }),
+  write.extend({ ...listed, bytes: count }),
+  sync.extend(listed),
+  kill.extend(listed),
+]);
+
+export const ioListingSchema = z
+  .object({ total: count, stacks: z.array(stack), events: z.array(listedEvent) })
+  .refine(({ total, stacks, events }) =>
+    events.every(
+      ({ number, stack = -1 }, index) =>
+        number > (events[index - 1]?.number ?? 0) && number <= total && stack < stacks.length,
+    ),
+  );

@@ -1,0 +1,82 @@
+/** What a trial records while it runs. Times are nanoseconds since its start. */
+
+import { z } from 'zod';
+import { count, json } from './fields.ts';
+
+export const operationSchema = z.object({
+  /** The operation's zero-based position in invocation order. */
+  index: count,
+  /** Identifies a client that runs one operation at a time. After an `info` outcome, the number is never used again. */
+  process: z.number(),
+  /** The function, as the workload names it: `read`, `write`, `cas`, `append`, … */
+  f: z.string(),
+  /** The key it acts on, or null where the history has no keys. */
+  key: z.string().nullable(),
+  /**
+   * The argument: the value for a write, `[expected, new]` for a cas. A read has null, or `'final'` if it is marked as
+   * a final read.
+   */
+  value: json,
+  /** `'ok'`: it took effect. `'fail'`: it surely did not. `'info'`: it may take effect at any later time, or never. */
+  outcome: z.enum(['ok', 'fail', 'info']),
+  /** What the system answered: the value read, or null. It has no meaning unless the outcome is `'ok'`. */
+  result: json,
+  /** Why it failed or is unknown, as the client saw it. */
+  error: z.string().nullable(),
+  /** When it began, in nanoseconds since the start of the trial, on the recording process's clock. */
+  invokedAt: z.number(),
+  /** When the client got an answer or gave up; null when the record ends before either. */
+  completedAt: z.number().nullable(),
+  /** The last node that the client contacted, or null if that was not recorded. */
+  node: z.string().nullable(),
+});
+
+export const faultSchema = z.object({
+  index: count,
+  /** The kind of fault, such as "partition" or "kill". It matches the name of the fault's source file. */
+  kind: z.string(),
+  targets: z.array(z.string()).readonly(),
+  startedAt: z.number(),
+  /** When the fault ended; null while it lasts. */
+  endedAt: z.number().nullable(),
+  /** Fault-specific parameters generated from the seed, with a human-readable `summary`. */
+  asked: json,
+  /** Evidence of the fault's effect, such as the messages dropped per link. Null until some has been collected. */
+  effect: json,
+  /** Whether the evidence shows that the fault took effect (it "bit"). The database and JSON output use this name. */
+  bit: z.boolean(),
+});
+
+export const nodeEventSchema = z.object({
+  at: z.number(),
+  node: z.string(),
+  kind: z.enum(['started', 'serving', 'exited', 'status', 'paused', 'resumed', 'clock']),
+  role: z.string().nullable(),
+  term: z.number().nullable(),
+  commitIndex: z.number().nullable(),
+  appliedIndex: z.number().nullable(),
+  /** Depends on `kind`: exit code and last lines of output, clock offset and rate, … */
+  detail: json,
+});
+
+export const logLineSchema = z.object({
+  at: z.number(),
+  node: z.string(),
+  level: z.enum(['debug', 'info', 'warn', 'error']),
+  text: z.string(),
+});
+
+export const messageSchema = z.object({
+  id: z.number(),
+  from: z.string(),
+  to: z.string(),
+  type: z.string(),
+  term: z.number(),
+  sentAt: z.number(),
+  /**
+   * Null if the message was lost; `loss` and `lostAt` in the detail then say why and when. Each duplicate has its own
+   * record.
+   */
+  arrivedAt: z.number().nullable(),
+  detail: json,
+});
