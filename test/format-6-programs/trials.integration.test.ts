@@ -1,5 +1,6 @@
 /** A server with a build step, a map, a nondeterministic model and a program that uses the library. */
 
+import { build } from 'esbuild';
 import { beforeAll, expect, it } from 'vitest';
 import { lacksPtrace } from '../needs.ts';
 import { installOrdeal, runNode, testRunning } from '../stored-format.ts';
@@ -13,7 +14,8 @@ beforeAll(() => installOrdeal(folder));
 
 // The test of format 2 compiles this program, so that Ordeal's declarations are built only once.
 it.concurrent('a program that uses the library gets the same answers', async () => {
-  const { code, out, err } = await runNode(folder, ['--experimental-strip-types', 'programs/library.ts']);
+  await build({ absWorkingDir: folder, entryPoints: ['programs/library.ts'], outdir: 'programs' });
+  const { code, out, err } = await runNode(folder, ['programs/library.js']);
   expect(code, err).toBe(0);
   expect(JSON.parse(out)).toEqual([['violation'], 3, 'pass', 'violation', 'pass', 'violation']);
 });
