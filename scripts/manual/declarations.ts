@@ -6,6 +6,7 @@
 import { fileURLToPath } from 'node:url';
 import {
   isMethodSignatureDeclaration,
+  isPropertyAssignment,
   isPropertyDeclaration,
   isPropertySignatureDeclaration,
 } from 'typescript/unstable/ast/is';
@@ -88,6 +89,9 @@ export class Declarations {
         type: /^(void|unknown)$/.test(result) ? 'function' : `returns ${formatType(result)}`,
       };
     }
+    // The field of a schema has only an inferred type.
+    if (node !== undefined && isPropertyAssignment(node))
+      return { ...field, type: formatType(this.#checker.typeToString(this.#checker.getTypeOfSymbol(property)!)) };
     const isTyped = node !== undefined && (isPropertySignatureDeclaration(node) || isPropertyDeclaration(node));
     return { ...field, type: isTyped && node.type ? formatType(node.type.getText()) : '' };
   }
@@ -107,6 +111,8 @@ const SIMPLIFICATIONS: readonly (readonly [RegExp, string])[] = [
   [/^Exclude<TrialOutcome.*|^LevelName$/, 'string'],
   [/GivenClient/, 'Client'],
   [/AnySystem/, 'System'],
+  [/ \| BasicModel/, ''],
+  [/"/g, "'"],
 ];
 
 const formatType = (type: string): string =>
