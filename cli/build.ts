@@ -3,12 +3,21 @@
  * comes only from the user's ordeal.yaml or `--build`. It is never part of a spec, a bundle or a queue's job.
  */
 
-import { spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import type { Socket } from 'node:net';
+import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { IS_WINDOWS } from '../runtime/platform.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
+import { knowsSecrets, maskSecrets } from '../runtime/secrets/mask.ts';
+import { messageOf } from '../runtime/user-code/user-results.ts';
 import { openProject } from '../trial/project/project.ts';
 import { printStderr } from './output/print.ts';
+
+/** How long to wait for more output after the build has ended. */
+const DRAIN_MS = 500;
 
 export interface BuildFlags {
   readonly config?: string | undefined;
@@ -25,17 +34,33 @@ export class BuildError extends Error {
  * Runs `--build` in the working directory, or else the project's `build` or the fallback in the project's root. Returns
  * false if there is none. An empty command states that nothing needs building. Throws BuildError or InputError.
  */
-export function buildStore(flags: BuildFlags, findFallback?: () => string | undefined): boolean {
+export async function buildStore(flags: BuildFlags, findFallback?: () => string | undefined): Promise<boolean> {
   const { root, config } = openProject(flags.config);
   const command = (flags.build ?? config.build ?? findFallback?.())?.trim();
   if (command === undefined) return false;
   // The process outside a private network has already built the store.
   if (command === '' || hasPrivateNetwork()) return true;
-  if (!flags.quiet) printStderr(`building: ${escapeToOneLine(command)}\n`);
+  if (!flags.quiet) printStderr(`building: ${escapeToOneLine(maskSecrets(command))}\n`);
   // Without `set -e`, only the last of several lines could fail the build.
   const script = command.includes('\n') && !IS_WINDOWS ? `set -e\n${command}` : command;
   const cwd = flags.build === undefined ? root : '.';
-  const { status, signal, error } = spawnSync(script, { shell: true, cwd, stdio: ['ignore', 2, 2] });
-  if (status === 0) return true;
-  throw new BuildError(`the build failed (${error?.message ?? signal ?? `exit code ${status}`}): ${command}`);
+  const failure = await runScript(script, cwd).catch(messageOf);
+  if (failure === null) return true;
+  throw new BuildError(`the build failed (${failure}): ${maskSecrets(command)}`);
+}
+
+/** Returns how it failed, or null. Output that may end up in a CI log is masked; a terminal keeps its progress bars. */
+async function runScript(script: string, cwd: string): Promise<string | null> {
+  const output = process.stderr.isTTY || !knowsSecrets() ? 2 : 'pipe';
+  const child = spawn(script, { shell: true, cwd, stdio: ['ignore', output, output] });
+  const pipes = [child.stdout, child.stderr].filter((pipe) => pipe !== null);
+  const readers = pipes.map((input) =>
+    createInterface({ input }).on('line', (line) => process.stderr.write(`${maskSecrets(line)}\n`)),
+  );
+  const drained = Promise.all(readers.map((reader) => once(reader, 'close')));
+  const [status, signal] = await once(child, 'exit');
+  // A daemon that the build has started may hold the pipes open.
+  await Promise.race([drained, setTimeout(DRAIN_MS, null, { ref: false })]);
+  for (const pipe of pipes) if (!pipe.destroyed) (pipe as Socket).unref();
+  return status === 0 ? null : (signal ?? `exit code ${status}`);
 }

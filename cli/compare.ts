@@ -80,7 +80,7 @@ export function createCompareCommand(setExitCode: (exitCode: number) => void): C
 
 async function runCompare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
-  buildStore(flags);
+  await buildStore(flags);
   const { tested: targets, network } = await applyProjectToAll(names.map(parseComparedSystem), flags);
   const exitCode = await reexecInPrivateNetwork(network);
   if (exitCode !== null) return exitCode;

@@ -132,7 +132,7 @@ async function addEntry(reference: string, flags: AddFlags): Promise<number> {
   const database = openDatabaseFor(flags.store, input);
   try {
     const referencedTrial = findOrImportTrial(database, input);
-    buildStore(flags);
+    await buildStore(flags);
     // A shrunk history cannot run, but the trial that it was cut from can.
     const { historyOf } = referencedTrial.provenance;
     const { trial } = await loadTrial(
@@ -192,7 +192,7 @@ async function warnIfTooLongForNightly(entry: CorpusEntry, { config }: AddFlags)
 }
 
 async function runCorpus(flags: RunFlags): Promise<number> {
-  buildStore(flags);
+  await buildStore(flags);
   const project = openProject(flags.config);
   const directory = flags.corpus ?? findCorpusDirectory(project);
   const { node, ...files } = groupAllowedByRole(flags);

@@ -81,7 +81,7 @@ export function createIsolationCommand(setExitCode: (exitCode: number) => void):
 async function surveyIsolation(names: readonly string[], flags: IsolationFlags): Promise<number> {
   const page = join(flags.out, 'index.html');
   requireReplaceablePage(page);
-  buildStore(flags);
+  await buildStore(flags);
   const { tested, network } = await applyProjectToAll(
     names.length === 0 ? [{}] : names.map((system) => ({ system })),
     flags,

@@ -59,7 +59,7 @@ export function createWorkerCommand(setExitCode: (exitCode: number) => void): Co
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (flags: WorkerFlags) => {
-      buildStore(flags);
+      await buildStore(flags);
       // Loaded here, so that the list of commands does not wait for BullMQ.
       const { runProjectWorker } = await import('../series/queue/assignments.ts');
       const interrupt = new AbortController();

@@ -7,9 +7,12 @@
 import { countHistory } from '../checker/statistics.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { because, buildVerdictReasons, type Reason } from '../history/reasons/reason.ts';
+import { nodeFilesOf } from '../history/store/node-files.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { onForeignExit } from '../runtime/user-code/foreign-exit.ts';
 import { onEndlessLoop } from '../runtime/user-code/watchdog.ts';
+import { maskNodeFiles } from '../trial/masking/node-files.ts';
+import { maskVerdict } from '../trial/masking/record.ts';
 import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { parseStoredVerdict, saveVerdictAndFinish } from '../trial/stored.ts';
@@ -82,7 +85,8 @@ export function endAsBroken(
     const emptyVerdict = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
     const verdict: Verdict = { outcome: 'broken', valid: 'unknown', model: 'auto', ...emptyVerdict };
     const violation = loadedSpec && findViolationBeforeExit(loadedSpec, operations, reason);
-    saveVerdictAndFinish(database, id, violation ?? verdict, operations);
+    saveVerdictAndFinish(database, id, maskVerdict(violation ?? verdict), operations);
+    maskNodeFiles(nodeFilesOf(database.directory, id));
   }
   const trial = database.getTrial(id);
   const finished = {

@@ -15,6 +15,7 @@ import type { ScheduledFault } from '../nemesis/scheduling/schedule.ts';
 import { listCoverageGaps } from '../reports/trial/coverage.ts';
 import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
+import { maskData } from '../runtime/secrets/mask.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
 import type { DriveResult, TrialProgress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
@@ -268,5 +269,6 @@ export function summarizeWithoutVerdict(
     marks: {},
     tested: [],
   };
-  return { ...emptyFields, seed, world, outcome, summary: escapeToOneLine(reason.text), reasons: [reason] };
+  const masked = maskData(reason);
+  return { ...emptyFields, seed, world, outcome, summary: escapeToOneLine(masked.text), reasons: [masked] };
 }

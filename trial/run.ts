@@ -10,14 +10,16 @@ import { nodeFilesOf } from '../history/store/node-files.ts';
 import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
+import { maskSecrets } from '../runtime/secrets/mask.ts';
 import type { SystemRun } from '../systems/running-system.ts';
+import { flushOutputFiles } from '../world/processes/supervisor/output-file.ts';
 import { explainNondeterminism } from '../world/simulator/programs/nondeterminism.ts';
 import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
-import { EnvironmentMask } from './environment/masking.ts';
 import { recordEnvironment } from './environment/record.ts';
-import { maskIoEvents } from './io/mask.ts';
 import { selectIoEvents } from './io/select.ts';
 import { withPlainValues } from './large-values/fallback.ts';
+import { maskIoEvents } from './masking/io-events.ts';
+import { maskNodeFiles } from './masking/node-files.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { ReplDriver } from './repl/driver.ts';
@@ -121,6 +123,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   store.finishTrial(id, { durationNs, outcome: verdict.outcome, traceHash, marks });
   ended.tidyUp?.();
   if (verdict.outcome === 'pass') rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
+  else maskNodeFiles(nodeFilesOf(store.directory, id));
   const report = options.report === false ? { reportPath: null, reportError: null } : writeReport(store, id);
   const interrupted = options.signal?.aborted ?? false;
   return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs, marks, methods };
@@ -133,7 +136,7 @@ async function runInSimulator(given: CompleteSpec, id: string, options: RunOptio
   // The stored spec is that of the run in the record.
   const spec = verdict.coverage?.noLargeValues === undefined ? given : withPlainValues(given);
   if (spec !== given) options.store.saveSpec(id, spec as unknown as Json);
-  if (version !== undefined) options.store.addProvenance(id, { systemVersion: version });
+  if (version !== undefined) options.store.addProvenance(id, { systemVersion: maskSecrets(version) });
   const paths = new RelativePaths(spec, nodeFiles);
   const record = batch();
   const logLines = record.logLines.map((line) => ({ ...line, text: paths.rewriteText(line.text) }));
@@ -189,7 +192,8 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
     mkdirSync(nodeDirectory, { recursive: true });
     systemRun = await (replDriver?.startSystem(nodeDirectory, trialRun.observer) ??
       startSystem(spec, nodeDirectory, trialRun.observer));
-    if (systemRun.system.version !== undefined) store.addProvenance(id, { systemVersion: systemRun.system.version });
+    if (systemRun.system.version !== undefined)
+      store.addProvenance(id, { systemVersion: maskSecrets(systemRun.system.version) });
     await (replDriver === undefined
       ? trialRun.drive(systemRun, options)
       : trialRun.driveRepl(systemRun, replDriver, options));
@@ -197,9 +201,11 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
     durationNs = systemRun.system.world.clock.now();
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') throw error;
-    trialRun.recordFailure(durationNs, new EnvironmentMask().maskReason(reasonFor(error)));
+    trialRun.recordFailure(durationNs, reasonFor(error));
   } finally {
     await systemRun?.stop();
+    // Output that arrived later would escape the masking of the nodes' files.
+    await flushOutputFiles();
     await recorder.close().catch((error: unknown) => {
       const reason = createWriteFailure(error);
       if (!trialRun.failures.some((failure) => failure.reason.text === reason.text))
@@ -211,7 +217,7 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
   const verdict = paths.rewriteData(await trialRun.conclude(operations, options.signal?.aborted ?? false));
   const isKept = memory === null || !['pass', 'vacuous'].includes(verdict.outcome);
   if (memory !== null)
-    store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...trialRun.faults.values()] });
+    store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...memory.recording().faults] });
   const tidyUp = (): void => {
     if (isKept) saveMessages(store, id, nodeDirectory, operations, verdict);
   };

@@ -10,8 +10,8 @@ import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { listDiagramTimes } from '../reports/trial/messages/focus.ts';
 import { keepLowestRanked, MESSAGES_MAX } from '../reports/trial/page-data/selection.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
+import { maskData } from '../runtime/secrets/mask.ts';
 import { takeJournal } from '../world/processes/network/messages/journal.ts';
-import { EnvironmentMask } from './environment/masking.ts';
 
 /** How many messages are kept of a trial without a violation. */
 const SAMPLE_SIZE = 1000;
@@ -36,8 +36,7 @@ export function saveMessages(
         Math.min(...moments.map((moment) => Math.abs(moment - sentAt))),
       );
     });
-    const mask = new EnvironmentMask();
-    const masked = messages.map((message) => ({ ...message, detail: mask.maskData(message.detail) }));
+    const masked = maskData(messages);
     if (masked.length > 0) database.writeBatch(id, { ...emptyBatch(), messages: masked });
   } catch (error) {
     // The verdict is stored, and the report can do without messages.

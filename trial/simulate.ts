@@ -17,7 +17,6 @@ import { explainNondeterminism } from '../world/simulator/programs/nondeterminis
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import { describeFirstDifference } from '../world/simulator/trace-difference.ts';
 import { summarizeClientMethods } from './client-methods.ts';
-import { EnvironmentMask } from './environment/masking.ts';
 import { simulateInMatchingEnvironment } from './environment/rerun.ts';
 import { InputError } from './input-error.ts';
 import { simulateWithValueFallback } from './large-values/fallback.ts';
@@ -96,7 +95,7 @@ async function judgeRun(
     methods: summarizeClientMethods(offered, recording.operations),
     batch: () => recorder.batch(),
     drive: running.result,
-    faults: [...running.faults.values()],
+    faults: recording.faults,
   };
 }
 
@@ -130,8 +129,8 @@ async function simulateWithLoopDetection(spec: CompleteSpec, options: SimulateOp
 }
 
 async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard: LoopGuard, start: PrepareStart) {
-  const recorder = options.details === false ? new TerseRecorder() : new MemoryRecorder();
-  const running = new TrialRun(spec, recorder);
+  const recorder = new MemoryRecorder();
+  const running = new TrialRun(spec, recorder, options.details);
   let run: SystemRun | null = null;
   try {
     const watchOptions = {
@@ -151,8 +150,7 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
       throw error;
     }
     // A start that was interrupted has not failed.
-    if (run !== null || !options.signal?.aborted)
-      running.recordFailure(0, new EnvironmentMask().maskReason(reasonFor(error)));
+    if (run !== null || !options.signal?.aborted) running.recordFailure(0, reasonFor(error));
   }
   const virtualNs = run?.system.world.clock.now() ?? 0;
   const traceHash = run?.simulated?.traceHash() ?? '';
@@ -230,10 +228,4 @@ async function checkDeterminism(
       throw new ReasonError(await explainNondeterminism(difference, unjudged.loadedFiles));
     previousTrace = trace;
   }
-}
-
-/** Records only the data needed for a verdict and its sentence. */
-class TerseRecorder extends MemoryRecorder {
-  override logLine(): void {}
-  override message(): void {}
 }

@@ -3,7 +3,6 @@
 import type { StartPlan, SystemObserver, SystemRun, WatchOptions } from '../systems/running-system.ts';
 import { findCapabilityMismatches } from '../world/capabilities.ts';
 import type { EnvVariables } from '../world/environment.ts';
-import { EnvironmentMask } from './environment/masking.ts';
 import { getSpecVariables } from './environment/spec-variables.ts';
 import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
@@ -47,7 +46,7 @@ export async function startSystem(
       sharesBoot: spec.version === 1,
     },
     { ...spec, options: spec.options ?? {} },
-    inheritsEnvironment ? new EnvironmentMask().wrapObserver(observer, watchOptions.recordMessages) : observer,
+    observer,
     { ...watchOptions, staleReads: allowsStaleReads(spec.expect) },
   );
   const mismatches = findCapabilityMismatches(capabilitiesOf(system, world), run.system);

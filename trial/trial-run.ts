@@ -10,6 +10,7 @@ import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.t
 import type { TrialRecorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { fieldOf } from '../reports/json-field.ts';
+import { learnSecrets, maskSecrets } from '../runtime/secrets/mask.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
@@ -17,6 +18,7 @@ import type { SanitizerDetail } from '../world/lifecycle/sanitizers/reader.ts';
 import type { RefusedCall } from '../world/refused-call.ts';
 import { watchForEarlyStop } from './live/early-stop.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
+import { createMaskingRecorder, maskVerdict } from './masking/record.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
 import type { ReplDriver } from './repl/driver.ts';
@@ -74,7 +76,10 @@ export class TrialRun {
   #now: () => number = () => 0;
   #operationOf: (client: number) => number | null = () => null;
 
-  constructor(spec: CompleteSpec, recorder: TrialRecorder) {
+  /** Without `keepsDetails`, only the data for a verdict and its sentence is recorded. */
+  constructor(spec: CompleteSpec, destination: TrialRecorder, keepsDetails = true) {
+    learnSecrets(process.env);
+    const recorder = createMaskingRecorder(destination, keepsDetails);
     this.spec = spec;
     this.recorder = recorder;
     this.workload = workloadOf(spec);
@@ -147,7 +152,7 @@ export class TrialRun {
         this.recordFailure(world.clock.now(), reason);
         driver.abandon();
       };
-      driver.onPreflightError = options.onPreflightError;
+      driver.onPreflightError = (error) => options.onPreflightError?.(maskSecrets(error));
       this.#operationOf = (client) => driver.operationOf(client);
       // A planted bug may crash a node. The trial then continues, to show the effect on clients.
       this.#onProblem = () => {
@@ -230,7 +235,9 @@ export class TrialRun {
         ? undefined
         : this.#coverage.summarize(spec, withoutLateReplies, observed.faults, drive);
     const { unconnected } = this.#coverage;
-    return conclude({ spec, ...observed, drive, interrupted, coverage, unconnected, obstacles: this.#obstacles });
+    return maskVerdict(
+      conclude({ spec, ...observed, drive, interrupted, coverage, unconnected, obstacles: this.#obstacles }),
+    );
   }
 
   #createDriverRecorder(): DriverRecorder {

@@ -166,7 +166,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
 
 /** Runs one hunt. With `--bug all`, runs a separate hunt for each bug. */
 async function runHunts(parsedFlags: HuntFlags): Promise<number> {
-  buildStore(parsedFlags);
+  await buildStore(parsedFlags);
   const flags = await applyProject({
     ...(parsedFlags.seeds === undefined && { budget: DEFAULT_BUDGET_MS }),
     ...parsedFlags,

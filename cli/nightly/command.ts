@@ -109,7 +109,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
 }
 
 async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
-  buildStore(flags);
+  await buildStore(flags);
   const { file, config, regressions, notes } = await loadNightlyInputs(flags);
   const exitCode = await reexecInPrivateNetwork(config.network, flags.queue);
   if (exitCode !== null) return exitCode;

@@ -14,6 +14,7 @@ import { describeNightlyRun } from '../../reports/nightly/sentence.ts';
 import { renderProblem, renderSummary } from '../../reports/nightly/summary.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { maskSecrets } from '../../runtime/secrets/mask.ts';
 import { buildFailureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
 import type { NightlyPlan, Shard } from '../../series/nightly/plan.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
@@ -45,7 +46,7 @@ export function writeUsageErrorSummary(args: readonly string[], problem: string)
 }
 
 function writeErrorSummary(out: string, problem: string, hasResults: boolean): void {
-  const summary = renderProblem(problem);
+  const summary = renderProblem(maskSecrets(problem));
   appendStepSummary(summary);
   try {
     writeOnlySummary(out, summary, hasResults);

@@ -3,6 +3,7 @@
  */
 
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { maskSecrets } from '../../runtime/secrets/mask.ts';
 
 /**
  * Prints text without escaping newlines. If a name or message might contain a newline, pass it through
@@ -22,7 +23,7 @@ export function printStderr(text: string): void {
 
 /** Prints a one-line error message to standard error, prefixed with "ordeal:". */
 export function printProblem(message: string): void {
-  process.stderr.write(`ordeal: ${escapeToOneLine(message)}\n`);
+  process.stderr.write(`ordeal: ${escapeToOneLine(maskSecrets(message, { onlyKnownValues: true }))}\n`);
 }
 
 /** Aligns rows as indented lines. The columns from `rightFrom` on are flush right. */

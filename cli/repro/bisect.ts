@@ -61,7 +61,7 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
     };
     let isBuilt: boolean;
     try {
-      isBuilt = buildStore(flags, () => findLaterBuildCommand(flags.config));
+      isBuilt = await buildStore(flags, () => findLaterBuildCommand(flags.config));
     } catch (error) {
       return printVerdict(skipUnusableCommit(error));
     }

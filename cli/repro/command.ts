@@ -141,7 +141,7 @@ async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
   if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
   if (typeof flags.debug === 'number' && flags.debug < 1) throw new InputError('--debug: events are numbered from 1');
   if (flags.bisect) return reproForBisect(reference, flags);
-  if (!isHistoryFile(reference)) buildStore(flags);
+  if (!isHistoryFile(reference)) await buildStore(flags);
   const bundles = listViolationBundles(reference);
   if (bundles === null) return reproduceInput(reference, flags);
   if (flags.debug) throw new InputError(`--debug: name one bundle in ${reference}`);

@@ -89,7 +89,7 @@ export async function createRunCommand(
 }
 
 async function runFromFlags(flags: RunFlags, typedArgs: readonly string[]): Promise<number> {
-  buildStore(flags);
+  await buildStore(flags);
   const { spec, network } = await buildRunSpec(flags);
   const failFastWarning = flags.failFast ? whyNoFailFast(spec) : null;
   if (failFastWarning !== null) printProblem(failFastWarning);

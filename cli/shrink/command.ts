@@ -103,7 +103,7 @@ export function createShrinkCommand(setExitCode: (exitCode: number) => void): Co
 }
 
 async function runShrink(reference: string, flags: ShrinkFlags): Promise<number> {
-  if (!isHistoryFile(reference)) buildStore(flags);
+  if (!isHistoryFile(reference)) await buildStore(flags);
   const input = await resolveInput(reference, flags);
   if (input.kind === 'history') return shrinkFile(input.file, flags);
   if (flags.map !== undefined) throw new InputError(`--map is for a history file, which ${reference} is not`);

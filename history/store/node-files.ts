@@ -11,6 +11,9 @@ const HOLE_BYTES_MIN = 64 * 1024;
 
 export const nodeFilesOf = (resultsDirectory: string, id: string): string => join(resultsDirectory, 'nodes', id);
 
+/** Whether a path in that folder is Ordeal's copy of a program's output, and not a file that a node wrote. */
+export const isOutputCopy = (name: string): boolean => /^(nodes\/)?[^/]+\.log$/.test(name);
+
 /** Leaves out sockets and pipes, and follows no link. */
 export function copyNodeFiles(from: string, to: string): void {
   const filter = (file: string, copy: string): boolean => {

@@ -1,8 +1,9 @@
 /** Narrows a trial's log to some nodes, keys or kinds of entry. */
 
 import type { IoEvent } from '../../history/io-events.ts';
+import { encodeAsBytes } from '../../runtime/byte-forms.ts';
 import { type EntryKind, LINES_AFTER_START, type TrialLogEntry } from './entries.ts';
-import { appendDecodedBase64, encodeAsBytes } from './io-text.ts';
+import { appendDecodedBase64 } from './io-text.ts';
 
 export interface LogFilter {
   readonly nodes?: readonly string[] | undefined;

@@ -4,8 +4,6 @@ import { type CallFrame, type IoRecord, isTruncated } from '../../history/io-eve
 import { formatCount, pluralize } from '../wording.ts';
 
 const SHORT_ESCAPES: { readonly [byte: string]: string } = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\\': '\\\\' };
-/** A shorter piece of base64 would occur by chance. */
-const BASE64_CHARS_MIN = 6;
 const LISTED_GAPS_MAX = 4;
 
 /** Returns printable ASCII on one line. */
@@ -14,25 +12,6 @@ export function escapeBytes(bytes: string): string {
     /[^ -~]|\\/g,
     (byte) => SHORT_ESCAPES[byte] ?? `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`,
   );
-}
-
-export const encodeAsBytes = (text: string): string =>
-  Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join('');
-
-/**
- * The base64 of some bytes at each of the three alignments. The forms lack the characters that also depend on
- * neighbouring bytes, so they also match if the first or last byte differs.
- */
-export function listBase64Forms(bytes: string): string[] {
-  return [0, 1, 2].map((shift) =>
-    btoa(' '.repeat(shift) + bytes).slice(Math.ceil((shift * 4) / 3), Math.floor(((shift + bytes.length) * 4) / 3)),
-  );
-}
-
-/** The bytes by which a text can be found: its UTF-8, and then its base64. */
-export function listByteForms(text: string): string[] {
-  const bytes = encodeAsBytes(text);
-  return [bytes, ...listBase64Forms(bytes).filter((form) => form.length >= BASE64_CHARS_MIN)];
 }
 
 /** Returns the bytes, followed by the decoding of each word in them that may be base64. A search in this is exact. */

@@ -1,8 +1,9 @@
 /** Searches a trial's log for a text, also in the bytes of its I/O events. */
 
+import { encodeAsBytes } from '../../runtime/byte-forms.ts';
 import { createValueFinder, isDistinctive } from '../trial/messages/io/encodings.ts';
 import type { TrialLogEntry } from './entries.ts';
-import { appendDecodedBase64, encodeAsBytes } from './io-text.ts';
+import { appendDecodedBase64 } from './io-text.ts';
 
 /** Also finds a long number in its binary forms, as the report does. A short one would match everywhere. */
 export function* searchEntries(entries: Iterable<TrialLogEntry>, sought: string): Generator<TrialLogEntry> {

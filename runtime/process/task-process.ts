@@ -7,6 +7,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { compiledPath } from '../compiled.ts';
 import { IS_WINDOWS, NEW_PROCESS_GROUP } from '../platform.ts';
+import { maskSecrets } from '../secrets/mask.ts';
 import { killTree } from './windows-processes.ts';
 
 export interface TaskProcessOptions {
@@ -75,7 +76,7 @@ export class TaskProcess<Task, Event, Result> {
     });
     void this.#ended.then((exitReason) => {
       this.isAlive = false;
-      this.#onEnd({ exitReason, stderrTail: this.#stderrTail.trim(), wasKilled: this.#wasKilled });
+      this.#onEnd({ exitReason, stderrTail: maskSecrets(this.#stderrTail.trim()), wasKilled: this.#wasKilled });
     });
   }
 

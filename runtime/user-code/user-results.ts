@@ -1,7 +1,7 @@
 /** Describes, for error messages, what a user's function returned or threw. */
 
 import { inspect } from 'node:util';
-import { maskSecrets } from '../secrets.ts';
+import { maskSecrets } from '../secrets/mask.ts';
 
 const DESCRIPTION_CHARS_MAX = 160;
 

@@ -13,6 +13,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { messageOf } from '../../reports/nightly/failure-text.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
+import { maskData } from '../../runtime/secrets/mask.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { Hunt } from '../hunt/hunt.ts';
@@ -93,7 +94,8 @@ export function buildBareResult({ id, title, seed }: PlanItem, outcome: TrialOut
 }
 
 /** The result of an item that could not be run. It is broken, unless the nightly run was interrupted. */
-export function buildFailedResult(item: PlanItem, problem: Reason, interrupted: boolean): ItemResult {
+export function buildFailedResult(item: PlanItem, reason: Reason, interrupted: boolean): ItemResult {
+  const problem = maskData(reason);
   return {
     ...buildBareResult(item, interrupted ? 'unknown' : 'broken', problem.text),
     fingerprint: interrupted ? null : fingerprintOfReason('broken', problem, item.system),

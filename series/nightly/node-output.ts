@@ -7,17 +7,15 @@ import { isUtf8 } from 'node:buffer';
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import type { NightlyItem } from '../../history/store/nightly-run.ts';
-import { nodeFilesOf } from '../../history/store/node-files.ts';
+import { isOutputCopy, nodeFilesOf } from '../../history/store/node-files.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import { learnSecrets, maskSecrets } from '../../runtime/secrets.ts';
+import { maskBytes, maskSecrets } from '../../runtime/secrets/mask.ts';
 import { writeTrialLog } from '../../trial/log/write.ts';
 
 /** The limit for each trial. A bad run has dozens that fail. */
 const MEGABYTES_MAX = 10;
 /** GitHub refuses a whole artifact for one of these in a name. */
 const FORBIDDEN_NAME_CHARACTERS = /[":<>|*?\r\n]/g;
-/** Ordeal's copies of the programs' output. The log has the same lines, without secrets and absolute paths. */
-const RAW_OUTPUT = /^(nodes\/)?[^/]+\.log$/;
 
 /** `folder` and the result are relative to `out`. */
 export function exportNodeOutput(
@@ -36,7 +34,6 @@ export function exportNodeOutput(
 /** Copies as many files as fit, and lists the others. Leaves out links, which an upload would follow. */
 export function copySmallestFiles(from: string, to: string): void {
   if (!existsSync(from)) return;
-  learnSecrets(process.env);
   const files: { name: string; bytes: number }[] = [];
   const leftOut: string[] = [];
   // A server that runs as another user may have left files that we cannot read.
@@ -49,7 +46,8 @@ export function copySmallestFiles(from: string, to: string): void {
   };
   const visit = (name: string): void =>
     attempt(name, () => {
-      if (RAW_OUTPUT.test(name)) return;
+      // The log has the same lines, without absolute paths.
+      if (isOutputCopy(name)) return;
       const entry = lstatSync(join(from, name));
       if (entry.isDirectory()) for (const child of readdirSync(join(from, name))) visit(posix.join(name, child));
       else if (entry.isFile()) files.push({ name, bytes: entry.size });
@@ -72,7 +70,9 @@ export function copySmallestFiles(from: string, to: string): void {
       attempt(name, () => {
         mkdirSync(dirname(target), { recursive: true });
         const content = readFileSync(join(from, name));
-        writeFileSync(target, isUtf8(content) ? maskSecrets(content.toString()) : content);
+        if (isUtf8(content) && !content.includes(0)) writeFileSync(target, maskSecrets(content.toString()));
+        else
+          writeFileSync(target, maskBytes(content.toString('latin1'), { onlyKnownValues: !isUtf8(content) }), 'latin1');
       });
   }
   if (leftOut.length > 0) writeFileSync(join(to, 'left-out.txt'), `${leftOut.join('\n')}\n`);

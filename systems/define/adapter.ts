@@ -8,7 +8,6 @@
 
 import { randomBytes } from 'node:crypto';
 import { because, type Reason, reasonFor } from '../../history/reasons/reason.ts';
-import { maskSecrets } from '../../runtime/secrets.ts';
 import { formatFileName } from '../../runtime/stack.ts';
 import { findErrorLocation } from '../../runtime/user-code/user-file.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
@@ -147,7 +146,7 @@ export async function startAdapter<World extends NodeControl>(
       ...(areIndependent && { seemIndependent }),
       ownFaults: createCustomFaultRunner(system, cluster, world, observer, folder),
       connectingProvesService: false,
-      version: version === undefined ? undefined : maskSecrets(String(version).trim()),
+      version: version === undefined ? undefined : String(version).trim(),
       locateClientMethod: (operation) => program?.name ?? locateFunction(operation, firstClient),
       clientRestarts: program && (() => program.restarts),
       examine: (ids, done) =>

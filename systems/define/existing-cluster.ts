@@ -5,7 +5,7 @@
 
 import { because, ReasonError } from '../../history/reasons/reason.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
-import { maskSecrets } from '../../runtime/secrets.ts';
+import { maskSecrets } from '../../runtime/secrets/mask.ts';
 import { refusesConnections } from '../../world/processes/supervisor/readiness.ts';
 import { RemoteWorld } from '../../world/remote/world.ts';
 import { formatHostAndPort, parseAddress } from '../address.ts';

@@ -1,7 +1,9 @@
 /** Parses a system's `--set name=value` options. They are stored with the trial, so secrets are refused here. */
 
 import { z } from 'zod';
-import { findSecretsInText, isSecretName } from '../../runtime/secrets.ts';
+import { containsKnownSecret } from '../../runtime/secrets/mask.ts';
+import { isSecretName } from '../../runtime/secrets/names.ts';
+import { findSecretsInText } from '../../runtime/secrets/patterns.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import type { TrialSystem } from '../running-system.ts';
 import type { OptionDefaults, System } from './system.ts';
@@ -50,7 +52,9 @@ export function buildOptionsSchema(
  * starts.
  */
 export function findSecretDefaults(defaults: OptionDefaults): Options {
-  return Object.fromEntries(Object.entries(defaults).filter(([name, value]) => isSecret(name, value))) as Options;
+  const holdsSecret = ([name, value]: [string, unknown]): boolean =>
+    isSecret(name, value) || (typeof value === 'string' && containsKnownSecret(value));
+  return Object.fromEntries(Object.entries(defaults).filter(holdsSecret)) as Options;
 }
 
 function isSecret(name: string, value: unknown): boolean {

@@ -6,6 +6,7 @@
 import path from 'node:path';
 import { because } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
+import { learnSecrets } from '../../runtime/secrets/mask.ts';
 import { withSlashes } from '../../runtime/slashes.ts';
 import { prefixErrorLocation } from '../../runtime/user-code/user-file.ts';
 import { describeUserValue, messageOf } from '../../runtime/user-code/user-results.ts';
@@ -174,6 +175,7 @@ export function resolvePrograms(result: Command | readonly Program[] | undefined
   ) as Program[];
   if (!programs.every(isProgram))
     throw new Error(`command returned ${describeUserValue(result)}, not ${EXPECTED_COMMAND}`);
+  for (const { env, environment } of programs) learnSecrets({ ...env, ...environment });
   const resolveIfRelative = (arg: string): string =>
     /^\.\.?\//.test(withSlashes(arg)) ? path.resolve(folder, arg) : arg;
   return programs.map(({ command, env, environment, ...rest }: Program) => ({

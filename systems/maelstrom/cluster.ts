@@ -6,6 +6,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { maskSecrets } from '../../runtime/secrets/mask.ts';
 import { createStatusOnlyOperator } from '../../world/operator.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { RunningSystem, StartPlan, SystemObserver } from '../running-system.ts';
@@ -37,7 +38,7 @@ export function printIfEnabled(
   prefix: string,
   text: string,
 ): void {
-  if (options[flag]) process.stderr.write(`${prefix}: ${escapeToOneLine(text)}\n`);
+  if (options[flag]) process.stderr.write(`${prefix}: ${escapeToOneLine(maskSecrets(text))}\n`);
 }
 
 export function withLogPrinting(observer: SystemObserver, options: MaelstromOptions): SystemObserver {

@@ -1,7 +1,8 @@
 /** The `--set` options of Maelstrom nodes. docs/guides/maelstrom.md explains them. */
 
 import { z } from 'zod';
-import { findSecretsInText, isSecretName } from '../../runtime/secrets.ts';
+import { isSecretName } from '../../runtime/secrets/names.ts';
+import { findSecretsInText } from '../../runtime/secrets/patterns.ts';
 import { parseEnvOption, VARIABLE_NAME } from '../../world/environment.ts';
 import type { NodePrograms } from './node-programs.ts';
 import { TOPOLOGIES } from './topology.ts';

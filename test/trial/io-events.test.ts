@@ -1,11 +1,12 @@
 import fc from 'fast-check';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { IoEvent } from '../../history/io-events.ts';
 import type { Operation } from '../../history/operation.ts';
-import { encodeAsBytes } from '../../reports/log/io-text.ts';
-import { maskIoEvents } from '../../trial/io/mask.ts';
+import { encodeAsBytes } from '../../runtime/byte-forms.ts';
+import { learnSecrets } from '../../runtime/secrets/mask.ts';
 import { selectIoEvents } from '../../trial/io/select.ts';
+import { maskIoEvents } from '../../trial/masking/io-events.ts';
 
 /** One in each millisecond. */
 const toSends = (payloads: readonly string[]): IoEvent[] =>
@@ -19,8 +20,7 @@ const mask = (...payloads: string[]): string =>
     .join('');
 
 it('masks secrets wherever calls split them, and leaves all other bytes in place', () => {
-  vi.stubEnv('STORE_PASSWORD', 'sésame-ouvre');
-  onTestFinished(() => void vi.unstubAllEnvs());
+  learnSecrets({ STORE_PASSWORD: 'sésame-ouvre' });
   const secret = encodeAsBytes('sésame-ouvre');
   const bytes = `\xff${secret}\x00password=abc\x017310014`;
   fc.assert(

@@ -8,13 +8,13 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { arch, cpus, homedir } from 'node:os';
 import path from 'node:path';
 import { z } from 'zod';
-import { findSecretsInText } from '../../runtime/secrets.ts';
+import { isPossibleSecretName } from '../../runtime/secrets/names.ts';
+import { findSecretsInText } from '../../runtime/secrets/patterns.ts';
 import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import type { LoadedFile } from '../../world/simulator/programs/loaded-files.ts';
 import { projectRoot } from '../project/root.ts';
 import { filesOf, type SpecNames } from '../spec/definitions.ts';
-import { isPossibleSecretName } from './variable-safety.ts';
 
 /** Digests by file name. The names are only shown and compared: a stored name never makes Ordeal read a file. */
 const digests = z.record(z.string(), z.string());

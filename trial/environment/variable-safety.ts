@@ -6,7 +6,10 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { findSecretsInText, isSecretName } from '../../runtime/secrets.ts';
+import { containsKnownSecret } from '../../runtime/secrets/mask.ts';
+import { isPossibleSecretName } from '../../runtime/secrets/names.ts';
+import { findSecretsInText } from '../../runtime/secrets/patterns.ts';
+import { isPlainSetting } from '../../runtime/secrets/variables.ts';
 
 /** Settings of runtimes that neither hold a secret nor name code. */
 const RUNTIME_SETTING =
@@ -23,13 +26,6 @@ const LOADS_CODE = new RegExp(
   'i',
 );
 
-const SECRET_WORD =
-  /SECRET|TOKEN|PASSW|CREDENTIAL|PRIVATE|COOKIE|LICEN|KEY(_|$)|(^|_)(PASS|PWD?|AUTH|CREDS?|PIN|OTP|SALT|PAT)(_|$)/i;
-/** A word in lower, upper or camel case, a short id such as "n1", or a number with an optional unit. */
-const WORD_OR_NUMBER =
-  /^([a-z]{1,16}|[A-Z]{1,16}|[a-z]*([A-Z][a-z]{2,}){1,3}|[a-z]\d\d?|[\d.]{1,6}([a-z]|ms|us|.i?B)?)$/;
-const DISCLOSURE_LIMITS = { charactersMax: 40, wordsMax: 5 };
-
 export const isRuntimeSetting = (name: string, value: string): boolean =>
   RUNTIME_SETTING.test(name) && /^(\w[\w.,=@-]{0,200})?$/.test(value);
 
@@ -37,23 +33,14 @@ export const isRuntimeSetting = (name: string, value: string): boolean =>
 export const isInstallPathVariable = (name: string): boolean =>
   /^(PATH|LD_LIBRARY_PATH|TMPDIR|VIRTUAL_ENV|CONDA_PREFIX)$|(HOME|ROOT)$/.test(name);
 
-/** Wider than `isSecretName`, because a mistake here only keeps a value out of a record. */
-export const isPossibleSecretName = (name: string): boolean => isSecretName(name) || SECRET_WORD.test(name);
-
 /** Whether the value is empty, a digit or a boolean, and so cannot be a secret, a program or a name. */
 export const isSwitch = (value: string): boolean => /^(\d?|true|false|yes|no|on|off)$/i.test(value);
 
 /** Whether it reads like "stale", "read-index" or "150ms", and nothing suggests a secret. */
 export function isSafeToDisclose(name: string, value: string): boolean {
   if (isRuntimeSetting(name, value) || isSwitch(value)) return true;
-  if (
-    isPossibleSecretName(name) ||
-    value.length > DISCLOSURE_LIMITS.charactersMax ||
-    findSecretsInText(value).length > 0
-  )
-    return false;
-  const words = value.split(/[-_,=]/);
-  return words.length <= DISCLOSURE_LIMITS.wordsMax && words.every((word) => WORD_OR_NUMBER.test(word));
+  if (isPossibleSecretName(name) || !isPlainSetting(value)) return false;
+  return findSecretsInText(value).length === 0 && !containsKnownSecret(value);
 }
 
 /**

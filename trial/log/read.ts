@@ -20,13 +20,14 @@ import {
 } from '../../reports/log/entries.ts';
 import { filterEntries, type LogFilter, toWireKeys } from '../../reports/log/filter.ts';
 import { toIoEntry } from '../../reports/log/io-entries.ts';
-import { describeOmissions, listByteForms } from '../../reports/log/io-text.ts';
+import { describeOmissions } from '../../reports/log/io-text.ts';
 import { selectKeyStory } from '../../reports/log/key-story.ts';
 import { toReadableEntries } from '../../reports/log/repeats.ts';
 import { describeSilentNodes } from '../../reports/log/silent-nodes.ts';
 import { searchEntries } from '../../reports/log/text-search.ts';
 import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
 import { anomalyTitleOf } from '../../reports/trial/sentence/anomaly-sentence.ts';
+import { listByteForms } from '../../runtime/byte-forms.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { asVerdict } from '../stored.ts';
 import { loadTrialHistory } from '../trial-report.ts';

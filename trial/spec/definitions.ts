@@ -6,10 +6,11 @@
 
 import { createUserModel, MODEL_NAMES } from '../../checker/models/registry.ts';
 import type { Model, UserModel } from '../../checker/models/user/user-model.ts';
-import { withHiddenSecrets } from '../../systems/define/hiding-secrets.ts';
+import { learnSecrets } from '../../runtime/secrets/mask.ts';
 import type { NodeDefinition } from '../../systems/define/hosted/node.ts';
 import { createNodeSystem } from '../../systems/define/hosted/node-system.ts';
 import { whyInvalidRoles } from '../../systems/define/roles.ts';
+import { withSecretOptions } from '../../systems/define/secret-options.ts';
 import type { SystemSource } from '../../systems/define/simulator/source.ts';
 import type { AnySystem } from '../../systems/define/system.ts';
 import { toTrialSystem } from '../../systems/define/user-system.ts';
@@ -143,7 +144,9 @@ function adaptUserSystem(
   const system = wrapSystem(written as AnySystem);
   const problem = whyInvalidRoles(system);
   if (problem !== null) throw new InputError(`the system ${name} has no valid "roles": ${problem}`);
-  return withHiddenSecrets(toTrialSystem(system, folder, file, source), system);
+  // The file may have set variables as it was loaded, for example from a .env file.
+  learnSecrets(process.env);
+  return withSecretOptions(toTrialSystem(system, folder, file, source), system);
 }
 
 export function withWorkload(definitions: Definitions, name: string, workload: Workload): Definitions {

@@ -10,7 +10,6 @@
 import type { Json } from '../../history/operation.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { maskSecrets } from '../../runtime/secrets.ts';
 import type { HostedStatus } from '../hosted-node.ts';
 import { buildNodeEvent } from '../node-event.ts';
 import { portNamesOf } from '../processes/network/control.ts';
@@ -120,7 +119,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
 
   onLaunched(incarnation: I, programs: readonly NodeCommand[], facts: Evidence): void {
     const { starts, firstStart } = this;
-    const commands = programs.map(({ command }) => maskSecrets(formatCommandLine(command)));
+    const commands = programs.map(({ command }) => formatCommandLine(command));
     this.#recordEvent('started', { starts, firstStart, commands, ...facts }, incarnation.startedAt);
   }
 

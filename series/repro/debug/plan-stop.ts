@@ -1,7 +1,7 @@
 /** Decides where a debugged replay stops, from a rehearsal: a run of today's code without a debugger. */
 
 import { InputError } from '../../../trial/input-error.ts';
-import { maskIoEvents } from '../../../trial/io/mask.ts';
+import { maskIoEvents } from '../../../trial/masking/io-events.ts';
 import type { SimulatedTrial } from '../../../trial/simulated.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
 import type { DebugStops } from '../../../world/simulator/debug-stops.ts';

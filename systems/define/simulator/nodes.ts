@@ -4,6 +4,7 @@
  * agent/machines.ts is the other end of the channel.
  */
 
+import { learnSecrets } from '../../../runtime/secrets/mask.ts';
 import type { ServerCommand, ServerSystem } from '../../../world/simulator/servers/plan.ts';
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
 import type { NodeId } from '../../../world/world.ts';
@@ -48,7 +49,9 @@ export function createServerSystemProxy(
 }
 
 function decodeProgram({ variables, ...program }: SentProgram): ServerCommand {
-  return { ...program, environment: Object.fromEntries(variables.map(([name, value]) => [name, value ?? undefined])) };
+  const environment = Object.fromEntries(variables.map(([name, value]) => [name, value ?? undefined]));
+  learnSecrets(environment);
+  return { ...program, environment };
 }
 
 /** Lets the agent act on the nodes, and report what it sees. Its reports get the world's time. */

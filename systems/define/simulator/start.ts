@@ -5,7 +5,6 @@
  */
 
 import { type Reason, ReasonError } from '../../../history/reasons/reason.ts';
-import { maskSecrets } from '../../../runtime/secrets.ts';
 import { formatFileName } from '../../../runtime/stack.ts';
 import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import { ServerWorld } from '../../../world/simulator/servers/world.ts';
@@ -28,8 +27,7 @@ export async function startSimulated(
   { recordMessages, trace, listsFiles, signal, debug }: WatchOptions,
 ): Promise<SystemRun> {
   const project = source.is === 'file' ? source.project() : undefined;
-  const sanitize: SanitizeTexts = (data) =>
-    mapStrings(data, (text) => maskSecrets(restoreRealPaths(text, world.files)));
+  const sanitize: SanitizeTexts = (data) => mapStrings(data, (text) => restoreRealPaths(text, world.files));
   const observer: SystemObserver = {
     ...trialObserver,
     failure: (reason, detail) => trialObserver.failure(sanitize(reason), detail),

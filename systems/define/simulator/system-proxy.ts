@@ -10,7 +10,7 @@ import type { AnySystem } from '../system.ts';
 import { listAdminAbilities } from '../user-operator.ts';
 import type { AgentStartResult, AgentState, ChannelToAgent } from './protocol.ts';
 
-/** Replaces virtual paths by real ones in the agent's texts, and masks secrets that the agent does not know. */
+/** Replaces virtual paths by real ones in the agent's texts. */
 export type SanitizeTexts = <T>(data: T) => T;
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { maskSecrets } from '../../../runtime/secrets.ts';
+import { maskSecrets } from '../../../runtime/secrets/mask.ts';
 import { parseAddress } from '../../../systems/address.ts';
 import { addSystem, ownSpec } from '../../own-definitions.ts';
 

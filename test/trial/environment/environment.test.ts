@@ -1,6 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { draws } from '../../../seed/draw.ts';
-import { EnvironmentMask } from '../../../trial/environment/masking.ts';
 import { findMinimalSubset, minimizeEnvironment } from '../../../trial/environment/minimize.ts';
 import {
   buildPaddingEnv,
@@ -124,16 +123,4 @@ it('a record can neither empty nor remove a folder that a script uses', () => {
     SCRATCH: '/a/folder',
   });
   expect(getSpecVariables({ environment: { ...environment, variables: { SCRATCH: '' } } })).toEqual({});
-});
-
-it('secrets are masked anywhere, and other odd values beside their names', () => {
-  exported({ STRIPE_KEY: 'sk"live1', ODD: 'hunter2', MODE: 'read-index' });
-  const masked = new EnvironmentMask().maskData(['sent sk"live1', 'ODD=hunter2', 'MODE=read-index']);
-  expect(masked).toEqual(['sent ***', 'ODD=***', 'MODE=read-index']);
-});
-
-it('a long odd value is masked anywhere, whatever its name', () => {
-  const address = 'https://example.invalid/services/Xy81KqLm29Zp';
-  exported({ ALERTS: address });
-  expect(new EnvironmentMask().maskText(`posting to ${address}`)).toBe('posting to ***');
 });

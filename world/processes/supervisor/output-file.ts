@@ -8,6 +8,11 @@ const BYTES_MAX = 64 * 1024 * 1024;
 export const outputFileOf = (directory: string, program: number): string =>
   `${directory}${program === 0 ? '' : `.${program + 1}`}.log`;
 
+const pendingWrites = new Set<Promise<unknown>>();
+
+/** Resolves once the output so far has reached its files. */
+export const flushOutputFiles = (): Promise<unknown> => Promise.all(pendingWrites);
+
 export class OutputFile {
   readonly #stream: WriteStream;
   #bytesLeft = BYTES_MAX;
@@ -24,7 +29,9 @@ export class OutputFile {
   write(text: string): void {
     if (this.#bytesLeft <= 0) return;
     this.#bytesLeft -= text.length;
-    this.#stream.write(text);
+    const written = new Promise((resolve) => this.#stream.write(text, resolve));
+    pendingWrites.add(written);
+    void written.then(() => pendingWrites.delete(written));
     if (this.#bytesLeft <= 0) this.#stream.write(`\n[further output is not kept: more than ${BYTES_MAX >> 20} MiB]\n`);
   }
 

@@ -7,7 +7,6 @@
  */
 
 import { because, reasonFor } from '../../../../history/reasons/reason.ts';
-import { learnSecrets } from '../../../../runtime/secrets.ts';
 import { onForeignExit } from '../../../../runtime/user-code/foreign-exit.ts';
 import { MONOTONIC_ORIGIN_NS } from '../../../../world/simulator/protocol/constants.ts';
 import type { SystemObserver } from '../../../running-system.ts';
@@ -68,7 +67,6 @@ function reportCall(location: string): void {
 }
 
 async function start({ source, plan, options, layout }: AgentPlan): Promise<AgentStartResult> {
-  for (const values of [process.env, options]) learnSecrets(values);
   const loaded = await loadSystem(source, reportCall);
   let areNodesUp = false;
   // Report unhandled errors until the nodes are up. After that the adapter reports them.

@@ -1,0 +1,29 @@
+/**
+ * Masks in I/O events the secrets that are masked in logs. Each byte becomes one "*", so that positions stay right. The
+ * bytes of a connection or a file are searched as one text, because a secret may be split over several calls.
+ */
+
+import type { IoEvent, TransferEvent, WriteEvent } from '../../history/io-events.ts';
+import { groupBy } from '../../history/lists.ts';
+import { maskBytes, maskSecrets } from '../../runtime/secrets/mask.ts';
+
+export function maskIoEvents(events: readonly IoEvent[]): IoEvent[] {
+  const maskedBytes = new Map<IoEvent, string>();
+  const withBytes = events.filter((event) => 'bytes' in event);
+  for (const stream of groupBy(withBytes, nameStream).values()) {
+    const masked = maskBytes(stream.map(({ bytes }) => bytes).join(''));
+    let start = 0;
+    for (const event of stream) {
+      maskedBytes.set(event, masked.slice(start, start + event.bytes.length));
+      start += event.bytes.length;
+    }
+  }
+  return events.map((event) => ({
+    ...event,
+    ...('bytes' in event && { bytes: maskedBytes.get(event) ?? '' }),
+    ...('file' in event && { file: maskSecrets(event.file) }),
+  }));
+}
+
+const nameStream = (event: TransferEvent | WriteEvent): string =>
+  `${event.node} ${event.kind} ${event.kind === 'write' ? event.file : event.connection}`;

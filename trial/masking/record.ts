@@ -1,0 +1,40 @@
+/**
+ * Masks secrets in a trial's record and verdict. The trial itself sees the original texts. What the checker or a rerun
+ * reads is never changed: the arguments and results of operations, and the parameters of faults.
+ */
+
+import type { Verdict } from '../../checker/verdict.ts';
+import { KEY_ABSENT_ERROR } from '../../history/operation.ts';
+import type { TrialRecorder } from '../../history/store/recorder.ts';
+import { maskData } from '../../runtime/secrets/mask.ts';
+
+/** Without `keepsDetails`, log lines and messages are dropped. */
+export function createMaskingRecorder(recorder: TrialRecorder, keepsDetails: boolean): TrialRecorder {
+  return {
+    invoke: (invocation) => recorder.invoke(invocation),
+    complete: (index, end) => recorder.complete(index, end.error === KEY_ABSENT_ERROR ? end : maskFields(end, 'error')),
+    fault: (fault) => recorder.fault(maskFields(fault, 'effect')),
+    nodeEvent: (event) => recorder.nodeEvent(maskFields(event, 'role', 'detail')),
+    logLine: (line) => keepsDetails && recorder.logLine(maskFields(line, 'text')),
+    message: (message) => keepsDetails && recorder.message(maskFields(message, 'type', 'detail')),
+    get overloaded() {
+      return recorder.overloaded;
+    },
+  };
+}
+
+export const maskVerdict = (verdict: Verdict): Verdict => ({
+  ...maskFields(verdict, 'reasons', 'codedReasons', 'clues', 'misunderstanding'),
+  anomalies: verdict.anomalies.map((anomaly) => maskFields(anomaly, 'argument', 'facts')),
+  keys: verdict.keys.map((key) => maskFields(key, 'reason')),
+  ...(verdict.coverage && { coverage: maskFields(verdict.coverage, 'noDeletes') }),
+});
+
+function maskFields<T extends object>(record: T, ...fields: (keyof T & string)[]): T {
+  let result = record;
+  for (const field of fields) {
+    const masked = maskData(record[field], field);
+    if (masked !== record[field]) result = { ...result, [field]: masked };
+  }
+  return result;
+}
