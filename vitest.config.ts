@@ -18,9 +18,12 @@ const CORES = availableParallelism();
  * Stages run one after another. A timeout guards against a hang and measures nothing, so it allows for a starved
  * machine.
  */
-const QUICK = { groupOrder: 1, maxWorkers: CORES, timeoutMs: 120_000 };
-/** These tests often wait for their servers, which leaves room for more workers than cores. */
-const SLOW = { groupOrder: 2, maxWorkers: CORES + 2, timeoutMs: 300_000 };
+const QUICK = { groupOrder: 1, maxWorkers: CORES, timeoutMs: 300_000 };
+/**
+ * These tests often wait for their servers, which leaves room for more workers than cores. The longest need over a
+ * minute of processor time, and may get a quarter of a slow core.
+ */
+const SLOW = { groupOrder: 2, maxWorkers: CORES + 2, timeoutMs: 900_000 };
 const ALONE = { groupOrder: 3, maxWorkers: 1, timeoutMs: 300_000 };
 const STAGES = { unit: QUICK, smoke: QUICK, integration: SLOW, sanitizers: SLOW, serial: ALONE };
 
