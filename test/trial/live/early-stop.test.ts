@@ -42,6 +42,14 @@ it('a store that recovers after the trial has stopped is neither accused nor pas
   expect(verdict).toMatchObject({ outcome: 'vacuous', codedReasons: [{ code: 'stopped-in-outage' }] });
 });
 
+it('under a trickle of calls, one failure for each client is no outage', async () => {
+  const trickle = { ratePerSecond: 0.05, timeMs: 900_000, schedule: [{ ...kill, at: 200_000 * MS }] };
+  const { recording } = await simulateTrial(
+    ownSpec({ ...USUAL, ...trickle, system, options: { flaw: 'disconnects' } }),
+  );
+  expect(recording.operations.at(-1)?.invokedAt).toBeGreaterThan(800_000 * MS);
+});
+
 it.each(['register', 'kv', 'set', 'queue', 'counter', 'lock', 'list-append'])(
   'a correct cluster gives the same %s history as without the field',
   async (workload) => {

@@ -14,6 +14,7 @@ export default defineNode({
       'forgets',
       'corrupt',
       'slow',
+      'disconnects',
       'parses',
       'truncates',
       'refuses',
@@ -39,9 +40,11 @@ export default defineNode({
     host.after(35 * SECOND_NS, () => {
       isDown &&= flaw !== 'slow';
     });
+    let closedConnections = lines.length > 0 && flaw === 'disconnects' ? 4 : 0;
     return {
       request({ f, key, value }, reply) {
         if (isDown) return reply.notDone('bad page');
+        if (closedConnections-- > 0) return reply.notDone('connection closed');
         if (f === 'read') return reply.ok(values.get(key) ?? null);
         const isLarge = typeof value === 'string';
         if (isLarge && flaw === 'refuses' && values.size > 3) return reply.notDone('full');
