@@ -66,7 +66,7 @@ function runMerge(directories: readonly string[], flags: MergeFlags, onPrepared:
   onPrepared();
   const runLog = openNightlyRunLog(flags.store, 'write');
   try {
-    const merged = mergeShards(shards, (date) => runLog.freshId(date), readUtcDate());
+    const merged = mergeShards(shards, (date) => runLog.claimId(date), readUtcDate());
     copyShardFiles(shards, flags.out);
     const nightlyRun = importViolations(merged, flags);
     const earlierRuns = runLog.list();

@@ -1,4 +1,4 @@
-/** Caches and filters the stored nightly runs for the pages and the API. The latest is reread while it is running. */
+/** Caches and filters the stored nightly runs for the pages and the API. */
 
 import type { NightlyRun } from '../history/store/nightly-run.ts';
 import { type NightlyRunLog, openNightlyRunLog } from '../history/store/nightly-run-log.ts';
@@ -23,12 +23,7 @@ export class NightlyRunCache {
   /** Oldest first. */
   listRecent(): readonly NightlyRun[] {
     if (performance.now() - this.#readAtMs < CACHE_TTL_MS) return this.#runs;
-    const [latest] = this.#log.list(1);
-    const cachedLatest = this.#runs.at(-1);
-    // Only the latest run can still change.
-    if (latest === undefined || cachedLatest?.id !== latest.id) this.#runs = this.#log.list(RUNS_MAX);
-    else if (cachedLatest.endedAt === null || latest.endedAt !== cachedLatest.endedAt)
-      this.#runs = [...this.#runs.slice(0, -1), latest];
+    this.#runs = this.#log.list(RUNS_MAX);
     this.#readAtMs = performance.now();
     return this.#runs;
   }

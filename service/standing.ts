@@ -3,6 +3,7 @@
  * are kept apart, so that a passing nightly run of one never hides a failing run of another.
  */
 
+import { type NightlyRun } from '../history/store/nightly-run.ts';
 import { worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { outcomeOfSystem, systemsOf } from '../reports/nightly/systems.ts';
@@ -26,23 +27,28 @@ export interface Standing {
  */
 export function listStandings({ parts }: TrialService): Standing[] {
   const standings = new Map<string | null, Standing>();
-  for (const run of parts.nightlyRuns.listRecent().toReversed()) {
-    if (run.endedAt === null) continue;
+  const runs = parts.nightlyRuns.listRecent().filter(({ endedAt }) => endedAt !== null).reverse();
+  for (const run of runs) {
     const systems = systemsOf(run);
     // A nightly run that tested no system counts only while it is the latest.
     for (const system of systems.length === 0 && standings.size === 0 ? [null] : systems)
       if (!standings.has(system))
-        standings.set(system, {
-          system,
-          what: 'night',
-          outcome: outcomeOfSystem(run, system),
-          at: run.endedAt,
-          name: run.id,
-        });
+        standings.set(system, selectWorstOverlapping(system, run, runs));
   }
   for (const { system, outcome, startedAt, id } of parts.listing.latestJudged())
     if (!standings.has(system)) standings.set(system, { system, what: 'trial', outcome, at: startedAt, name: id });
   return [...standings.values()];
+}
+
+/** A run replaces only those that had ended when it began. Of runs that overlap, neither may hide the other's failure. */
+function selectWorstOverlapping(system: string | null, latest: NightlyRun, runs: readonly NightlyRun[]): Standing {
+  const overlaps = (run: NightlyRun): boolean =>
+    (run.endedAt ?? 0) > latest.startedAt && systemsOf(run).some((tested) => tested === system);
+  return selectStanding(
+    runs
+      .filter((run) => run === latest || overlaps(run))
+      .map((run) => ({ system, what: 'night', outcome: outcomeOfSystem(run, system), at: run.endedAt, name: run.id })),
+  );
 }
 
 /**

@@ -162,7 +162,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       runLog: shard === null ? runLog : null,
     });
     const nightlyRun = await executeNightlyRun(plan, {
-      id: runLog.freshId(plan.date),
+      id: shard === null && plan.bugs.length === 0 ? runLog.claimId(plan.date) : runLog.freshId(plan.date),
       remote: queued,
       shard,
       noHunt,

@@ -36,6 +36,19 @@ export class NightlyRunLog {
     return id;
   }
 
+  /**
+   * Like `freshId`, for a run that will be saved. An empty record, which lists ignore, holds the id until then, so that
+   * runs that begin together do not overwrite each other.
+   */
+  claimId(date: string): string {
+    const claim = this.#db.transaction(() => {
+      const id = this.freshId(date);
+      this.#db.prepare("INSERT INTO nights (id, started_at, record) VALUES (?, 0, '{}')").run(id);
+      return id;
+    });
+    return this.#translateErrors(() => claim.immediate());
+  }
+
   #has(id: string): boolean {
     return this.#translateErrors(() => this.#db.prepare('SELECT 1 FROM nights WHERE id = ?').get(id)) !== undefined;
   }

@@ -98,6 +98,8 @@ describe('nights', () => {
       buildNightlyRun(1, [buildItem()]),
       buildNightlyRun(1, [buildItem()], { endedAt: 5 }),
       buildNightlyRun(2, []),
+      // An earlier run may end after a later one.
+      buildNightlyRun(1, [buildItem()], { endedAt: 6 }),
     ];
     for (const [at, latest] of versions.entries()) {
       log.save(latest);

@@ -57,3 +57,23 @@ it('a good night of one system does not hide a bad night of another', async () =
   expect(overview).toMatch(/<h1>.*lost a write.*<\/header>/s);
   expect(overview).not.toContain('Closed:');
 });
+
+it.each([
+  { firstEndsAt: 15, failing: 1, outcome: 'pass' },
+  { firstEndsAt: 25, failing: 1, outcome: 'violation' },
+  { firstEndsAt: 35, failing: 1, outcome: 'violation' },
+  { firstEndsAt: 35, failing: 2, outcome: 'violation' },
+])('of two runs of a system, the worse counts only if they overlap: %o', async ({ firstEndsAt, failing, outcome }) => {
+  const directory = createScratchFolder();
+  const nights = openNightlyRunLog(directory, 'write');
+  const itemsOf = (run: number) => [run === failing ? buildFailedItem('violation', 'lost') : buildItem()];
+  // Both take their ids before either is saved, and a third run never saves anything.
+  const [first = '', second = ''] = [1, 2, 3].map(() => nights.claimId('2026-11-01'));
+  nights.save(buildNightlyRun(1, itemsOf(1), { id: first, startedAt: 10, endedAt: firstEndsAt }));
+  nights.save(buildNightlyRun(1, itemsOf(2), { id: second, startedAt: 20, endedAt: 30 }));
+  nights.close();
+  const service = await runService(directory);
+  onTestFinished(() => stopAndRemove(service));
+  expect((await service.api('GET', '/standing')).json).toMatchObject({ outcome });
+  expect(await (await service.ask('/api/v1/badge.svg')).text()).toContain(`ordeal: ${outcome}`);
+});
