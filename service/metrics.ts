@@ -2,14 +2,18 @@
 
 import type { RequestHandler } from 'express';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
-import { measureResultsFolder } from '../history/store/results-folder.ts';
+import { measureDatabase, measureResultsFolder } from '../history/store/results-folder.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
 import { JOB_STATES, type Job, type JobTable } from './queue/jobs.ts';
+
+/** Measuring the folder visits every file, so no request does it. */
+const MEASURE_INTERVAL_MS = 3_600_000;
 
 export interface Metrics {
   readonly registry: Registry;
   readonly observe: RequestHandler;
   recordJobEnd(job: Job): void;
+  close(): void;
 }
 
 export function createMetrics(parts: {
@@ -30,27 +34,40 @@ export function createMetrics(parts: {
       for (const state of JOB_STATES) this.set({ state }, parts.jobs.count(state));
     },
   });
+  let countedVersion: number | null = null;
   new Gauge({
     name: 'ordeal_trials',
     help: 'Trials in the results folder by outcome.',
     labelNames: ['outcome'],
     registers,
     collect() {
+      const version = parts.listing.readDataVersion();
+      if (version === countedVersion) return;
       this.reset();
       for (const [outcome, count] of parts.listing.countByOutcome()) this.set({ outcome }, count);
+      countedVersion = version;
     },
   });
-  new Gauge({
+  const storeBytes = new Gauge({
     name: 'ordeal_store_bytes',
-    help: 'Size of the results folder: its database, its reports, and the node files of trials that have ended.',
+    help: 'Size of the results folder: its database and, measured hourly, its reports and the node files of ended trials.',
     labelNames: ['part'],
     registers,
     async collect() {
-      const running = parts.listing.page({ state: 'running' }, Number.POSITIVE_INFINITY).trials.map(({ id }) => id);
-      for (const [part, bytes] of Object.entries(await measureResultsFolder(parts.directory, running)))
-        this.set({ part }, bytes);
+      this.set({ part: 'database' }, await measureDatabase(parts.directory));
     },
   });
+  const measureFolder = async (): Promise<void> => {
+    try {
+      const running = parts.listing.page({ state: 'running' }, Number.POSITIVE_INFINITY).trials.map(({ id }) => id);
+      for (const [part, bytes] of Object.entries(await measureResultsFolder(parts.directory, running)))
+        storeBytes.set({ part }, bytes);
+    } catch {
+      // The last sizes stay. /ready reports a database that cannot be read.
+    }
+  };
+  void measureFolder();
+  const measuring = setInterval(measureFolder, MEASURE_INTERVAL_MS).unref();
   new Gauge({
     name: 'ordeal_event_streams',
     help: 'Open event streams.',
@@ -81,6 +98,7 @@ export function createMetrics(parts: {
   });
   return {
     registry,
+    close: () => clearInterval(measuring),
     observe(request, response, next) {
       const startedAtMs = performance.now();
       response.once('finish', () => {

@@ -128,6 +128,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
   server.keepAliveTimeout = KEEP_ALIVE_MS;
   server.maxConnections = options.limits.connectionsMax;
   const close = async (): Promise<void> => {
+    metrics.close();
     await background.close();
     nightlyRuns.close();
     listingConnection.close();

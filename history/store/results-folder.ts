@@ -24,11 +24,14 @@ export async function measureResultsFolder(directory: string, running: readonly 
   const nodes = join(directory, 'nodes');
   const ended = (await listFolder(nodes)).filter((id) => !running.includes(id));
   return {
-    database: await sumFileBytes(directory, [DATABASE_FILE, `${DATABASE_FILE}-wal`]),
+    database: await measureDatabase(directory),
     reports: await sumFileBytes(reports, await listFolder(reports)),
     nodes: await sumFileBytes(nodes, ended),
   };
 }
+
+export const measureDatabase = (directory: string): Promise<number> =>
+  sumFileBytes(directory, [DATABASE_FILE, `${DATABASE_FILE}-wal`]);
 
 /** Includes subfolders. A file that vanishes meanwhile counts as empty. */
 export async function sumFileBytes(folder: string, names: readonly string[]): Promise<number> {

@@ -76,6 +76,7 @@ export function indexTrials(db: Database): void {
   db.exec(`DROP INDEX IF EXISTS trials_listing;
            DROP INDEX IF EXISTS trials_listing_2;
            CREATE INDEX IF NOT EXISTS ${INDEX} ON trials (${COLUMNS});
+           CREATE INDEX IF NOT EXISTS trials_by_outcome ON trials (outcome);
            CREATE INDEX IF NOT EXISTS trials_by_original ON trials (${ORIGINAL})`);
 }
 
@@ -140,10 +141,15 @@ export class TrialListing {
     return (this.#db.prepare(sql).pluck().get({ name }) as string | undefined) ?? name;
   }
 
+  /** A number that changes whenever another connection has written to the database. */
+  readDataVersion(): number {
+    return this.#db.pragma('data_version', { simple: true }) as number;
+  }
+
   /** How many trials there are of each outcome; those without a verdict count as "none". */
   countByOutcome(): ReadonlyMap<TrialOutcome | 'none', number> {
     const rows = this.#db
-      .prepare(`SELECT coalesce(outcome, 'none'), count(*) ${FROM_INDEX} GROUP BY outcome`)
+      .prepare("SELECT coalesce(outcome, 'none'), count(*) FROM trials GROUP BY outcome")
       .raw()
       .all();
     return new Map(rows as [TrialOutcome | 'none', number][]);
