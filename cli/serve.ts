@@ -53,8 +53,9 @@ const EXAMPLES: readonly HelpExample[] = [
 ];
 
 const HELP_NOTES = `
-Without a token in the environment variable ORDEAL_TOKEN, the service listens on loopback only. SIGTERM or Ctrl-C stops
-it: running trials end early with partial results, and waiting jobs stay queued.`;
+Without a token in the environment variable ORDEAL_TOKEN, the service listens on loopback only. With --allow-host, it
+warns if that variable is unset, and does not start if it is empty. SIGTERM or Ctrl-C stops it: running trials end early
+with partial results, and waiting jobs stay queued.`;
 
 export function createServeCommand(setExitCode: (exitCode: number) => void): Command {
   const command = new Command('serve')
@@ -91,7 +92,6 @@ export function createServeCommand(setExitCode: (exitCode: number) => void): Com
     .action(async (flags: ServeFlags) => {
       const { store, host, port, allowHost, threads, publicBadge } = flags;
       const prune = buildPruneRule(flags);
-      const token = process.env.ORDEAL_TOKEN ?? '';
       const stopped = new Promise<void>((resolve) => {
         onShutdownRequest(resolve);
       });
@@ -102,12 +102,13 @@ export function createServeCommand(setExitCode: (exitCode: number) => void): Com
         ...offered,
         host,
         port,
-        token: token === '' ? null : token,
+        token: process.env.ORDEAL_TOKEN ?? null,
         hostNames: allowHost ?? [],
         publicBadge: publicBadge === true,
         prune,
         limits: { ...DEFAULT_SERVICE_LIMITS, trialsAtOnce: Math.max(1, Math.min(THREADS_MAX, threads)) },
       });
+      for (const warning of service.listWarnings()) printProblem(`warning: ${warning}`);
       print(`${service.url}\n`);
       if (service.readOnly) printProblem(`${store} is read-only: you can view trials, but not start them`);
       await stopped;

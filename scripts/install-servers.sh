@@ -18,6 +18,7 @@ need redis-server redis-server
 need postgres postgresql '/usr/lib/postgresql/*/bin/initdb'
 need mariadbd mariadb-server
 need nats-server nats-server
+need nginx nginx
 need patroni patroni
 need patroni python3-etcd /usr/lib/python3/dist-packages/etcd
 need cc gcc
@@ -93,7 +94,7 @@ done
 for package in "${packages[@]}"; do
   case $package in
     etcd-server | mariadb-server) service=${package%-server} ;;
-    nats-server | patroni | postgresql | redis-server | zookeeper) service=$package ;;
+    nats-server | nginx | patroni | postgresql | redis-server | zookeeper) service=$package ;;
     *) continue ;;
   esac
   if systemctl is-enabled --quiet "$service" 2>/dev/null; then

@@ -31,16 +31,18 @@ export interface AppParts {
   readonly metrics: Metrics;
   /** Returns the reason why the service is not ready for requests, or null if it is ready. */
   readonly whyNotReady: () => string | null;
+  readonly listWarnings: () => string[];
 }
 
-export function createApp({ options, readOnly, trialService, streams, metrics, whyNotReady }: AppParts): Express {
-  const token = options.token === null ? null : new Token(options.token);
+export function createApp({ options, readOnly, trialService, streams, metrics, whyNotReady, listWarnings }: AppParts): Express {
+  const token = options.token ? new Token(options.token) : null;
   const assets = createAssets();
   const app = express();
   app.disable('x-powered-by');
   app.set('etag', false);
   // Lets pages hide unavailable actions.
   app.locals.readOnly = readOnly;
+  app.locals.listWarnings = listWarnings;
   app.use(metrics.observe, ...createSecurityMiddleware(options, token));
   if (readOnly) app.use(rejectMutations);
   app.use('/assets', assets.router);

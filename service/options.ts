@@ -11,7 +11,7 @@ export interface ServiceOptions {
   readonly host: string;
   /** Use 0 to pick any free port. */
   readonly port: number;
-  /** Required for non-loopback addresses. Null disables authentication. */
+  /** Required for non-loopback addresses. Null disables authentication; so does "", which a public name forbids. */
   readonly token: string | null;
   /** Host names to accept in addition to this machine's own. */
   readonly hostNames: readonly string[];

@@ -23,8 +23,7 @@ import { JobRunner } from './queue/job-runner.ts';
 import { JobTable } from './queue/jobs.ts';
 import { openServiceDatabase } from './queue/service-database.ts';
 import { acquireResultsFolder, type ServedFolder } from './results-folder.ts';
-import { isLoopback } from './security/loopback.ts';
-import { TOKEN_CHARS_MIN } from './security/token.ts';
+import { describeOpenAccess, requireSafeAccess } from './security/access.ts';
 import { TrialService } from './trial-service.ts';
 import { BackgroundTasks } from './work/background-thread.ts';
 
@@ -33,6 +32,8 @@ export interface HttpService {
   readonly url: string;
   /** True if the results folder is not writable. The service then shows a copy taken at startup. */
   readonly readOnly: boolean;
+  /** What the operator must know at this moment. Every page shows it too. */
+  listWarnings(): string[];
   /** Refuses new work, stops running jobs, and closes the databases. */
   stop(): Promise<void>;
 }
@@ -117,7 +118,8 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
       return 'the results folder cannot be read';
     }
   };
-  const app = createApp({ options, readOnly, trialService, streams, metrics, whyNotReady });
+  const listWarnings = (): string[] => [describeOpenAccess(options)].filter((warning) => warning !== null);
+  const app = createApp({ options, readOnly, trialService, streams, metrics, whyNotReady, listWarnings });
 
   const server = createServer(
     { maxHeaderSize: HEADERS_BYTES_MAX, connectionsCheckingInterval: TIMEOUT_CHECK_INTERVAL_MS },
@@ -147,6 +149,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
   return {
     url: formatUrl(options.host, (server.address() as AddressInfo).port),
     readOnly,
+    listWarnings,
     async stop() {
       isStopping = true;
       const closed = new Promise<void>((done) => server.close(() => done()));
@@ -158,18 +161,6 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
       await close();
     },
   };
-}
-
-/** Requires a token on non-loopback addresses, where anyone could otherwise start, read and delete trials. */
-function requireSafeAccess({ host, token }: ServiceOptions): void {
-  if (token === null && !isLoopback(host))
-    throw new InputError(
-      `"${host}" is not a loopback address: set ORDEAL_TOKEN to a token of ${TOKEN_CHARS_MIN} characters or more, or listen on 127.0.0.1`,
-    );
-  if (token !== null && !/^[\x21-\x7e]{16,500}$/.test(token))
-    throw new InputError(
-      `the token needs ${TOKEN_CHARS_MIN} to 500 visible ASCII characters: for example \`openssl rand -hex 32\``,
-    );
 }
 
 function listen(server: Server, { host, port }: ServiceOptions): Promise<void> {

@@ -33,7 +33,7 @@ const BINDS_DNS_PORT = "dgram.createSocket('udp4').on('listening', process.exit)
 /** scripts/install-servers.sh knows the Debian package of each. */
 export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
-  | ('etcdctl' | 'zookeeper' | 'kazoo')
+  | ('etcdctl' | 'zookeeper' | 'kazoo' | 'nginx')
   | ('cc' | 'c++' | 'musl-gcc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
   | ('bash' | 'gdb' | 'git' | 'openssl')
   | ('chromium' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');

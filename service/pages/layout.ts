@@ -41,8 +41,14 @@ export function renderNavigation(
   )}</ul>${extraLinks}</nav></header>`;
 }
 
+/** Shown below the navigation bar. Null if there are none. */
+export function renderWarnings(warnings: readonly string[]): Markup | null {
+  if (warnings.length === 0) return null;
+  return html`<aside class="service-warnings" aria-label="Warnings">${warnings.map((text) => html`<p><strong>Warning:</strong> ${text}.</p>`)}</aside>`;
+}
+
 /** Renders a whole page. `readOnly` hides controls that would change the results folder. */
-export function renderLayout(page: Page, assets: Assets, readOnly: boolean): string {
+export function renderLayout(page: Page, assets: Assets, readOnly: boolean, warnings: Markup | null): string {
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -57,6 +63,7 @@ export function renderLayout(page: Page, assets: Assets, readOnly: boolean): str
 <body class="service${readOnly ? ' read-only' : ''}">
 <a class="skip" href="#content">Skip to the content</a>
 ${renderNavigation(page.navigationPath, readOnly, html`<img src="/assets/icon.svg" alt="" width="22" height="22">`)}
+${warnings}
 <main id="content">
 ${readOnly ? html`<p class="note">This results folder is read-only: it is shown as it was when the service started.</p>` : null}
 ${page.body}

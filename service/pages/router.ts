@@ -1,7 +1,7 @@
 /** Routes for pages and forms. Forms redirect after a POST, so reloading does not repeat the action. */
 
 import express, { type Request, type RequestHandler, type Response, Router } from 'express';
-import { z } from 'zod';
+import { html } from '../../reports/escape.ts';
 import { jobParams, trialParams } from '../api/schemas.ts';
 import type { Assets } from '../assets.ts';
 import { createValidationProblem, Problem } from '../problem.ts';
@@ -11,7 +11,7 @@ import { sendReport } from '../send-report.ts';
 import type { TrialService } from '../trial-service.ts';
 import { renderComparePage } from './compare.ts';
 import { renderFailuresPage } from './failures.ts';
-import { type Page, renderLayout } from './layout.ts';
+import { type Page, renderLayout, renderWarnings } from './layout.ts';
 import { renderLoginPage } from './login-and-error.ts';
 import { renderNightlyRunPage, renderNightlyRunsPage } from './nightly-runs.ts';
 import { renderOverviewPage } from './overview.ts';
@@ -43,13 +43,13 @@ export function createPageRouter(trialService: TrialService, assets: Assets, tok
     const id = parseTrialParam(request.params);
     if (!shouldShowReport(trialService, id)) return sendPage(response, await renderTrialPage(trialService, id), assets);
     const bar = renderReportNavigation(trialService, id, response.app.locals.readOnly === true);
-    await sendReport(response, trialService.parts.database.directory, id, bar);
+    await sendReport(response, trialService.parts.database.directory, id, html`${bar}${renderCurrentWarnings(response)}`);
   });
   addPage('/trials/:trial/manage', (request) => renderManagePage(trialService, parseTrialParam(request.params)));
   router.get('/trials/:trial/report', async (request, response) => {
     const id = parseTrialParam(request.params);
     trialService.getTrial(id);
-    await sendReport(response, trialService.parts.database.directory, id);
+    await sendReport(response, trialService.parts.database.directory, id, renderCurrentWarnings(response));
   });
   addPage('/compare', (request) => renderComparePage(trialService, request.query));
   addPage('/failures', () => renderFailuresPage(trialService));
@@ -88,11 +88,11 @@ export function createPageRouter(trialService: TrialService, assets: Assets, tok
   });
 
   addPage('/login', ({ query }) => renderLoginPage(false, sanitizeReturnPath(query.to)));
-  router.post('/login', formParser, (request, response) => {
-    const login = z.object({ token: z.string().max(500) }).safeParse(request.body ?? {});
+  // The security middleware has parsed this form.
+  router.post('/login', (request, response) => {
     const returnPath = sanitizeReturnPath(request.body?.to);
     if (token === null) return response.redirect(303, '/');
-    if (!login.success || !token.matches(login.data.token)) {
+    if (!token.matches(request.body?.token)) {
       response.status(401);
       return sendPage(response, renderLoginPage(true, returnPath), assets);
     }
@@ -111,8 +111,10 @@ export function sendPage(response: Response, page: Page, assets: Assets): void {
   response
     .type('text/html')
     .set('Cache-Control', 'no-cache')
-    .send(renderLayout(page, assets, response.app.locals.readOnly === true));
+    .send(renderLayout(page, assets, response.app.locals.readOnly === true, renderCurrentWarnings(response)));
 }
+
+const renderCurrentWarnings = ({ app }: Response) => renderWarnings(app.locals.listWarnings());
 
 function parseTrialParam(params: unknown): string {
   const parsed = trialParams.safeParse(params);

@@ -21,12 +21,12 @@ export class Token {
   isInHeaders(headers: { readonly authorization?: string | undefined; readonly cookie?: string | undefined }): boolean {
     const bearer = /^Bearer ([\x21-\x7e]{1,500})$/i.exec(headers.authorization ?? '')?.[1];
     if (bearer !== undefined) return this.matches(bearer);
-    const cookie = new RegExp(`(?:^|;\\s*)${COOKIE}=([\\w-]{1,100})(?:;|$)`).exec(headers.cookie ?? '')?.[1];
+    const cookie = findSessionCookie(headers.cookie);
     return cookie !== undefined && isEqualInConstantTime(cookie, this.#session);
   }
 
-  matches(candidate: string): boolean {
-    return isEqualInConstantTime(candidate, this.#token);
+  matches(candidate: unknown): boolean {
+    return typeof candidate === 'string' && isEqualInConstantTime(candidate, this.#token);
   }
 
   /**
@@ -36,6 +36,11 @@ export class Token {
   get sessionCookie(): string {
     return `${COOKIE}=${this.#session}; Path=/; HttpOnly; SameSite=Lax; Max-Age=${30 * 86_400}`;
   }
+}
+
+/** Ignores other cookies, such as a load balancer's. */
+export function findSessionCookie(header = ''): string | undefined {
+  return new RegExp(`(?:^|;\\s*)${COOKIE}=([\\w-]{1,100})(?:;|$)`).exec(header)?.[1];
 }
 
 /** Compares digests, so that timing reveals neither a matching prefix nor the length. */

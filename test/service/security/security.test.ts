@@ -1,7 +1,10 @@
-import { rmSync } from 'node:fs';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
+import { addTrial } from '../stored-trials.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
+import { rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { acceptSpec } from '../../../service/accept-spec.ts';
 import { isAllowedHost, isLoopback } from '../../../service/security/loopback.ts';
 import { Token } from '../../../service/security/token.ts';
@@ -59,6 +62,49 @@ describe('the listen address', () => {
     rmSync(store, { recursive: true });
     await stopAndRemove(first);
   });
+});
+
+describe('a public name', () => {
+  const hostNames = ['ordeal.example.org'];
+
+  it('is refused with an empty token', async () => {
+    await expect(runService(scratchDirectory(), {}, { hostNames, token: '' })).rejects.toThrow('ORDEAL_TOKEN is empty');
+  });
+
+  it.each([
+    { hostNames, token: null, warns: true },
+    { hostNames, token: TOKEN, warns: false },
+    { hostNames: [], token: '', warns: false },
+  ])('without a token puts a warning on every page: %o', async ({ warns, ...options }) => {
+    const service = await runService(createScratchFolder(), {}, options);
+    onTestFinished(() => stopAndRemove(service));
+    const store = openResultsDatabase(service.directory, 'write');
+    const trial = addTrial(store, 'pass');
+    store.close();
+    writeFileSync(`${service.directory}/reports/${trial}.html`, '<main></main>');
+    for (const path of ['/', '/login', '/nothing', `/trials/${trial}`, `/trials/${trial}/report`]) {
+      const page = await (await service.ask(path)).text();
+      expect({ path, warns: page.includes('anyone who reaches ordeal.example.org') }).toEqual({ path, warns });
+    }
+  });
+});
+
+it('refused requests are limited, and leave the limits of those with the token alone', async () => {
+  const limits = { requestsPerMinute: 4, changesPerMinute: 2 };
+  const service = await runService(createScratchFolder(), limits, { token: TOKEN });
+  onTestFinished(() => stopAndRemove(service));
+  const headers = { authorization: `Bearer ${TOKEN}`, cookie: 'balancer=1' };
+  const change = (headers = {}) => service.ask('/api/v1/queue/9/again', { method: 'POST', headers });
+  const logIn = (token: string) =>
+    service.ask('/login', { method: 'POST', body: new URLSearchParams({ token }), redirect: 'manual' });
+  const foreign = { ...headers, origin: 'http://other.example' };
+  for (const refused of [change, () => change(foreign), () => logIn('wrong'), () => service.ask('/')]) {
+    for (let count = 0; count < 4; count++) await refused();
+    expect((await refused()).status).toBe(429);
+  }
+  expect((await change(headers)).status).toBe(404);
+  expect((await service.ask('/login')).status).toBe(200);
+  expect((await logIn(TOKEN)).status).toBe(303);
 });
 
 describe('a Host header', () => {
