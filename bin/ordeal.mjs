@@ -34,6 +34,8 @@ for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error) => {
     // The terminal has closed. SIGHUP follows, and ends the command in order.
     if (error.code === 'EIO' && stream.isTTY) return;
+    // A log on a full disk must not end a service or a trial.
+    if (error.code === 'ENOSPC' && stream === process.stderr) return;
     // Windows may call it EOF.
     if (error.code !== 'EPIPE' && error.code !== 'EOF') throw error;
     process.exit(141);

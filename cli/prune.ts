@@ -1,6 +1,7 @@
 /** `ordeal prune`: delete old trials. */
 
 import { Command } from 'commander';
+import { borrowReserve } from '../history/store/disk-space.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { discardTrials, measureResultsFolder } from '../history/store/results-folder.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
@@ -51,7 +52,8 @@ export function createPruneCommand(setExitCode: (exitCode: number) => void): Com
     .addHelpText('after', formatExamples(EXAMPLES))
     .addHelpText('after', HELP_NOTES)
     .action(async (flags: PruneFlags) => {
-      const result = await pruneTrials(flags);
+      const refillReserve = borrowReserve(flags.store);
+      const result = await pruneTrials(flags).finally(refillReserve);
       if (flags.json) printJson(result);
       else print(formatPruneResult(result));
       setExitCode(0);

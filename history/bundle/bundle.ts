@@ -20,9 +20,14 @@ import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { emptyBatch, pushOperation } from '../store/batch.ts';
 import { makeDirectory } from '../store/directory.ts';
-import { readReproCounts, saveReproCount } from '../store/repro-counts.ts';
-import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../store/results-database.ts';
-import { StoreError } from '../store/store-error.ts';
+import { readReproCounts } from '../store/repro-counts.ts';
+import {
+  buildDatabaseImage,
+  DATABASE_FILE,
+  openResultsDatabase,
+  type ResultsDatabase,
+} from '../store/results-database.ts';
+import { isDiskFullError, StoreError } from '../store/store-error.ts';
 import type { TrialRow } from '../store/stored-trial.ts';
 import { removeWhileOpen } from '../store/temporary-folder.ts';
 import { verifyBundledDatabase } from './contents.ts';
@@ -50,17 +55,10 @@ export function isBundle(file: string): boolean {
 /** A file, or its contents with a name for messages. */
 export type BundleSource = string | { readonly name: string; readonly bytes: Buffer };
 
-/** The bytes of a finished trial's bundle. Throws StoreError. */
+/** The bytes of a finished trial's bundle. It needs no room on any disk. Throws StoreError. */
 export function packBundle(database: ResultsDatabase, id: string): Buffer {
-  const packed = withTemporaryFolder((directory) => {
-    const bundled = openResultsDatabase(directory, 'write');
-    try {
-      copyTrial(database, stripFilePaths(database.getTrial(id)), bundled);
-    } finally {
-      bundled.close();
-    }
-    return gzipSync(readFileSync(join(directory, DATABASE_FILE)));
-  });
+  const trial = stripFilePaths(database.getTrial(id));
+  const packed = gzipSync(buildDatabaseImage((bundled) => copyTrial(database, trial, bundled)));
   return Buffer.concat([Buffer.from(`${MAGIC}${digestOf(packed)}\n`, 'latin1'), packed]);
 }
 
@@ -95,7 +93,7 @@ export function readBundle(
   return withBundle(file, (bundled, trial) => {
     accept(trial);
     const existing = database.listTrials().find((other) => isSameTrial(other, trial));
-    return existing?.id ?? copyTrial(bundled, stripFilePaths(trial), database);
+    return existing?.id ?? database.writeAtomically(() => copyTrial(bundled, stripFilePaths(trial), database));
   });
 }
 
@@ -133,7 +131,10 @@ function withBundle<T>(source: BundleSource, work: (bundled: ResultsDatabase, tr
     try {
       writeFileSync(join(directory, DATABASE_FILE), gunzipSync(packed, { maxOutputLength: UNPACKED_BYTES_MAX }));
     } catch (error) {
-      throw new StoreError('io', `cannot unpack ${file}: ${error instanceof Error ? error.message : String(error)}`);
+      throw new StoreError(
+        isDiskFullError(error) ? 'full' : 'io',
+        `cannot unpack ${file}: ${error instanceof Error ? error.message : String(error)}`,
+      );
     }
     verifyBundledDatabase(join(directory, DATABASE_FILE), file);
     const bundled = openResultsDatabase(directory, 'write');
@@ -169,7 +170,7 @@ export function copyTrial(from: ResultsDatabase, trial: TrialRow, to: ResultsDat
   if (trial.anomaly !== null) to.saveAnomaly(id, trial.anomaly);
   const { durationNs, outcome, traceHash, marks, historyDigest } = trial;
   to.finishTrial(id, { durationNs: durationNs ?? 0, outcome, traceHash, marks, historyDigest });
-  for (const count of readReproCounts(from.directory, trial.id)) saveReproCount(to.directory, id, count);
+  for (const count of readReproCounts(from.directory, trial.id)) to.addReproCount(id, count);
   return id;
 }
 

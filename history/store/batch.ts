@@ -7,6 +7,7 @@ import type { Database, Statement } from 'better-sqlite3';
 import { formatExactJson } from '../formats/writers/json-number.ts';
 import type { Json, Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
+import { requireRoomForCheckpoint } from './write-ahead-log.ts';
 
 /** A value as SQLite holds it. */
 export type SqliteCell = string | number | null;
@@ -169,6 +170,7 @@ export function createBatchWriter(db: Database, trial: number): (batch: RecordBa
       );
     });
     updateHeartbeat.run(Date.now());
+    requireRoomForCheckpoint(db);
   };
   const transaction = db.transaction(write);
   return (batch) => {

@@ -3,17 +3,19 @@
  * SQLite's incremental vacuum in small steps, so that concurrent trials can keep recording.
  */
 
+import { dirname } from 'node:path';
 import type { Database } from 'better-sqlite3';
+import { measureDisk } from './disk-space.ts';
 import { resolveRunningState, type SqliteRow, WRITER_COLUMNS } from './stored-rows.ts';
+import { checkpointWal, readPragma } from './write-ahead-log.ts';
 
 const PAGES_PER_STEP = 1000;
+const PAGES_PER_STEP_MIN = 4;
 /**
  * A database from an earlier version first needs a full VACUUM, which blocks other writers. Databases larger than this
  * are skipped.
  */
 const FULL_VACUUM_BYTES_MAX = 2 ** 30;
-/** Truncating the write-ahead log blocks other writers while it waits for readers, so it does not wait long. */
-const CHECKPOINT_WAIT_MS = 500;
 
 /** To be called before an empty database gets its first table. */
 export function enableIncrementalVacuum(db: Database): void {
@@ -31,30 +33,24 @@ export function reclaimFreeSpace(db: Database, yieldLock: () => void): void {
     }
     for (let freePages = readPragma(db, 'freelist_count'); freePages > 0; ) {
       yieldLock();
-      db.exec(`PRAGMA incremental_vacuum(${PAGES_PER_STEP})`);
+      if (countMovablePages(db) < PAGES_PER_STEP) checkpointWal(db, 'TRUNCATE');
+      const pages = Math.min(PAGES_PER_STEP, countMovablePages(db));
+      if (pages < PAGES_PER_STEP_MIN) break;
+      db.exec(`PRAGMA incremental_vacuum(${pages})`);
       const freePagesAfter = readPragma(db, 'freelist_count');
       if (freePagesAfter >= freePages) break;
       freePages = freePagesAfter;
     }
-    truncateWal(db);
   } catch {
     // The database is locked or the disk is full. The rows are deleted either way.
   }
+  // The write-ahead log holds every page that was moved, and keeps its size until it is truncated.
+  checkpointWal(db, 'TRUNCATE');
 }
 
-/** The write-ahead log holds every page that was moved, and keeps its size until it is truncated. */
-function truncateWal(db: Database): void {
-  const previousTimeoutMs = readPragma(db, 'busy_timeout');
-  db.pragma(`busy_timeout = ${CHECKPOINT_WAIT_MS}`);
-  try {
-    db.pragma('wal_checkpoint(TRUNCATE)');
-  } finally {
-    db.pragma(`busy_timeout = ${previousTimeoutMs}`);
-  }
-}
-
-function readPragma(db: Database, pragma: string): number {
-  return db.pragma(pragma, { simple: true }) as number;
+/** How many moves the write-ahead log has room for. Each also changes the pages that point to the moved one. */
+function countMovablePages(db: Database): number {
+  return Math.floor(measureDisk(dirname(db.name)).freeBytes / readPragma(db, 'page_size') / 4);
 }
 
 /** Whether a trial is being recorded at this moment. */

@@ -5,21 +5,19 @@
 
 import type { z } from 'zod';
 import type { reproCountSchema } from '../schemas/trial.ts';
-import { findTrialNumber } from './results-database.ts';
+import { findTrialNumber, openResultsDatabase } from './results-database.ts';
 import { withConnection } from './with-connection.ts';
 
 export type ReproCount = Readonly<z.output<typeof reproCountSchema>>;
 
 /** Adds a count to a trial. Throws StoreError. */
 export function saveReproCount(directory: string, id: string, count: ReproCount): void {
-  withConnection(directory, 'write', (db) => {
-    const insert = db.prepare(
-      `INSERT INTO repro_counts (trial, position, at, code, oracle, tries, same, other)
-       SELECT ?, coalesce(max(position) + 1, 0), ?, ?, ?, ?, ?, ? FROM repro_counts WHERE trial = ?`,
-    );
-    const trial = findTrialNumber(db, id);
-    insert.run(trial, count.at, count.commit, count.oracle, count.tries, count.same, count.other, trial);
-  });
+  const database = openResultsDatabase(directory, 'write');
+  try {
+    database.addReproCount(id, count);
+  } finally {
+    database.close();
+  }
 }
 
 /** Reads a trial's reproduction counts, oldest first. Databases from earlier versions have none. Throws StoreError. */

@@ -12,15 +12,18 @@ import type { IoRecord } from '../io-events.ts';
 import type { Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
 import { createBatchWriter, emptyBatch, parseOperationRow, pushOperation, type RecordBatch } from './batch.ts';
+import { deleteTrialRows } from './delete-trial.ts';
 import { makeDirectory } from './directory.ts';
+import { isDiskFull } from './disk-space.ts';
 import { reclaimFreeSpace } from './free-space.ts';
 import { historyDigest } from './history-digest.ts';
 import { type IoRecordRow, packIoRecord, unpackIoRecord } from './io-record.ts';
 import { readNearestMessageRows } from './nearest-messages.ts';
 import { isReadOnlyError, openTemporaryCopy } from './read-only-copy.ts';
-import { createSchema, isEmpty, PER_TRIAL_TABLES, upgradeSchema, verifySchema } from './schema.ts';
+import type { ReproCount } from './repro-counts.ts';
+import { createSchema, isEmpty, upgradeSchema, verifySchema } from './schema.ts';
 import { openSqlite } from './sqlite.ts';
-import { asStoreError, StoreError } from './store-error.ts';
+import { asStoreError, createDiskFullError, isDiskFullError, StoreError } from './store-error.ts';
 import {
   buildTrialIdStem,
   OPERATION_COLUMNS,
@@ -35,6 +38,7 @@ import {
 } from './stored-rows.ts';
 import type { NewTrial, TrialEnd, TrialRow } from './stored-trial.ts';
 import { type RecordsInTimeOrder, streamRecordsInTimeOrder } from './time-order.ts';
+import { checkpointWal, limitWal } from './write-ahead-log.ts';
 import { identifyThisProcess } from './writer-identity.ts';
 import { createLockYielder } from './yield-lock.ts';
 
@@ -54,7 +58,19 @@ const REPEAT_OF = "CASE WHEN json_valid(provenance) THEN json_extract(provenance
  * if the disk is full.
  */
 export function openResultsDatabase(directory: string, mode: 'read' | 'write'): ResultsDatabase {
-  return new ResultsDatabase(directory, mode);
+  return new ResultsDatabase(directory, openConnection(join(resolve(directory), DATABASE_FILE), mode));
+}
+
+/** Builds a results database in memory, and returns the bytes of its file. It has no folder that `fill` could use. */
+export function buildDatabaseImage(fill: (database: ResultsDatabase) => void): Buffer {
+  const db = openSqlite(':memory:');
+  try {
+    createSchema(db);
+    fill(new ResultsDatabase('', db));
+    return db.serialize();
+  } finally {
+    db.close();
+  }
 }
 
 /** @internal Opens and verifies the database, for code that needs its own connection, such as the recording thread. */
@@ -76,6 +92,7 @@ export function openConnection(file: string, mode: 'read' | 'write'): Database {
   } catch (error) {
     db?.close();
     if (mode === 'read' && isReadOnlyError(error)) return openVerifiedCopy(file);
+    if (isDiskFullError(error)) throw createDiskFullError(file);
     const code = (error as NodeJS.ErrnoException).code ?? '';
     if (/^E[A-Z]+$/.test(code)) throw new StoreError('io', `cannot create ${file} (${code}): choose another directory`);
     throw asStoreError(error, file);
@@ -99,6 +116,7 @@ function enterWriteAheadLogging(db: Database): void {
     try {
       if (db.pragma('journal_mode', { simple: true }) !== 'wal') db.pragma('journal_mode = WAL');
       db.pragma('synchronous = NORMAL');
+      limitWal(db);
       return;
     } catch (error) {
       if (!String((error as { code?: string }).code).startsWith('SQLITE_BUSY') || Date.now() > deadline) throw error;
@@ -113,10 +131,11 @@ export class ResultsDatabase {
   readonly file: string;
   readonly #db: Database;
 
-  constructor(directory: string, mode: 'read' | 'write') {
+  /** @internal */
+  constructor(directory: string, db: Database) {
     this.directory = directory;
-    this.file = join(resolve(directory), DATABASE_FILE);
-    this.#db = openConnection(this.file, mode);
+    this.file = db.memory ? db.name : join(resolve(directory), DATABASE_FILE);
+    this.#db = db;
   }
 
   /** Registers a trial as running, written by this process, and returns its id. A copy keeps `formerId` if it can. */
@@ -308,6 +327,14 @@ export class ResultsDatabase {
     );
   }
 
+  addReproCount(id: string, count: ReproCount): void {
+    const trial = this.#requireTrialNumber(id);
+    const sql = `INSERT INTO repro_counts (trial, position, at, code, oracle, tries, same, other)
+                 SELECT :trial, coalesce(max(position) + 1, 0), :at, :commit, :oracle, :tries, :same, :other
+                 FROM repro_counts WHERE trial = :trial`;
+    this.#translateErrors(() => this.#db.prepare(sql).run({ ...count, trial }));
+  }
+
   /** Writes a whole batch of records at once, e.g. of a simulated trial. */
   writeBatch(id: string, batch: RecordBatch): void {
     const number = this.#requireTrialNumber(id);
@@ -394,36 +421,40 @@ export class ResultsDatabase {
    * between two trials.
    */
   deleteTrials(ids: readonly string[]): string[] {
-    const remove = this.#db.transaction((id: string): boolean => {
-      const number = this.#db.prepare('DELETE FROM trials WHERE id = ? RETURNING number').pluck().get(id);
-      if (number === undefined) return false;
-      for (const table of PER_TRIAL_TABLES) this.#db.prepare(`DELETE FROM ${table} WHERE trial = ?`).run(number);
-      return true;
-    });
     const yieldLock = createLockYielder();
     const deleted = ids.filter((id) => {
       yieldLock();
-      return this.#translateErrors(() => remove.immediate(id));
+      return this.#translateErrors(() => deleteTrialRows(this.#db, id));
     });
     if (deleted.length > 0) reclaimFreeSpace(this.#db, yieldLock);
     return deleted;
   }
 
+  /** Stores all of the writes of `work` or none, and syncs them. */
+  writeAtomically<T>(work: () => T): T {
+    if (this.#db.inTransaction) return work();
+    return this.#translateErrors(() => {
+      this.#db.pragma('synchronous = FULL');
+      try {
+        return this.#db.transaction(work).immediate();
+      } finally {
+        this.#db.pragma('synchronous = NORMAL');
+      }
+    });
+  }
+
   close(): void {
+    // A write that did not fit leaves a large log, which stays as long as another process has the database open.
+    if (this.#db.open && !this.#db.readonly && isDiskFull(this.directory)) checkpointWal(this.#db, 'TRUNCATE');
     this.#db.close();
   }
 
   /** Updates a trial's row durably, so that the verdict is on disk before any report is rendered. */
   #update(id: string, assignments: string, values: unknown[]): void {
     const number = this.#requireTrialNumber(id);
-    this.#translateErrors(() => {
-      this.#db.pragma('synchronous = FULL');
-      try {
-        this.#db.prepare(`UPDATE trials SET ${assignments} WHERE number = ?`).run(...values, number);
-      } finally {
-        this.#db.pragma('synchronous = NORMAL');
-      }
-    });
+    this.writeAtomically(() =>
+      this.#db.prepare(`UPDATE trials SET ${assignments} WHERE number = ?`).run(...values, number),
+    );
   }
 
   /** An older database is not upgraded if it is only read. */

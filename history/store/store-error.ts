@@ -1,3 +1,6 @@
+import { dirname } from 'node:path';
+import { isDiskFull } from './disk-space.ts';
+
 /**
  * An error of the results database (the folder that `--store` names), not of the system under test. The user can act on
  * it: the message says what went wrong, where, and what to do.
@@ -16,16 +19,26 @@ export class StoreError extends Error {
   }
 }
 
+/** Whether a StoreError, or an error of SQLite or of the file system, says that there was no room. */
+export function isDiskFullError(error: unknown): boolean {
+  return ['full', 'SQLITE_FULL', 'ENOSPC', 'EDQUOT'].includes((error as { code?: string } | null)?.code ?? '');
+}
+
+export function createDiskFullError(file: string): StoreError {
+  return new StoreError(
+    'full',
+    `no room left to write ${file} (the disk is full): free some space; what was recorded before is kept`,
+  );
+}
+
 /** Converts a SQLite error to a StoreError. Returns other errors unchanged. */
 export function asStoreError(error: unknown, file: string): unknown {
   const code = (error as { code?: unknown } | null)?.code;
   if (error instanceof StoreError || typeof code !== 'string' || !code.startsWith('SQLITE_')) return error;
   const sqliteMessage = (error as Error).message;
-  if (code === 'SQLITE_FULL')
-    return new StoreError(
-      'full',
-      `no room left to write ${file} (${sqliteMessage}): free some space; what was recorded before is kept`,
-    );
+  // SQLite uses other codes if it cannot create the files beside a database.
+  if (code === 'SQLITE_FULL' || (/^SQLITE_(IOERR|CANTOPEN)/.test(code) && isDiskFull(dirname(file))))
+    return createDiskFullError(file);
   if (code.startsWith('SQLITE_BUSY') || code.startsWith('SQLITE_LOCKED'))
     return new StoreError('busy', `${file} was locked by another process for too long (${sqliteMessage}): try again`);
   if (code === 'SQLITE_NOTADB' || code === 'SQLITE_CORRUPT')

@@ -116,6 +116,6 @@ describe('the listing of trials', () => {
     });
     db.close();
     expect(plans.length).toBeGreaterThan(3);
-    for (const plan of plans) expect(plan.join()).toContain('COVERING INDEX trials_listing');
+    for (const plan of plans) expect(plan.join()).toMatch(/COVERING INDEX trials_(listing|by_outcome)/);
   });
 });
