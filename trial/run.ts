@@ -3,18 +3,21 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
-import { because, buildVerdictReasons, type Reason, reasonFor, reasonsOf } from '../history/reasons/reason.ts';
+import { because, buildVerdictReasons, reasonFor, reasonsOf } from '../history/reasons/reason.ts';
 import { emptyBatch } from '../history/store/batch.ts';
+import { withReserve } from '../history/store/disk-space.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
 import { nodeFilesOf } from '../history/store/node-files.ts';
 import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
+import { createDiskFullError, isDiskFullError } from '../history/store/store-error.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { maskSecrets } from '../runtime/secrets/mask.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import { flushOutputFiles } from '../world/processes/supervisor/output-file.ts';
 import { explainNondeterminism } from '../world/simulator/programs/nondeterminism.ts';
 import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
+import { watchDisk } from './disk-watch.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { selectIoEvents } from './io/select.ts';
 import { withPlainValues } from './large-values/fallback.ts';
@@ -119,8 +122,10 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     throw error;
   }
   const { verdict, traceHash, durationNs, recordingNs, marks, methods } = ended;
-  store.saveVerdict(id, verdict.outcome, verdict);
-  store.finishTrial(id, { durationNs, outcome: verdict.outcome, traceHash, marks });
+  withReserve(store.directory, () => {
+    store.saveVerdict(id, verdict.outcome, verdict);
+    store.finishTrial(id, { durationNs, outcome: verdict.outcome, traceHash, marks });
+  });
   ended.tidyUp?.();
   if (verdict.outcome === 'pass') rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
   else maskNodeFiles(nodeFilesOf(store.directory, id));
@@ -172,15 +177,15 @@ async function checkDeterminism(
   };
 }
 
-function createWriteFailure(error: unknown): Reason {
-  return because('record-unwritten', { cause: reasonFor(error).text });
-}
-
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
 async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
   const { store, byHand: replDriver } = options;
   // A write error ends the trial, because clients must not continue unrecorded.
-  const onError = (error: Error): void => trialRun.observer.failure(createWriteFailure(error), null);
+  const onError = (error: unknown): void => {
+    const reason = because('record-unwritten', { cause: reasonFor(error).text });
+    if (!trialRun.failures.some((failure) => failure.reason.text === reason.text))
+      trialRun.observer.failure(reason, isDiskFullError(error) ? { spoilsHistory: true } : null);
+  };
   const memory = options.storesOnlyFailure ? new MemoryRecorder() : null;
   const recorder: Recorder = memory ?? startRecorder(store.file, id, { onError });
   const nodeDirectory = nodeFilesOf(store.directory, id);
@@ -188,6 +193,7 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
   const trialRun = new TrialRun(spec, paths.wrapRecorder(recorder));
   let systemRun: SystemRun | null = null;
   let durationNs = 0;
+  const stopDiskWatch = watchDisk(store.directory, () => onError(createDiskFullError(store.file)));
   try {
     mkdirSync(nodeDirectory, { recursive: true });
     systemRun = await (replDriver?.startSystem(nodeDirectory, trialRun.observer) ??
@@ -203,14 +209,11 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
     if (error instanceof Error && error.name === 'InputError') throw error;
     trialRun.recordFailure(durationNs, reasonFor(error));
   } finally {
+    stopDiskWatch();
     await systemRun?.stop();
     // Output that arrived later would escape the masking of the nodes' files.
     await flushOutputFiles();
-    await recorder.close().catch((error: unknown) => {
-      const reason = createWriteFailure(error);
-      if (!trialRun.failures.some((failure) => failure.reason.text === reason.text))
-        trialRun.recordFailure(durationNs, reason);
-    });
+    await recorder.close().catch(onError);
   }
   options.onStopped?.();
   const operations = memory?.recording().operations ?? [...store.readOperations(id)];
