@@ -1,7 +1,7 @@
 /** The Express application: security checks first, then health checks, API, pages and error handling. */
 
 import express, { type ErrorRequestHandler, type Express, type RequestHandler, Router } from 'express';
-import { StoreError } from '../history/store/store-error.ts';
+import { isDiskFullError, StoreError } from '../history/store/store-error.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { createEventRoutes, type EventStreams } from './api/events.ts';
 import { createInsightRoutes } from './api/insight.ts';
@@ -12,6 +12,7 @@ import { type AnyRoute, mountRoutes } from './api/route.ts';
 import { createTrialRoutes } from './api/trials.ts';
 import { createUploadRoutes } from './api/uploads.ts';
 import { type Assets, createAssets } from './assets.ts';
+import { createDiskFullProblem, requireRoom } from './full-disk.ts';
 import type { Metrics } from './metrics.ts';
 import type { ServiceOptions } from './options.ts';
 import { renderProblemPage } from './pages/login-and-error.ts';
@@ -34,8 +35,17 @@ export interface AppParts {
   readonly listWarnings: () => string[];
 }
 
-export function createApp({ options, readOnly, trialService, streams, metrics, whyNotReady, listWarnings }: AppParts): Express {
+export function createApp({
+  options,
+  readOnly,
+  trialService,
+  streams,
+  metrics,
+  whyNotReady,
+  listWarnings,
+}: AppParts): Express {
   const token = options.token ? new Token(options.token) : null;
+  const { directory } = trialService.parts.database;
   const assets = createAssets();
   const app = express();
   app.disable('x-powered-by');
@@ -53,6 +63,7 @@ export function createApp({ options, readOnly, trialService, streams, metrics, w
   app.get('/ready', (_request, response) => {
     const why = whyNotReady();
     if (why !== null) throw new Problem(503, 'not-ready', why, { retryAfter: 5 });
+    if (!readOnly) requireRoom(directory);
     response.json({ status: 'ready' });
   });
   app.get('/metrics', async (_request, response) => {
@@ -73,7 +84,7 @@ export function createApp({ options, readOnly, trialService, streams, metrics, w
   app.use((request) => {
     throw new Problem(404, 'no-such-page', `there is nothing at ${request.path.slice(0, 200)}`);
   });
-  app.use(createErrorHandler(assets));
+  app.use(createErrorHandler(assets, directory));
   return app;
 }
 
@@ -99,9 +110,9 @@ export function createApiRoutes(trialService: TrialService, streams: EventStream
 }
 
 /** Sends errors as problem+json, or as an HTML page to browsers. */
-function createErrorHandler(assets: Assets): ErrorRequestHandler {
+function createErrorHandler(assets: Assets, directory: string): ErrorRequestHandler {
   return (error: unknown, request, response, _next) => {
-    const problem = toProblem(error);
+    const problem = toProblem(error, directory);
     if (response.headersSent) {
       response.destroy();
       return;
@@ -122,13 +133,13 @@ function createErrorHandler(assets: Assets): ErrorRequestHandler {
   };
 }
 
-function toProblem(error: unknown): Problem {
+function toProblem(error: unknown, directory: string): Problem {
   if (error instanceof Problem) return error;
+  if (isDiskFullError(error)) return createDiskFullProblem(directory);
   if (error instanceof StoreError) {
     if (error.code === 'no-such-trial') return new Problem(404, 'no-such-trial', 'that trial no longer exists');
     if (error.code === 'busy')
       return new Problem(503, 'store-busy', 'the results folder is busy: try again', { retryAfter: 2 });
-    if (error.code === 'full') return new Problem(503, 'disk-full', 'no space is left on the disk', { retryAfter: 60 });
   }
   return convertExpressError(error) ?? logInternalError(error);
 }

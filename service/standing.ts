@@ -3,8 +3,8 @@
  * are kept apart, so that a passing nightly run of one never hides a failing run of another.
  */
 
-import { type NightlyRun } from '../history/store/nightly-run.ts';
 import { worstOf } from '../history/outcome.ts';
+import type { NightlyRun } from '../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { outcomeOfSystem, systemsOf } from '../reports/nightly/systems.ts';
 import type { TrialService } from './trial-service.ts';
@@ -27,13 +27,15 @@ export interface Standing {
  */
 export function listStandings({ parts }: TrialService): Standing[] {
   const standings = new Map<string | null, Standing>();
-  const runs = parts.nightlyRuns.listRecent().filter(({ endedAt }) => endedAt !== null).reverse();
+  const runs = parts.nightlyRuns
+    .listRecent()
+    .filter(({ endedAt }) => endedAt !== null)
+    .reverse();
   for (const run of runs) {
     const systems = systemsOf(run);
     // A nightly run that tested no system counts only while it is the latest.
     for (const system of systems.length === 0 && standings.size === 0 ? [null] : systems)
-      if (!standings.has(system))
-        standings.set(system, selectWorstOverlapping(system, run, runs));
+      if (!standings.has(system)) standings.set(system, selectWorstOverlapping(system, run, runs));
   }
   for (const { system, outcome, startedAt, id } of parts.listing.latestJudged())
     if (!standings.has(system)) standings.set(system, { system, what: 'trial', outcome, at: startedAt, name: id });

@@ -3,11 +3,13 @@
  * end before the databases close, so that no result is lost.
  */
 
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join, resolve } from 'node:path';
+import { borrowReserve } from '../history/store/disk-space.ts';
 import { DATABASE_FILE, openConnection, openResultsDatabase } from '../history/store/results-database.ts';
+import { createDiskFullError, isDiskFullError } from '../history/store/store-error.ts';
 import { TrialListing } from '../history/store/trial-listing.ts';
 import { InputError } from '../trial/input-error.ts';
 import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
@@ -15,6 +17,7 @@ import { EventStreams } from './api/events.ts';
 import { createApp } from './app.ts';
 import { EventLog } from './events/event-log.ts';
 import { FailureIndex } from './failures.ts';
+import { describeFullDisk, maintainReserve } from './full-disk.ts';
 import { createMetrics } from './metrics.ts';
 import { NightlyRunCache } from './nightly-runs.ts';
 import type { ServiceOptions } from './options.ts';
@@ -53,12 +56,15 @@ const DRAIN_TIMEOUT_MS = 2_000;
  */
 export async function startService(options: ServiceOptions): Promise<HttpService> {
   requireSafeAccess(options);
-  const folder = acquireResultsFolder(resolve(options.store));
+  const refillReserve = borrowReserve(options.store);
+  let folder: ServedFolder | undefined;
   try {
+    folder = acquireResultsFolder(resolve(options.store));
     return await serve(folder, options);
   } catch (error) {
-    folder.release();
-    throw error;
+    folder?.release();
+    refillReserve();
+    throw isDiskFullError(error) ? createDiskFullError(options.store) : error;
   }
 }
 
@@ -66,7 +72,6 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
   const serviceDatabase = openServiceDatabase(directory);
   const database = openResultsDatabase(directory, 'read');
   const listingConnection = openConnection(join(directory, DATABASE_FILE), 'read');
-  rmSync(join(directory, 'bundles'), { recursive: true, force: true });
   mkdirSync(join(directory, 'reports'), { recursive: true });
 
   const { definitions = BUILT_IN_DEFINITIONS } = options;
@@ -118,7 +123,8 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
       return 'the results folder cannot be read';
     }
   };
-  const listWarnings = (): string[] => [describeOpenAccess(options)].filter((warning) => warning !== null);
+  const listWarnings = (): string[] =>
+    [describeOpenAccess(options), readOnly ? null : describeFullDisk(directory)].filter((warning) => warning !== null);
   const app = createApp({ options, readOnly, trialService, streams, metrics, whyNotReady, listWarnings });
 
   const server = createServer(
@@ -144,6 +150,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
     await close();
     throw error;
   }
+  const stopRefilling = readOnly ? null : maintainReserve(directory);
   jobRunner.start();
   const stopPruning = options.prune && !readOnly ? startPruning(trialService, options.prune) : null;
   return {
@@ -152,6 +159,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
     listWarnings,
     async stop() {
       isStopping = true;
+      stopRefilling?.();
       const closed = new Promise<void>((done) => server.close(() => done()));
       streams.end();
       server.closeIdleConnections();

@@ -62,6 +62,14 @@ const ABILITIES = {
     needs: ['linux'],
     refusal: () => unless(spawnSync('unshare', ['--user', 'true']).status === 0, '"unshare --user" is not allowed'),
   },
+  'small-disk': {
+    needs: ['linux'],
+    refusal: () =>
+      unless(
+        spawnSync('unshare', ['-rm', 'mount', '-t', 'tmpfs', 'tmpfs', tmpdir()]).status === 0,
+        'a tmpfs cannot be mounted under "unshare -rm"',
+      ),
+  },
   clone: {
     needs: ['git'],
     refusal: () => unless(existsSync(new URL('../.git', import.meta.url)), 'this copy of Ordeal is not a git clone'),

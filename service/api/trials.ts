@@ -1,9 +1,5 @@
 /** /api/v1/trials: routes that manage trials and serve their verdicts, operations, reports and bundles. */
 
-import { randomBytes } from 'node:crypto';
-import { createReadStream, mkdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
 import { z } from 'zod';
 import { outcomeSchema, verdictSchema } from '../../checker/verdict-schema.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
@@ -67,7 +63,6 @@ const operationSchema = z
   .meta({ id: 'Operation', description: 'Times are nanoseconds since the start of the trial.' });
 
 const nanosecondsSchema = z.coerce.number().int().min(0);
-const BUNDLES_FOLDER = 'bundles';
 
 export function createTrialRoutes(trialService: TrialService): AnyRoute[] {
   const { database, listing, jobs, background } = trialService.parts;
@@ -262,16 +257,8 @@ export function createTrialRoutes(trialService: TrialService): AnyRoute[] {
         const trial = trialService.getTrial(params.trial);
         if (trial.verdict === null)
           throw new Problem(409, 'not-judged', 'the trial has no verdict yet: POST /judge judges its record');
-        const folder = join(database.directory, BUNDLES_FOLDER);
-        mkdirSync(folder, { recursive: true });
-        const file = join(folder, randomBytes(16).toString('hex'));
-        try {
-          await background.packBundle(trial.id, file);
-          response.type('application/octet-stream').attachment(`${trial.id}.ordeal`);
-          await pipeline(createReadStream(file), response).catch(() => response.destroy());
-        } finally {
-          rmSync(file, { force: true });
-        }
+        const bundle = await background.packBundle(trial.id);
+        response.attachment(`${trial.id}.ordeal`).type('application/octet-stream').end(bundle);
         return null;
       },
     }),

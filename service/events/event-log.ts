@@ -5,6 +5,8 @@
 
 import type { Database } from 'better-sqlite3';
 import type { Json } from '../../history/operation.ts';
+import { isDiskFullError } from '../../history/store/store-error.ts';
+import { runWrite } from '../queue/service-database.ts';
 
 export const EVENT_KINDS = ['queued', 'began', 'trial', 'progress', 'violation', 'ended', 'deleted'] as const;
 export type EventKind = (typeof EVENT_KINDS)[number];
@@ -37,14 +39,25 @@ export class EventLog {
     this.#db = db;
   }
 
+  /** Drops an event that the disk has no room for, because what it reports has happened anyway. */
   append(kind: EventKind, job: number | null, trial: string | null, data: Json): void {
     const at = Date.now();
-    const { lastInsertRowid } = this.#db
-      .prepare('INSERT INTO events (at, kind, job, trial, data) VALUES (?, ?, ?, ?, ?)')
-      .run(at, kind, job, trial, JSON.stringify(data));
-    const id = Number(lastInsertRowid);
-    if (id % TRIM_EVERY === 0) this.#db.prepare('DELETE FROM events WHERE id <= ?').run(id - KEPT_MAX);
-    for (const listener of this.#listeners) listener({ id, at, kind, job, trial, data });
+    try {
+      const { lastInsertRowid } = runWrite(
+        this.#db,
+        'INSERT INTO events (at, kind, job, trial, data) VALUES (?, ?, ?, ?, ?)',
+        at,
+        kind,
+        job,
+        trial,
+        JSON.stringify(data),
+      );
+      const id = Number(lastInsertRowid);
+      for (const listener of this.#listeners) listener({ id, at, kind, job, trial, data });
+      if (id % TRIM_EVERY === 0) runWrite(this.#db, 'DELETE FROM events WHERE id <= ?', id - KEPT_MAX);
+    } catch (error) {
+      if (!isDiskFullError(error)) throw error;
+    }
   }
 
   /** The oldest and newest stored ids; both 0 if the log is empty. */
@@ -64,6 +77,10 @@ export class EventLog {
       )
       .all(id, filter.job ?? null, filter.job ?? null, filter.trial ?? null, filter.trial ?? null, limit);
     return rows.map((row) => ({ ...row, data: JSON.parse(row.data) as Json }));
+  }
+
+  countStarts(job: number): number {
+    return this.#db.prepare("SELECT count(*) FROM events WHERE job = ? AND kind = 'began'").pluck().get(job) as number;
   }
 
   /** The sentence of the violation that a running job has found, if any. */

@@ -43,7 +43,12 @@ export function createPageRouter(trialService: TrialService, assets: Assets, tok
     const id = parseTrialParam(request.params);
     if (!shouldShowReport(trialService, id)) return sendPage(response, await renderTrialPage(trialService, id), assets);
     const bar = renderReportNavigation(trialService, id, response.app.locals.readOnly === true);
-    await sendReport(response, trialService.parts.database.directory, id, html`${bar}${renderCurrentWarnings(response)}`);
+    await sendReport(
+      response,
+      trialService.parts.database.directory,
+      id,
+      html`${bar}${renderCurrentWarnings(response)}`,
+    );
   });
   addPage('/trials/:trial/manage', (request) => renderManagePage(trialService, parseTrialParam(request.params)));
   router.get('/trials/:trial/report', async (request, response) => {

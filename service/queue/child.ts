@@ -5,6 +5,7 @@
 
 import { join } from 'node:path';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
+import { isDiskFullError } from '../../history/store/store-error.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { serveTasks } from '../../runtime/process/serve-tasks.ts';
 import { createSingleTrialOptions, withRunner } from '../../series/runner.ts';
@@ -25,14 +26,16 @@ type EmitEvent = (event: TrialEvent) => void;
 
 // If the service dies, this process exits without a grace period. The service marks unfinished jobs when it restarts.
 serveTasks<JobRequest, TrialEvent, TaskResult>(async (request, signal, emit) => {
-  const database = openResultsDatabase(request.store, 'write');
+  let database: ResultsDatabase | undefined;
   try {
+    database = openResultsDatabase(request.store, 'write');
     return await runTask(request, database, signal, emit);
   } catch (error) {
-    if (!isUserFacing(error)) throw error;
-    return { trial: null, outcome: null, error: error.message, interrupted: false };
+    const lackedRoom = isDiskFullError(error);
+    if (!lackedRoom && !isUserFacing(error)) throw error;
+    return { trial: null, outcome: null, error: (error as Error).message, interrupted: false, lackedRoom };
   } finally {
-    database.close();
+    database?.close();
   }
 }, 0);
 

@@ -1,13 +1,16 @@
 /**
  * Runs the service's job queue: starts waiting jobs as child processes (child.ts), follows their progress, and records
  * their results. It relies only on the children's messages and the databases, so any process can be killed at any time.
- * Trials and history checks wait in separate lanes, each with its own concurrency limit.
+ * Trials and history checks wait in separate lanes, each with its own concurrency limit. While the disk is full, no job
+ * starts.
  */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Json } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
+import { isDiskFull, withReserve } from '../../history/store/disk-space.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
+import { createDiskFullError, StoreError } from '../../history/store/store-error.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { readProcessStartTime } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -20,6 +23,7 @@ import type { Definitions } from '../../trial/spec/definitions.ts';
 import { trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { EventLog } from '../events/event-log.ts';
+import { requireRoom } from '../full-disk.ts';
 import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
 import { removeOtherUploads, removeUpload } from '../work/uploads.ts';
@@ -43,6 +47,9 @@ const CHECK_MS_MAX = 10 * 60_000;
 const HEAP_MB_MAX = { trials: 3072, checks: 1536 } as const;
 const SIMULATED_GRACE_MS = 8000;
 const ERROR_CHARS_MAX = 600;
+const RETRY_MS = 1000;
+/** An upload that never fits on the disk, or that gets the service killed, must not block the queue for ever. */
+const UPLOAD_STARTS_MAX = 5;
 
 type ExitWithoutResult = Exclude<TaskEnd<TaskResult>, { result: TaskResult }>;
 
@@ -57,6 +64,8 @@ interface RunningJob {
 export class JobRunner {
   readonly #parts: JobRunnerParts;
   readonly #running = new Map<number, RunningJob>();
+  /** Steps that wait for room on the disk. */
+  readonly #postponed = new Set<() => void>();
   #isStopping = false;
   #onIdle: (() => void) | null = null;
 
@@ -67,21 +76,25 @@ export class JobRunner {
   /** Cleans up jobs that the previous service left running, then starts the queue. */
   start(): void {
     const { jobs } = this.#parts;
-    for (const job of jobs.listByState('running')) this.#recoverOrphanedJob(job);
-    const queuedUploads = jobs.listByState('waiting').flatMap(({ task }) => ('upload' in task ? [task.upload] : []));
-    removeOtherUploads(this.#parts.database.directory, new Set(queuedUploads));
-    this.#startWaitingJobs();
+    const orphans = jobs.listByState('running');
+    const uploads = [...orphans, ...jobs.listByState('waiting')].flatMap(({ task }) =>
+      'upload' in task ? [task.upload] : [],
+    );
+    removeOtherUploads(this.#parts.database.directory, new Set(uploads));
+    for (const job of orphans) this.#runOrPostpone(() => this.#recoverOrphanedJob(job));
+    this.#runOrPostpone(this.#startWaitingJobs);
   }
 
-  /** Throws Problem 503 if the queue is full or the service is about to stop. */
+  /** Throws Problem 503 if the queue or the disk is full, or the service is about to stop. */
   add(task: Task): Job {
     const { jobs, events } = this.#parts;
     if (this.#isStopping)
       throw new Problem(503, 'stopping', 'the service is stopping: try again later', { retryAfter: 10 });
     this.requireCapacity(laneOf(task));
+    requireRoom(this.#parts.database.directory);
     const job = jobs.add(task, Date.now());
     events.append('queued', job.number, job.trial, { kind: task.kind });
-    setImmediate(() => this.#startWaitingJobs());
+    setImmediate(() => this.#runOrPostpone(this.#startWaitingJobs));
     return job;
   }
 
@@ -124,7 +137,22 @@ export class JobRunner {
     await idle;
   }
 
-  #startWaitingJobs(): void {
+  /** Repeats a step until the databases take its writes. If the service stops first, its next start recovers the job. */
+  #runOrPostpone(step: () => void): void {
+    try {
+      step();
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      if (this.#postponed.has(step)) return;
+      this.#postponed.add(step);
+      setTimeout(() => {
+        this.#postponed.delete(step);
+        if (!this.#isStopping) for (const next of [step, this.#startWaitingJobs]) this.#runOrPostpone(next);
+      }, RETRY_MS).unref();
+    }
+  }
+
+  readonly #startWaitingJobs = (): void => {
     if (this.#isStopping) return;
     const { jobs, limits } = this.#parts;
     const concurrency = { trials: limits.trialsAtOnce, checks: 1 };
@@ -132,11 +160,12 @@ export class JobRunner {
       const freeSlots = concurrency[lane] - jobs.count('running', lane);
       for (const job of jobs.listByState('waiting', lane).slice(0, Math.max(0, freeSlots))) this.#startJob(job);
     }
-  }
+  };
 
   #startJob(job: Job): void {
     const { jobs, events, database, definitions } = this.#parts;
     const { number, task } = job;
+    if (isDiskFull(database.directory)) throw createDiskFullError(database.file);
     // Children must not inherit the token, or debugger and coverage options.
     const { ORDEAL_TOKEN: _token, NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...env } = process.env;
     const child: RunningJob['child'] = new TaskProcess('service-job.mjs', {
@@ -144,12 +173,17 @@ export class JobRunner {
       env: { ...env, ORDEAL_SERVICE_PID: String(process.pid) },
     });
     const running: RunningJob = { child, stopReason: null, graceMs: computeGraceMs(task) };
+    try {
+      jobs.markRunning(
+        number,
+        { pid: child.pid ?? 0, born: child.pid === undefined ? null : readProcessStartTime(child.pid) },
+        Date.now(),
+      );
+    } catch (error) {
+      void child.close();
+      throw error;
+    }
     this.#running.set(number, running);
-    jobs.markRunning(
-      number,
-      { pid: child.pid ?? 0, born: child.pid === undefined ? null : readProcessStartTime(child.pid) },
-      Date.now(),
-    );
     events.append('began', number, job.trial, { kind: task.kind });
     const request = { store: database.directory, jobTag: formatJobTag(job), task, files: definitions.files };
     void child
@@ -160,10 +194,15 @@ export class JobRunner {
   #onChildEvent(number: number, event: TrialEvent): void {
     const { jobs, events } = this.#parts;
     if ('began' in event) {
-      jobs.setTrial(number, event.began);
+      this.#runOrPostpone(() => jobs.setTrial(number, event.began));
       events.append('trial', number, event.began, {});
     } else if ('progress' in event) {
-      jobs.setProgress(number, event.progress);
+      try {
+        jobs.setProgress(number, event.progress);
+      } catch (error) {
+        // The next progress replaces this one.
+        if (!(error instanceof StoreError)) throw error;
+      }
       events.append('progress', number, jobs.get(number)?.trial ?? null, event.progress as unknown as Json);
     } else if ('violation' in event) {
       const { at, key } = event.violation;
@@ -174,8 +213,15 @@ export class JobRunner {
     }
   }
 
-  #onChildExit(number: number, { stopReason }: RunningJob, end: TaskEnd<TaskResult>): void {
+  #onChildExit(number: number, running: RunningJob, end: TaskEnd<TaskResult>): void {
     this.#running.delete(number);
+    this.#runOrPostpone(() => this.#recordExit(number, running, end));
+    if (this.#running.size === 0) this.#onIdle?.();
+    this.#runOrPostpone(this.#startWaitingJobs);
+  }
+
+  #recordExit(number: number, { stopReason }: RunningJob, end: TaskEnd<TaskResult>): void {
+    if (wasCutShort(end, stopReason) && this.#requeueUpload(number)) return;
     const { result } = end;
     if (result?.trial) this.#parts.jobs.setTrial(number, result.trial);
     if (result === undefined) {
@@ -187,30 +233,51 @@ export class JobRunner {
     } else if (stopReason !== null && (result.interrupted || result.outcome === null))
       this.#endJob(number, stopReason, result.outcome, result.error);
     else this.#endJob(number, result.outcome === null ? 'failed' : 'done', result.outcome, result.error);
-    if (this.#running.size === 0) this.#onIdle?.();
-    this.#startWaitingJobs();
+  }
+
+  /**
+   * Lets an upload whose job was cut short wait again, without the part of it that was stored. Returns false if the job
+   * must end instead.
+   */
+  #requeueUpload(number: number): boolean {
+    const { jobs, events, listing } = this.#parts;
+    const job = jobs.get(number);
+    if (job === null || !('upload' in job.task)) return false;
+    const trial = listing.findTrialOfJob(formatJobTag(job), job.queuedAt);
+    if (trial !== null && listing.findTrial(trial)?.state === 'finished') {
+      jobs.setTrial(number, trial);
+      return false;
+    }
+    if (trial !== null) this.#writeResults((database) => database.deleteTrials([trial]));
+    if (events.countStarts(number) >= UPLOAD_STARTS_MAX) return false;
+    jobs.markWaiting(number);
+    events.append('queued', number, null, { kind: job.task.kind });
+    return true;
+  }
+
+  /** The service's own connection only reads. */
+  #writeResults(work: (database: ResultsDatabase) => void): void {
+    const { directory } = this.#parts.database;
+    withReserve(directory, () => {
+      const writable = openResultsDatabase(directory, 'write');
+      try {
+        work(writable);
+      } finally {
+        writable.close();
+      }
+    });
   }
 
   /**
    * Gives a trial on real processes the outcome "broken" (it could not run), after the job's process crashed or hung.
    */
   #markTrialBroken(number: number, { exitReason, stderrTail, wasKilled }: ExitWithoutResult): void {
-    const { jobs, database } = this.#parts;
-    const { task, trial = null } = jobs.get(number) ?? {};
+    const { task, trial = null } = this.#parts.jobs.get(number) ?? {};
     if (trial === null || task?.kind !== 'trial' || traitsOf(task.spec).isDeterministic) return;
     const hung = because('item-hung', { why: 'its time was over' });
+    const reason = wasKilled ? hung : explainProcessExit(exitReason, stderrTail.slice(-ERROR_CHARS_MAX));
     try {
-      // The service's own connection only reads.
-      const writable = openResultsDatabase(database.directory, 'write');
-      try {
-        endAsBroken(
-          writable,
-          trial,
-          wasKilled ? hung : explainProcessExit(exitReason, stderrTail.slice(-ERROR_CHARS_MAX)),
-        );
-      } finally {
-        writable.close();
-      }
+      this.#writeResults((database) => endAsBroken(database, trial, reason));
     } catch {
       // The job is then recorded as failed, with the exit reason of its process.
     }
@@ -236,6 +303,7 @@ export class JobRunner {
     const process = jobs.processOf(job.number);
     // Its pid may have been reused, so compare its start time (`born`) too.
     if (process?.born != null && readProcessStartTime(process.pid) === process.born) killGroup(process.pid);
+    if (this.#requeueUpload(job.number)) return;
     const trial = job.trial ?? listing.findTrialOfJob(formatJobTag(job), job.beganAt ?? job.queuedAt);
     if (trial !== null && job.trial === null) jobs.setTrial(job.number, trial);
     const outcome = this.#readStoredOutcome(job.number);
@@ -253,6 +321,13 @@ export class JobRunner {
     const line = this.#parts.listing.findTrial(job.trial);
     return line?.state === 'finished' ? line.outcome : null;
   }
+}
+
+/** Whether a job ended for a reason outside it: a full disk, the service's shutdown, or somebody else's signal. */
+function wasCutShort(end: TaskEnd<TaskResult>, stopReason: RunningJob['stopReason']): boolean {
+  if (stopReason === 'cancelled') return false;
+  if (end.result !== undefined) return end.result.lackedRoom === true;
+  return stopReason === 'interrupted' || (!end.wasKilled && /^signal SIG(KILL|TERM|INT)$/.test(end.exitReason));
 }
 
 /**

@@ -3,6 +3,7 @@
 import type { Database } from 'better-sqlite3';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { TrialProgress } from '../../trial/phases/driver.ts';
+import { runWrite } from './service-database.ts';
 import { type Lane, laneOf, type Task } from './tasks.ts';
 
 /**
@@ -47,12 +48,21 @@ export class JobTable {
 
   add(task: Task, queuedAt: number): Job {
     const trial = task.kind === 'judge' ? task.trial : null;
-    const { lastInsertRowid } = this.#db
-      .prepare("INSERT INTO jobs (lane, state, task, trial, queued_at) VALUES (?, 'waiting', ?, ?, ?)")
-      .run(laneOf(task), JSON.stringify(task), trial, queuedAt);
-    this.#db
-      .prepare("DELETE FROM jobs WHERE number <= ? AND state NOT IN ('waiting', 'running')")
-      .run(Number(lastInsertRowid) - KEPT_MAX);
+    // The insert comes last, so that no job is queued if this method throws.
+    runWrite(
+      this.#db,
+      `DELETE FROM jobs WHERE state NOT IN ('waiting', 'running')
+       AND number <= (SELECT seq + 1 - ? FROM sqlite_sequence WHERE name = 'jobs')`,
+      KEPT_MAX,
+    );
+    const { lastInsertRowid } = runWrite(
+      this.#db,
+      "INSERT INTO jobs (lane, state, task, trial, queued_at) VALUES (?, 'waiting', ?, ?, ?)",
+      laneOf(task),
+      JSON.stringify(task),
+      trial,
+      queuedAt,
+    );
     return this.get(Number(lastInsertRowid)) as Job;
   }
 
@@ -93,25 +103,40 @@ export class JobTable {
   }
 
   markRunning(number: number, process: JobProcess, at: number): void {
-    this.#db
-      .prepare("UPDATE jobs SET state = 'running', began_at = ?, pid = ?, born = ? WHERE number = ?")
-      .run(at, process.pid, process.born, number);
+    runWrite(
+      this.#db,
+      "UPDATE jobs SET state = 'running', began_at = ?, pid = ?, born = ? WHERE number = ?",
+      at,
+      process.pid,
+      process.born,
+      number,
+    );
+  }
+
+  markWaiting(number: number): void {
+    const sql =
+      "UPDATE jobs SET state = 'waiting', trial = NULL, began_at = NULL, pid = NULL, born = NULL WHERE number = ?";
+    runWrite(this.#db, sql, number);
   }
 
   setTrial(number: number, trial: string): void {
-    this.#db.prepare('UPDATE jobs SET trial = ? WHERE number = ?').run(trial, number);
+    runWrite(this.#db, 'UPDATE jobs SET trial = ? WHERE number = ?', trial, number);
   }
 
   setProgress(number: number, progress: TrialProgress): void {
-    this.#db.prepare('UPDATE jobs SET progress = ? WHERE number = ?').run(JSON.stringify(progress), number);
+    runWrite(this.#db, 'UPDATE jobs SET progress = ? WHERE number = ?', JSON.stringify(progress), number);
   }
 
   markEnded(number: number, state: JobState, outcome: TrialOutcome | null, error: string | null, at: number): void {
-    this.#db
-      .prepare(
-        'UPDATE jobs SET state = ?, outcome = ?, error = ?, ended_at = ?, pid = NULL, born = NULL WHERE number = ?',
-      )
-      .run(state, outcome, error, at, number);
+    runWrite(
+      this.#db,
+      'UPDATE jobs SET state = ?, outcome = ?, error = ?, ended_at = ?, pid = NULL, born = NULL WHERE number = ?',
+      state,
+      outcome,
+      error,
+      at,
+      number,
+    );
   }
 
   processOf(number: number): JobProcess | null {

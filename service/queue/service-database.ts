@@ -3,10 +3,12 @@
  * never waits for a trial's writes, and the results are complete without it.
  */
 
-import { join } from 'node:path';
-import type { Database } from 'better-sqlite3';
+import { dirname, join } from 'node:path';
+import type { Database, RunResult } from 'better-sqlite3';
+import { withReserve } from '../../history/store/disk-space.ts';
 import { openSqlite } from '../../history/store/sqlite.ts';
-import { asStoreError, StoreError } from '../../history/store/store-error.ts';
+import { asStoreError, isDiskFullError, StoreError } from '../../history/store/store-error.ts';
+import { checkpointWal, limitWal } from '../../history/store/write-ahead-log.ts';
 import { identifyThisProcess, mayBeAlive } from '../../history/store/writer-identity.ts';
 
 export const SERVICE_FILE = 'service.sqlite';
@@ -40,6 +42,7 @@ export function openServiceDatabase(directory: string): Database {
     db = openSqlite(file, { timeout: BUSY_TIMEOUT_MS });
     db.pragma('journal_mode = WAL');
     db.pragma('synchronous = NORMAL');
+    limitWal(db);
     const opened = db;
     opened
       .transaction(() => {
@@ -56,6 +59,26 @@ export function openServiceDatabase(directory: string): Database {
   } catch (error) {
     db?.close();
     throw asStoreError(error, file);
+  }
+}
+
+/** Runs a statement that changes rows, on a full disk with the reserve. Throws StoreError if even that is not enough. */
+export function runWrite(db: Database, sql: string, ...values: unknown[]): RunResult {
+  const run = (): RunResult => {
+    try {
+      return db.prepare(sql).run(...values);
+    } catch (error) {
+      throw asStoreError(error, db.name);
+    }
+  };
+  try {
+    return run();
+  } catch (error) {
+    if (!isDiskFullError(error)) throw error;
+    return withReserve(dirname(db.name), () => {
+      checkpointWal(db, 'RESTART');
+      return run();
+    });
   }
 }
 

@@ -56,4 +56,6 @@ export interface TaskResult {
   readonly outcome: TrialOutcome | null;
   readonly error: string | null;
   readonly interrupted: boolean;
+  /** The `error` is a lack of disk space. */
+  readonly lackedRoom?: boolean;
 }

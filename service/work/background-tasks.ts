@@ -3,9 +3,11 @@
  * background-thread.ts calls them by their exported names. Each opens its own connection to the results folder `store`.
  */
 
-import { writeBundle } from '../../history/bundle/bundle.ts';
+import { packBundle } from '../../history/bundle/bundle.ts';
+import { withReserve } from '../../history/store/disk-space.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
+import { StoreError } from '../../history/store/store-error.ts';
 import { type ChartSeries, computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import type { HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
 import { type PrunePlan, type PruneRule, planPrune } from '../../series/prune.ts';
@@ -13,22 +15,27 @@ import { asVerdict } from '../../trial/stored.ts';
 import { describeStoredVerdict } from './describe-verdict.ts';
 
 function withDatabase<T>(directory: string, mode: 'read' | 'write', work: (database: ResultsDatabase) => T): T {
-  const database = openResultsDatabase(directory, mode);
+  let database: ResultsDatabase | undefined;
   try {
+    database = openResultsDatabase(directory, mode);
     return work(database);
+  } catch (error) {
+    // Between threads, an error keeps only its message, stack and cause.
+    if (error instanceof StoreError) error.cause = { storeErrorCode: error.code };
+    throw error;
   } finally {
-    database.close();
+    database?.close();
   }
 }
 
-/** Writes a trial as a bundle to `file`. Throws StoreError. */
-export function packBundle({ store, trial, file }: { store: string; trial: string; file: string }): number {
-  return withDatabase(store, 'read', (database) => writeBundle(database, trial, file));
+/** The bytes of a trial's bundle. Throws StoreError. */
+export function packTrial({ store, trial }: { store: string; trial: string }): Uint8Array {
+  return withDatabase(store, 'read', (database) => packBundle(database, trial));
 }
 
 /** Deletes trials with their reports and node files. Returns the names of those that still existed. */
 export function deleteTrials({ store, trials }: { store: string; trials: readonly string[] }): string[] {
-  return withDatabase(store, 'write', (database) => discardTrials(database, trials));
+  return withReserve(store, () => withDatabase(store, 'write', (database) => discardTrials(database, trials)));
 }
 
 export function findOldTrials({ store, rule }: { store: string; rule: PruneRule }): PrunePlan {

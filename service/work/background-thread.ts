@@ -43,8 +43,8 @@ export class BackgroundTasks {
     }).on('error', ignoreLateReplies);
   }
 
-  async packBundle(trial: string, file: string): Promise<void> {
-    await this.#run('packBundle', { trial, file });
+  async packBundle(trial: string): Promise<Uint8Array> {
+    return (await this.#run('packTrial', { trial })) as Uint8Array;
   }
 
   /** Returns the names of the trials that still existed. */
@@ -102,8 +102,9 @@ export class BackgroundTasks {
 
 /** Restores the StoreError class, which is lost between threads. */
 function restoreStoreError(error: unknown): unknown {
-  if (!(error instanceof Error) || error.name !== 'StoreError' || !('code' in error)) return error;
-  return new StoreError(error.code as StoreError['code'], error.message);
+  if (!(error instanceof Error)) return error;
+  const { storeErrorCode } = (error.cause ?? {}) as { storeErrorCode?: StoreError['code'] };
+  return storeErrorCode === undefined ? error : new StoreError(storeErrorCode, error.message);
 }
 
 async function getOrCompute<T>(cache: Map<string, T>, key: string, compute: () => Promise<T>): Promise<T> {

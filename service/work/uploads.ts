@@ -3,10 +3,11 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { createWriteStream, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { pipeline } from 'node:stream/promises';
+import { requireRoom } from '../full-disk.ts';
 import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
 
@@ -14,8 +15,8 @@ import { Problem } from '../problem.ts';
 export const UPLOADS_FOLDER = 'uploads';
 
 /**
- * Streams a request body to a new file, and returns its name. If the body is too large, deletes the file and throws
- * Problem 413.
+ * Streams a request body to a new file, and returns its name. If the body is too large or the disk is full, deletes
+ * the file and throws.
  */
 export async function receiveUpload(
   directory: string,
@@ -24,7 +25,6 @@ export async function receiveUpload(
   limits: ServiceLimits,
 ): Promise<string> {
   const folder = join(directory, UPLOADS_FOLDER);
-  mkdirSync(folder, { recursive: true });
   const allowedBytes = Math.min(limits.uploadBytesMax, limits.waitingBytesMax - sumFileBytes(folder));
   if (allowedBytes <= 0)
     throw new Problem(503, 'uploads-full', 'too many uploads are waiting to be read', { retryAfter: 30 });
@@ -32,26 +32,28 @@ export async function receiveUpload(
   const name = randomBytes(16).toString('hex');
   const path = join(folder, name);
   let bytes = 0;
+  const append = async (chunk: Buffer): Promise<void> => {
+    // An upload that will not fit must not take the room of running trials first.
+    requireRoom(directory, chunk.length + (announcedBytes ?? bytes) - bytes);
+    mkdirSync(folder, { recursive: true });
+    await appendFile(path, chunk, { mode: 0o600 });
+  };
+  let writeError: unknown;
   try {
-    await pipeline(
-      body,
-      async function* limitSize(source: AsyncIterable<Buffer>) {
-        for await (const chunk of source) {
-          bytes += chunk.length;
-          if (bytes > allowedBytes) throw createTooLargeProblem(allowedBytes);
-          yield chunk;
-        }
-      },
-      createWriteStream(path, { flags: 'wx', mode: 0o600 }),
-    );
+    for await (const chunk of body) {
+      bytes += chunk.length;
+      if (bytes > allowedBytes) throw createTooLargeProblem(allowedBytes);
+      // Read on after an error: a client or proxy that is still sending would see a broken connection, not the answer.
+      writeError ??= await append(chunk).catch((error: unknown) => error);
+    }
   } catch (error) {
     rmSync(path, { force: true });
     if (error instanceof Problem) throw error;
     throw new Problem(400, 'upload-broken-off', 'the upload was incomplete: send it again');
   }
-  if (bytes > 0) return name;
+  if (bytes > 0 && writeError === undefined) return name;
   rmSync(path, { force: true });
-  throw new Problem(400, 'empty-upload', 'the body is empty: send the file as the body of the request');
+  throw writeError ?? new Problem(400, 'empty-upload', 'the body is empty: send the file as the body of the request');
 }
 
 export function removeUpload(directory: string, name: string): void {

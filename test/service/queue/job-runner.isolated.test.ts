@@ -205,6 +205,47 @@ describe('the queue', () => {
     expect(() => service.requeueJob(1)).toThrow('upload it again');
   });
 
+  it.each([
+    { what: 'is killed', end: { ...DEATH, exitReason: 'signal SIGKILL' }, starts: 5 },
+    { what: 'lacks room', end: { result: { ...result(null).result, lackedRoom: true } }, starts: 5 },
+    { what: 'crashes', end: DEATH, starts: 1 },
+  ])('starts an upload whose process $what $starts times', async ({ end, starts }) => {
+    const { runner, jobs } = openQueue();
+    runner.add({ kind: 'import', upload: 'file', name: 'mine' });
+    await nextTurn();
+    for (const child of children) {
+      child.end(end);
+      await nextTurn();
+    }
+    expect({ starts: children.length, state: jobs.get(1)?.state }).toEqual({ starts, state: 'failed' });
+  });
+
+  it('checks an upload again after a kill, without the part that was stored', async () => {
+    const { runner, jobs, store, limits } = openQueue();
+    const upload = await receiveUpload(store.directory, Readable.from(['abc']), null, limits);
+    jobs.add({ kind: 'check', upload, name: 'mine', model: 'auto', format: 'auto' }, 5);
+    jobs.markRunning(1, { pid: 0, born: null }, 6);
+    store.createTrial(newTrial({ provenance: { job: '1@5' } }));
+    runner.start();
+    expect({ starts: children.length, trials: store.listTrials() }).toEqual({ starts: 1, trials: [] });
+    expect(readdirSync(join(store.directory, UPLOADS_FOLDER))).toEqual([upload]);
+  });
+
+  it("records a job's end once its database takes writes again, and then goes on", async () => {
+    const { runner, jobs, db } = openQueue();
+    for (const task of [REAL, REAL]) runner.add(task);
+    await nextTurn();
+    vi.useFakeTimers({ toFake: ['setTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    db.pragma('query_only = ON');
+    children[0]?.end(result('pass'));
+    await vi.advanceTimersByTimeAsync(5000);
+    expect(jobs.get(1)?.state).toBe('running');
+    db.pragma('query_only = OFF');
+    await vi.advanceTimersByTimeAsync(1000);
+    expect([jobs.get(1), jobs.get(2)]).toMatchObject([{ state: 'done', outcome: 'pass' }, { state: 'running' }]);
+  });
+
   it('forgets old events and old finished jobs, but no waiting one', () => {
     const { jobs, events, db } = openQueue();
     jobs.add(JUDGE, 0);

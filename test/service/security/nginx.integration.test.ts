@@ -38,7 +38,9 @@ async function startNginx(upstream: string) {
   execFileSync('openssl', `req -x509 ${key} -subj /CN=${NAME} -out ordeal.crt`.split(' '), { cwd, stdio: 'pipe' });
   const port = await findFreePort();
   writeFileSync(join(cwd, 'nginx.conf'), buildConfiguration(port, upstream));
-  const nginx = spawn(findProgram('nginx')!, ['-p', cwd, '-c', 'nginx.conf', '-e', 'stderr'], { stdio: ['ignore', 2, 2] });
+  const nginx = spawn(findProgram('nginx')!, ['-p', cwd, '-c', 'nginx.conf', '-e', 'stderr'], {
+    stdio: ['ignore', 2, 2],
+  });
   const exited = once(nginx, 'exit');
   onTestFinished(async () => {
     nginx.kill('SIGKILL');
@@ -49,7 +51,9 @@ async function startNginx(upstream: string) {
     new Promise<IncomingMessage>((resolve, reject) => {
       const headers = { host: `${NAME}:${port}`, origin: `https://${NAME}:${port}`, ...extraHeaders };
       const method = body === undefined ? 'GET' : 'POST';
-      request({ ...connection, path, method, headers }, resolve).on('error', reject).end(body);
+      request({ ...connection, path, method, headers }, resolve)
+        .on('error', reject)
+        .end(body);
     });
   await until(() => {
     expect(nginx.exitCode).toBeNull();
@@ -64,7 +68,11 @@ it.skipIf(lacks('linux', 'nginx', 'openssl'))('login, upload and live progress w
   const ask = await startNginx(service.url);
   expect((await ask('/trials')).statusCode).toBe(401);
 
-  const login = await ask('/login', { 'content-type': 'application/x-www-form-urlencoded' }, `token=${TOKEN}&to=/trials`);
+  const login = await ask(
+    '/login',
+    { 'content-type': 'application/x-www-form-urlencoded' },
+    `token=${TOKEN}&to=/trials`,
+  );
   expect(login.headers).toMatchObject({ location: '/trials', 'set-cookie': [expect.stringContaining('Secure')] });
   const cookie = login.headers['set-cookie']?.[0]?.split(';')[0];
   expect((await ask('/trials', { cookie })).statusCode).toBe(200);

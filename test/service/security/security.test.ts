@@ -1,14 +1,14 @@
-import { openResultsDatabase } from '../../../history/store/results-database.ts';
-import { addTrial } from '../stored-trials.ts';
-import { scratchDirectory } from '../../history/scratch.ts';
 import { rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { acceptSpec } from '../../../service/accept-spec.ts';
 import { isAllowedHost, isLoopback } from '../../../service/security/loopback.ts';
 import { Token } from '../../../service/security/token.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
 import { createScratchFolder, QUICK_SPEC, type RunningService, runService, stopAndRemove } from '../running.ts';
+import { addTrial } from '../stored-trials.ts';
 
 const TOKEN = 'a-token-of-more-than-sixteen';
 const BADGE = '/api/v1/badge.svg';
