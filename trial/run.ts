@@ -17,7 +17,7 @@ import type { SystemRun } from '../systems/running-system.ts';
 import { flushOutputFiles } from '../world/processes/supervisor/output-file.ts';
 import { explainNondeterminism } from '../world/simulator/programs/nondeterminism.ts';
 import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
-import { watchDisk } from './disk-watch.ts';
+import { distrustFailuresWithoutSpace, watchDisk } from './disk-watch.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { selectIoEvents } from './io/select.ts';
 import { withPlainValues } from './large-values/fallback.ts';
@@ -215,6 +215,7 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
     await flushOutputFiles();
     await recorder.close().catch(onError);
   }
+  distrustFailuresWithoutSpace(trialRun);
   options.onStopped?.();
   const operations = memory?.recording().operations ?? [...store.readOperations(id)];
   const verdict = paths.rewriteData(await trialRun.conclude(operations, options.signal?.aborted ?? false));

@@ -14,7 +14,6 @@ import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } fro
 import { createBatchWriter, emptyBatch, parseOperationRow, pushOperation, type RecordBatch } from './batch.ts';
 import { deleteTrialRows } from './delete-trial.ts';
 import { makeDirectory } from './directory.ts';
-import { isDiskFull } from './disk-space.ts';
 import { reclaimFreeSpace } from './free-space.ts';
 import { historyDigest } from './history-digest.ts';
 import { type IoRecordRow, packIoRecord, unpackIoRecord } from './io-record.ts';
@@ -38,7 +37,7 @@ import {
 } from './stored-rows.ts';
 import type { NewTrial, TrialEnd, TrialRow } from './stored-trial.ts';
 import { type RecordsInTimeOrder, streamRecordsInTimeOrder } from './time-order.ts';
-import { checkpointWal, limitWal } from './write-ahead-log.ts';
+import { limitWal, truncateOversizedWal } from './write-ahead-log.ts';
 import { identifyThisProcess } from './writer-identity.ts';
 import { createLockYielder } from './yield-lock.ts';
 
@@ -444,8 +443,7 @@ export class ResultsDatabase {
   }
 
   close(): void {
-    // A write that did not fit leaves a large log, which stays as long as another process has the database open.
-    if (this.#db.open && !this.#db.readonly && isDiskFull(this.directory)) checkpointWal(this.#db, 'TRUNCATE');
+    if (this.#db.open && !this.#db.readonly) truncateOversizedWal(this.#db);
     this.#db.close();
   }
 

@@ -6,7 +6,7 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Database } from 'better-sqlite3';
-import { measureDisk } from './disk-space.ts';
+import { measureDisk, measureRoom } from './disk-space.ts';
 import { createDiskFullError } from './store-error.ts';
 
 /** Truncating the log blocks other writers while it waits for readers, so it does not wait long. */
@@ -28,6 +28,12 @@ export function requireRoomForCheckpoint(db: Database): void {
   if (file === undefined) return;
   const growthBytes = readPragma(db, 'page_count') * readPragma(db, 'page_size') - file.size;
   if (2 * growthBytes > measureDisk(dirname(db.name)).freeBytes) throw createDiskFullError(db.name);
+}
+
+/** Even a write that failed leaves a large log, which stays as long as another process has the database open. */
+export function truncateOversizedWal(db: Database): void {
+  const log = statSync(`${db.name}-wal`, { throwIfNoEntry: false });
+  if (log !== undefined && log.size > measureRoom(dirname(db.name))) checkpointWal(db, 'TRUNCATE');
 }
 
 /** Best effort. `RESTART` lets the next writer reuse the log's space; `TRUNCATE` returns it to the file system. */
