@@ -42,7 +42,7 @@ export function listStandings({ parts }: TrialService): Standing[] {
   return [...standings.values()];
 }
 
-/** A run replaces only those that had ended when it began. Of runs that overlap, neither may hide the other's failure. */
+/** A run replaces only those that had ended when it began. Overlapping runs must not hide each other's failures. */
 function selectWorstOverlapping(system: string | null, latest: NightlyRun, runs: readonly NightlyRun[]): Standing {
   const overlaps = (run: NightlyRun): boolean =>
     (run.endedAt ?? 0) > latest.startedAt && systemsOf(run).some((tested) => tested === system);

@@ -8,8 +8,10 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Database } from 'better-sqlite3';
+import type { z } from 'zod';
 import type { IoRecord } from '../io-events.ts';
 import type { Operation } from '../operation.ts';
+import type { reproCountSchema } from '../schemas/trial.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
 import { createBatchWriter, emptyBatch, parseOperationRow, pushOperation, type RecordBatch } from './batch.ts';
 import { deleteTrialRows } from './delete-trial.ts';
@@ -19,7 +21,6 @@ import { historyDigest } from './history-digest.ts';
 import { type IoRecordRow, packIoRecord, unpackIoRecord } from './io-record.ts';
 import { readNearestMessageRows } from './nearest-messages.ts';
 import { isReadOnlyError, openTemporaryCopy } from './read-only-copy.ts';
-import type { ReproCount } from './repro-counts.ts';
 import { createSchema, isEmpty, upgradeSchema, verifySchema } from './schema.ts';
 import { openSqlite } from './sqlite.ts';
 import { asStoreError, createDiskFullError, isDiskFullError, StoreError } from './store-error.ts';
@@ -326,7 +327,7 @@ export class ResultsDatabase {
     );
   }
 
-  addReproCount(id: string, count: ReproCount): void {
+  addReproCount(id: string, count: z.output<typeof reproCountSchema>): void {
     const trial = this.#requireTrialNumber(id);
     const sql = `INSERT INTO repro_counts (trial, position, at, code, oracle, tries, same, other)
                  SELECT :trial, coalesce(max(position) + 1, 0), :at, :commit, :oracle, :tries, :same, :other

@@ -137,7 +137,7 @@ export class JobRunner {
     await idle;
   }
 
-  /** Repeats a step until the databases take its writes. If the service stops first, its next start recovers the job. */
+  /** Repeats a step until the databases take its writes. After a stop, the next start recovers the job. */
   #runOrPostpone(step: () => void): void {
     try {
       step();

@@ -62,7 +62,7 @@ export function openServiceDatabase(directory: string): Database {
   }
 }
 
-/** Runs a statement that changes rows, on a full disk with the reserve. Throws StoreError if even that is not enough. */
+/** Runs a statement that changes rows, on a full disk with the reserve. Throws StoreError if that fails too. */
 export function runWrite(db: Database, sql: string, ...values: unknown[]): RunResult {
   const run = (): RunResult => {
     try {

@@ -16,7 +16,7 @@ const BADGE_PATH = '/api/v1/badge.svg';
 const LOGIN_BYTES_MAX = 1 << 16;
 
 /**
- * What a request's credentials and origin allow; `public` needs no token. Each kind has rate limits of its own: behind a
+ * What a request's credentials and origin allow; `public` needs no token. Each kind has its own rate limits: behind a
  * proxy all visitors have one address, and refused requests must not lock out those who have the token.
  */
 type Access = 'granted' | 'public' | 'token-needed' | 'cross-origin';
