@@ -59,3 +59,10 @@ export const determinize = <S, I, O>(model: Branching<S, I, O>): Model<StateSet<
     ...(provides && { provides }),
   };
 };
+
+/** Describes a state, or the members of a nondeterministic model's set, so that overlapping sets can be merged. */
+export const describeEachState = <S, I, O>(model: Model<S, I, O>, state: S, countMax: number): string[] => {
+  const branching = model[BRANCHING] as Branching<unknown, I, O> | undefined;
+  if (branching === undefined) return [describeState(model, state)];
+  return (state as StateSet<unknown>).states.slice(0, countMax).map((member) => describeState(branching, member));
+};

@@ -3,7 +3,8 @@
  * that operation could have taken effect. Each state comes from a legal order of the real history, not of the core.
  */
 
-import { describeOperation, describeState, type Model, USER_DEFINED, VETTED } from '../model.ts';
+import { describeOperation, type Model, USER_DEFINED, VETTED } from '../model.ts';
+import { describeEachState } from '../nondeterministic.ts';
 import type { CheckOperation } from '../operation.ts';
 import type { Impasse } from '../outcome.ts';
 import { createGeneralSearch } from '../search/general.ts';
@@ -63,8 +64,8 @@ const listStatesDuring = <S, I, O>(
 ): string[] | null => {
   const texts = new Set<string>();
   const note = (state: S): void => {
-    if (texts.size < STATES_MAX && model.step(state, stuck.input, stuck.output) === undefined)
-      texts.add(describeState(model, state));
+    if (texts.size >= STATES_MAX || model.step(state, stuck.input, stuck.output) !== undefined) return;
+    for (const text of describeEachState(model, state, STATES_MAX)) texts.add(text);
   };
   const apply = (state: S, { input, output }: CheckOperation<I, O>): S => model.step(state, input, output)!;
   const earliest = 1 + order.map((operation) => (operation.return ?? stuck.call) < stuck.call).lastIndexOf(true);
@@ -87,5 +88,5 @@ const listStatesDuring = <S, I, O>(
     history.filter(({ id }) => !fixedIds.has(id)).map((operation) => ({ ...operation, input: operation })),
     { stepsMax: REORDER_STEPS },
   );
-  return outcome === 'pass' ? null : [...texts];
+  return outcome === 'pass' ? null : [...texts].slice(0, STATES_MAX);
 };

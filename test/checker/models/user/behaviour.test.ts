@@ -220,6 +220,17 @@ describe('a violation without a small core', () => {
     bump(1),
   ];
 
+  it("lists each of a nondeterministic model's states once", async () => {
+    const model = summing();
+    const step: Model['step'] = (state, operation, result) => {
+      const next = model.step(state as never, operation, result);
+      return next === undefined ? [] : result === undefined ? [state, next] : [next];
+    };
+    const { anomalies } = await judged({ nondeterministic: true, init: () => [model.init()], step }, calls);
+    const states = anomalies[0]?.facts.possibleStates as string[];
+    expect(states.toSorted()).toEqual([0, 1, 2, 3].map((n) => `{"sum":${total + n}}`));
+  });
+
   it('names the culprit and the possible states, with bounded effort', async () => {
     let steps = 0;
     const verdict = await judged(
