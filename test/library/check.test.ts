@@ -157,7 +157,7 @@ describe("a user's own", () => {
     };
     expect((await failureOf(FINE, { ...largest, step })).verdict).toMatchObject({
       outcome: 'broken',
-      reasons: ['step of the model your model threw: a typo'],
+      reasons: [expect.stringContaining('step of the model your model threw: a typo; it got the state')],
     });
   });
 

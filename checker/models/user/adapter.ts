@@ -8,7 +8,7 @@ import { acceptAnyForm, type HistoryModel, partitionByKey } from '../history-mod
 import { isObservedMismatch } from '../mismatch.ts';
 import { UNKNOWN_TRAITS } from '../traits.ts';
 import { buildVerdictFromFindings, type WholeModel } from '../whole/whole-model.ts';
-import { guardUserModel, runUserJudge } from './guarded-calls.ts';
+import { guardUserModel, OPERATION_INDEX, runUserJudge } from './guarded-calls.ts';
 import type { Judge, Model, UserModel } from './user-model.ts';
 
 export function adaptUserModel(
@@ -39,7 +39,10 @@ function adaptStateMachine(name: string, userModel: Model, operations: readonly 
       // A compare-and-set that did not match is recorded as failed, but reaches the model as the result false.
       // Undefined means unknown.
       const output = outcome === 'ok' ? result : isObservedMismatch(operation) ? false : undefined;
-      return { input: { f, key, value: isFinalRead(operation) ? null : value }, output };
+      return {
+        input: { f, key, value: isFinalRead(operation) ? null : value, [OPERATION_INDEX]: operation.index },
+        output,
+      };
     },
   };
 }

@@ -3,6 +3,7 @@
  * and any result that makes no sense, becomes a ModelError, so that a bug in it is not reported as a violation.
  */
 
+import { inspect } from 'node:util';
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
 import { isReadOnly } from '../../../history/operation-names.ts';
 import { guardModel, inspectValue } from '../../porcupine-ts/src/guard-model.ts';
@@ -11,6 +12,10 @@ import { ModelError } from '../history-model.ts';
 import { collectHints } from './hints.ts';
 import { createDefaultStateKey } from './state-key.ts';
 import type { Finding, Judge, Model } from './user-model.ts';
+
+/** Lets an error name the operation. It is a symbol, so that inputs with equal contents stay interchangeable. */
+export const OPERATION_INDEX = Symbol('operation index');
+type IndexedInvocation = Invocation & { readonly [OPERATION_INDEX]?: number };
 
 export function guardUserModel(
   name: string,
@@ -21,10 +26,15 @@ export function guardUserModel(
   const init = wrapErrors(() => userModel.init(), errorPrefixOf('init'));
   const keyOf = createDefaultStateKey(name, init);
   // A step may sort or consume its arguments, and is called with the same operation many times.
-  const step: Model['step'] = wrapErrors(
-    (state, { f, key, value }, result) => userModel.step(state, { f, key, value: deepCopy(value) }, deepCopy(result)),
-    errorPrefixOf('step'),
-  );
+  const step = (state: unknown, input: IndexedInvocation, result: Json | undefined): unknown => {
+    const { f, key, value } = input;
+    try {
+      return userModel.step(state, { f, key, value: deepCopy(value) }, deepCopy(result));
+    } catch (error) {
+      const call = describeStepCall(state, { f, key, value: deepCopy(value) }, deepCopy(result));
+      throw new ModelError(`${errorPrefixOf('step')}${describeThrown(error)}; ${call}`, input[OPERATION_INDEX]);
+    }
+  };
   const hints = collectHints(name, userModel, operations);
   const key = wrapErrors((state: unknown) => userModel.key?.(state) ?? keyOf(state), errorPrefixOf('key'));
   const comparesByEqual = userModel.key === undefined && hints.equal !== undefined;
@@ -81,13 +91,25 @@ function isFinding(finding: Partial<Finding> | null | undefined): boolean {
   );
 }
 
+const describeThrown = (error: unknown): string => (error instanceof Error ? error.message : inspectValue(error));
+
+function describeStepCall(state: unknown, operation: object, result: unknown): string {
+  const format = (value: unknown): string =>
+    inspect(value, { depth: 4, compact: true, breakLength: Infinity, maxArrayLength: 10 }).replace(
+      /^(.{300}).+/s,
+      '$1…',
+    );
+  const meaning = result === undefined ? ', which means that the answer is unknown' : '';
+  return `it got the state ${format(state)}, the operation ${format(operation)} and the result ${format(result)}${meaning}`;
+}
+
 function wrapErrors<Args extends unknown[], Result>(action: (...args: Args) => Result, prefix = ''): typeof action {
   return (...args) => {
     try {
       return action(...args);
     } catch (error) {
       if (error instanceof ModelError) throw error;
-      throw new ModelError(prefix + (error instanceof Error ? error.message : inspectValue(error)));
+      throw new ModelError(prefix + describeThrown(error));
     }
   };
 }
