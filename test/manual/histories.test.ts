@@ -23,3 +23,14 @@ it.each(commands)('ordeal %s prints what the guide shows', async (command, shown
   const { out } = await ordealInProcess(folder, ...command.split(' '));
   for (const line of shown.trim().split('\n')) expect(out).toContain(line.replace(/ …$/, '').trim());
 });
+
+it.each([
+  ['sales.json', 'pass'],
+  ['partial.json', 'violation'],
+  ['events.json', 'pass'],
+])("the starter map for Go's %s needs no edit", async (file, outcome) => {
+  const check = async (...flags: string[]) =>
+    (await ordealInProcess(folder, 'check', '--model', './stock.mjs', ...flags, file)).out;
+  writeFileSync(join(folder, `${file}.mjs`), `${(await check()).split('pass --map map.mjs:')[1]?.match(/.*};/s)}`);
+  expect(await check('--map', `${file}.mjs`)).toMatch(new RegExp(`^${outcome}`));
+});

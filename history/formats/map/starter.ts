@@ -8,6 +8,7 @@ import { isRecord, type Json } from '../../operation.ts';
 import { parseColumns, shortName } from '../dialect/columns.ts';
 import { FIELDS, FieldNames } from '../dialect/field-names.ts';
 import { type ParserOptions, type RecordMap, shortJson } from '../format.ts';
+import { buildPorcupineStarter } from './porcupine-starter.ts';
 
 const RECORDS_MAX = 2000;
 const FIELDS_MAX = 30;
@@ -26,7 +27,9 @@ export async function buildStarterMap(
 ): Promise<string | null> {
   const examples = new Map<string, Json>();
   let count = 0;
+  let forPorcupine: string | null = null;
   const collectExamples: RecordMap = (record) => {
+    if (count === 0) forPorcupine = buildPorcupineStarter(record);
     if (++count > RECORDS_MAX) throw new Error('the sample is complete');
     for (const [name, value] of Object.entries(record))
       if (value !== undefined && ((examples.get(name) ?? null) === null || isRecord(value))) examples.set(name, value);
@@ -34,6 +37,7 @@ export async function buildStarterMap(
   };
   // This always fails, because no record becomes an operation.
   await read({ map: collectExamples, ...(columns !== undefined && { columns }) }).catch(() => {});
+  if (forPorcupine !== null) return forPorcupine;
   if (examples.size === 0) return null;
   const isComplete = count <= RECORDS_MAX && examples.size <= FIELDS_MAX;
   const fieldNames = new FieldNames(parseColumns(columns).columns);
