@@ -6,7 +6,7 @@
 import { basename, join, resolve } from 'node:path';
 import { isBuiltInModel } from '../checker/models/registry.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import { describeLocation } from '../history/formats/file-history.ts';
+import { createLocators, describeLocation } from '../history/formats/file-history.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';
@@ -58,7 +58,13 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
     faults: database.readFaults(id),
     marks,
     ...(source === null ? {} : buildImportFields(source.notes, source.notation)),
-    ...(lines && { placeOf: (index: number) => describeLocation(index, { lineOf: (at) => lines[at] ?? null }) }),
+    ...(lines && {
+      placeOf: (index: number) =>
+        describeLocation(
+          index,
+          createLocators((at) => lines[at] ?? null),
+        ),
+    }),
   };
 }
 

@@ -82,6 +82,7 @@ export async function checkHistory(
   const result = { file, valid, outcome, model, ms: Math.round(performance.now() - startedMs), error: null, verdict };
   const locators = {
     lineOf: history.lineOf,
+    locationOf: history.locationOf ?? history.lineOf,
     fileOf: history.fileOf,
     placeOf,
   };

@@ -39,10 +39,12 @@ export interface CheckedFile {
   readonly notation?: Notation;
   /** What the reader understood of the file, even if it then refused it. */
   readonly reading?: FileReading;
-  /** Where an operation stands in the file: "line 5". */
+  /** Where an operation stands in the file: "line 5", or "record 5" if its line holds several. */
   readonly placeOf?: (index: number) => string | null;
   /** The number of that line. */
   readonly lineOf?: (index: number) => number | null;
+  /** Like `lineOf`, with a fraction that tells the records of one line apart. */
+  readonly locationOf?: (index: number) => number | null;
   /** The file that an operation came from, if several were joined. */
   readonly fileOf?: ((index: number) => string | undefined) | undefined;
 }

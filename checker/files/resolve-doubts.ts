@@ -10,6 +10,7 @@ import { formatColumnsOption } from '../../history/formats/dialect/columns.ts';
 import type { AlternativeReading, Doubt } from '../../history/formats/doubts/doubt.ts';
 import { sanitiseFieldName } from '../../history/formats/doubts/marks.ts';
 import { type ParserOptions, shortJson } from '../../history/formats/format.ts';
+import { formatLocation } from '../../history/formats/location.ts';
 import { buildVerdictReasons } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { buildBrokenResult, type CheckedFile } from './checked-file.ts';
@@ -133,14 +134,14 @@ function listAlternatives(doubts: readonly Doubt[], outcome: TrialOutcome): Alte
 
 function describeDoubt({ field, value, places }: Doubt): string {
   const { line, file } = places[0] ?? {};
-  const place = `line ${line}${file === undefined ? '' : ` of ${file}`}`;
+  const place = formatLocation(line, file);
   const countNote = places.length > 1 ? ` (one of ${places.length} such operations)` : '';
   return `"${field}" is ${value === null ? 'empty' : typeof value === 'object' ? 'filled' : shortJson(value)} for the operation on ${place}${countNote}`;
 }
 
 /** Whether an operation with the doubted field is in an anomaly's core, its minimal violating subhistory. */
-function touchesCore({ places }: Doubt, { verdict, lineOf, fileOf }: CheckedFile): boolean {
+function touchesCore({ places }: Doubt, { verdict, locationOf, fileOf }: CheckedFile): boolean {
   const doubted = new Set(places.map(({ line, file }) => `${line} ${file}`));
-  const isDoubted = (index: number): boolean => doubted.has(`${lineOf?.(index)} ${fileOf?.(index)}`);
+  const isDoubted = (index: number): boolean => doubted.has(`${locationOf?.(index)} ${fileOf?.(index)}`);
   return verdict?.anomalies.some(({ core }) => core.some(isDoubted)) === true;
 }

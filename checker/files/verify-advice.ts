@@ -5,6 +5,7 @@
 
 import type { RawHistory } from '../../history/formats/file-history.ts';
 import { type Advice, HistoryError, type ParserOptions, setAdvice } from '../../history/formats/format.ts';
+import { formatLocation } from '../../history/formats/location.ts';
 import type { CheckedFile } from './checked-file.ts';
 import { mergeFlags, type Reread } from './rereading.ts';
 
@@ -35,9 +36,9 @@ export async function verifyAdvice(
           ? ''
           : ` (not enough: ${result.error.replace(`${result.file}: `, '')})`,
       );
-    else if (result.line !== error.line || result.problem !== error.problem) {
+    else if (result.location !== error.location || result.problem !== error.problem) {
       await verifyAdvice(result, reread, flags, depth + 1);
-      keep(` (not enough: ${result.line === null ? '' : `line ${result.line}: `}${result.what})`);
+      keep(` (not enough: ${result.location === null ? '' : `${formatLocation(result.location)}: `}${result.what})`);
     }
   }
   setAdvice(error, verified);

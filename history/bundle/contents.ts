@@ -7,7 +7,6 @@
 import { dirname } from 'node:path';
 import type { Database } from 'better-sqlite3';
 import { z } from 'zod';
-import { count } from '../schemas/fields.ts';
 import { ioListingSchema } from '../schemas/io-events.ts';
 import { faultSchema, logLineSchema, messageSchema, nodeEventSchema, operationSchema } from '../schemas/records.ts';
 import { reproCountSchema, trialRowSchema } from '../schemas/trial.ts';
@@ -87,7 +86,7 @@ function verifyRecords(db: Database, directory: string, bundle: string): void {
       log_lines: [logLineSchema, () => bundled.readLogLines(id)],
       messages: [messageSchema, () => bundled.readMessages(id)],
       repro_counts: [reproCountSchema, () => readReproCounts(directory, id)],
-      source_lines: [z.array(count.nullable()).nullable(), () => [bundled.readSourceLines(id)]],
+      source_lines: [z.array(z.number().min(0).nullable()).nullable(), () => [bundled.readSourceLines(id)]],
       io_records: [ioRowSchema, () => readRows('io_records')],
     };
     for (const [table, check] of Object.entries(checks)) verifyTable(table, check, bundle);

@@ -10,6 +10,7 @@
 import { hasKeys } from '../formats/dialect/shapes.ts';
 import { joinUnread } from '../formats/doubts/find-doubts.ts';
 import type { RawHistory } from '../formats/file-history.ts';
+import { createLocators, findLocation } from '../formats/file-history.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
 import { type MutableOperation, sortByInvocation } from '../operation.ts';
@@ -87,10 +88,10 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     ],
     notation: { traits, clients: Object.fromEntries(clients.names.entries()), ...(clock && { clock }) },
     fileOf: (index) => sourceOf(index)?.file.path.slice(folder.length),
-    lineOf(index) {
+    ...createLocators((index) => {
       const source = sourceOf(index);
-      return source?.file.lineOf(source.index) ?? null;
-    },
+      return source ? findLocation(source.index, source.file) : null;
+    }),
   };
 }
 

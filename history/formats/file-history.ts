@@ -4,6 +4,7 @@ import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
 import type { UnreadData } from './doubts/find-doubts.ts';
 import { HistoryError } from './format.ts';
+import { formatLocation, type Location, toLine } from './location.ts';
 import type { FileReading } from './read-audit.ts';
 
 export interface ReadHistory {
@@ -17,6 +18,8 @@ export interface ReadHistory {
   readonly notes: readonly string[];
   /** Maps an operation's index to the line on which it begins. */
   readonly lineOf: (index: number) => number | null;
+  /** Like `lineOf`, with a fraction that tells the records of one line apart. */
+  readonly locationOf?: (index: number) => Location | null;
   /** The file that an operation came from, if several were joined. */
   readonly fileOf?: (index: number) => string | undefined;
   /** How the file writes its times and names its clients, so that a report can quote them. */
@@ -40,21 +43,29 @@ export type RawHistory = Omit<ReadHistory, 'initialUnknown'> & {
   readonly unread?: UnreadData | undefined;
 };
 
-/** Where an operation stands: "line 5", or "line 5 of ann.csv". Null if that is not known. */
-export function describeLocation(
-  index: number,
-  { lineOf, fileOf }: Pick<ReadHistory, 'lineOf' | 'fileOf'>,
-): string | null {
-  const line = lineOf(index);
-  const file = fileOf?.(index);
-  return line === null ? null : `line ${line}${file === undefined ? '' : ` of ${file}`}`;
+type Locators = Pick<ReadHistory, 'lineOf' | 'locationOf' | 'fileOf'>;
+
+export const createLocators = (locationOf: (index: number) => Location | null) => ({
+  locationOf,
+  lineOf: (index: number) => toLine(locationOf(index)),
+});
+
+export const findLocation = (index: number, { lineOf, locationOf = lineOf }: Locators) => locationOf(index);
+
+/** Where an operation stands: "line 5", or "record 5 of ann.json". Null if that is not known. */
+export function describeLocation(index: number, history: Locators): string | null {
+  const location = findLocation(index, history);
+  return location === null ? null : formatLocation(location, history.fileOf?.(index));
 }
 
 /** Locates operations that were derived from a history. `sourceOf` maps a derived index to the original one. */
-export const deriveLocations = ({ lineOf, fileOf }: ParsedHistory, sourceOf: (index: number) => number) => ({
-  lineOf: (index: number) => lineOf(sourceOf(index)),
+export const deriveLocations = (
+  { lineOf, locationOf = lineOf, fileOf }: Locators,
+  sourceOf: (index: number) => number,
+) => ({
+  ...createLocators((index) => locationOf(sourceOf(index))),
   ...(fileOf && { fileOf: (index: number) => fileOf(sourceOf(index)) }),
 });
 
-export const createErrorAt = (index: number, { lineOf, fileOf }: ParsedHistory, what: string): HistoryError =>
-  new HistoryError(what, lineOf(index)).in(fileOf?.(index));
+export const createErrorAt = (index: number, history: Locators, what: string): HistoryError =>
+  new HistoryError(what, findLocation(index, history)).in(history.fileOf?.(index));

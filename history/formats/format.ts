@@ -1,5 +1,7 @@
 /** Types that the history readers share: formats, options and HistoryError. */
 
+import { formatLocation, type Location, toLine } from './location.ts';
+
 /** Flags that may make a rejected file readable. `text` names them, and continues the error's sentence. */
 export interface Advice {
   readonly text: string;
@@ -10,15 +12,17 @@ export interface Advice {
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly line: number | null;
+  readonly location: Location | null;
   /** The message without its line and its advice. */
   readonly problem: string;
   /** The message without its line. */
   what: string;
   advice: readonly Advice[] = [];
 
-  constructor(message: string, line: number | null = null) {
-    super(line === null ? message : `line ${line}: ${message}`);
-    this.line = line;
+  constructor(message: string, location: Location | null = null) {
+    super(location === null ? message : `${formatLocation(location)}: ${message}`);
+    this.line = toLine(location);
+    this.location = location;
     this.problem = this.what = message;
   }
 

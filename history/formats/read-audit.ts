@@ -6,6 +6,7 @@
 import type { Dialect } from './dialect/dialect.ts';
 import { FIELDS, type FileColumn, type RecordField } from './dialect/field-names.ts';
 import type { RecordFields } from './dialect/fields.ts';
+import { formatLocation } from './location.ts';
 
 export const OTHER_LINES = 'lines that are not events';
 export const INVOCATIONS_WITHOUT_PROCESS = 'invocations without a process';
@@ -55,7 +56,7 @@ export class ReadAudit {
   /** The note on an assumption, if it was made. */
   formatNote(what: string, counts = this.#assumed, verb = ''): string | undefined {
     const found = counts.get(what);
-    return found && `${what}${verb}: ${found.count}, the first on line ${found.firstLine}`;
+    return found && `${what}${verb}: ${found.count}, the first on ${formatLocation(found.firstLine)}`;
   }
 
   noteColumns(fields: RecordFields): void {
@@ -76,7 +77,11 @@ export class ReadAudit {
     const fields: { [field: string]: string[] } = {};
     for (const { slot, name } of this.#usedColumns.values())
       fields[`${FIELDS[slot]}`] = [...(fields[`${FIELDS[slot]}`] ?? []), name];
-    const ignored = [...this.ignored].map(([what, counted]) => ({ what, ...counted }));
+    const ignored = [...this.ignored].map(([what, { count, firstLine }]) => ({
+      what,
+      count,
+      firstLine: Math.floor(firstLine),
+    }));
     const { clientHint, used } = this;
     return { ...dialect, fields, ignoredFields: this.#listIgnoredFields(), clientHint, used, ignored };
   }

@@ -47,7 +47,7 @@ export async function importHistory(
     requireOperationLimit(name, run.operations.length);
     return run;
   };
-  const { verdict, error, operations, format, notes, notation, lineOf } = await checkRun(
+  const { verdict, error, operations, format, notes, notation, locationOf } = await checkRun(
     path,
     read,
     options,
@@ -75,7 +75,7 @@ export async function importHistory(
   database.writeOperations(id, operations);
   database.writeSourceLines(
     id,
-    operations.map(({ index }) => lineOf?.(index) ?? null),
+    operations.map(({ index }) => locationOf?.(index) ?? null),
   );
   saveVerdictAndFinish(database, id, verdict, operations);
   return database.getTrial(id);

@@ -8,6 +8,7 @@
 import { isWrite } from '../../formats/builder/contradictions.ts';
 import { isPair } from '../../formats/dialect/shapes.ts';
 import { createErrorAt, type RawHistory } from '../../formats/file-history.ts';
+import { formatLocation } from '../../formats/location.ts';
 import { isRecord, type Json, type MutableOperation, type Operation } from '../../operation.ts';
 import { collectFunctionNames, isRead, returnsFoundValue } from '../../operation-names.ts';
 
@@ -177,6 +178,8 @@ export function applyConventions(history: RawHistory, mayBeSet: boolean): string
     dialect?.tuples === 'ruled out' &&
     operations.every((operation) => !isWrite(operation) || isPair(operation.value))
   )
-    notes.push(`pairs were not read as [key value] tuples: the operation on line ${dialect.keylessLine} has no key`);
+    notes.push(
+      `pairs were not read as [key value] tuples: the operation on ${formatLocation(dialect.keylessLine)} has no key`,
+    );
   return notes;
 }

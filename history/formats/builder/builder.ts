@@ -18,9 +18,10 @@ import type { RecordKind } from '../dialect/record-kind.ts';
 import { describeShape, extractArgument, hasKeys } from '../dialect/shapes.ts';
 import { bareName, isBlank, isNo, isYes, type ReportedOutcome, standardFunctionName } from '../dialect/vocabulary.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../format.ts';
+import { formatLocation } from '../location.ts';
 import type { ReadAudit } from '../read-audit.ts';
-import { Int32List } from './int32-list.ts';
 import { KeyNames } from './key-names.ts';
+import { NumberList } from './number-list.ts';
 import { isKnownFunction, ReplySignals, SIGNAL } from './replies/signals.ts';
 import { RecordTimes } from './time/record-times.ts';
 
@@ -44,9 +45,9 @@ export abstract class HistoryBuilder {
   readonly times: RecordTimes;
   /** In the order of the file. */
   readonly operations: MutableOperation[] = [];
-  /** The lines of each operation's invocation and completion, by position. */
-  readonly invocationLines = new Int32List();
-  readonly completionLines = new Int32List();
+  /** The locations of each operation's invocation and completion, by position. */
+  readonly invocationLines = new NumberList(Float64Array);
+  readonly completionLines = new NumberList(Float64Array);
   readonly replies = new ReplySignals();
   /** The standard name of each function, by its spelling in the file. */
   readonly functions = new Map<Json, string>();
@@ -190,7 +191,7 @@ export abstract class HistoryBuilder {
       return;
     throw this.fields.createFieldError(
       FIELD.key,
-      `${shortJson(key)}, the key of its invocation on line ${this.invocationLines.at(index)}`,
+      `${shortJson(key)}, the key of its invocation on ${formatLocation(this.invocationLines.at(index))}`,
     );
   }
 
@@ -217,6 +218,9 @@ export abstract class HistoryBuilder {
     const [firstLine, secondLine] = this.operations.flatMap(({ index }, at) =>
       index === duplicate ? this.invocationLines.at(at) : [],
     );
-    throw new HistoryError(`two operations have the index ${duplicate}; the other is on line ${firstLine}`, secondLine);
+    throw new HistoryError(
+      `two operations have the index ${duplicate}; the other is on ${formatLocation(firstLine)}`,
+      secondLine,
+    );
   }
 }

@@ -14,13 +14,14 @@
 
 import { endTimeOf, FINAL_READ, type MutableOperation, sortByInvocation } from '../../operation.ts';
 import { HistoryError } from '../format.ts';
-import { Int32List } from './int32-list.ts';
+import { formatLocation } from '../location.ts';
+import { NumberList } from './number-list.ts';
 
 /**
  * The events in file order, each stored as the position of its operation. An operation's first event is its invocation.
  */
 export class EventOrder {
-  readonly #events = new Int32List();
+  readonly #events = new NumberList();
   #hasTimes: boolean | null = null;
   #firstTime: number | null = null;
   #previousTime = Number.NEGATIVE_INFINITY;
@@ -94,7 +95,7 @@ export class EventOrder {
       }
       return last;
     });
-    return [`times run backwards at line ${this.#firstBackwardsLine}: events are ordered as in the file`];
+    return [`times run backwards at ${formatLocation(this.#firstBackwardsLine)}: events are ordered as in the file`];
   }
 
   /** Whether time runs backwards where one set of clients ends and another begins. */

@@ -24,6 +24,7 @@ import {
   standardFunctionName,
 } from '../dialect/vocabulary.ts';
 import { EXPECTED_EVENT, type HistoryError, shortJson } from '../format.ts';
+import { formatLocation } from '../location.ts';
 import { INVOCATIONS_WITHOUT_PROCESS } from '../read-audit.ts';
 import { type ClientId, HistoryBuilder } from './builder.ts';
 import { requireConsistentResult } from './contradictions.ts';
@@ -178,7 +179,7 @@ export class EventsBuilder extends HistoryBuilder {
     if (keylessLine !== undefined && isRead(name) && isPair(invokedValue) && invokedValue[1] === null)
       throw this.fields
         .error(
-          `${shortJson(invokedValue)} is a [key value] tuple, but the operation on line ${keylessLine} has no key: add it`,
+          `${shortJson(invokedValue)} is a [key value] tuple, but the operation on ${formatLocation(keylessLine)} has no key: add it`,
         )
         .advising(', or pass --no-tuples', { tuples: false });
     if (keyed && key === null)
@@ -214,7 +215,7 @@ export class EventsBuilder extends HistoryBuilder {
       const open = this.#calls.latest[name as string];
       if (open?.f === f && open.position !== IDLE && sameJson(open.invokedValue, invokedValue))
         throw this.fields.error(
-          `process ${clientId} completes what ${shortJson(name)} invoked on line ${this.invocationLines.at(open.position)}`,
+          `process ${clientId} completes what ${shortJson(name)} invoked on ${formatLocation(this.invocationLines.at(open.position))}`,
         );
     }
     const position = this.operations.length;

@@ -8,7 +8,9 @@ import type { MutableOperation, Operation } from '../../operation.ts';
 import { addClientAdvice, addColumnsAdvice } from '../dialect/columns.ts';
 import { isEventDialect } from '../dialect/dialect.ts';
 import { bareName } from '../dialect/vocabulary.ts';
+import { createLocators } from '../file-history.ts';
 import { excerpt, HistoryError } from '../format.ts';
+import { formatLocation } from '../location.ts';
 import type { FileReading } from '../read-audit.ts';
 import type { HistoryBuilder } from './builder.ts';
 import { compareResults } from './contradictions.ts';
@@ -30,7 +32,7 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
   const inNanoseconds = builder.timeless || hasJepsensTime || isFromOrdealOrEtcd;
   const { clock, notes } = builder.times.clock.convertToNanoseconds(operations, inNanoseconds);
   const orderTraits = builder.order(operations, notes);
-  const lineOf = createLineLookup(builder);
+  const locationOf = createLocationLookup(builder);
   const { overlap, reused } = checkProcessesAreSequential(operations);
   if (overlap !== null) {
     const before = operations[overlap.earlier] as Operation;
@@ -39,10 +41,10 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
       clock === undefined ? `${time}` : formatFileTime(Number(time), clock);
     const client = fields.process?.[0] ?? 'process';
     const what = `${client} ${clients[after.process] ?? after.process} invokes ${excerpt(after.f)} at ${formatTime(after.invokedAt)}`;
-    const open = `its ${excerpt(before.f)} of line ${lineOf(before.index)} is open until ${formatTime(before.completedAt)}`;
+    const open = `its ${excerpt(before.f)} of ${formatLocation(locationOf(before.index))} is open until ${formatTime(before.completedAt)}`;
     const error = new HistoryError(
       `${what} while ${open}; expected one operation at a time per ${client}`,
-      lineOf(after.index),
+      locationOf(after.index),
     );
     if (records !== 'operations') throw error;
     addClientAdvice(error, reading.ignoredFields);
@@ -58,7 +60,7 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
     for (const at of withoutClient) audit.assume(NO_CLIENT_NOTE, builder.invocationLines.at(at) as number);
   const problem = anonymous
     ? 'the file names no clients'
-    : `line ${builder.invocationLines.at(withoutClient[0] ?? 0)} names no client`;
+    : `${formatLocation(builder.invocationLines.at(withoutClient[0] ?? 0))} names no client`;
   const missingClientNote = `${problem}; ${clientHint ?? 'name the field of the client with --columns process=…'}`;
   const missingResultNote = audit.formatNote(builder.missingResultNote);
   const traits = {
@@ -68,7 +70,7 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
   };
   const notation = { traits, clients, ...(clock && { clock }), ...(anonymous && { anonymous }) };
   const functions = new Map([...builder.functions].map(([spelled, name]) => [bareName(String(spelled)), name]));
-  return { operations, notes, lineOf, notation, functions };
+  return { operations, notes, ...createLocators(locationOf), notation, functions };
 }
 
 /**
@@ -86,7 +88,7 @@ function numberClients({ operations, unnumbered }: HistoryBuilder): { [process: 
 }
 
 /** An operation's index need not be its position in the file. */
-function createLineLookup({ operations, invocationLines }: HistoryBuilder): (index: number) => number | null {
+function createLocationLookup({ operations, invocationLines }: HistoryBuilder): (index: number) => number | null {
   let positions: ReadonlyMap<number, number> | undefined;
   return (index) => {
     if (operations[index]?.index === index) return invocationLines.at(index) ?? null;

@@ -8,7 +8,7 @@
  */
 
 import type { Json, MutableOperation, Operation } from '../../operation.ts';
-import { Int32List } from './int32-list.ts';
+import { NumberList } from './number-list.ts';
 
 /** If the value is a list, only its first `length` elements belong to the step. */
 export type StepTest = (name: string, key: Json | undefined, value: Json, length: number) => boolean;
@@ -64,7 +64,7 @@ const isInt32 = (value: Json | undefined): value is number => typeof value === '
 
 export class PackedSteps {
   /** For each transaction the number of steps, negative if it has no result, and then two integers for each step. */
-  readonly #numbers = new Int32List();
+  readonly #numbers = new NumberList();
   readonly #keyNumbers = new Map<Json, number>();
   readonly #keys: Json[] = [];
   /** By the number of a key, the longest list that was read. */

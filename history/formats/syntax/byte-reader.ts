@@ -76,7 +76,7 @@ export class ByteReader {
   }
 
   /** -1 at the end of the file. */
-  protected peek(ahead: number): number {
+  peek(ahead: number): number {
     this.requireBuffered(ahead + 1);
     return ahead < this.rest ? (this.bytes[this.position + ahead] as number) : -1;
   }

@@ -9,9 +9,10 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Json } from '../../operation.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import { EXPECTED_EVENT, HistoryError, READ_LIMITS } from '../format.ts';
+import { type Location, locateRecord } from '../location.ts';
 import { OTHER_LINES, type ReadAudit } from '../read-audit.ts';
 import { describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
-import { CLOSE_BRACKET, CLOSE_PAREN, HASH, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN } from './bytes.ts';
+import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, HASH, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, SPACE } from './bytes.ts';
 import { EVENT_TYPE_FIELD, LineParser, PYTHON_OR_GO_MAP } from './lines.ts';
 import { JSON_OBJECT, MapParser } from './maps.ts';
 import { type RecordLayout, type RecordSink, rowLayout } from './record.ts';
@@ -25,6 +26,7 @@ const ROW_AS_VECTOR = /^[[(]\s*(?:"[^"]*"|[\w:-]+)[\s,]+:(?:invoke|ok|fail|info)
 const VECTOR_OF_RECORDS = /^[[(]\s*(?:[[({#;\])]|$)/;
 const TAGGED_COLLECTION = /^#[\w.:/-]+\s*[[{(]/;
 const CHECKER_REPORT = /linearizable prefix was|^analysis invalid/i;
+const RECORD_OPENERS = [OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, HASH];
 const VECTOR_ROW_LAYOUT = rowLayout('EDN');
 
 export class DocumentParser {
@@ -45,6 +47,9 @@ export class DocumentParser {
   #awaitedBytes = 0;
   #bytes = 0;
   #hadMaps = false;
+  /** The last line that holds several records, and how many of them were read. */
+  #sharedLine = 0;
+  #recordsOnLine = 0;
   readonly signs = new SignsOfHistory();
   hadVector = false;
   /** Not empty once a checker's report has begun. */
@@ -139,9 +144,22 @@ export class DocumentParser {
     if (!hasRecords) reader.json = JSON_OBJECT.test(reader.peekText(1000));
     if ((!hasRecords || this.#wrappers.found) && this.#vector === null && this.#wrappers.enter()) return true;
     const layout = this.#layoutOfMap(start, line);
-    if (layout !== null) this.#sink.add(layout, this.#maps.values, line);
+    if (layout !== null) this.#sink.add(layout, this.#maps.values, this.#locateRecord(line));
     this.#hadMaps ||= layout !== null && this.#sink.hasRecords;
     return layout !== null;
+  }
+
+  /** The location of the record that began on `line`, and has just been read. */
+  #locateRecord(line: number): Location {
+    if (line !== this.#sharedLine) {
+      const reader = this.#reader;
+      let ahead = 0;
+      while (reader.peek(ahead) === COMMA || reader.peek(ahead) === SPACE) ahead++;
+      if (reader.line !== line || !RECORD_OPENERS.includes(reader.peek(ahead))) return line;
+      this.#sharedLine = line;
+      this.#recordsOnLine = 0;
+    }
+    return locateRecord(line, ++this.#recordsOnLine);
   }
 
   #layoutOfMap(start: number, line: number): RecordLayout | null {
@@ -157,6 +175,8 @@ export class DocumentParser {
       const name = /^(?:#[^{]*)?\{\s*:?["“”]?([\w:/-]+)/.exec(text)?.[1] ?? '';
       const isField = this.#fields.isMapped || this.#fields.isField(name);
       if (this.#vector === null && !EVENT_TYPE_FIELD.test(text) && !isField) return null;
+      if (thrown.line === this.#sharedLine)
+        throw new HistoryError(thrown.what, locateRecord(line, this.#recordsOnLine + 1));
       // A missing bracket or quote is detected several lines later, so also report the line where the event began.
       if (thrown.line === null || thrown.line <= line) throw thrown;
       throw new HistoryError(`${thrown.what} (in the event that began on line ${line})`, thrown.line);
@@ -171,7 +191,7 @@ export class DocumentParser {
     const reader = this.#reader;
     const ahead = reader.peekText(300);
     if (ROW_AS_VECTOR.test(ahead)) {
-      this.#sink.add(VECTOR_ROW_LAYOUT, reader.value(1) as readonly Json[], line);
+      this.#sink.add(VECTOR_ROW_LAYOUT, reader.value(1) as readonly Json[], this.#locateRecord(line));
       return true;
     }
     if (this.#vector !== null || !VECTOR_OF_RECORDS.test(ahead)) return false;

@@ -4,6 +4,7 @@
  */
 
 import type { Json } from '../../operation.ts';
+import type { Location } from '../location.ts';
 
 export type Syntax = 'EDN' | 'JSON' | 'log' | 'rows' | 'log rows' | 'name=value' | 'table';
 
@@ -22,7 +23,7 @@ export interface RecordSink {
   /** Whether any record so far was a client's event or operation. */
   readonly hasRecords: boolean;
   /** `values` may be overwritten after the call, and may be longer than the layout. */
-  add(layout: RecordLayout, values: RecordValues, line: number): void;
+  add(layout: RecordLayout, values: RecordValues, line: Location): void;
 }
 
 /** Jepsen's rows have no names, but always this order. */

@@ -185,13 +185,13 @@ test('a bundle carries counts, lines and title but no local paths, and is told f
   const id = add({ provenance: { files: [{ ...file, path: '/home/ann/a.ts' }] } }, 'violation');
   const counts = [COUNT, { ...COUNT, at: 2 }];
   for (const count of counts) saveReproCount(store.directory, id, count);
-  store.writeSourceLines(id, [1, null, 3]);
+  store.writeSourceLines(id, [1, null, 3 + 2 ** -26]);
   store.saveAnomaly(id, 'Stale read');
   const copy = readBundle({ name: 'bundle', bytes: packBundle(store, id) }, target.store);
   const { anomaly, provenance } = target.store.getTrial(copy);
   expect({ anomaly, provenance }).toEqual({ anomaly: 'Stale read', provenance: { files: [file] } });
   expect(readReproCounts(target.store.directory, copy)).toEqual(counts);
-  expect(target.store.readSourceLines(copy)).toEqual([1, null, 3]);
+  expect(target.store.readSourceLines(copy)).toEqual([1, null, 3 + 2 ** -26]);
   expect(() => packBundle(store, add())).toThrow('no verdict yet');
 });
 

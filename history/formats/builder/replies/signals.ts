@@ -10,7 +10,7 @@ import { addColumnsAdvice } from '../../dialect/columns.ts';
 import { FIELD } from '../../dialect/field-names.ts';
 import type { RecordFields } from '../../dialect/fields.ts';
 import { isBlank, parseBoolean } from '../../dialect/vocabulary.ts';
-import { Int32List } from '../int32-list.ts';
+import { NumberList } from '../number-list.ts';
 import { readSuccessFlag } from '../outcomes.ts';
 
 /** One bit for each signal. The first six are the fields `ok`, `found` and `swapped` being true or false. */
@@ -41,7 +41,7 @@ const bitFor = (truth: boolean | undefined, yes: number, no: number): number =>
   truth === undefined ? 0 : truth ? yes : no;
 
 export class ReplySignals {
-  readonly #signals = new Int32List();
+  readonly #signals = new NumberList();
   /** By position, the value field of each read whose record also has a result field. */
   readonly valueFields: (Json | undefined)[] = [];
   /** By position, the `found` flag of each update that has one. */
