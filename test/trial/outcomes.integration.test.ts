@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { runTrial } from '../../trial/run.ts';
@@ -14,6 +14,7 @@ import { ordealIn } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { lacks } from '../needs.ts';
 import { addSystem, ownSpec } from '../own-definitions.ts';
+import { saveProcessState } from '../process-state.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-outcomes-'));
 const store = openResultsDatabase(path.join(folder, 'store'), 'write');
@@ -72,6 +73,9 @@ describe.concurrent('a store', () => {
 });
 
 it('a fault that is due before the end still happens if Ordeal stalls past both', async () => {
+  // The trial must end by its timer.
+  onTestFinished(saveProcessState());
+  delete process.env.ORDEAL_TEST_QUOTA;
   const stall = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, USUAL.timeMs);
   const prepare = (): void => {
     setTimeout(stall, USUAL.timeMs - 100);

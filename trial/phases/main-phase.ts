@@ -20,6 +20,7 @@ import { trialTraits } from '../spec/traits.ts';
 import { ClientTurns } from './client-turns.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
+import { watchOperationQuota } from './operation-quota.ts';
 import { Pacing } from './pacing.ts';
 import { RushClock } from './rush.ts';
 import { playScript } from './script-player.ts';
@@ -51,6 +52,7 @@ export class MainPhase {
   readonly #trial: TrialContext;
   #pacing!: Pacing;
   #retries!: FaultRetries;
+  #isBelowQuota!: () => boolean;
   readonly #turns: ClientTurns;
   /** Null unless some fault asks for a rush before it (`rushNs`). */
   readonly #rush: RushClock | null;
@@ -115,6 +117,7 @@ export class MainPhase {
         faults,
       );
       this.#pacing = new Pacing(spec, this.#rush ?? world.clock);
+      this.#isBelowQuota = watchOperationQuota(this.#trial);
       const onTimeUp = (): void => this.#stopAfterOvertime(0);
       // After a stall, Node may fire overdue timers out of order. One more turn lets the faults that were due begin
       // first.
@@ -160,6 +163,7 @@ export class MainPhase {
     const overtimeNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
     const catchesUp =
       this.#isPlayingScript ||
+      this.#isBelowQuota() ||
       system.world.crashPoints?.isAwaitingSite() ||
       (this.nemesis?.hasRequiredFaultsLeft() && overtimeNs < CATCH_UP_MAX_NS);
     if (this.#end === null || (overtimeNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
