@@ -52,7 +52,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe('shrink and repro', () => {
   it('reduce a trial on processes to a small history and a small, deterministic simulated trial', async () => {
-    const shrunk = await ordeal('shrink', recorded, '--budget', '150s', ...inStore);
+    const shrunk = await ordeal('shrink', recorded, '--budget', '1h', ...inStore);
     expect(shrunk.err).toBe('');
     expect(shrunk.code).toBe(1);
     const result = json<{

@@ -55,7 +55,7 @@ for (const [language, program] of [
     const ordeal = inProcessShellIn(root);
     await ordeal(`init --client ${language}`, 0);
     expect(
-      await ordeal('run --faults none --nodes 1 --time 2s --rate 50 --keys 1 --op-timeout 5s --seed 1', 0),
+      await ordeal('run --faults none --nodes 1 --time 1s --rate 100 --keys 1 --op-timeout 5s --seed 1', 0),
     ).toContain('PASS');
     if (language !== 'python') return;
     expect(await ordeal('init', 0)).toContain('tests the system that it describes');

@@ -46,7 +46,7 @@ for (const { kind, target, world = 'processes', bug = '', nodes = 3, files = {},
     const trial = `--world ${world} --nodes ${nodes} --faults none --time 1s${bug}`;
 
     await here(`run --seed 1 --rate 200 ${trial}`, 1);
-    await here(`hunt --no-shrink --threads 1 ${trial}`, 1);
+    await here(`hunt --seeds 100 --no-shrink --threads 1 ${trial}`, 1);
     await here(`nightly --seed-of 2026-11-20${bug}`, 1);
     const [failure] = nightIn(root).items;
     expect(failure?.system).toBe(target.system ?? 'maelstrom');

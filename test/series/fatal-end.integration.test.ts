@@ -28,7 +28,7 @@ it.each([
   ['run', 'process.exit(0)', /process\.exit\(0\) at fatal\.mjs:2:/],
   ['run', 'for (;;);', /fatal\.mjs:2:\d+ loops/],
   ['run', CRASH, /crashed \(signal SIGSEGV\)/],
-  ['hunt --workload register --threads 1', CRASH, /crashed \(signal SIGSEGV\)/],
+  ['hunt --seeds 100 --workload register --threads 1', CRASH, /crashed \(signal SIGSEGV\)/],
 ])('%s stores a trial as broken if its client does %s', async (command, statement, words) => {
   const folder = projectWhoseClientDoes(statement);
   const ended = await ordealIn(folder, ...`${command} --system ./fatal.mjs --faults none`.split(' '));

@@ -30,15 +30,23 @@ const FLAGS = '--system ./late.mjs --world simulator --workload register --fault
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated store whose preflight fails', () => {
   it('ends a hunt before its first seed, with the error', async () => {
-    const { code, out, err } = await ordealInProcess(writeSystem(1e9), 'hunt', ...FLAGS, '--threads', '1');
+    const { code, out, err } = await ordealInProcess(
+      writeSystem(1e9),
+      'hunt',
+      ...FLAGS,
+      '--seeds',
+      '100',
+      '--threads',
+      '1',
+    );
     expect(code).toBe(4);
     expect(err).toMatch(/the preflight is still trying: write.*no such table/);
     expect(out).toMatch(/ 0 seeds.*no such table/s);
-  }, 120_000);
+  });
 
   it('is tested if it begins to serve within the recovery time', async () => {
     const { code, err } = await ordealInProcess(writeSystem(28_000), 'run', ...FLAGS, '--time', '3s', '--seed', '1');
     expect(code).toBe(0);
     expect(err).toContain('no such table');
-  }, 120_000);
+  });
 });

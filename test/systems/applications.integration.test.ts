@@ -24,7 +24,7 @@ it.skipIf(lacks('redis-server', 'postgres'))('the cache of the shop serves stale
   // Each read through web1 then misses the cache, and fills it long after web2 has cleared it.
   const parameters = { delayNs: 12e7, jitterNs: 0, reorderPpm: 0, bytesPerSecond: 0 };
   const asked = { target: { target: 'one', order: ['web1'] }, parameters };
-  const schedule = [{ kind: 'slow:web-cache', at: 0, durationNs: 2e9, asked }];
+  const schedule = [{ kind: 'slow:web-cache', at: 0, durationNs: 3600e9, asked }];
   const run = runner('shop', { timeMs: 2000, keys: 1, ratePerSecond: 200, readPercent: 70, schedule });
   expect(await run('caching=aside', 1)).toMatch(/via web[12]/);
   await run('caching=versioned', 0);

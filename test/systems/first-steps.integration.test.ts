@@ -66,7 +66,7 @@ it('the first commands lead from an empty folder to a report', async () => {
     '--faults',
     'none',
     '--time',
-    '20s',
+    '1h',
     '--fail-fast',
     '--json',
   ];

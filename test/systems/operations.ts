@@ -30,9 +30,7 @@ export async function runOperations(system: RunningSystem): Promise<OperationWit
   const connection = system.connect({ client: 0, process: 0, home: 'n1' });
   const answers: OperationWithResult[] = [];
   for (const [f, key, value] of EXPECTED) {
-    const answer = await new Promise<ClientAnswer>((resolve) =>
-      connection.invoke({ f, key, value }, 10_000_000_000, resolve),
-    );
+    const answer = await new Promise<ClientAnswer>((resolve) => connection.invoke({ f, key, value }, 60e9, resolve));
     answers.push([f, key, value, answer.error ?? answer.result]);
   }
   connection.close();

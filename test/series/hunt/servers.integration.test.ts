@@ -36,7 +36,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
       });
     });
     expect(planning.tally.brokenOrUnknown).toEqual([]);
-  }, 300_000);
+  });
 
   it('is crashed at its own sites, and the schedule that names them gives the same trace', async () => {
     const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
@@ -49,7 +49,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
     expect(Object.values(counts).filter(countCrashes).length).toBeGreaterThanOrEqual(2);
     expect(JSON.stringify(schedule)).not.toContain('frequent');
     expect((await simulateTrial({ ...spec, schedule })).traceHash).toBe(traceHash);
-  }, 300_000);
+  });
 
   it('loses a write at a crash point, but not once it is mended', async () => {
     const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
@@ -66,5 +66,5 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
       return;
     }
     expect.unreachable('no seed failed at a crash point');
-  }, 300_000);
+  });
 });

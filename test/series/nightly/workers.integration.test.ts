@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { type NightlyPlan, planNightlyRun } from '../../../series/nightly/plan.ts';
 import { executeNightlyRun } from '../../../series/nightly/run.ts';
@@ -16,6 +16,9 @@ hunt: { share: 0 }
 `,
   'the test',
 );
+
+/** Longer than a test may take. The test finds its timer by this duration, and fires it. */
+const LONG_LIMIT_MS = 333_333;
 
 /** The worker among the children of this process. */
 function workerPid(): number {
@@ -44,7 +47,10 @@ it.skipIf(lacks('linux'))(
     ]);
     // Endless trials. The first two run long enough to report progress, and are then signalled. The third times out
     // early, leaving little to check.
-    const limits = [60_000, 12_000, 300];
+    const limits = [LONG_LIMIT_MS, LONG_LIMIT_MS, 300];
+    const timers = vi.spyOn(globalThis, 'setTimeout');
+    onTestFinished(() => timers.mockRestore());
+    const reachLimit = () => timers.mock.calls.findLast(([, ms]) => ms === LONG_LIMIT_MS)?.[0]();
     const items = plan.items.map((item, index) => {
       const limitMs = limits[index];
       return limitMs !== undefined && item.kind === 'trial'
@@ -64,6 +70,7 @@ it.skipIf(lacks('linux'))(
           // Only once: progress that a worker has sent can arrive after its death.
           if (signals.has(id)) process.kill(workerPid(), signals.get(id));
           signals.delete(id);
+          if (id === stopped) reachLimit();
         },
       },
     );

@@ -32,7 +32,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     const here = inProcessShellIn(root);
     const elsewhere = inProcessShellIn(copy);
     await here(RUN, 1);
-    const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));
+    const shrunk = JSON.parse(await here('shrink latest --budget 1h --threads 1 --json --quiet', 1));
     expect(shrunk).toMatchObject({ simulated: { after: { faults: 1 } }, processes: null });
     expect(shrunk.simulated.after.operations).toBeLessThanOrEqual(3);
     expect(shrunk.simulated.steps.join('\n')).toMatch(
@@ -54,11 +54,11 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     const countsRuns = `import time\nruns = open(__file__ + ".runs", "a")\ntime.sleep(runs.tell() / 1000)\nprint(file=runs, flush=True)\n`;
     const here = inProcessShellIn(projectWith({ ...FILES, 'store.py': countsRuns + FILES['store.py'] }));
     await here(RUN, 1);
-    expect(await here('shrink latest --world simulator --threads 1', 1)).toMatch(
+    expect(await here('shrink latest --budget 1h --world simulator --threads 1', 1)).toMatch(
       /simulator was not used: .*did not repeat/,
     );
     skipTrialsAfterViolation();
-    const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));
+    const shrunk = JSON.parse(await here('shrink latest --budget 1h --threads 1 --json --quiet', 1));
     expect(shrunk).toMatchObject({ simulated: null, processes: { problem: null, trial: expect.any(String) } });
     expect(await here(`${RUN} --world simulator`, 1)).toMatch(/^VIOLATION.*note .*did not repeat/ms);
   });

@@ -36,7 +36,7 @@ function store(fallback = randomId, extra = ''): System {
 const PARTITION = {
   kind: 'partition',
   at: 0,
-  durationNs: 2e9,
+  durationNs: 3600e9,
   asked: { shape: 'one', mode: 'cut', order: ['n1', 'n2', 'n3'] },
 };
 
@@ -46,7 +46,7 @@ async function run(system: System, schedule = [PARTITION]) {
     clients: 6,
     ratePerSecond: 80,
     bursts: true,
-    timeMs: 2000,
+    timeMs: 1000,
     operationTimeoutMs: 5000,
   };
   const spec = ownSpec({ seed: 1, system: addSystem('tickets', system, '.'), schedule, ...load });

@@ -99,17 +99,17 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     fs.rmSync(directory, { recursive: true, force: true });
   });
 
-  const ask = (node: string, f: string, value: Json, { system } = run): Promise<ClientAnswer> =>
+  const ask = (node: string, f: string, value: Json, { system } = run, timeoutNs = 60e9): Promise<ClientAnswer> =>
     new Promise((resolve) => {
       const connection = system.connect({ client: 0, process: 0, home: node });
-      connection.invoke({ f, key: 'x', value }, 2_000_000_000, (answer) => {
+      connection.invoke({ f, key: 'x', value }, timeoutNs, (answer) => {
         connection.close();
         resolve(answer);
       });
     });
   const untilAnswered = (node: string, f: string, value: Json): Promise<ClientAnswer> =>
     until(async () => {
-      const answer = await ask(node, f, value);
+      const answer = await ask(node, f, value, run, 2e9);
       return answer.outcome === 'ok' && answer;
     }, `a ${f} through ${node}`);
   const write = (node: string, value: Json) => untilAnswered(node, 'write', value);

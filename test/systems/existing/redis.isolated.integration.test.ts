@@ -105,7 +105,7 @@ describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () 
   });
 
   it('is cleaned up when the terminal closes', async () => {
-    const flags = `run --system redis --set url=${url(port)}/6 --time 60s --rate 50 --seed 1 --quiet`.split(' ');
+    const flags = `run --system redis --set url=${url(port)}/6 --time 1h --rate 50 --seed 1 --quiet`.split(' ');
     const command = spawn(process.execPath, [COMMAND, ...flags], { cwd: folder });
     const ended = once(command, 'exit');
     await until(() => Number(cli(port, '-n 6 DBSIZE')) > 2, 'the trial to write keys');

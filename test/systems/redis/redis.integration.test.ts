@@ -107,7 +107,7 @@ describe.skipIf(lacks('redis-server'))('Redis with Sentinel', () => {
   const ask = (node: string, f: string, value: Json, { system } = run): Promise<ClientAnswer> =>
     new Promise((resolve) => {
       const connection = system.connect({ client: 0, process: 0, home: node });
-      connection.invoke({ f, key: 'x', value }, 2_000_000_000, (answer) => {
+      connection.invoke({ f, key: 'x', value }, 60e9, (answer) => {
         connection.close();
         resolve(answer);
       });

@@ -55,7 +55,7 @@ for (const { system, scheme, schema, server, said } of DATABASES)
       vi.stubEnv('PGSSLMODE', 'require').stubEnv('PGOPTIONS', '-c nonsense=1').stubEnv('MYSQL_PWD', 'not for this one');
       run = await start({ isolation: 'serializable' });
       vi.unstubAllEnvs();
-    }, 60_000);
+    });
     afterAll(async () => {
       await run?.stop();
       fs.rmSync(directory, { recursive: true, force: true });

@@ -21,7 +21,6 @@ it.skipIf(lacks('nats-server', 'mount'))(
       /^VIOLATION.*n1 lost .* of jetstream/s,
     );
   },
-  180_000,
 );
 
 it.skipIf(lacks('redis-server', 'faketime'))(
@@ -31,5 +30,4 @@ it.skipIf(lacks('redis-server', 'faketime'))(
     const { out } = await run(`--system redis --nodes 1 ${lock} --faults clock --time 3s`);
     expect(out).toMatch(/^VIOLATION +Too many holders/);
   },
-  120_000,
 );

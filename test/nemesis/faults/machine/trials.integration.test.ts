@@ -29,6 +29,9 @@ afterAll(() => {
 
 /** A trial waits for the whole recovery time before it calls a message lost. */
 const IMPATIENT = { recoveryMs: 2000 };
+/** A fault that lasts for the whole trial meets as many operations on a slow machine as on a fast one. */
+const THROUGHOUT = { at: 0, durationNs: 3600e9 };
+
 /** Which of these shows a loss depends on the messages that later get the lost offsets. */
 const LOSS = /^violation: (Lost message|Skipped message|Reordered message|Two messages at one offset)/;
 
@@ -87,7 +90,7 @@ describe.skipIf(lacks('faketime')).concurrent('a shifted clock', () => {
     const server = `${folder}/lease-server`;
     execFileSync('cc', ['-o', server, fileURLToPath(new URL('lease-server.c', import.meta.url))]);
     const asked = { target: 'all', order: ['n1'], pattern: 'strobe', offsetMs: 200_000 };
-    const schedule = [{ kind: 'clock', at: 0, durationNs: 1e9, asked }];
+    const schedule = [{ kind: 'clock', ...THROUGHOUT, asked }];
     const lockWith = (lease: string) =>
       run(
         ['clock'],
@@ -112,8 +115,8 @@ describe.concurrent('faults between client and node', () => {
 
   it('catch a client that retries an append', async () => {
     const asked = { target: 'all', order: ['n1'], sharePpm: 500_000 };
-    const schedule = [{ kind: 'lost-reply', at: 0, durationNs: 1e9, asked }];
-    expect((await run(['lost-reply'], { options: { retry: true }, schedule })).told).toMatch(
+    const schedule = [{ kind: 'lost-reply', ...THROUGHOUT, asked }];
+    expect((await run(['lost-reply'], { options: { retry: true }, timeMs: 500, schedule })).told).toMatch(
       /^violation: Duplicate message/,
     );
   });

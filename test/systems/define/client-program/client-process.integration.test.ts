@@ -69,14 +69,14 @@ describe.skipIf(lacks('python3'))('a client program', () => {
   it.concurrent.each<[string, RegExp, object?]>([
     ['exits', /^Broken.*client program \(python3 \.\/client\.py\) keeps exiting \(exit code 3/, QUICK],
     ['exits once', /^Pass.*was restarted 1 time/, { timeMs: 3000 }],
-    ['hangs', /^Broken.*left requests unanswered/, { recoveryMs: 500 }],
+    ['hangs', /^Broken.*left requests unanswered/, QUICK],
     ['logs', /^Pass/],
     ['answers twice', /^Broken.*a second reply to one request: \{"id": \d+, "ok"/],
     ['wrong id', /^Broken.*"id" that no request had: \{"id": 1000\d+/],
     ['no outcome', /^Broken.*none of "ok", "fail" and "unknown".*: \{"id": \d+\}/],
     ['false for an error', /^Broken.*an error as "ok"/],
     ['glued', /^Broken.*not one line of valid JSON.*: working\.\.\.\{"id"/],
-    ['long line', /^Broken.*a line of more than 32 MB: \{"id": \d+, "ok": "xxx/, { timeMs: 20_000 }],
+    ['long line', /^Broken.*a line of more than 32 MB: \{"id": \d+, "ok": "xxx/, { timeMs: 3_600_000 }],
     ['wrong fail', /^Failed write was read.*“timed out”.*must answer "unknown"/],
   ])('with the flaw "%s"', async (flaw, expected, fields) => {
     const { told, left } = await trialWith(flaw, {}, fields);

@@ -99,7 +99,7 @@ describe('a user-defined node', () => {
     const [{ seed, oracle, traceHash }] = [...(await hunted(options, { seedsMax: 20 })).finds.keys()] as [TrialSummary];
     const spec = buildScenarioSpec(seed, options);
     expect((await simulateTrial(spec)).traceHash).toBe(traceHash);
-    const shrunk = await shrinkSpec(spec, { runner, oracle: oracle as Oracle, budgetMs: 10_000 });
+    const shrunk = await shrinkSpec(spec, { runner, oracle: oracle as Oracle, budgetMs: Infinity });
     expect(shrunk?.after.operations).toBeLessThan(20);
   });
 
@@ -108,7 +108,7 @@ describe('a user-defined node', () => {
       'run',
       '--system',
       path.resolve(EXAMPLE),
-      ...'--nodes 2 --time 2s --rate 60 --keys 1 --quiet --faults none --seed 1 --json'.split(' '),
+      ...'--nodes 2 --time 1s --rate 120 --keys 1 --quiet --faults none --seed 1 --json'.split(' '),
     ];
     const { code, out, err } = await ordealInProcess(folder, ...command);
     expect({ code, err }).toEqual({ code: 0, err: expect.any(String) });

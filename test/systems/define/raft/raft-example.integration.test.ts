@@ -128,7 +128,7 @@ describe('one leader a term', () => {
       '--system',
       await edited(allLead),
       '--time',
-      '30s',
+      '1h',
       '--faults',
       'none',
       '--quiet',

@@ -9,6 +9,8 @@ import time
 from http.client import HTTPConnection
 
 FLAW = os.environ.get("FLAW")
+# A flawed client's store always answers, however late. A timeout would hide the flaw behind another error.
+TIMEOUT = 0.5 if FLAW in (None, "none") else None
 output = threading.Lock()
 
 
@@ -21,7 +23,7 @@ def perform(request):
     if request["f"] == "status":
         return {"role": "leader", "term": 1} if request["role"] != "web" else None
     key, *value = request["args"]
-    connection = HTTPConnection(request["host"], request["port"], timeout=0.5)
+    connection = HTTPConnection(request["host"], request["port"], timeout=TIMEOUT)
     connection.request("PUT" if value else "GET", f"/{key}", json.dumps(value[0]).encode() if value else None)
     response = connection.getresponse()
     assert response.status == 200
