@@ -73,7 +73,7 @@ export class NightlyRunLog {
       this.#db
         .prepare(
           // Earlier versions also saved runs with planted bugs.
-          `SELECT record FROM nights WHERE coalesce(json_array_length(record, '$.bugs'), 0) = 0
+          `SELECT record FROM nights WHERE record <> '{}' AND coalesce(json_array_length(record, '$.bugs'), 0) = 0
            AND (:last IS NULL OR (started_at, number) <= (SELECT started_at, number FROM nights WHERE id = :last))
            ORDER BY started_at DESC, number DESC LIMIT :limit`,
         )
