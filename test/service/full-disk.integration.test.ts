@@ -28,20 +28,25 @@ async function serveOnSmallDisk() {
   const ask = (path: string, init?: RequestInit) => fetch(service.url + path, init);
   const api = async (method: string, path: string, init?: RequestInit) =>
     (await (await ask(`/api/v1${path}`, { method, ...init })).json()) as Job & { progress: object | null };
+  const waitForEnd = (number: number) =>
+    until(async () => {
+      const job = await api('GET', `/queue/${number}?wait=30`);
+      return !['waiting', 'running'].includes(job.state) && job;
+    }, `job ${number} to end`);
   const restart = async (signal: NodeJS.Signals) => {
     service.process.kill(signal);
     await once(service.process, 'exit');
     disk.fill();
     service = await start();
   };
-  return { disk, ask, api, restart };
+  return { disk, ask, api, waitForEnd, restart };
 }
 
 describe.skipIf(lacks('small-disk'))('the service on a full disk', () => {
   it('starts, says so, and lets a user download a trial and make room by deleting it', async () => {
-    const { disk, ask, api, restart } = await serveOnSmallDisk();
+    const { disk, ask, api, waitForEnd, restart } = await serveOnSmallDisk();
     await api('POST', '/checks', file(LARGE_HISTORY));
-    const { trial, outcome } = await api('GET', '/queue/1?wait=30');
+    const { trial, outcome } = await waitForEnd(1);
     expect(outcome).toBe('pass');
     // The first restart gains the room of the write-ahead log. The second has only the reserve.
     await restart('SIGTERM');
@@ -64,18 +69,18 @@ describe.skipIf(lacks('small-disk'))('the service on a full disk', () => {
   });
 
   it('ends a running trial as broken, and keeps waiting jobs until there is room', async () => {
-    const { disk, api, restart } = await serveOnSmallDisk();
+    const { disk, api, waitForEnd, restart } = await serveOnSmallDisk();
     for (const spec of [{ ...ENDLESS_SPEC, nodes: 1 }, QUICK_SPEC, QUICK_SPEC])
       await api('POST', '/trials', json({ spec }));
     await until(async () => (await api('GET', '/queue/1?wait=0.2')).progress, 'the trial to run');
     disk.fill();
-    const { trial } = await api('GET', '/queue/1?wait=30');
+    const { trial } = await waitForEnd(1);
     const verdict = await api('GET', `/trials/${trial}/verdict`);
     expect(verdict).toMatchObject({ outcome: 'broken', anomalies: [], reasons: [expect.stringContaining('no room')] });
     expect(await api('DELETE', '/queue/3')).toMatchObject({ state: 'cancelled' });
     await restart('SIGKILL');
     expect(await api('GET', '/queue/2')).toMatchObject({ state: 'waiting' });
     disk.free();
-    expect(await api('GET', '/queue/2?wait=30')).toMatchObject({ state: 'done', error: null });
+    expect(await waitForEnd(2)).toMatchObject({ state: 'done', error: null });
   });
 });

@@ -14,7 +14,7 @@ import { lacks } from '../../needs.ts';
 import { findFreePort } from '../../systems/existing/servers.ts';
 import { until } from '../../until.ts';
 import { HISTORY_WITH_UNWRITTEN_READ } from '../api-client.ts';
-import { createScratchFolder, ENDLESS_SPEC, runService, stopAndRemove } from '../running.ts';
+import { createScratchFolder, ENDLESS_SPEC, type Job, runService, stopAndRemove } from '../running.ts';
 
 const NAME = 'ordeal.example.org';
 const TOKEN = 'a-token-of-more-than-sixteen';
@@ -80,7 +80,8 @@ it.skipIf(lacks('linux', 'nginx', 'openssl'))('login, upload and live progress w
   // By default, nginx refuses more than 1 MiB.
   const history = HISTORY_WITH_UNWRITTEN_READ + `${' '.repeat(1023)}\n`.repeat(2048);
   expect((await ask('/api/v1/checks', { cookie }, history)).statusCode).toBe(202);
-  expect(await json(await ask('/api/v1/queue/1?wait=30', { cookie }))).toMatchObject({ outcome: 'violation' });
+  const readOutcome = async () => ((await json(await ask('/api/v1/queue/1?wait=30', { cookie }))) as Job).outcome;
+  expect(await until(readOutcome, 'the upload to be judged')).toBe('violation');
 
   const events = (await ask('/api/v1/events', { cookie })).setEncoding('utf8');
   let received = '';
