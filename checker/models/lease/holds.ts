@@ -72,11 +72,14 @@ export function computeHolds(
 
 /**
  * A release whose owner never tried to acquire the key may end anybody's hold. So may a release without a name whose
- * process only happens to have the number of a named owner.
+ * process only happens to have the number of a named owner. Neither ends a hold if it was refused.
  */
 function findStrayReleases(ownerOperations: readonly Operation[]): Operation[] {
   const namedAndUnnamed = groupBy(ownerOperations, ({ value }) => value === null);
-  return [...namedAndUnnamed.values()].filter((group) => group.every(({ f }) => f === 'release')).flat();
+  return [...namedAndUnnamed.values()]
+    .filter((group) => group.every(({ f }) => f === 'release'))
+    .flat()
+    .filter(({ outcome, result }) => outcome === 'info' || (outcome === 'ok' && result !== false));
 }
 
 /** A release that timed out may still reach the store. An acquire that arrives late can only prolong a hold. */

@@ -47,12 +47,14 @@ it('finds two holders exactly if asking at every millisecond does', () =>
     fc.asyncProperty(calls, jumps, fc.constantFrom(0, 100), async (all, faults, holdMs) => {
       type Call = (typeof all)[number];
       const isGranted = ({ f, outcome, chance }: Call) => f === 'acquire' && outcome === 'ok' && chance % 5 > 0;
+      const saysYes = ({ outcome, chance }: Call) => outcome === 'ok' && chance % 5 > 0;
+      const mayRelease = (one: Call) => saysYes(one) || one.outcome === 'info';
       const isKnown = (name: string) => all.some(({ f, owner }) => f === 'acquire' && owner === name);
       const holds = (grant: Call, now: number): boolean => {
         const felt = faults.filter(({ at, length }) => at <= now && at + length >= grant.from);
         const age = felt.reduce((sum, { gainMs }) => sum + gainMs, now - grant.from);
         const isGivenUp = all
-          .filter((one) => !isGranted(one) && (one.owner === grant.owner || !isKnown(one.owner)))
+          .filter((one) => !isGranted(one) && (one.owner === grant.owner || (!isKnown(one.owner) && mayRelease(one))))
           .some(
             ({ f, from, length, outcome }) =>
               from <= now && ((f === 'release' && outcome === 'info') || from + length >= grant.from),
@@ -62,7 +64,7 @@ it('finds two holders exactly if asking at every millisecond does', () =>
       const ownersAt = (now: number) => new Set(all.filter((one) => holds(one, now)).map(({ owner }) => owner));
       const isHeldTwice = Array.from({ length: 361 }, (_, now) => ownersAt(now)).some(({ size }) => size > 1);
       const steps = all.map(
-        (one): Step => [one.f, one.owner, isGranted(one), one.from, one.from + one.length, one.outcome],
+        (one): Step => [one.f, one.owner, saysYes(one), one.from, one.from + one.length, one.outcome],
       );
       expect((await outcomeOf(steps, { holdMs, clockFaults: faultsOf(faults) })) === 'lease-held-twice').toBe(
         isHeldTwice,
