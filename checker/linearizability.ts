@@ -20,13 +20,13 @@ import {
 import { removeInitialWrites, resolveInitial } from './models/initial-values.ts';
 import { isConstraining } from './models/registry.ts';
 import { describeIgnoredAnswers } from './models/user/ignored-answers.ts';
-import { createProbeHooks } from './models/user/probe-hooks.ts';
 import { checkPartitions } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
 import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
 import { withRejectionProbe } from './porcupine-ts/src/probes/rejects-nothing.ts';
 import { countHistory, type HistoryCounts } from './statistics.ts';
+import { markUnrejectableVacuous } from './vacuous.ts';
 import type { Verdict } from './verdict.ts';
 
 const REASONS_MAX = 20;
@@ -52,7 +52,7 @@ export function judgeLinearizable(
     model.createStateMachine(initial),
     () => translateOperations(operations, model),
     judgeAll,
-    createProbeHooks(operations),
+    (untested) => markUnrejectableVacuous(untested, operations),
   );
   if (verdict.outcome !== 'pass' || !options.everyAnswer) return verdict;
   const ignored = describeIgnoredAnswers(model, operations);

@@ -11,8 +11,8 @@ import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history
 import type { FaultRecord } from '../history/trial-records.ts';
 import { type HistoryModel, moveValueToResult } from './models/history-model.ts';
 import { resolveModel } from './models/registry.ts';
-import { listAnswered, listIgnored } from './models/user/ignored-answers.ts';
 import type { UserModel } from './models/user/user-model.ts';
+import { isAcknowledgement } from './porcupine-ts/src/probes/rejects-nothing.ts';
 import type { CheckStatistics, Verdict } from './verdict.ts';
 
 /** A trial needs this many successful operations to say anything about a cluster. */
@@ -106,12 +106,27 @@ export function markVacuousIfUntested(
     : { ...verdict, outcome: 'vacuous', ...buildVerdictReasons([...reasons, ...reasonsOf(verdict)]) };
 }
 
+/** For a pass from a user's state machine that rejected no answer and no order when it was probed. */
+export function markUnrejectableVacuous(verdict: Verdict, operations: readonly Operation[]): Verdict {
+  const ok = operations.filter(({ outcome }) => outcome === 'ok');
+  // A trial and a file each have a better reason for this.
+  if (ok.length === 0) return verdict;
+  const answered = ok.find(({ result }) => !isAcknowledgement(result)) ?? ok.find(({ result }) => result !== null);
+  const reason =
+    answered === undefined
+      ? because('none-returned', { count: ok.length })
+      : because('model-rejects-nothing', { name: answered.f });
+  return { ...verdict, outcome: 'vacuous', ...buildVerdictReasons([reason]) };
+}
+
 export function findVacuousHistoryReasons(operations: readonly Operation[], model?: string | UserModel): Reason[] {
   if (operations.length === 0) return [because('history-empty')];
   // A model that judges a history as a whole says itself when nothing was tested, unless it is about isolation levels.
-  const resolvedModel = model === undefined ? undefined : resolveModel(model, operations);
+  // For a user's state machine, `markUnrejectableVacuous` has decided.
+  const resolvedModel = typeof model === 'string' ? resolveModel(model, operations) : undefined;
   const detectsVacuityItself =
-    resolvedModel !== undefined && 'judge' in resolvedModel && !resolvedModel.acceptedOptions?.includes('isolation');
+    typeof model === 'object' ||
+    (resolvedModel !== undefined && 'judge' in resolvedModel && !resolvedModel.acceptedOptions?.includes('isolation'));
   const isInformative = (operation: Operation): boolean =>
     operation.outcome === 'ok' && (detectsVacuityItself || (operation.result !== null && observesState(operation)));
   if (operations.some(isInformative)) return [];
@@ -120,14 +135,6 @@ export function findVacuousHistoryReasons(operations: readonly Operation[], mode
   if (resolvedModel !== undefined && !('judge' in resolvedModel) && hasStateDependentAnswer(resolvedModel, ok))
     return [];
   const observations = ok.filter(observesState);
-  // The names of a user's functions do not tell whether their answers can be wrong.
-  if (typeof model === 'object' && resolvedModel !== undefined && !('judge' in resolvedModel)) {
-    const answered = listAnswered(ok).filter(({ result }) => result !== null);
-    const ignored = new Set(listIgnored(resolvedModel, operations));
-    if (answered.some((operation) => !ignored.has(operation))) return [];
-    if (answered[0] !== undefined && observations.length === 0)
-      return [because('model-rejects-nothing', { name: answered[0].f })];
-  }
   if (observations.length === 0) return [because('none-returned', { count: ok.length })];
   const hasWrites = operations.some(
     ({ f, value, outcome }) => outcome !== 'fail' && !isReadOnly(f) && (f !== 'txn' || !isReadOnlyTransaction(value)),

@@ -139,7 +139,10 @@ const PRECEDENCE: readonly Rule[] = [
   { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
   { outcome: 'unknown', applies: ({ judged }) => judged.outcome === 'unknown' && [] },
   { outcome: 'vacuous', applies: ({ drive }) => drive?.stoppedEarly === 'outage' && [because('stopped-in-outage')] },
-  { outcome: 'vacuous', applies: ({ judged }) => judged.outcome === 'vacuous' && [] },
+  {
+    outcome: 'vacuous',
+    applies: ({ judged, gaps }) => judged.outcome === 'vacuous' && (rejectsNothing(judged) ? gaps.vacuous : []),
+  },
   {
     outcome: 'vacuous',
     applies: (assessment) =>
@@ -188,13 +191,16 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
     ...(hasEnded && availability !== undefined ? checkAvailability(operations, drive, availability) : []),
     ...(evidence.termRegression === undefined ? [] : [toInvariantAnomaly(evidence.termRegression)]),
   ];
-  const untested = judged.outcome === 'pass' ? findUntested(evidence) : [];
+  const untested = judged.outcome === 'pass' || rejectsNothing(judged) ? findUntested(evidence) : [];
   const { vacuous, allowed } = classifyGaps(untested, spec, drive, coverage, evidence.faults, operations);
   const differences = describeFaultDifferences(spec, evidence.faults).map(
     (text) => `unlike in the recorded trial, ${text}`,
   );
   return { ...evidence, judged, found, doubt, gaps: { vacuous, allowed: [...differences, ...allowed] } };
 }
+
+/** A user's model could have rejected nothing. The trial's gaps, such as reads that never succeeded, may say why. */
+const rejectsNothing = (judged: Verdict): boolean => hasReason(judged, 'none-returned', 'model-rejects-nothing');
 
 /** Until a write was read back, a client that reads the wrong key looks like a store that lost it. */
 function downgradeViolation(judged: Verdict): Verdict {

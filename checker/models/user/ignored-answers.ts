@@ -20,7 +20,7 @@ const SAMPLE_INTERVAL = 61;
 const findsValue = (f: string): boolean => isReadOnly(f) || returnsFoundValue(f);
 
 /** The successful operations of those functions that answer more than a constant "done". */
-export function listAnswered(operations: readonly Operation[]): Operation[] {
+function listAnswered(operations: readonly Operation[]): Operation[] {
   const ok = operations.filter(({ outcome }) => outcome === 'ok');
   const names = new Set<string>();
   const firstByName = new Map<string, Operation['result']>();
@@ -35,7 +35,7 @@ export function listAnswered(operations: readonly Operation[]): Operation[] {
 }
 
 /** Those of `listAnswered` for whose function no wrong answer made a difference. */
-export function listIgnored(historyModel: HistoryModel, operations: readonly Operation[]): Operation[] {
+function listIgnored(historyModel: HistoryModel, operations: readonly Operation[]): Operation[] {
   const answered = listAnswered(operations);
   const suspects = new Map(answered.map(({ f }) => [f, { acceptedCount: 0 }]));
   const model = historyModel.createStateMachine(historyModel.initial);

@@ -17,6 +17,8 @@ import { isSameState, kindOf, THREW, tryStep } from './try-step.ts';
 /** After this many operations of one kind, only every SAMPLE_INTERVAL-th is tried with wrong answers. */
 const PROBES_PER_KIND = 32;
 const SAMPLE_INTERVAL = 61;
+/** Each group of calls that is tried first costs one replay of the history. */
+const GROUPS_MAX = 8;
 
 type Operations<I, O> = readonly CheckOperation<I, O>[];
 
@@ -27,24 +29,18 @@ interface Evidence {
   ignored?: string;
 }
 
-export interface ProbeHooks<I, Result> {
-  /** Whether the caller knows that an input is a read. */
-  readonly isRead?: (input: I) => boolean;
-  /** Revises a pass if the model rejected nothing, but may be correct. */
-  readonly reviseUntested?: (result: Result) => Result;
-}
-
 /**
  * Runs a check, and probes the model if it passes. An exception is probed too: a marker that is taken for a state often
  * makes the next step throw, and then the marker is the better message.
  * @param listOperations called only for a user's model
+ * @param reviseUntested revises a pass if the model rejected nothing, but may be correct
  * @throws ModelContractError
  */
 export const withRejectionProbe = <S, I, O, Result extends { readonly outcome: string }>(
   model: Model<S, I, O>,
   listOperations: () => Operations<I, O>,
   runCheck: () => Result,
-  { isRead = () => false, reviseUntested = (result) => result }: ProbeHooks<I, Result> = {},
+  reviseUntested?: (result: Result) => Result,
 ): Result => {
   if (model[USER_DEFINED] !== true) return runCheck();
   const createError = (evidence: string): Error =>
@@ -57,25 +53,52 @@ export const withRejectionProbe = <S, I, O, Result extends { readonly outcome: s
   } catch (error) {
     let marker: string | undefined;
     try {
-      marker = collectEvidence(model, listOperations(), isRead)?.marker;
+      marker = collectEvidence(model, listOperations())?.marker;
     } catch {
       // The history or the model is too broken to probe, and the first error says why.
     }
     throw marker === undefined ? error : createError(marker);
   }
-  const evidence = result.outcome === 'pass' ? collectEvidence(model, listOperations(), isRead) : null;
+  const evidence = result.outcome === 'pass' ? collectEvidence(model, listOperations()) : null;
   if (evidence === null) return result;
   const mistake = evidence.marker ?? evidence.ignored;
   if (mistake !== undefined) throw createError(mistake);
-  return reviseUntested(result);
+  return reviseUntested === undefined || rejectsAnotherOrder(model, listOperations()) ? result : reviseUntested(result);
+};
+
+/**
+ * A call that blocks, such as a semaphore's acquire, is wrong only at the wrong time. This replays the calls backwards,
+ * and with all those of one kind or one input first.
+ */
+const rejectsAnotherOrder = <S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>): boolean => {
+  const serializer = new StateSerializer();
+  const rejects = (order: Operations<I, O>): boolean => {
+    let state = model.init();
+    for (const { input, output } of order) {
+      const next = tryStep(model, state, input, output);
+      if (next === undefined && output !== undefined) return true;
+      if (next !== undefined && next !== THREW) state = next;
+    }
+    return false;
+  };
+  const rejectsGroupFirst = (calls: Operations<I, O>, groupOf: (input: I) => unknown): boolean => {
+    const groups = calls.map(({ input }) => groupOf(input));
+    return [...new Set(groups)]
+      .slice(0, GROUPS_MAX)
+      .some((group) =>
+        rejects([...calls.filter((_, at) => groups[at] === group), ...calls.filter((_, at) => groups[at] !== group)]),
+      );
+  };
+  return (model.partition?.(operations) ?? [{ operations }]).some(
+    ({ operations: calls }) =>
+      rejects([...calls].reverse()) ||
+      rejectsGroupFirst(calls, kindOf) ||
+      rejectsGroupFirst(calls, (input) => serializer.serialize(input)),
+  );
 };
 
 /** Returns null as soon as the model rejects something. */
-const collectEvidence = <S, I, O>(
-  model: Model<S, I, O>,
-  operations: Operations<I, O>,
-  isRead: (input: I) => boolean,
-): Evidence | null => {
+const collectEvidence = <S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>): Evidence | null => {
   const evidence: Evidence = {};
   const counts = new Map<unknown, number>();
   const serializer = new StateSerializer();
@@ -119,7 +142,7 @@ const collectEvidence = <S, I, O>(
       answerByInput.set(inputText, answerText);
       const onlyLooks = [state, initial].every((at) => isIdle(model, at, input, output));
       const isIgnored = reactions.every(({ answer, text }) => answer === undefined || text === reactions[0]!.text);
-      if (isRead(input) || (isIgnored && onlyLooks && (varies || !isAcknowledgement(output))))
+      if (isIgnored && onlyLooks && (varies || !isAcknowledgement(output)))
         evidence.ignored ??=
           `for ${inspectValue(input)}, it accepts ${inspectValue(output)} and every other answer that was tried. ` +
           'Compare its third argument with the state, and return undefined if that answer is impossible';

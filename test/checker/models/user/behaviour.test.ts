@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../../../checker/judge.ts';
 import type { Model } from '../../../../checker/models/user/user-model.ts';
 import { check, partitionBy } from '../../../../checker/porcupine-ts/src/index.ts';
-import { findVacuousHistoryReasons } from '../../../../checker/vacuous.ts';
+import { markVacuousIfUntested } from '../../../../checker/vacuous.ts';
 import type { Invocation, Json, Operation } from '../../../../history/operation.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../../reports/trial/trial-data.ts';
@@ -69,7 +69,7 @@ describe('a model that rejects no answer', () => {
   });
 
   it('is not suspected if the history is tiny, or reads late', async () => {
-    await expectBoth(summing(), [bump(0, 'OK')], 'pass');
+    await expectBoth(summing(), [bump(0, 'OK')], 'vacuous');
     await expectBoth(summing(), [...Array(200).fill(bump(1)), level(200)], 'pass');
     const unknownStart: Model = {
       init: () => '?',
@@ -101,11 +101,26 @@ it.each<[Json, string[]]>([
   expect(await judge(historyOf([bump(1, answer), level(1)]), options)).toMatchObject({ outcome: 'pass', reasons });
 });
 
-it('an answer that fits the initial state could have been wrong', () => {
-  const reasonsFor = (call: Call) => findVacuousHistoryReasons(historyOf([call]), { name: 'mine', own: summing() });
-  expect(reasonsFor(level(0))).toEqual([]);
-  expect(reasonsFor(bump(1))).toMatchObject([{ code: 'none-returned' }]);
+it('a history is vacuous only if the model could have rejected none of it, whatever its functions are called', () => {
+  const names = fc.shuffledSubarray(['read', 'get', 'put', 'acquire', 'release', 'txn', 'dequeue', 'enter', 'leave'], {
+    minLength: 2,
+  });
+  const limits = fc.constantFrom(1, 4, Infinity);
+  return fc.assert(
+    fc.asyncProperty(names, limits, fc.constantFrom(null, true, 'OK'), async ([up = '', down = ''], limit, answer) => {
+      const own: Model<number> = {
+        init: () => 0,
+        step: (held, { f }) => (f === down ? held - 1 : held < limit ? held + 1 : undefined),
+      };
+      const calls = Array.from({ length: 10 }, (_, at): Call => [at % 2 === 0 ? up : down, null, answer]);
+      const { outcome } = markVacuousIfUntested(await judged(own, calls), historyOf(calls), { name: 'mine', own });
+      expect(outcome).toBe(limit === Infinity ? 'vacuous' : 'pass');
+    }),
+    { numRuns: 60 },
+  );
 });
+
+it('an answer that fits the initial state could have been wrong', () => expectBoth(summing(), [level(0)], 'pass'));
 
 describe('a model that merges states', () => {
   const { init, step } = summing();
@@ -198,7 +213,9 @@ describe('a nondeterministic model', () => {
       fc.asyncProperty(fc.array(call, { minLength: 1, maxLength: 7 }), async (calls) => {
         const outcome = rough.init().some((state) => hasOrder(state, historyOf(calls))) ? 'pass' : 'violation';
         outcomes.add(outcome);
-        for (const model of [rough, hinted]) await expectBoth(model, calls, outcome);
+        const answered = calls.filter(([, , result]) => result !== undefined);
+        const onlyBumps = answered.length > 0 && answered.every(([f]) => f === 'bump');
+        for (const model of [rough, hinted]) await expectBoth(model, calls, onlyBumps ? 'vacuous' : outcome);
       }),
       { numRuns: 100 },
     );

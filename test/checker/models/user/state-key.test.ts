@@ -110,7 +110,10 @@ const inPackage = (operations: Operation[], model: object) =>
 const agrees = (outcomeOf: (operations: Operation[]) => Promise<{ outcome: string }>) =>
   fc.assert(
     fc.asyncProperty(histories, async (operations) => {
-      expect((await outcomeOf(operations)).outcome).toBe(inPackage(operations, { ...PLAIN, key: Number }).outcome);
+      // The package has no outcome for a history that tests nothing.
+      expect((await outcomeOf(operations)).outcome.replace('vacuous', 'pass')).toBe(
+        inPackage(operations, { ...PLAIN, key: Number }).outcome,
+      );
     }),
     { numRuns: 30, examples: [[TWO_WRITES]] },
   );
