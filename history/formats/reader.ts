@@ -160,6 +160,7 @@ export class HistoryReader implements RecordSink {
     document.end();
     // The file of one client may lack fields that the others have.
     if (this.#options.join !== true) this.#mapper?.requireNoMisspeltName();
+    this.#mapper?.requireNoDroppedFailure();
     this.#startBuilding();
     const builder = this.#builder;
     const audit = this.#audit;

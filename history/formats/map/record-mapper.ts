@@ -6,13 +6,23 @@
 import { cloneViaJson, describeNonJsonPart, hasToJson } from '../../../runtime/plain-data.ts';
 import { messageOf, WrongResultError } from '../../../runtime/user-code/user-results.ts';
 import { isRecord, type Json } from '../../operation.ts';
-import { HistoryError, type RecordMap } from '../format.ts';
+import { isRead } from '../../operation-names.ts';
+import { FIELD, FieldNames } from '../dialect/field-names.ts';
+import { isNoError, parseEventType, parseOutcome, saysFailed } from '../dialect/vocabulary.ts';
+import { HistoryError, type RecordMap, shortJson } from '../format.ts';
 import type { ReadAudit } from '../read-audit.ts';
 import { parseCell, replaceDecimalComma } from '../syntax/cells.ts';
 import type { RecordLayout, RecordSink, RecordValues } from '../syntax/record.ts';
 import { describeDuplicateKey } from '../syntax/value-reader.ts';
 
 type FileRecord = { readonly [name: string]: Json | undefined };
+
+interface FailureField {
+  readonly owner: FileRecord;
+  readonly name: string;
+  readonly path: string;
+  readonly value: Json;
+}
 
 export const SKIPPED_BY_MAP = 'records that the map skipped';
 export const EXPECTED_OF_MAP =
@@ -36,6 +46,9 @@ export class RecordMapper implements RecordSink {
   readonly #namesRead = new Set<string>();
   /** The first line on which each returned field was undefined; null once it has had a value. */
   readonly #undefinedSince = new Map<string, number | null>();
+  readonly #fieldNames = new FieldNames({});
+  /** By the path of a field, the first failure in it that the map turned into a success; null once the map has read it. */
+  readonly #droppedFailures = new Map<string, HistoryError | null>();
   readonly #readTracker: ProxyHandler<FileRecord> = {
     get: (record, name) => {
       if (typeof name === 'string') this.#namesRead.add(name);
@@ -63,7 +76,7 @@ export class RecordMapper implements RecordSink {
     const layouts = this.#layouts.get(layout) ?? this.#registerLayout(layout, line);
     if (layout.cells === undefined)
       for (const name of layout.names) if (isRecord(record[name])) this.#namesOfObjects.add(name);
-    const results = this.#callMap(record, line);
+    const results = this.#callMapWatchingFailures(record, line);
     if (results.length === 0) this.#audit.ignore(SKIPPED_BY_MAP, line);
     for (const result of results) {
       const names = this.#listDefinedNames(result, line);
@@ -86,6 +99,50 @@ export class RecordMapper implements RecordSink {
     const layouts = new Map<string, RecordLayout>();
     this.#layouts.set(layout, layouts);
     return layouts;
+  }
+
+  /** The fields, at any depth, that would make the call a failure if the file were read without a map. */
+  #findFailures(owner: FileRecord, prefix = ''): FailureField[] {
+    const found: FailureField[] = [];
+    for (const name in owner) {
+      const value = owner[name] ?? null;
+      const slot = this.#fieldNames.resolve(name)?.slot;
+      if (reportsFailure(slot, value)) found.push({ owner, name, value, path: prefix + name });
+      else if (isRecord(value) && slot !== FIELD.value) found.push(...this.#findFailures(value, `${prefix}${name}.`));
+    }
+    return found;
+  }
+
+  #callMapWatchingFailures(record: FileRecord, line: number): FileRecord[] {
+    const failures = this.#findFailures(record).filter(({ path }) => this.#droppedFailures.get(path) !== null);
+    for (const failure of failures) watchField(failure, () => this.#droppedFailures.set(failure.path, null));
+    const results = this.#callMap(record, line);
+    for (const { path, value } of failures) {
+      if (this.#droppedFailures.has(path) || !results.some((result) => this.#isSuccess(result, value))) continue;
+      const message =
+        `"${path}" is ${shortJson(value)}, but the map never reads it, so the call would count as a success; ` +
+        `return it as "error", or use it to choose the "outcome"`;
+      this.#droppedFailures.set(path, new HistoryError(message, line));
+    }
+    return results;
+  }
+
+  /** Whether the result is a success. A read of nothing rightly stands for the failure "not found". */
+  #isSuccess(result: FileRecord, failure: Json): boolean {
+    const fields = new Map(
+      Object.entries(result).map(([name, value]) => [this.#fieldNames.resolve(name)?.slot, value]),
+    );
+    const has = (slot: number): boolean => (fields.get(slot) ?? null) !== null;
+    if (this.#findFailures(result).length > 0) return false;
+    if (parseOutcome(failure) === 'absent' && isRead(String(fields.get(FIELD.f)).toLowerCase())) return false;
+    return has(FIELD.type)
+      ? parseEventType(fields.get(FIELD.type)) === 'ok'
+      : has(FIELD.completedAt) || has(FIELD.duration);
+  }
+
+  /** Throws HistoryError if the map left out a field that reports failures. */
+  requireNoDroppedFailure(): void {
+    for (const [path, error] of this.#droppedFailures) if (error !== null && !this.#namesRead.has(path)) throw error;
   }
 
   #callMap(record: FileRecord, line: number): FileRecord[] {
@@ -143,6 +200,21 @@ export class RecordMapper implements RecordSink {
       ...(empty.length > 0 ? [`fields that the map always left undefined: ${formatNames(empty)}`] : []),
     ];
   }
+}
+
+function reportsFailure(slot: number | undefined, value: Json): boolean {
+  if (slot === FIELD.error) return !isNoError(value);
+  return slot === FIELD.failed ? saysFailed(value) : slot === FIELD.outcome && (parseOutcome(value) ?? 'ok') !== 'ok';
+}
+
+/** Calls `onUse` when the field is first read or set. It is then a plain field again. */
+function watchField({ owner, name, value }: FailureField, onUse: () => void): void {
+  const set = (next: Json): Json => {
+    onUse();
+    Object.defineProperty(owner, name, { value: next, writable: true });
+    return next;
+  };
+  Object.defineProperty(owner, name, { get: () => set(value), set });
 }
 
 /** An invalid date would silently become null. */

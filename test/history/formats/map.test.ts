@@ -68,6 +68,20 @@ describe('a map', () => {
     await expect(reading).rejects.toMatchObject({ line: 2, message: expect.stringMatching(message) });
   });
 
+  it.each([
+    ['error', { error: 'i/o timeout' }],
+    ['timed_out', { timed_out: true }],
+    ['status', { status: 503 }],
+    ['success', { success: false }],
+    ['Output.Err', { Output: { Err: 'ErrMaybe' } }],
+  ])('is refused if it leaves out the failure in %s', async (path, fields) => {
+    const text = toLines({ ...RECORDS[0], ...fields });
+    await expect(readText(text, { map })).rejects.toThrow(new RegExp(`^line 1: "${path}" is .* never reads it`));
+    const readsIt: RecordMap = (record) => ({ ...map(record), error: String(record.Output?.Err ?? record[path]) });
+    const knowsOtherwise: RecordMap = (record) => ({ ...map(record), outcome: 'info' });
+    for (const map of [readsIt, knowsOtherwise]) expect((await readText(text, { map })).operations).toHaveLength(1);
+  });
+
   it('is refused for a misspelt name inside an object', async () => {
     const text = toLines(...RECORDS.map((record) => ({ ...record, reply: { body: 7 } })));
     const reading = readText(text, { map: (record) => ({ ...map(record), result: record.reply.bdy }) });
