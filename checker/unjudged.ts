@@ -12,6 +12,7 @@ import { sameJson } from '../history/same-json.ts';
 import type { JudgeOptions } from './judge-options.ts';
 import { type NamedModel, shortJson } from './models/history-model.ts';
 import type { JudgedParts } from './models/judged-parts.ts';
+import { failedForMissingKey } from './models/mismatch.ts';
 import { describeRefusals, type PossibleRefusal } from './refusals.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -94,6 +95,7 @@ export function listUnjudged(
     const { f, outcome } = operation;
     const shown = f === 'cas' ? valueShownByRefusal(operation) : undefined;
     if (shown !== undefined) count('answer', f, shown);
+    else if (failedForMissingKey(operation)) count('answer', f, operation.error);
     if (outcome !== 'ok' && !unclear?.has(operation)) continue;
     const parts = partsByFunction.get(f);
     if (!parts?.argument && hasArgument(operation)) count('argument', f, operation.value);

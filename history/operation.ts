@@ -22,11 +22,12 @@ const FOUND_ERROR_PREFIX = 'mismatch: found ';
 
 /** The error of a compare-and-set that returned false together with another value, usually the present one. */
 export const formatFoundError = (found: Json): string => `${FOUND_ERROR_PREFIX}${JSON.stringify(found)}`;
+export const isFoundError = (error: string | null): boolean => error?.startsWith(FOUND_ERROR_PREFIX) === true;
 
 /** The value that came with the refusal of a compare-and-set; undefined if there is none. */
 export function valueShownByRefusal({ outcome, result, error }: Operation): Json | undefined {
-  if (outcome === 'fail') return result && result !== true ? result : undefined;
-  if (result !== false || !error?.startsWith(FOUND_ERROR_PREFIX)) return undefined;
+  if (outcome === 'fail' && result && result !== true) return result;
+  if ((outcome !== 'fail' && result !== false) || error === null || !isFoundError(error)) return undefined;
   try {
     return JSON.parse(error.slice(FOUND_ERROR_PREFIX.length));
   } catch {
@@ -42,6 +43,8 @@ export const FINAL_READ = 'final';
 export interface Invocation extends Pick<Operation, 'f' | 'key' | 'value'> {
   /** Marks the delete of a built-in workload, whose result is not judged. A user's own model may judge it. */
   readonly ignoresResult?: true;
+  /** Marks an update that the model takes as done whatever it returns, so that a client must not return false. */
+  readonly isUnconditional?: true;
 }
 
 /** The outcome of an operation, as its client saw it. */

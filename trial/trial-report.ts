@@ -19,7 +19,7 @@ import { renderReport } from '../reports/trial/report.ts';
 import { anomalyTitleOf } from '../reports/trial/sentence/anomaly-sentence.ts';
 import {
   buildImportFields,
-  markMalformedIndeterminate,
+  normaliseAsJudged,
   type SuggestedCommand,
   type TrialData,
 } from '../reports/trial/trial-data.ts';
@@ -71,7 +71,7 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
 /** What it takes to rank and name a trial's anomalies. Throws InputError if there is no verdict yet. */
 export function loadTrialHistory(database: ResultsDatabase, trial: TrialRow): TrialData {
   const summary = loadTrialSummary(database, trial);
-  const operations = markMalformedIndeterminate([...database.readOperations(trial.id)], summary.verdict);
+  const operations = normaliseAsJudged([...database.readOperations(trial.id)], summary.verdict);
   return { ...summary, operations, nodeEvents: database.readNodeEvents(trial.id), messages: [], logs: [], repeat: [] };
 }
 

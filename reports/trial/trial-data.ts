@@ -5,6 +5,7 @@
  */
 
 import { separateMalformed } from '../../checker/malformed.ts';
+import { normaliseRefusedCas } from '../../checker/models/mismatch.ts';
 import { findBuiltInModel } from '../../checker/models/registry.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { IoRecord } from '../../history/io-events.ts';
@@ -136,7 +137,7 @@ export function trialOfHistory(
       exitCode: exitCodeOf(verdict.outcome),
     },
     verdict,
-    operations: markMalformedIndeterminate(operations, verdict),
+    operations: normaliseAsJudged(operations, verdict),
     faults: [],
     nodeEvents: [],
     messages: [],
@@ -147,8 +148,13 @@ export function trialOfHistory(
   };
 }
 
-/** A report shows a malformed answer as the checker took it: with an unknown outcome, and the answer as its error. */
-export function markMalformedIndeterminate(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
-  const model = hasReason(verdict, 'answer-malformed') ? findBuiltInModel(verdict.model) : undefined;
-  return model === undefined ? operations : separateMalformed(model, operations).wellFormed;
+/**
+ * A report shows operations as the checker took them. A malformed answer has an unknown outcome, and the answer as its
+ * error. A refused compare-and-set has failed, however it was recorded.
+ */
+export function normaliseAsJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
+  const model = findBuiltInModel(verdict.model);
+  if (model === undefined) return operations;
+  const hasMalformed = hasReason(verdict, 'answer-malformed');
+  return (hasMalformed ? separateMalformed(model, operations).wellFormed : operations).map(normaliseRefusedCas);
 }

@@ -18,7 +18,7 @@ import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { markMalformedIndeterminate } from '../../reports/trial/trial-data.ts';
+import { normaliseAsJudged } from '../../reports/trial/trial-data.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
@@ -48,10 +48,7 @@ export interface ShrunkFile extends OperationCounts {
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
 function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operation[] | null {
   // Apply the checker's own rewrites first, because the core refers to the operations as it saw them.
-  const operations = rewriteAsAddAndGet(
-    markMalformedIndeterminate(rewriteAssumedAnswers(recorded, verdict), verdict),
-    verdict,
-  );
+  const operations = rewriteAsAddAndGet(normaliseAsJudged(rewriteAssumedAnswers(recorded, verdict), verdict), verdict);
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
   // For transactions, `facts.example` is an index into the isolation checker's anomalies.

@@ -6,7 +6,7 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { buildHeadedVerdict, type HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
-import { markMalformedIndeterminate } from '../../reports/trial/trial-data.ts';
+import { normaliseAsJudged } from '../../reports/trial/trial-data.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { loadTrialSummary } from '../../trial/trial-report.ts';
 
@@ -23,7 +23,7 @@ export function describeStoredVerdict(
   if (asVerdict(trial.verdict) === null || trial.outcome === null) return null;
   const summary = loadTrialSummary(database, trial);
   // The checker treated operations with malformed results as indeterminate, so the sentence must too.
-  const operationsAsJudged = markMalformedIndeterminate(operations, summary.verdict);
+  const operationsAsJudged = normaliseAsJudged(operations, summary.verdict);
   // The I/O events show which file lost a value.
   const io = operations.length === 0 ? {} : { io: database.readIoRecord(trial.id) };
   const data = { ...summary, ...io, operations: operationsAsJudged, nodeEvents, messages: [], logs: [], repeat: [] };

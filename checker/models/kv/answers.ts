@@ -7,9 +7,11 @@
  *
  * Stores also answer with echoes, counts and revisions, and mistaking these would accuse a correct store. So all
  * answers of a function must support a meaning together. In doubt they stay, and unjudged.ts reports them. Answers
- * with a label, `{existed: true}` or `{previous: "a"}`, state their meaning.
+ * with a label, `{existed: true}` or `{previous: "a"}`, state their meaning, and so does a delete that fails with
+ * "not found". These are judged whatever the others say.
  */
 
+import { isNo, parseOutcome } from '../../../history/formats/dialect/vocabulary.ts';
 import { groupBy, groupByKey } from '../../../history/lists.ts';
 import { endTimeOf, isRecord, type Json, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
 import { isRead } from '../../../history/operation-names.ts';
@@ -21,7 +23,7 @@ import type { Swap } from '../../explain/registers.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import type { HistoryModel, InterpretedAnswers } from '../history-model.ts';
 import { resolveInitial } from '../initial-values.ts';
-import { isObservedMismatch } from '../mismatch.ts';
+import { failedForMissingKey, isObservedMismatch } from '../mismatch.ts';
 import { tryMeaning } from '../try-meaning.ts';
 import { addExistenceChecks, KEY_EXISTED } from './existence.ts';
 
@@ -48,17 +50,19 @@ interface Answer {
 }
 
 const isPut = ({ f }: Operation): boolean => f === 'put' || f === 'write';
+const mayMeanNothing = (value: Json): boolean =>
+  value === -1 || isNo(String(value).replace(/^[<(:]|[>)]$/g, '')) || parseOutcome(value) === 'absent';
 
 export function interpretUpdateAnswers(
   model: HistoryModel,
   operations: readonly Operation[],
   options: JudgeOptions,
 ): InterpretedAnswers {
-  const assumed: Reason[] = [];
+  const assumed = new Map<string, Reason>();
   const unclear = new Set<Operation>();
   // A weaker consistency model does not promise that an update reads and writes in one step.
   if (options.expect?.some(isWeakConsistency) || operations.some(({ f }) => f === 'txn'))
-    return { operations, assumed, unclear };
+    return { operations, assumed: [], unclear };
   const { initial, initialWrites } = resolveInitial(model, operations, options.initial ?? options.initialOfFormat);
   const read = 'get' in model.functions ? 'get' : 'read';
   const plainWrite = read === 'get' ? 'put' : 'write';
@@ -91,36 +95,45 @@ export function interpretUpdateAnswers(
     );
   const replace = (replacements: ReadonlyMap<Operation, Operation>): Operation[] =>
     operations.map((operation) => replacements.get(operation) ?? operation);
-  const rewritten = new Map<Operation, Operation>();
-  const all = keys.flatMap((keyOperations) => collectAnswers(keyOperations, initial));
+  const assume = (name: string, meaning: string): void => {
+    assumed.set(`${name} ${meaning}`, because('answers-assumed', { name, meaning }));
+  };
+  const collected = keys.flatMap((keyOperations) => collectAnswers(keyOperations, initial));
+  const statedFlags = collected.filter(
+    ({ label, value, operation }) =>
+      knowsAbsence && label === 'existed' && typeof value === 'boolean' && operation.f !== 'cas',
+  );
+  for (const f of new Set(statedFlags.map(({ operation }) => operation.f))) assume(f, 'whether the key existed');
+  const rewritten = rewriteFlags(statedFlags, true);
+  const writtenTypes = new Set(operations.map((operation) => typeof valueWrittenBy(operation)));
+  // A field called "prev" may hold a revision of another type than the values, or a placeholder for "nothing".
+  const isStatedValue = ({ label, value, isBlank, isKnown }: Answer): boolean =>
+    label === 'previous' && (isBlank || isKnown || (writtenTypes.has(typeof value) && !mayMeanNothing(value)));
+  const all = collected.filter(({ label }) => label !== 'existed');
   for (const [f, answers] of groupBy(all, ({ operation }) => operation.f)) {
     if (f === 'delete' && !knowsAbsence) continue;
     const passesIf = (yes: boolean): boolean =>
       tryMeaning(addExistenceChecks(model), initial, [...initialWrites, ...replace(rewriteFlags(answers, yes))]) ===
       'pass';
-    if (answers.every(({ label }) => label === 'existed')) {
-      if (!knowsAbsence || f === 'cas') continue;
-      assumed.push(because('answers-assumed', { name: f, meaning: 'whether the key existed' }));
-      const flags = answers.filter(({ value }) => typeof value === 'boolean');
-      for (const [operation, judged] of rewriteFlags(flags, true)) rewritten.set(operation, judged);
-    } else if (f === 'delete' && areFlags(answers, all) && tellExistence(answers, operations.length, passesIf)) {
-      assumed.push(because('answers-assumed', { name: f, meaning: 'whether the key existed' }));
+    if (f === 'delete' && areFlags(answers, all) && tellExistence(answers, operations.length, passesIf)) {
+      assume(f, 'whether the key existed');
       for (const [operation, judged] of rewriteFlags(answers, true)) rewritten.set(operation, judged);
-    } else if (tellValues(answers, f === 'delete' ? answers.length : keys.length + deleteCount, deleteCount > 0)) {
-      const meaning = f === 'cas' ? 'the present value, if it is refused' : 'the previous value';
-      assumed.push(because('answers-assumed', { name: f, meaning }));
-      // In a file of events, an answer that equals the argument is read as no answer.
-      const keepsEchoes = answers.some(({ isEcho, label }) => isEcho || label !== null);
-      for (const { operation, value, isBlank, isKnown, isEcho, isRepeatedWrite } of answers) {
-        const isClear = isBlank
-          ? knowsAbsence && (keepsEchoes || !isRepeatedWrite)
-          : isKnown && !(f === 'cas' && isEcho);
-        if (isClear) rewritten.set(operation, rewriteAsFinding(operation, isBlank ? initial : value));
-        else if (f !== 'cas') unclear.add(operation);
-      }
+      continue;
+    }
+    const areValues = tellValues(answers, f === 'delete' ? answers.length : keys.length + deleteCount, deleteCount > 0);
+    if (!areValues && !answers.some(isStatedValue)) continue;
+    assume(f, f === 'cas' ? 'the present value, if it is refused' : 'the previous value');
+    // In a file of events, an answer that equals the argument may be read as no answer.
+    const keepsEchoes = answers.some(({ isEcho, label }) => isEcho || label !== null);
+    for (const answer of answers) {
+      const { operation, value, isBlank, isKnown, isEcho, isRepeatedWrite } = answer;
+      const isValue = isStatedValue(answer) || (areValues && (isBlank || isKnown));
+      const isClear = isBlank ? knowsAbsence && (keepsEchoes || !isRepeatedWrite) : !(f === 'cas' && isEcho);
+      if (isValue && isClear) rewritten.set(operation, rewriteAsFinding(operation, isBlank ? initial : value));
+      else if (f !== 'cas') unclear.add(operation);
     }
   }
-  return { operations: replace(rewritten), assumed, unclear };
+  return { operations: replace(rewritten), assumed: [...assumed.values()], unclear };
 }
 
 /** What a put, an append or a compare-and-set may have written. */
@@ -133,6 +146,7 @@ export function valueWrittenBy(operation: Operation): Json | undefined {
 
 function answerOf(operation: Operation): Json | undefined {
   const { f, index, outcome, result } = operation;
+  if (f === 'delete' && outcome === 'fail' && failedForMissingKey(operation)) return { existed: false };
   // After any other failure, the store may not have looked at the key.
   if (f === 'cas')
     return outcome === 'ok' || isObservedMismatch(operation) ? valueShownByRefusal(operation) : undefined;
@@ -231,7 +245,7 @@ function tellValues(answers: readonly Answer[], absencesMax: number, hasDeletes:
   const blanks = answers.length - filled.length;
   if (filled.length === 0 || blanks > 2 * absencesMax) return false;
   if (shareOf(filled, ({ isKnown }) => isKnown) <= 0.5) return false;
-  if (answers.every(({ label }) => label === 'previous')) return true;
+  if (filled.every(({ label }) => label === 'previous')) return true;
   if (shareOf(filled, ({ isEcho }) => isEcho) >= 0.5) return false;
   // A flag may equal a stored value by chance, and so may a key's name.
   if (filled.every(({ value, operation }) => typeof value === 'boolean' || value === operation.key)) return false;

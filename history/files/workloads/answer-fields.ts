@@ -38,7 +38,7 @@ export function adoptAnswerFields({ operations, fields }: UnreadData): UnreadFie
     // Beside a value, the flag only repeats whether there is one.
     const isCovered = ({ f, outcome, result }: Operation, at: number): boolean => {
       if (moved.has(at) || outcome !== 'ok' || !usedBy.has(f)) return true;
-      const found = isRead(f) ? result : isRecord(result) ? result.previous : undefined;
+      const found = isRead(f) || result === null ? result : isRecord(result) ? result.previous : undefined;
       return found !== undefined && Boolean(flags[at]) === ((found ?? '') !== '');
     };
     if ((moved.size > 0 || adopted.length > 0) && operations.every(isCovered)) adopted.push(existed);
@@ -58,6 +58,9 @@ function moveAnswers(
     const isFree = positions.every((at) => saysNothing(operations[at] as Operation));
     return isFree && positions.some((at) => values[at]) ? positions : [];
   });
-  for (const at of moved) (operations[at] as MutableOperation).result = { [label]: values[at] ?? null };
+  for (const at of moved) {
+    const value = values[at];
+    (operations[at] as MutableOperation).result = value === undefined ? null : { [label]: value };
+  }
   return new Set(moved);
 }

@@ -268,8 +268,9 @@ export class EventsBuilder extends HistoryBuilder {
       throw fields.error(
         `:ok of :${f} ${shortJson(rawResult)} does not fit its invocation, ${shortJson(invokedValue)}`,
       );
-    // A completion that only repeats the argument has no result.
-    if (isRead(f) || f === 'echo' || !sameJson(result, operation.value)) operation.result = result;
+    // A completion that only repeats the argument has no result. But a put may replace a value with itself.
+    const keepsEcho = isRead(f) || f === 'echo' || (f === 'put' && result === resultField);
+    if (keepsEcho || !sameJson(result, operation.value)) operation.result = result;
     if (f === 'txn') requireConsistentResult(operation, false, fields.line);
   }
 

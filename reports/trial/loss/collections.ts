@@ -48,7 +48,10 @@ export function findLostSetElements(operations: readonly Operation[], provesLoss
   );
 }
 
-/** Elements that never came out of a drained queue. Allows for one missing element per unanswered dequeue. */
+/**
+ * Elements that never came out of a drained queue. Allows for one missing element per unanswered dequeue.
+ * An enqueue that returned false was refused.
+ */
 export function findLostQueueElements(operations: readonly Operation[]): Operation[] {
   const last = findLastOk(operations, 'dequeue');
   if (last === undefined || last.result !== null) return [];
@@ -56,7 +59,7 @@ export function findLostQueueElements(operations: readonly Operation[]): Operati
   const taken = new Set(dequeues.filter(({ outcome }) => outcome === 'ok').map(({ result }) => toJsonKey(result)));
   const unanswered = dequeues.filter(({ outcome }) => outcome === 'info').length;
   return findAcknowledgedBefore(last, operations, 'enqueue')
-    .filter(({ value }) => !taken.has(toJsonKey(value)))
+    .filter(({ value, result }) => result !== false && !taken.has(toJsonKey(value)))
     .slice(unanswered);
 }
 

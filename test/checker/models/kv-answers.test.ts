@@ -12,6 +12,7 @@ import { formatFoundError, type Json, type Operation } from '../../../history/op
 import { check } from '../../../library/check.ts';
 import { record } from '../../../library/record.ts';
 import { seriesLength } from '../../series-length.ts';
+import { describeVerdict } from '../check-as-file.ts';
 
 /** The records follow each other in time. */
 async function checkRecords(...records: object[]) {
@@ -48,6 +49,11 @@ test.each([
   ['a key that is created twice', [false, false, true].map((existed, at) => ({ ...put(at + 1), existed }))],
   ['a put that finds a deleted key', [put('a'), remove(null), { ...put('b'), existed: true }]],
   ['a stale field "prev"', [put(1), { ...put(2), prev: 1 }, { ...put(3), prev: 1 }]],
+  ["another key's value as the previous one", [{ ...put('s'), key: 'j' }, put('a'), { ...put('b'), previous: 's' }]],
+  ['a previous value that nobody wrote', [put(1), put(2, { previous: 99 })]],
+  ['puts that all state that they found nothing', ['a', 'b', 'c', 'd'].map((value) => put(value, { previous: null }))],
+  ['a delete that answers HTTP 404 for a written key', [put('a'), { op: 'delete', status: 404 }, get('a')]],
+  ['the same as its result', [put('a', 'OK'), remove('NOT_FOUND'), get('a')]],
   ['an append that returns a stale previous value', [put('a'), append('b', 'a'), append('c', 'a')]],
   ['a refusal that shows an old value', [put('a'), put('b'), refusal('a')]],
   ['a version that is matched twice', [putAt(0, 'a'), putAt(1, 'b'), putAt(1, 'c'), getAt(2, 'c')]],
@@ -66,6 +72,9 @@ test.each([
   ['appends that return the previous value', [append('a', ''), append('b', 'a'), append('c', 'ab'), get('abc')], 0],
   ['such appends of one text', [put('a'), append('a', 'a'), append('a', 'aa'), get('aaa')], 0],
   ['named fields', [put('a'), { ...put('b'), previous: 'a' }, { op: 'delete', existed: true }, get(null)], 0],
+  ['deletes of a missing key', [{ op: 'delete', status: 404 }, put('a'), get('a')], 0],
+  ['other updates that find no key', [put('a'), { ...put('b'), status: 404 }, get('a')], 1],
+  ['placeholders for no previous value', [{ ...put(1), prev: 0 }, { ...put(2), prev: 1 }, get(2)], 1],
   ['refused enqueues', [enqueue('a', true), enqueue('b', false), dequeue('a'), dequeue(null)], 1],
   ['echoes and "OK"', [put('a', 'a'), put('b', 'OK'), get('b')], 0],
   ['versions', [putAt(0, 'a'), putAt(0, 'b', 'ErrVersion'), putAt(1, 'c', 'ErrMaybe'), getAt(2, 'c')], 0],
@@ -110,6 +119,16 @@ test.each(['new', 'previous'] as const)('a file of %s totals passes, wherever th
     expect((await checkRecords(...changes, { op: 'read', result: total })).outcome).toBe('pass');
   });
   await fc.assert(property, { numRuns: seriesLength({ suite: 50, nightly: 2000 }) });
+});
+
+test('every form of a refused swap is described alike, and never as a lost write', async () => {
+  const sentences = new Set<string>();
+  for (const form of [{ result: false }, { swapped: false }, { outcome: 'fail', error: 'mismatch' }]) {
+    const swaps = ['y', 'z'].map((value) => ({ op: 'cas', expected: 'a', value, ...form }));
+    const { operations, ...verdict } = await checkRecords(put('a'), put('b'), get('a'), get('b'), ...swaps);
+    sentences.add(describeVerdict(operations, verdict));
+  }
+  expect([...sentences]).toEqual([expect.stringMatching(/^Stale read/)]);
 });
 
 test('the proof leaves out the chain of puts before the contradiction', async () => {
