@@ -6,16 +6,28 @@
 import { formatColumnsOption } from '../history/formats/dialect/columns.ts';
 import { formatMark, toMarkWord } from '../history/formats/doubts/marks.ts';
 import { groupBy } from '../history/lists.ts';
-import type { Operation } from '../history/operation.ts';
-import { putsValue } from '../history/operation-names.ts';
+import type { Invocation, Operation } from '../history/operation.ts';
+import { COMMIT, hasRole, putsValue } from '../history/operation-names.ts';
 import { because, type Reason } from '../history/reasons/reason.ts';
 import { type InterpretedAnswers, shortJson } from './models/history-model.ts';
+import type { UserModel } from './models/user/user-model.ts';
 import type { Verdict } from './verdict.ts';
 
 /** An operation whose answer may be a refusal. */
 export interface PossibleRefusal {
   readonly operation: Operation;
   readonly isTakenAsFailed: boolean;
+}
+
+const putsOrCounts = hasRole('puts', 'counts');
+
+/**
+ * Whether a trial's model would take this call as done even if it returned false. A user's model reads every answer,
+ * the model set reads false as "was there already", and a write of a boolean may return a stored value.
+ */
+export function isUnconditionalUpdate(model: string | UserModel, { f, value }: Invocation): boolean {
+  if (typeof model !== 'string' || model === 'set' || typeof value === 'boolean') return false;
+  return putsOrCounts(f) || f === 'transfer' || f === 'submit' || f === COMMIT;
 }
 
 /** A full queue or stack answers false. If no insertion answers true, false may be only an unused field. */

@@ -138,6 +138,8 @@ export const SENTENCES = {
   'method-missing': ({ name }: StringFields<'name'>) => `the system's client has no method "${name}"`,
   'cas-not-boolean': ({ answer }: StringFields<'answer'>) =>
     `client.cas answered ${answer}: it must return true, or false if the value did not match`,
+  'update-returned-false': ({ name }: StringFields<'name'>) =>
+    `client.${name} returned false, but a call that returns counts as done: throw if it failed (NotDone if it surely had no effect), and otherwise return nothing`,
   'answer-not-json': ({ name, answer }: StringFields<'name' | 'answer'>) =>
     `${name} answered ${answer}, which is not a JSON value`,
   'workload-mistaken': ({ name, workload, cause }: StringFields<'name' | 'workload' | 'cause'>) =>

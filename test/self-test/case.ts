@@ -107,6 +107,7 @@ export const MISTAKES = {
   'client-does-not-parse': WITH_CLIENT,
   'client-returns-nothing': WITH_CLIENT,
   'client-wraps-result': WITH_CLIENT,
+  'client-returns-false': WITH_CLIENT,
   'client-throws': WITH_CLIENT,
   'model-throws': DESCRIPTIONS,
   'model-is-async': DESCRIPTIONS,

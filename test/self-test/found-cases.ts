@@ -300,6 +300,8 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
   'a written file that is never synced': { ...CUT_IN_BOTH_WORLDS, dataFile: 'written', flaws: ['skips-syncs'] },
   'a mapped file that is never synced': { ...CUT_IN_BOTH_WORLDS, dataFile: 'mapped', flaws: ['skips-syncs'] },
   'a mapped file that is synced page by page': { ...CUT_IN_BOTH_WORLDS, dataFile: 'mapped' },
+  // test/systems/define/client/user-client
+  'a write that returns false': { description: 'javascript', mistake: 'client-returns-false' },
   // test/series/repro/nearby-failure
   'a corpus entry whose own seed no longer fails': { ...SIMULATED, command: 'repro-entry', quirks: ['slow'] },
 };

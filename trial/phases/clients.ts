@@ -4,6 +4,8 @@
  * reply that arrives after the timeout can still complete that operation.
  */
 
+import type { UserModel } from '../../checker/models/user/user-model.ts';
+import { isUnconditionalUpdate } from '../../checker/refusals.ts';
 import { endTimeOf, type Invocation, type MutableOperation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
@@ -73,6 +75,7 @@ export class Clients {
   /** The operations that a late reply has completed, by index, as they were when their clients gave up. */
   readonly timedOut = new Map<number, Operation>();
   readonly #trial: Omit<TrialContext, 'clients'>;
+  readonly #model: string | UserModel;
   readonly #keepsHistory: boolean;
   readonly #leaseHolders: LeaseHolders | null;
   #stopped = false;
@@ -81,6 +84,7 @@ export class Clients {
 
   constructor(trial: Omit<TrialContext, 'clients'>) {
     this.#trial = trial;
+    this.#model = modelOf(trial.spec);
     this.nodes = systemOf(trial.spec).roles
       ? clientNodesOf(trial.spec)
       : trial.system.world.nodes.slice(0, trial.spec.nodes);
@@ -172,7 +176,10 @@ export class Clients {
       done(answer);
       this.#notifyIfIdle();
     };
-    client.connection.invoke(invocation, timeoutNs, onAnswer, (answer) => {
+    const request: Invocation = isUnconditionalUpdate(this.#model, invocation)
+      ? { ...invocation, isUnconditional: true }
+      : invocation;
+    client.connection.invoke(request, timeoutNs, onAnswer, (answer) => {
       if (recorded !== null) this.#completeLate(client, recorded, toRecord(answer));
     });
   }

@@ -189,7 +189,7 @@ async function invokeMethod(
   prefix: string,
   isNodeDown: () => boolean,
 ): Promise<CallOutcome> {
-  const { f, key, value, ignoresResult } = invocation;
+  const { f, key, value, ignoresResult, isUnconditional } = invocation;
   const method = client[f] as ((...input: unknown[]) => unknown) | undefined;
   if (typeof method !== 'function') throw new NonsenseError(because('method-missing', { name: f }));
   const prefixesStepKeys = f === 'txn' && prefix !== '';
@@ -205,6 +205,8 @@ async function invokeMethod(
     await callWatchingFetch(call, returnsFoundValue(f) ? 'read' : 'change'),
     isNodeDown,
   );
+  if (isUnconditional && answer.result === false)
+    throw new NonsenseError(because('update-returned-false', { name: f }));
   if (!prefixesStepKeys || answer.outcome !== 'ok') return answer;
   return { ...answer, result: renameStepKeys(answer.result, (stepKey) => stepKey.slice(prefix.length)) };
 }

@@ -47,6 +47,15 @@ describe("the return value of a user's client", () => {
     expect(await write(() => {})).toMatchObject({ outcome: 'ok', result: null });
   });
 
+  it('is a mistake if it is a false that the model would take for success', async () => {
+    expect(await answer({ write: () => false }, { isUnconditional: true })).toMatchObject({
+      outcome: 'info',
+      error: expect.stringContaining('client.write returned false'),
+      nonsense: [expect.anything()],
+    });
+    expect(await write(() => false)).toMatchObject({ outcome: 'ok', result: false });
+  });
+
   it('is unwrapped if it is a fetch response, and becomes an error if that is not ok', async () => {
     expect(await write(() => new Response('{"a":[1]}'))).toMatchObject({ outcome: 'ok', result: { a: [1] } });
     expect(await write(() => new Response('plain text'))).toMatchObject({ outcome: 'ok', result: 'plain text' });
