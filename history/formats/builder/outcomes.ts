@@ -25,7 +25,7 @@ export const errorText = (error: Json = null): string | null =>
 export const readError = ({ record }: RecordFields): string | null =>
   record[FIELD.error] === undefined || isNoError(record[FIELD.error] as Json) ? null : errorText(record[FIELD.error]);
 
-/** "Not found" means that a read returned null. Any other operation had no effect, and its error tells the checker why. */
+/** "Not found" means that a read returned null. Any other operation had no effect, and its error says why. */
 export function setOutcome(operation: MutableOperation, reported: ReportedOutcome): void {
   const { f, error } = operation;
   operation.outcome = reported !== 'absent' ? reported : isRead(f) ? 'ok' : 'fail';

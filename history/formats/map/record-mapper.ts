@@ -47,7 +47,7 @@ export class RecordMapper implements RecordSink {
   /** The first line on which each returned field was undefined; null once it has had a value. */
   readonly #undefinedSince = new Map<string, number | null>();
   readonly #fieldNames = new FieldNames({});
-  /** By the path of a field, the first failure in it that the map turned into a success; null once the map has read it. */
+  /** By path, the first failure that the map turned into a success; null once the map has read it. */
   readonly #droppedFailures = new Map<string, HistoryError | null>();
   readonly #readTracker: ProxyHandler<FileRecord> = {
     get: (record, name) => {
