@@ -42,7 +42,9 @@ export async function checkRun(
   try {
     run = await read(requested);
     // Only fields that the parser did not understand can raise doubts.
-    const allDoubts = run.unread ? findDoubts(run.unread, parseColumns(requested.columns)) : [];
+    const allDoubts = run.unread
+      ? findDoubts(run.unread, parseColumns(requested.columns), typeof requested.model === 'object')
+      : [];
     const checked = await verifyHints(await judgeRun(path, run, requested, name, startedMs), reread);
     const adopted = run.unread?.fields.filter(({ isAdopted }) => isAdopted) ?? [];
     const doubts = allDoubts.filter(({ field }) => !adopted.some(({ name }) => name === field));

@@ -37,7 +37,6 @@ export async function resolveDoubts(
 ): Promise<CheckedFile> {
   const { file, outcome, verdict } = checked;
   if (outcome === 'unknown') return checked;
-  // A doubt with `needsProof` counts only if its field is on an operation that shows the violation.
   const doubts = allDoubts.filter((doubt) => !doubt.countsOnlyInProof || touchesCore(doubt, checked));
   const outcomeByColumns = new Map<string, TrialOutcome>();
   const outcomeWith = async ({ columns }: AlternativeReading): Promise<TrialOutcome> => {
@@ -75,9 +74,7 @@ export async function resolveDoubts(
   }
   if (verdict === null) return checked;
 
-  const relevant = doubts.filter((doubt) =>
-    outcome === 'violation' ? touchesCore(doubt, checked) : doubt.choices.length > 0 || doubt.remedy,
-  );
+  const relevant = doubts.filter((doubt) => outcome !== 'violation' || touchesCore(doubt, checked));
   const hasChoiceWithOutcome = (other: TrialOutcome) => (doubt: Doubt) =>
     doubt.choices.some(({ columns }) => outcomeByColumns.get(columns) === other);
   const undecided = relevant.filter(hasChoiceWithOutcome('unknown'));

@@ -12,8 +12,8 @@
 
 import type { Json, Operation } from '../../operation.ts';
 import { isRead, putsValue, returnsFoundValue } from '../../operation-names.ts';
-import { suspectOutcomeField } from '../doubts/detectors/outcome-field.ts';
 import { findPositions, hasContent } from '../doubts/doubt.ts';
+import { suspectSuccesses } from '../doubts/outcome-words.ts';
 import { collapseValue, type UnreadField } from '../doubts/unread-fields.ts';
 import { HistoryError } from '../format.ts';
 import { addClientAdvice, addColumnsAdvice, formatColumnsOption } from './columns.ts';
@@ -90,8 +90,8 @@ export function requireNoEssentialFieldIgnored(
  * Throws HistoryError, with a flag for each possibility, if a field that looks like the key could also be the outcome.
  */
 function requireUnambiguousKey(field: UnreadField, operations: readonly Operation[]): void {
-  const choices = suspectOutcomeField(field, operations, () => false, false)?.choices ?? [];
-  if (choices.length === 0 || guessField(field.name)?.slot === FIELD.key) return;
+  const { choices = [], countsOnlyInProof } = suspectSuccesses(field, operations) ?? {};
+  if (choices.length === 0 || countsOnlyInProof || guessField(field.name)?.slot === FIELD.key) return;
   const error = new HistoryError(
     `${MISSING_FIELD_MESSAGES.key}, and the unknown field :${field.name} may be the key or the outcome`,
   );

@@ -1,7 +1,6 @@
 /**
- * The types and helpers that the detectors in this folder share. A doubt is a field or word in an imported history that
- * the reader did not understand, and that may be an outcome or a result. Ignoring it could change the verdict, so a
- * doubt comes with alternative readings of the file, each a value for `--columns`.
+ * A doubt is a field or word in an imported history that the reader did not understand, and that may be an outcome or a
+ * result. Ignoring it could change the verdict, so a doubt comes with other readings, each a value for `--columns`.
  */
 
 import { groupBy } from '../../lists.ts';
@@ -31,7 +30,7 @@ export interface Doubt {
   readonly value: Json;
   /** Where their operations begin. The file is set if several were joined. */
   readonly places: readonly RecordLocation[];
-  /** The likeliest comes first. None if the field sets records apart, but does not behave like an outcome. */
+  /** The likeliest comes first. None if no flag can read the field. */
   readonly choices: readonly AlternativeReading[];
   /** Set for weak evidence, which counts only if one of these operations is among the few that show a violation. */
   readonly countsOnlyInProof?: boolean;
@@ -57,10 +56,6 @@ export function hasContent(value: Json = null): boolean {
   if (typeof value === 'object') return value !== null && (!Array.isArray(value) || value.length > 0);
   return Boolean(value) && value !== -1;
 }
-
-/** Whether a text looks like the name of a machine or a request: "n2", "10.0.0.1:2379", "b". Codes have capitals. */
-export const isLabel = (value: Json = null): boolean =>
-  typeof value === 'string' && !/\s|^[A-Z]+\d*$|^\d{1,3}$/.test(value) && /\d|^.$/.test(value);
 
 export function findPositions(
   operations: readonly Operation[],

@@ -1,22 +1,19 @@
 /**
- * Runs all detectors of this folder over an imported history. They return doubts: fields or words that the reader
- * ignored, but that may hold an outcome or a result. They need all files of a run together, because the file of a
- * client that only writes does not show which word means success.
+ * Finds the doubts of an imported history: fields or words that the reader ignored, but that may hold an outcome or a
+ * result. This needs all files of a run together, because the file of a client that only writes does not show which
+ * word means success.
  */
 
 import type { Json, Operation } from '../../operation.ts';
-import { putsValue } from '../../operation-names.ts';
+import { putsValue, returnsFoundValue } from '../../operation-names.ts';
 import type { ColumnsFlag } from '../dialect/columns.ts';
-import { suspectDataField } from './detectors/data-field.ts';
-import { suspectFailedReads, suspectFailedUpdates } from './detectors/failed-operations.ts';
-import { suspectMissingNumbers } from './detectors/missing-numbers.ts';
-import { suspectOutcomeField } from './detectors/outcome-field.ts';
-import { suspectRareWords } from './detectors/rare-words.ts';
-import { suspectStatusInResult } from './detectors/status-in-result.ts';
-import type { Doubt, RecordLocation, Suspicion } from './doubt.ts';
-import { matchesFieldName } from './marks.ts';
-import { isRequestField } from './no-outcome.ts';
-import type { UnreadField } from './unread-fields.ts';
+import { suspectDataField } from './data-field.ts';
+import { buildAlternative, type Doubt, findPositions, type RecordLocation, type Suspicion } from './doubt.ts';
+import { matchesFieldName, sanitiseFieldName, toMarkWord } from './marks.ts';
+import { suspectFailures, suspectSuccesses } from './outcome-words.ts';
+import { isRequestField, type UnreadField } from './unread-fields.ts';
+
+const STATUSES_MAX = 4;
 
 /** What the reader did not understand, by the positions in `operations`. */
 export interface UnreadData {
@@ -31,9 +28,12 @@ export interface UnreadData {
   locationAt(position: number): RecordLocation;
 }
 
-/** Call this before `interpretHistory`, which renames functions. */
-export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag): Doubt[] {
-  const { operations, fields, failures, unexplainedFailures, resultName } = unread;
+/**
+ * Call this before `interpretHistory`, which renames functions.
+ * @param areAnswersJudged whether the model judges every result, as a user's does
+ */
+export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag, areAnswersJudged: boolean): Doubt[] {
+  const { operations, fields, failures, resultName } = unread;
   let written: ReadonlySet<Json> | undefined;
   const wasWritten = (value: Json): boolean => {
     written ??= new Set(
@@ -41,30 +41,52 @@ export function findDoubts(unread: UnreadData, { marks, ignored }: ColumnsFlag):
     );
     return written.has(value);
   };
-  const hasDeclaredOutcomes = ({ name }: UnreadField): boolean =>
-    marks.some(({ field }) => matchesFieldName(name, field));
   const replyFields = fields.filter((field) => !isRequestField(field));
-  const runDetectors = (field: UnreadField): Suspicion | null => {
+  const suspectField = (field: UnreadField): Suspicion | null => {
     const asData = suspectDataField(field, operations, wasWritten, resultName);
-    if (!replyFields.includes(field)) return asData;
-    const likely = asData ?? suspectOutcomeField(field, operations, wasWritten, hasDeclaredOutcomes(field));
-    // The two weaker detectors run only if the first two suggest no fix, and `--columns` declares no outcome in this
-    // field.
-    if (likely?.choices.length || likely?.remedy || hasDeclaredOutcomes(field)) return likely;
-    return suspectMissingNumbers(field, operations) ?? suspectRareWords(field, operations, wasWritten) ?? likely;
+    if (asData !== null || !replyFields.includes(field)) return asData;
+    const hasUserMarks = marks.some((mark) => matchesFieldName(field.name, mark.field));
+    const asOutcome = suspectSuccesses(field, operations, hasUserMarks);
+    // A field that repeats written values, such as the previous one, holds data. A code may equal one by chance.
+    const values = new Set(asOutcome === null ? [] : (field.atCompletion.filter(Boolean) as Json[]));
+    const isData =
+      [...values].every(wasWritten) && (values.size > 2 || [...values].some((value) => typeof value === 'string'));
+    return isData ? null : asOutcome;
   };
   return [
-    ...fields.map(runDetectors),
-    ...[...failures, ...replyFields].flatMap((field) =>
-      [suspectFailedReads, suspectFailedUpdates].map((detect) =>
-        detect(field, operations, unexplainedFailures, failures.includes(field)),
-      ),
-    ),
-    resultName === undefined ? null : suspectStatusInResult(resultName, operations, wasWritten),
+    ...fields.map(suspectField),
+    ...[...failures, ...replyFields].map((field) => suspectFailures(field, unread)),
+    resultName === undefined || areAnswersJudged ? null : suspectResults(resultName, operations, wasWritten),
   ]
     .filter((suspicion) => suspicion !== null)
     .filter(({ field }) => !ignored.some((name) => matchesFieldName(field, name)))
     .map(({ positions, ...doubt }) => ({ ...doubt, places: positions.map(unread.locationAt) }));
+}
+
+/** A put returns no text of its own, so a result that nobody wrote counts as an unread field. */
+function suspectResults(
+  field: string,
+  operations: readonly Operation[],
+  wasWritten: (value: Json) => boolean,
+): Suspicion | null {
+  const statusOf = ({ f, outcome, result }: Operation) =>
+    f === 'put' && outcome === 'ok' && typeof result === 'string' && !wasWritten(result) ? result : null;
+  const words = new Set<Json>(operations.filter(statusOf).map(statusOf));
+  if (words.size === 0 || words.size > STATUSES_MAX) return null;
+  const positions = findPositions(operations, ({ f, result }) => returnsFoundValue(f) && words.has(result));
+  const value = operations[positions[0] ?? -1]?.result;
+  if (value === undefined)
+    return suspectSuccesses({ name: field, atInvocation: [], atCompletion: operations.map(statusOf) }, operations);
+  // Reads return such a word too, so the whole field holds outcomes. The first read's word is taken for success.
+  const { condition, columns } = buildAlternative(
+    [...words].map((word) => ({ field, word: toMarkWord(word), meaning: word === value ? 'ok' : 'info' })),
+  );
+  return {
+    field,
+    value,
+    positions,
+    choices: [{ condition, columns: `outcome=${sanitiseFieldName(field)},${columns}` }],
+  };
 }
 
 /** Puts the files of a run one after another. */

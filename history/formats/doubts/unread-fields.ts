@@ -1,11 +1,12 @@
 /**
  * Collects the values of the fields that the history reader does not understand, by operation. Once the whole file is
- * read, the detectors in this folder examine whether such a field holds an outcome or data.
+ * read, find-doubts.ts examines whether such a field holds an outcome or data.
  */
 
 import type { Json } from '../../operation.ts';
 import { FIELD } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
+import { hasContent } from './doubt.ts';
 import { matchesFieldName, visitNested } from './marks.ts';
 
 export interface UnreadField {
@@ -35,6 +36,20 @@ function isMetadataName(name: string): boolean {
   // "wrong_leader" reports a failure.
   if (/^(?:no|not|wrong|stale|lost|needs|should|must)$/.test(before)) return false;
   return [last, ...(SUFFIX.test(last) ? [before, before + last] : [])].some((word) => METADATA_WORD.test(word));
+}
+
+const INSIDE_ARGUMENTS = /(?:^|\.):?(?:input|args|arguments|params)\./i;
+
+/** Whether the field stands among a call's arguments, or is set on invocations and never changed by a completion. */
+export function isRequestField({ name, atInvocation, atCompletion }: UnreadField): boolean {
+  if (INSIDE_ARGUMENTS.test(name)) return true;
+  // A record of a whole operation does not show when a field was set.
+  if (atInvocation === atCompletion) return false;
+  // A blank on an invocation may be a placeholder for the outcome, such as `"swapped": false`.
+  return (
+    atInvocation.some(hasContent) &&
+    atCompletion.every((value, at) => (value ?? null) === null || value === atInvocation[at])
+  );
 }
 
 const OBJECT: Json = {};

@@ -110,6 +110,7 @@ it.each([
   { sync: [true, true, false] },
   { replaced: ['', 'a'] },
   { retried: [_, true] },
+  { cached: [_, _, true] },
 ])('%j changes no verdict, even among three records', async (more) => {
   expect((await check(linesOf('put a,put b,get a', more))).outcome).toBe('violation');
   expect((await check(linesOf('put a,put b,get b', more))).outcome).toBe('pass');
@@ -119,12 +120,6 @@ it('the last flag says that the field means nothing, and keeps the flags that we
   const columns = `${flagsIn(await check(MARKED, { columns: 'f=op' })).at(-1)}`;
   expect(columns).toBe('f=op,ignore=limbo');
   expect((await check(MARKED, { columns })).outcome).toBe('violation');
-});
-
-it('a field that sets a record of the proof apart is named beside the violation', async () => {
-  const { outcome, notes } = await check(linesOf(LATE, { cached: [_, _, true] }));
-  expect(outcome).toBe('violation');
-  expect(notes[0]).toEqual(expect.stringMatching(/^"cached" is true .* line 3/));
 });
 
 it('values that stand only in completions, under an unknown name, are not taken as nil', async () => {

@@ -1,17 +1,11 @@
 /** Which unread fields are suspected, and which `--columns` each suspicion offers. */
 
 import { expect, test } from 'vitest';
-import { suspectDataField } from '../../../../history/formats/doubts/detectors/data-field.ts';
-import {
-  suspectFailedReads,
-  suspectFailedUpdates,
-} from '../../../../history/formats/doubts/detectors/failed-operations.ts';
-import { suspectMissingNumbers } from '../../../../history/formats/doubts/detectors/missing-numbers.ts';
-import { suspectOutcomeField } from '../../../../history/formats/doubts/detectors/outcome-field.ts';
-import { suspectRareWords } from '../../../../history/formats/doubts/detectors/rare-words.ts';
+import { suspectDataField } from '../../../../history/formats/doubts/data-field.ts';
 import type { Suspicion } from '../../../../history/formats/doubts/doubt.ts';
 import { toMarkWord } from '../../../../history/formats/doubts/marks.ts';
-import { isRequestField } from '../../../../history/formats/doubts/no-outcome.ts';
+import { suspectFailures, suspectSuccesses } from '../../../../history/formats/doubts/outcome-words.ts';
+import { isRequestField } from '../../../../history/formats/doubts/unread-fields.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import { operation, readText } from '../text.ts';
 
@@ -45,32 +39,17 @@ function parseScript(script: string, name = 'x') {
 }
 
 test.each([
-  ['rev', 'put=1 put=0', 'info=rev:0@put'],
-  ['seq', 'put=0 put=-1', 'info=seq:-1@put'],
+  ['rev', 'put=1 put=0', 'info=rev:0'],
+  ['seq', 'put=0 put=-1', 'info=seq:-1'],
   ['rev', 'put=1 put=0 putOther=0 miss=0', 'info=rev:0@put'],
   ['seq', 'put=1 put=0', null],
   ['rev', 'put=0 put=1', null],
   ['rev', 'put=1 putOther=0', null],
   ['rev', 'put=1 put=0 hit=0', null],
   ['rev', 'put=1 put?=0', null],
-  ['rev', 'put=1 put=0 put="a"', null],
 ])('a %s that falls back may mean no answer: %s gives %s', (name, script, flags) => {
   const { field, operations } = parseScript(script, name);
-  expect(flagsOf(suspectMissingNumbers(field, operations))).toBe(flags);
-});
-
-test.each([
-  ['put=9 put=1 put=1 put=1', 'info=x:9@put'],
-  ['put=9 put=1 put=1', null],
-  ['id=9 id=1 id=1 id=1', null],
-  ['put=1 put=1 put=1 put=9', null],
-  ['put?=9 put=1 put=1 put=1', null],
-  ['put=9 put=1 put=1 put=1 hit=9', null],
-  ['put="n2" put="n1" put="n1" put="n1"', null],
-  ['put=1 put=null put=2 put=3 hit=null', 'info=x:null@put'],
-])('a word on at most a quarter of the operations is rare: %s gives %s', (script, flags) => {
-  const { field, operations } = parseScript(script);
-  expect(flagsOf(suspectRareWords(field, operations, isData))).toBe(flags);
+  expect(flagsOf(suspectSuccesses(field, operations))).toBe(flags);
 });
 
 test.each([
@@ -107,14 +86,13 @@ test.each([
   ['cas?="timeout"', null],
 ])('a word on failed operations may be an answer: %s gives %s', (script, flags) => {
   const { field, operations, dropped } = parseScript(script);
-  const suspicion =
-    suspectFailedReads(field, operations, dropped, false) ?? suspectFailedUpdates(field, operations, dropped, false);
+  const suspicion = suspectFailures(field, { operations, failures: [], unexplainedFailures: dropped });
   expect(flagsOf(suspicion)).toBe(flags);
 });
 
 test.each([
   ['x', 'hit=true put=true put=false', 'info=x:false fail=x:false'],
-  ['x', 'id=[1] id=[2] id=null id=null', ''],
+  ['x', 'id=[1] id=[2] id=null id=null', null],
   ['x', 'id=false id=false noId=true', 'info=x:true fail=x:true'],
   ['size', 'hit=1 put=1 put=0', null],
   ['level', 'hit="aa" put="aa" put="bb"', 'info=level:bb'],
@@ -122,11 +100,11 @@ test.each([
   ['x', 'hit=true miss=false', 'absent=x:false info=x:false'],
   ['x', 'hit="n1" put="n1" put="n2"', null],
   ['x', 'hit=1 put=1 put=2 put=3', null],
-  ['x', 'hit=true hit=false hit=false', ''],
+  ['x', 'hit=true hit=false hit=false', null],
   ['x', 'hit=true put=true put?=false', null],
 ])('a word in "%s" that answered reads lack may be an outcome: %s gives %j', (name, script, flags) => {
   const { field, operations } = parseScript(script, name);
-  expect(flagsOf(suspectOutcomeField(field, operations, isData, false))).toBe(flags);
+  expect(flagsOf(suspectSuccesses(field, operations))).toBe(flags);
 });
 
 const ON_WHOLE_OPERATIONS = [true, false];

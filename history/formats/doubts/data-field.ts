@@ -3,12 +3,12 @@
  * cas, or a result. The suspicion that it returns suggests the `--columns` flag that reads the field.
  */
 
-import type { Json, Operation } from '../../../operation.ts';
-import { returnsFoundValue } from '../../../operation-names.ts';
-import { findPositions, hasContent, type Suspicion } from '../doubt.ts';
-import { sanitiseFieldName } from '../marks.ts';
-import { hasComputedResult } from '../no-outcome.ts';
-import type { UnreadField } from '../unread-fields.ts';
+import type { Json, Operation } from '../../operation.ts';
+import { returnsFoundValue } from '../../operation-names.ts';
+import { findPositions, hasContent, type Suspicion } from './doubt.ts';
+import { sanitiseFieldName } from './marks.ts';
+import type { UnreadField } from './unread-fields.ts';
+import { hasComputedResult } from './word-groups.ts';
 
 const mayReturnData = (f: string): boolean => hasComputedResult(f) || f === 'add' || f === 'acquire';
 
