@@ -22,7 +22,7 @@ const rowsOf = async (path: string): Promise<string[]> => (await page(path)).mat
 
 beforeAll(async () => {
   const directory = createScratchFolder();
-  await ordeal('hunt', '--bug', 'follower-read', '--time', '1s', '--threads', '1', '--store', directory);
+  await ordeal('hunt', '--bug', 'follower-read', '--time=1s', '--threads=1', '--budget=1h', '--store', directory);
   const store = openResultsDatabase(directory, 'read');
   [shrunk = '', original = ''] = store.listTrials().map(({ id }) => id);
   store.close();
