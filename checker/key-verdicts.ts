@@ -138,7 +138,8 @@ export class KeyVerdicts {
     const { model, historyModel, initial, operations, options } = this.#context;
     const { rejection } = part;
     if (rejection === undefined || this.#explained.has(part)) return this.#explained.get(part) ?? null;
-    const recorded = parts.length === 1 ? operations : collectRecordedOperations(operations, part.operations);
+    const recorded =
+      parts.length === 1 ? operations : collectRecordedOperations(operations, part.operations, historyModel);
     const explanation = explainAnomaly({
       model,
       historyModel,
@@ -172,11 +173,15 @@ export function whyCertificateInvalid(model: CheckedModel, part: Calls, result: 
  * Collects a partition's recorded operations. Includes those on its keys that the checker never received, such as
  * failed ones.
  */
-function collectRecordedOperations(operations: readonly Operation[], part: Calls): readonly Operation[] {
+function collectRecordedOperations(
+  operations: readonly Operation[],
+  part: Calls,
+  model: HistoryModel,
+): readonly Operation[] {
   const members = new Set(part.map(({ id }) => id));
   const keys = new Set(operations.filter(({ index }) => members.has(index)).map(({ key }) => key));
   return operations.filter(
-    (operation) => members.has(operation.index) || (!isConstraining(operation) && keys.has(operation.key)),
+    (operation) => members.has(operation.index) || (!isConstraining(operation, model) && keys.has(operation.key)),
   );
 }
 

@@ -162,7 +162,7 @@ export function translateOperations(
     const operation = operations[at] as Operation;
     if (operation.f === unknownName)
       throw createUnknownFunctionError(operation, model.name, Object.keys(model.functions));
-    if (!isConstraining(operation)) continue;
+    if (!isConstraining(operation, model)) continue;
     const { index, process, invokedAt, completedAt, outcome } = operation;
     if (outcome !== 'info' && completedAt === null)
       throw new ModelError(`operation ${index} is ${outcome}, but has no time of completion`, index);

@@ -99,7 +99,7 @@ export async function check(
 async function collectSessions(history: object, options: JudgeOptions): Promise<SessionHistory> {
   const isUserModel = typeof options.model !== 'string';
   if (Array.isArray(history) && !history.some(isRecorded)) {
-    const operations = await parseListedOperations(history, isUserModel);
+    const operations = await parseListedOperations(history, options.model ?? 'auto');
     if (options.holdMs && lacksRealTimes(operations)) throw new TypeError(`check: ${NEEDS_REAL_TIMES}`);
     return { operations, areSplit: false };
   }

@@ -7,8 +7,10 @@ import { Readable } from 'node:stream';
 import { readRawHistory } from '../history/files/read-history.ts';
 import { parseOutcome } from '../history/formats/dialect/vocabulary.ts';
 import { HistoryError } from '../history/formats/format.ts';
+import { formatExactJson } from '../history/formats/writers/json-number.ts';
+import { encodeBigInt } from '../history/large-integers.ts';
 import type { Operation } from '../history/operation.ts';
-import { cloneViaJson, describeNonJsonPart, hasToJson } from '../runtime/plain-data.ts';
+import { describeNonJsonPart, hasToJson } from '../runtime/plain-data.ts';
 import { messageOf } from '../runtime/user-code/user-results.ts';
 
 /**
@@ -20,10 +22,10 @@ export type ListedOperation = Pick<Operation, 'process' | 'f' | 'invokedAt'> & P
 /** Rejects with a TypeError that names the position of a mistake. */
 export async function parseListedOperations(
   list: readonly ListedOperation[],
-  isUserModel: boolean,
+  model: string | object,
 ): Promise<Operation[]> {
-  const lines = Array.from(list, (listed, position) => formatLine(listed, position, isUserModel));
-  const parsed = await readRawHistory(Readable.from(Buffer.from(lines.join(''))), { format: 'ndjson' }).catch(
+  const lines = Array.from(list, formatLine);
+  const parsed = await readRawHistory(Readable.from(Buffer.from(lines.join(''))), { format: 'ndjson', model }).catch(
     (error) => {
       if (!(error instanceof HistoryError)) throw error;
       throw error.line === null
@@ -35,36 +37,33 @@ export async function parseListedOperations(
     [invokedAt, completedAt ?? 0].every(Number.isFinite),
   );
   return parsed.operations.map((operation) => {
-    // The reader normalises function names and time units. Restore the originals, which a user's model expects.
+    // The reader normalises function names and time units. A list keeps its own.
     const listed = list[Number(parsed.lineOf(operation.index)) - 1] as ListedOperation;
     const { f, invokedAt, completedAt = null, result = null } = listed;
     return {
       ...operation,
       f,
       ...(hasNumericTimes && { invokedAt, completedAt: operation.completedAt === null ? null : completedAt }),
-      ...(skipsResultValidation(listed, isUserModel) && { result: cloneViaJson(result) }),
+      ...(isAcknowledgedWrite(listed) && { result }),
     };
   });
 }
 
-function formatLine(listed: ListedOperation, position: number, isUserModel: boolean): string {
+function formatLine(listed: ListedOperation, position: number): string {
   const missing = (['f', 'invokedAt'] as const).find((field) => (listed?.[field] ?? null) === null);
   if (missing !== undefined) throw createPositionError(position, `has no "${missing}"`);
   const error: unknown = listed.error;
   const fields = { ...listed, ...(error instanceof Error && { error: messageOf(error) }) };
-  const nonData = describeNonJsonPart(fields, hasToJson);
+  const nonData = describeNonJsonPart(fields, (part) => typeof part === 'bigint' || hasToJson(part));
   if (nonData !== null) throw createPositionError(position, `holds ${nonData}, which is not a JSON value`);
-  return `${JSON.stringify(skipsResultValidation(listed, isUserModel) ? { ...fields, result: null } : fields)}\n`;
+  const line = JSON.stringify(isAcknowledgedWrite(listed) ? { ...fields, result: null } : fields, encodeBigInt);
+  // JSON.stringify rounds the digits of a large number.
+  return `${/\d{16}/.test(line) ? formatExactJson(JSON.parse(line)) : line}\n`;
 }
 
-/**
- * Whether the result bypasses the file reader, which requires a write's result to equal its value. Database drivers
- * answer a write with "OK", and a user's model may expect any result.
- */
-function skipsResultValidation({ f, outcome, result }: ListedOperation, isUserModel: boolean): boolean {
-  if (outcome !== 'ok' || result === undefined) return false;
-  return isUserModel || (f === 'write' && typeof result === 'string' && parseOutcome(result) === 'ok');
-}
+/** Database drivers answer a write with "OK", which the built-in models would refuse in an exported file. */
+const isAcknowledgedWrite = ({ f, outcome, result }: ListedOperation): boolean =>
+  outcome === 'ok' && f === 'write' && typeof result === 'string' && parseOutcome(result) === 'ok';
 
 const createPositionError = (position: number, what: string): TypeError =>
   new TypeError(`check: the operation at position ${position} ${what}`);

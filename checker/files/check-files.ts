@@ -15,7 +15,7 @@ import { READING_BY_ERROR } from '../../history/files/read-history.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { parseColumns, requireColumnsPresent } from '../../history/formats/dialect/columns.ts';
 import type { RawHistory } from '../../history/formats/file-history.ts';
-import { HistoryError } from '../../history/formats/format.ts';
+import { HistoryError, type ParserOptions } from '../../history/formats/format.ts';
 import { buildStarterMap } from '../../history/formats/map/starter.ts';
 import { checkRun } from './check-run.ts';
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
@@ -124,7 +124,7 @@ async function readPart(read: RereadableHistory, options: FileCheckOptions): Pro
   });
 }
 
-function joinParts(parts: readonly NamedHistory[], { columns }: FileCheckOptions): RawHistory {
+function joinParts(parts: readonly NamedHistory[], { columns }: ParserOptions): RawHistory {
   requireColumnsPresent(parseColumns(columns).columns, (field) =>
     parts.every((part) => part.missingColumns?.includes(field)),
   );

@@ -10,6 +10,7 @@ import type { JudgeOptions } from '../judge-options.ts';
 import { accountForMalformed } from '../malformed.ts';
 import { ModelError } from '../models/history-model.ts';
 import { lacksRealTimes, NEEDS_REAL_TIMES } from '../models/lease/real-times.ts';
+import { applyKnownSynonyms } from '../models/user/synonyms.ts';
 import { addAuditReasons } from '../unjudged.ts';
 import { markVacuousIfUntested } from '../vacuous.ts';
 import { tryAlternativeInterpretations } from './alternative-interpretations.ts';
@@ -27,7 +28,12 @@ export async function checkHistory(
   startedMs = performance.now(),
 ): Promise<CheckedFile> {
   // `notation` has the file's names for clients, and traits such as whether it drains a queue.
-  const { operations, format, notes, notation, reading: parseSummary } = history;
+  const { format, notation, reading: parseSummary } = history;
+  const { operations, notes: synonymNotes } =
+    typeof requested.model === 'object'
+      ? applyKnownSynonyms(requested.model, history.operations)
+      : { ...history, notes: [] };
+  const notes = [...synonymNotes, ...history.notes];
   const fileFields = { ops: operations.length, format, ...(parseSummary && { reading: parseSummary }) };
   // A history that Ordeal exported records, as `judging`, the options with which it was judged.
   const options = await applyExportedJudging(requested, history.judging ?? null);
@@ -86,7 +92,14 @@ export async function checkHistory(
     fileOf: history.fileOf,
     placeOf,
   };
-  return { ...result, ...fileFields, ...locators, notes, operations, ...(notation && { notation }) };
+  return {
+    ...result,
+    ...fileFields,
+    ...locators,
+    notes,
+    operations: history.operations,
+    ...(notation && { notation }),
+  };
 }
 
 /** The format's defaults for initial values and nil reads. The caller's options override them. */

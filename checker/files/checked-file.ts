@@ -8,7 +8,7 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { Verdict } from '../verdict.ts';
 
-export interface FileCheckOptions extends JudgeOptions, ReadHistoryOptions {
+export interface FileCheckOptions extends JudgeOptions, Omit<ReadHistoryOptions, 'model'> {
   /** Judge all files together, as one run. */
   readonly join?: boolean;
   /** Called for each file in a folder that is skipped because it is not a history. */

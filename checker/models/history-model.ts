@@ -4,6 +4,7 @@
  * implementations, which registry.ts lists.
  */
 
+import { encodeBigInt, stringifyExactly } from '../../history/large-integers.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type OperationRoles, returnsFoundValue } from '../../history/operation-names.ts';
@@ -194,7 +195,7 @@ export function createUnknownFunctionError(
 }
 
 export function shortJson(value: Json): string {
-  const text = JSON.stringify(value);
+  const text = stringifyExactly(value, encodeBigInt);
   return text.length > 80 ? `${text.slice(0, 77)}…` : text;
 }
 

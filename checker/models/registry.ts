@@ -314,7 +314,7 @@ function combineModelErrors(models: readonly HistoryModel[], operations: readonl
 
 function findFirstError(model: HistoryModel, operations: readonly Operation[]): ModelError | null {
   for (const operation of operations) {
-    if (!isConstraining(operation)) continue;
+    if (!isConstraining(operation, model)) continue;
     const { malformed } = separateMalformed(model, [operation]);
     if (malformed !== null) return malformed;
     try {
@@ -329,12 +329,11 @@ function findFirstError(model: HistoryModel, operations: readonly Operation[]): 
 
 /**
  * Whether the checker receives this operation: see the top of this file. A read-only operation with unknown outcome
- * carries no information.
+ * carries no information. Only the model's roles tell which those are, and a user's model declares none.
  */
-export function isConstraining(operation: Operation): boolean {
+export function isConstraining(operation: Operation, { functions }: HistoryModel): boolean {
   if (operation.outcome === 'fail') return isObservedMismatch(operation);
-  // Outside the log model, a poll may well remove what it returns.
-  return operation.outcome === 'ok' || !isReadOnly(operation.f) || operation.f === 'poll';
+  return operation.outcome === 'ok' || (functions[operation.f] !== 'reads' && functions[operation.f] !== 'asks');
 }
 
 /** True if the cas matched, false if it definitely did not, undefined if unknown. */

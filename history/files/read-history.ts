@@ -7,13 +7,15 @@ import { HistoryError, type ParserOptions } from '../formats/format.ts';
 import type { FileReading } from '../formats/read-audit.ts';
 import { EMPTY_HISTORY, HistoryReader } from '../formats/reader.ts';
 import { FORMATS } from '../formats/registry.ts';
-import { interpretHistory } from './interpret.ts';
+import { chooseRules, interpretHistory } from './interpret.ts';
 import { streamText } from './stream-text.ts';
 import { createUnrecognisedError, HEAD_BYTES, requireNotArchive } from './unrecognised.ts';
 
 export interface ReadHistoryOptions extends ParserOptions {
   /** A name from FORMATS, or "auto". */
   readonly format?: string;
+  /** The model that will judge the history. For a model of your own, names, arguments and answers stay as they are. */
+  readonly model?: string | object;
 }
 
 /** For each error thrown here, the dialect and fields that the reader had detected up to that point. */
@@ -34,7 +36,7 @@ export async function readHistory(source: string | Readable, options: ReadHistor
 /** The first half of `readHistory`, for a file that may hold only a part of its run. */
 export async function readRawHistory(source: string | Readable, options: ReadHistoryOptions = {}): Promise<RawHistory> {
   const requestedFormat = parseFormatName(options.format ?? 'auto');
-  const reader = new HistoryReader(options);
+  const reader = new HistoryReader(options, chooseRules(options.model));
   try {
     return await feedReader(streamText(source), reader, requestedFormat);
   } catch (thrown) {

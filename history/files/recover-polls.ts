@@ -3,10 +3,10 @@
  * them. In that case, this reads history.txt instead.
  */
 
+import { RESULT_NOT_RECORDED } from '../conventions/workloads/kafka.ts';
 import type { ReadHistory } from '../formats/file-history.ts';
 import { HistoryError } from '../formats/format.ts';
 import { readHistory } from './read-history.ts';
-import { RESULT_NOT_RECORDED } from './workloads/kafka.ts';
 
 const lacksPollResults = ({ operations }: ReadHistory): boolean =>
   operations.some(({ error }) => error === RESULT_NOT_RECORDED);

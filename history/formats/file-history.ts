@@ -69,3 +69,15 @@ export const deriveLocations = (
 
 export const createErrorAt = (index: number, history: Locators, what: string): HistoryError =>
   new HistoryError(what, findLocation(index, history)).in(history.fileOf?.(index));
+
+/** Adds the ignored fields that may hold data to the history's traits, so that a pass can name them. */
+export function listUnjudgedFields(history: RawHistory, mayBeData = (_name: string) => true): RawHistory {
+  const { unread, reading, notation } = history;
+  const unjudgedFields = unread?.fields
+    .filter(({ name }) => reading?.ignoredFields.includes(name) && mayBeData(name))
+    .filter(({ atInvocation, atCompletion }) => atInvocation.some(Boolean) || atCompletion.some(Boolean))
+    .map(({ name }) => name)
+    .join(', ');
+  if (!unjudgedFields) return history;
+  return { ...history, notation: { ...notation, traits: { ...notation?.traits, unjudgedFields } } };
+}

@@ -8,7 +8,6 @@
  */
 
 import type { Json, MutableOperation } from '../operation.ts';
-import { hasRole, isRead, returnsFoundValue } from '../operation-names.ts';
 import type { HistoryBuilder } from './builder/builder.ts';
 import { EventsBuilder } from './builder/events.ts';
 import { ExportedEventsBuilder } from './builder/exported-events.ts';
@@ -34,9 +33,9 @@ import { type FileReading, INVOCATIONS_WITHOUT_PROCESS, OTHER_LINES, ReadAudit }
 import { formatOf } from './registry.ts';
 import { DocumentParser } from './syntax/document.ts';
 import type { RecordLayout, RecordSink, RecordValues } from './syntax/record.ts';
+import type { ValueRules } from './value-rules.ts';
 
 export const EMPTY_HISTORY = { operations: [], notes: [], functions: new Map(), lineOf: () => null };
-const isConditional = hasRole('tries');
 const NEMESIS = 'events of the nemesis';
 /** Below this many transactions, packing their steps saves nothing worth the time. */
 const PACKING_THRESHOLD = 2000;
@@ -49,6 +48,7 @@ const createLocator =
 export class HistoryReader implements RecordSink {
   readonly document: DocumentParser;
   readonly #options: ParserOptions;
+  readonly #rules: ValueRules;
   readonly #columnsFlag: ColumnsFlag;
   readonly #marks: MarkFinder | null;
   readonly #names: FieldNames;
@@ -71,7 +71,8 @@ export class HistoryReader implements RecordSink {
   #checkerSettings: Json = null;
   hasRecords = false;
 
-  constructor(options: ParserOptions) {
+  constructor(options: ParserOptions, rules: ValueRules) {
+    this.#rules = rules;
     this.#options = options;
     this.#columnsFlag = parseColumns(options.columns);
     const { columns, marks, ignored } = this.#columnsFlag;
@@ -79,8 +80,8 @@ export class HistoryReader implements RecordSink {
     this.#audit = new ReadAudit((name) => marks.some(({ field }) => matchesFieldName(name, field)));
     this.#unread = new UnreadFieldCollector(ignored);
     this.#names = new FieldNames(columns, options.map !== undefined);
-    this.#fields = new RecordFields(this.#names);
-    this.#detector = new DialectDetector(options.tuples);
+    this.#fields = new RecordFields(this.#names, rules.createReplyDetector);
+    this.#detector = new DialectDetector(options.tuples, rules.weighShape);
     this.#mapper = options.map === undefined ? null : new RecordMapper(options.map, this, this.#audit);
     this.document = new DocumentParser(this.#names, this.#mapper ?? this, this.#audit);
   }
@@ -121,12 +122,11 @@ export class HistoryReader implements RecordSink {
       this.#unreadTimes.observe(fields, position, !isCompletion);
     if (!isCompletion) return;
     const operation = operations[position] as MutableOperation;
-    if (meaning === 'refused' && isConditional(operation.f)) this.#declaredResults.set(operation, false);
-    if (meaning === 'absent' && returnsFoundValue(operation.f) && !isRead(operation.f))
-      this.#declaredResults.set(operation, null);
+    if ((meaning === 'refused' || meaning === 'absent') && builder.calls.isMarkAnswer(meaning, operation.f))
+      this.#declaredResults.set(operation, meaning === 'refused' ? false : null);
     this.#failures?.observe(fields, position, operation);
     if (position < PACKING_THRESHOLD || this.#options.onlyVerdict !== true) return;
-    if (operation.f === 'txn') operations[position] = this.#packed.pack(operation);
+    if (builder.calls.isSettled(operation)) operations[position] = this.#packed.pack(operation);
   }
 
   #startBuilding(): void {
@@ -137,7 +137,7 @@ export class HistoryReader implements RecordSink {
       : dialect.records === 'own events'
         ? ExportedEventsBuilder
         : EventsBuilder;
-    this.#builder = new BuilderClass(dialect, this.#fields, this.#audit);
+    this.#builder = new BuilderClass(dialect, this.#fields, this.#audit, this.#rules.createCallReader);
     const [firstLayout] = this.#buffered[0] ?? [];
     const isJepsenFile =
       formatOf(dialect, false).startsWith('jepsen') && dialect.syntax !== 'name=value' && !firstLayout?.isJson;

@@ -112,7 +112,7 @@ describe('a list of operations', () => {
       invokedAt: one.invokedAt + 0.5,
     }));
     await check(list, (history) => {
-      expect(history).toMatchObject(list);
+      expect(history).toMatchObject([list[0], { ...list[1], result: 2n ** 60n }]);
       return [];
     });
   });

@@ -3,7 +3,8 @@
  * models.
  */
 
-import { isFinalRead, type Operation } from '../../../history/operation.ts';
+import { decodeBigInts } from '../../../history/large-integers.ts';
+import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
 import { acceptAnyForm, type HistoryModel, partitionByKey } from '../history-model.ts';
 import { isObservedMismatch } from '../mismatch.ts';
 import { UNKNOWN_TRAITS } from '../traits.ts';
@@ -18,6 +19,13 @@ export function adaptUserModel(
   return typeof definition === 'function'
     ? adaptJudge(name, definition)
     : adaptStateMachine(name, definition, operations);
+}
+
+/** The types still say Json, so that users' models that never meet a large integer need not narrow it. */
+function withBigInts(operation: Operation): Operation {
+  const value = decodeBigInts(operation.value) as Json;
+  const result = decodeBigInts(operation.result) as Json;
+  return value === operation.value && result === operation.result ? operation : { ...operation, value, result };
 }
 
 /** The resulting model accepts every operation name in the history. */
@@ -35,7 +43,7 @@ function adaptStateMachine(name: string, userModel: Model, operations: readonly 
     byKey: model.partition === undefined,
     createStateMachine: () => partitionByKey(model),
     translate(operation) {
-      const { f, key, value, result, outcome } = operation;
+      const { f, key, value, result, outcome } = withBigInts(operation);
       // A compare-and-set that did not match is recorded as failed, but reaches the model as the result false.
       // Undefined means unknown.
       const output = outcome === 'ok' ? result : isObservedMismatch(operation) ? false : undefined;
@@ -58,7 +66,7 @@ function adaptJudge(name: string, judge: Judge): WholeModel {
     listsEveryKind: true,
     judge(operations, options) {
       const startedMs = performance.now();
-      const findings = runUserJudge(name, judge, operations);
+      const findings = runUserJudge(name, judge, operations.map(withBigInts));
       // We cannot tell which of a user's findings only mean that a final read lacked data. If the trial cut its final
       // reads short or retried them, all findings are treated so by default.
       const isAbsence = (options.cutShort ?? options.waitedMs) !== undefined;

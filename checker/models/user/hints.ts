@@ -3,6 +3,7 @@
  * names were free, so a model may have a helper called `effect`, or a number called `partition`.
  */
 
+import { decodeBigInts } from '../../../history/large-integers.ts';
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
 import { inspectValue } from '../../porcupine-ts/src/guard-model.ts';
 import { ModelError } from '../history-model.ts';
@@ -59,6 +60,8 @@ function guardHint(modelName: string, name: OptionalFunction, hint: Hint): Hint 
     let problem: string;
     try {
       const result = hint(...args);
+      // Only `stateAfter` returns a state. Any other BigInt names something, and may end up in JSON.
+      if (typeof result === 'bigint' && name !== 'stateAfter' && accepts(result)) return String(result);
       if (accepts(result)) return result;
       problem = `returned the invalid result ${inspectValue(result)}`;
     } catch (error) {
@@ -90,8 +93,9 @@ function isCalledByModel(model: BasicModel, name: string): boolean {
 function isAlsoHint(model: BasicModel, name: OptionalFunction, hint: Hint, operations: readonly Operation[]): boolean {
   const sample = operations.find(({ outcome }) => outcome === 'ok') ?? operations[0];
   if (sample === undefined) return false;
-  const input: Invocation = { f: sample.f, key: sample.key, value: structuredClone(sample.value) };
-  const output: Json | undefined = sample.outcome === 'ok' ? structuredClone(sample.result) : undefined;
+  const copy = (value: Json) => decodeBigInts(structuredClone(value)) as Json;
+  const input: Invocation = { f: sample.f, key: sample.key, value: copy(sample.value) };
+  const output: Json | undefined = sample.outcome === 'ok' ? copy(sample.result) : undefined;
   const initial = () => (model.nondeterministic ? Object(model.init())[0] : model.init());
   switch (name) {
     case 'partition':

@@ -222,6 +222,6 @@ export const describeState = <S, I, O>(model: Pick<Model<S, I, O>, 'describeStat
   model.describeState?.(state) ?? formatJson(state);
 
 const formatJson = (value: unknown): string => {
-  const json = JSON.stringify(value) ?? String(value);
+  const json = JSON.stringify(value, (_, part) => (typeof part === 'bigint' ? String(part) : part)) ?? String(value);
   return json.length > 200 ? `${json.slice(0, 200)}… (${json.length} characters)` : json;
 };

@@ -6,36 +6,24 @@
 
 import { pushToGroup } from '../../lists.ts';
 import type { FileTraits } from '../../notation.ts';
-import { FINAL_READ, type Json, type MutableOperation, type OperationOutcome } from '../../operation.ts';
-import { changesState, isRead, returnsFoundValue } from '../../operation-names.ts';
+import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
 import { addClientAdvice, addColumnsAdvice } from '../dialect/columns.ts';
 import { FIELD } from '../dialect/field-names.ts';
-import type { RecordFields } from '../dialect/fields.ts';
 import type { RecordKind } from '../dialect/record-kind.ts';
-import { extractResult, hasKeys, isPair, PLAIN_SHAPE } from '../dialect/shapes.ts';
+import { hasKeys } from '../dialect/shapes.ts';
 import { isStepList } from '../dialect/steps.ts';
-import {
-  bareName,
-  type EventType,
-  parseClientId,
-  parseOutcome,
-  type ReportedOutcome,
-  standardFunctionName,
-} from '../dialect/vocabulary.ts';
+import { bareName, type EventType, parseClientId } from '../dialect/vocabulary.ts';
 import { EXPECTED_EVENT, type HistoryError, shortJson } from '../format.ts';
 import { formatLocation } from '../location.ts';
 import { INVOCATIONS_WITHOUT_PROCESS } from '../read-audit.ts';
 import { type ClientId, HistoryBuilder } from './builder.ts';
-import { requireConsistentResult } from './contradictions.ts';
 import { backdateInvocations, EventOrder } from './event-order.ts';
 import { type Call, type CallId, IDLE, OpenCalls, readCallId } from './open-calls.ts';
-import { errorText, readError, readOutcome, readStatus, readVagueStatus, setOutcome } from './outcomes.ts';
-import { readResult } from './replies/signals.ts';
+import { errorText, readError, readStatus, readVagueStatus } from './outcomes.ts';
 
 const OVERLAP_NOTE = 'calls that returned after their client had begun another, taken to have no client';
 const CLIENT_SUGGESTIONS_MAX = 3;
-export const TAKEN_AS_TXN_NOTE = 'operations whose values are micro-operations, taken as transactions (txn)';
 
 export class EventsBuilder extends HistoryBuilder {
   readonly #calls = new OpenCalls();
@@ -46,6 +34,18 @@ export class EventsBuilder extends HistoryBuilder {
   #isUnordered = false;
   /** Whether a completion had another id than its invocation, so that ids do not identify calls. */
   #idsDiffer = false;
+
+  constructor(...args: ConstructorParameters<typeof HistoryBuilder>) {
+    super(...args);
+    const { fields } = this;
+    fields.findOpenFunction = () => {
+      const clientId = parseClientId(fields.values[fields.columnOf(FIELD.process)?.at ?? -1]) as ClientId;
+      const id = readCallId(fields);
+      const call =
+        (id === undefined ? undefined : this.#calls.findById(id, clientId)[0]) ?? this.#calls.latest[`${clientId}`];
+      return call?.position === IDLE ? undefined : call?.f;
+    };
+  }
 
   get timeless(): boolean {
     return this.#order.timeless;
@@ -60,7 +60,7 @@ export class EventsBuilder extends HistoryBuilder {
     const id = readCallId(fields);
     if (id !== undefined && this.#needsId(kind, clientId, latest)) return this.#addById(kind, clientId, id, time);
     if (!Number.isSafeInteger(clientId) && this.#isIgnored(clientId, kind, latest)) return -1;
-    const f = this.#readFunction();
+    const f = this.#readFunction(kind === 'invoke' ? undefined : latest);
     if (kind === 'invoke') return this.#addInvocation(clientId, id, f, time, latest);
     if (this.audit.pairedBy !== null)
       throw fields.error(`there is no "${this.audit.pairedBy}" to find the invocation by`);
@@ -92,7 +92,7 @@ export class EventsBuilder extends HistoryBuilder {
     if (kind === 'invoke') return this.#addInvocation(clientId, id, this.#readFunction(), time);
     const call = calls[0] as Call;
     if (this.#calls.removeDetached(call) && call.clientId !== undefined) this.#removeFromClient(call);
-    return this.#addCompletion(call, kind, fields.record[FIELD.f] === undefined ? call.f : this.#readFunction(), time);
+    return this.#addCompletion(call, kind, this.#readFunction(call), time);
   }
 
   /** A process runs one operation at a time, so an overlapping call cannot stay with its client. */
@@ -110,7 +110,7 @@ export class EventsBuilder extends HistoryBuilder {
     const call = this.#calls.begin(clientId, id);
     call.position = this.operations.length;
     call.f = f;
-    call.invokedValue = this.readInvokedValue(f);
+    call.invokedValue = this.calls.readInvokedValue(f, false);
     this.invoke(clientId, f, call.invokedValue, this.#order.add(call.position, time, true, this.fields.line));
     return call.position;
   }
@@ -118,8 +118,8 @@ export class EventsBuilder extends HistoryBuilder {
   #addCompletion(call: Call, type: OperationOutcome, f: string, time: number | null): number {
     const { position } = call;
     if (position === IDLE || call.f !== f) throw this.fields.error(describeUnexpectedEvent(type, f, call));
-    call.position = IDLE;
     this.#complete(position, type, call.invokedValue, this.#order.add(position, time, false, this.fields.line));
+    call.position = IDLE;
     return position;
   }
 
@@ -150,10 +150,9 @@ export class EventsBuilder extends HistoryBuilder {
     const isIdle = (client?.position ?? IDLE) === IDLE;
     const cannotBePaired = hasNoProcess ? kind === 'invoke' : kind === 'info' && isIdle;
     if (!cannotBePaired) return false;
-    const f = standardFunctionName(bareName(String(fields.record[FIELD.f])));
+    const mayBeUpdate = this.calls.mayBeUpdate(bareName(String(fields.record[FIELD.f])));
     // Keep a client's indeterminate update whose invocation is missing, because reads may observe it.
-    if (!hasNoProcess && client === undefined && !/nemesis/i.test(`${clientId}`) && (f === 'txn' || changesState(f)))
-      return false;
+    if (!hasNoProcess && client === undefined && !/nemesis/i.test(`${clientId}`) && mayBeUpdate) return false;
     this.audit.ignore(
       hasNoProcess ? INVOCATIONS_WITHOUT_PROCESS : 'events of processes with no invocations',
       fields.line,
@@ -161,8 +160,10 @@ export class EventsBuilder extends HistoryBuilder {
     return true;
   }
 
-  #readFunction(): string {
+  /** A completion need not repeat the function of its `call`. */
+  #readFunction(call?: Call): string {
     const { record } = this.fields;
+    if (call !== undefined && (record[FIELD.f] ?? '') === '') return call.f;
     const f =
       record[FIELD.f] ??
       (isStepList(record[FIELD.value]) || sameJson(record[FIELD.value] ?? null, []) ? 'txn' : undefined);
@@ -170,25 +171,12 @@ export class EventsBuilder extends HistoryBuilder {
     throw this.fields.error(`:f is ${shortJson(f)}; ${EXPECTED_EVENT}`);
   }
 
-  protected invoke(clientId: ClientId, name: string, invokedValue: Json, invokedAt: number): MutableOperation {
-    const { shape, keyed, keylessLine } = this.dialect;
-    // A read may lack its key as long as it does not succeed.
-    const isKeylessRead = invokedValue === null && isRead(name) && hasKeys(shape);
-    const argument = isKeylessRead ? null : this.requireArgument(name, invokedValue);
-    const key = isKeylessRead ? null : this.readKey(invokedValue);
-    if (keylessLine !== undefined && isRead(name) && isPair(invokedValue) && invokedValue[1] === null)
-      throw this.fields
-        .error(
-          `${shortJson(invokedValue)} is a [key value] tuple, but the operation on ${formatLocation(keylessLine)} has no key: add it`,
-        )
-        .advising(', or pass --no-tuples', { tuples: false });
-    if (keyed && key === null)
+  protected invoke(clientId: ClientId, f: string, invokedValue: Json, invokedAt: number): MutableOperation {
+    const operation = this.addOperation(clientId, f, null, null, invokedAt);
+    this.calls.readInvocation(operation, invokedValue);
+    if (this.dialect.keyed && operation.key === null)
       throw this.fields.error(`there is no :key, unlike earlier in this file; ${EXPECTED_EVENT}`);
-    const f = name !== 'txn' && isStepList(argument) ? 'txn' : name;
-    if (f !== name) this.audit.assume(TAKEN_AS_TXN_NOTE, this.fields.line);
-    // Preprocessed histories have a read's result as its argument.
-    const hasArgument = !isRead(f) || (shape === PLAIN_SHAPE && Array.isArray(argument));
-    return this.addOperation(clientId, f, key, hasArgument ? argument : null, invokedAt);
+    return operation;
   }
 
   #complete(position: number, type: OperationOutcome, invokedValue: Json, completedAt: number): void {
@@ -204,11 +192,8 @@ export class EventsBuilder extends HistoryBuilder {
    * come last.
    */
   #addUnpairedCompletion(clientId: ClientId, type: OperationOutcome, f: string, time: number | null): number {
-    const { record, line } = this.fields;
-    // A completed read's value is only its result, unless it also holds the argument: a key, or micro-operations.
-    const isResult =
-      f === 'generate' || (returnsFoundValue(f) && !isStepList(record[FIELD.value]) && !hasKeys(this.dialect.shape));
-    const invokedValue = isResult ? null : this.readInvokedValue(f);
+    const { line } = this.fields;
+    const invokedValue = this.calls.readInvokedValue(f, true);
     // Reject a completion that matches the open invocation of a named client. That name is probably a corrupted process
     // number, and the file would be mistaken for an excerpt.
     for (const name of typeof clientId === 'number' ? this.unnumbered.keys() : []) {
@@ -236,42 +221,16 @@ export class EventsBuilder extends HistoryBuilder {
   protected readCompletion(operation: MutableOperation, type: OperationOutcome, invokedValue: Json): void {
     const { fields } = this;
     const { record } = fields;
-    const { f } = operation;
     // A generic type such as "response" does not imply success, so the other fields decide.
     const isTypeLiterallyOk = record[FIELD.type] === ':ok' || record[FIELD.type] === 'ok';
     const typeDecides = type !== 'ok' || (isTypeLiterallyOk && record[FIELD.failed] === undefined);
-    const status = typeDecides
-      ? typeOrAbsence(fields, type, f)
-      : (readStatus(fields) ?? (isTypeLiterallyOk && !readError(fields) ? 'ok' : null));
-    const reported = readOutcome(fields, status, this.defersFlag(f, status)) ?? 'ok';
+    const status = typeDecides ? type : (readStatus(fields) ?? (isTypeLiterallyOk && !readError(fields) ? 'ok' : null));
     if (record[FIELD.error] !== undefined)
       operation.error = typeDecides ? errorText(record[FIELD.error]) : readError(fields);
-    setOutcome(operation, reported);
     if (status === 'info' && !typeDecides) operation.error ??= readVagueStatus(fields);
-    const signals = this.replies.observe(fields, operation.index, f, status !== null);
-    if (this.isFinal() && isRead(f)) operation.value = FINAL_READ;
-    if (operation.outcome !== 'ok') return;
-    if (invokedValue === null && hasKeys(this.dialect.shape))
-      throw this.createShapeError(`:${f} has the value nil`, this.invocationLines.at(operation.index));
-    const resultField = readResult(fields, f);
-    const rawResult = reported === 'absent' ? null : (resultField ?? record[FIELD.value]);
-    if (resultField !== undefined && reported !== 'absent' && returnsFoundValue(f))
-      this.replies.valueFields[operation.index] = extractResult(
-        this.dialect.shape,
-        f,
-        invokedValue,
-        record[FIELD.value] ?? null,
-      );
-    const result = rawResult === undefined ? null : extractResult(this.dialect.shape, f, invokedValue, rawResult);
-    if (rawResult === undefined) this.noteMissingResult(f, signals);
-    if (result === undefined)
-      throw fields.error(
-        `:ok of :${f} ${shortJson(rawResult)} does not fit its invocation, ${shortJson(invokedValue)}`,
-      );
-    // A completion that only repeats the argument has no result. But a put may replace a value with itself.
-    const keepsEcho = isRead(f) || f === 'echo' || (f === 'put' && result === resultField);
-    if (keepsEcho || !sameJson(result, operation.value)) operation.result = result;
-    if (f === 'txn') requireConsistentResult(operation, false, fields.line);
+    this.calls.readCompletion(operation, status, invokedValue, typeDecides);
+    if (operation.outcome === 'ok' && invokedValue === null && hasKeys(this.dialect.shape))
+      throw this.createShapeError(`:${operation.f} has the value nil`, this.invocationLines.at(operation.index));
   }
 
   order(operations: MutableOperation[], notes: string[]): FileTraits {
@@ -285,14 +244,6 @@ export class EventsBuilder extends HistoryBuilder {
     return { timeless: isUnordered || this.#order.usesPositions, excerpt };
   }
 }
-
-/** Beside a type that gives the outcome, a status matters only if it says that the key is missing. */
-const typeOrAbsence = ({ record }: RecordFields, type: OperationOutcome, f: string): ReportedOutcome =>
-  record[FIELD.outcome] !== undefined &&
-  (isRead(f) || type === 'fail' || (type === 'ok' && f === 'delete')) &&
-  parseOutcome(record[FIELD.outcome] as Json) === 'absent'
-    ? 'absent'
-    : type;
 
 function describeUnexpectedEvent(kind: EventType, f: string, open: Call): string {
   const { clientId } = open;

@@ -35,6 +35,7 @@ export class ExportedEventsBuilder extends EventsBuilder {
       record[VALUE] ?? this.#readValueWithoutKey(key) ?? null,
       invokedAt,
     );
+    this.markIfFinal(operation);
     if (typeof record[INDEX] === 'number') operation.index = record[INDEX] as number;
     if (typeof record[PROCESS] === 'number') operation.process = record[PROCESS] as number;
     // If an operation never completed, its invocation carries the error, outcome and result.

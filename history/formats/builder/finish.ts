@@ -13,8 +13,6 @@ import { excerpt, HistoryError } from '../format.ts';
 import { formatLocation } from '../location.ts';
 import type { FileReading } from '../read-audit.ts';
 import type { HistoryBuilder } from './builder.ts';
-import { compareResults } from './contradictions.ts';
-import { resolveReplies } from './replies/resolve.ts';
 import { checkProcessesAreSequential } from './sequential-processes.ts';
 
 const NO_CLIENT_NOTE = 'operations with no client, taken as clients of their own';
@@ -26,7 +24,7 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
   const clients = numberClients(builder);
   const operations = builder.operations.slice();
   for (const operation of operations) if (Number.isNaN(operation.completedAt)) operation.completedAt = null;
-  resolveReplies(builder, reading);
+  const valueNotes = builder.calls.finish(reading);
   const hasJepsensTime = isEventDialect({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
   const isFromOrdealOrEtcd = /^(?:own|etcd) /.test(records);
   const inNanoseconds = builder.timeless || hasJepsensTime || isFromOrdealOrEtcd;
@@ -51,7 +49,7 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
     throw addColumnsAdvice(error, `; if "${client}" does not tell the clients apart, pass`, [['process', 'none']]);
   }
   if (reused > 0) notes.push(`operations that a process invoked after an unknown outcome, which retires it: ${reused}`);
-  notes.push(...compareResults(builder));
+  notes.push(...valueNotes);
   if (records !== 'own events' && builder.keyedCount > 0 && builder.keyedCount < operations.length)
     noteKeylessOperations(builder);
   const withoutClient = builder.unnumbered.get(undefined) ?? [];

@@ -17,10 +17,10 @@ import {
   PLAIN_SHAPE,
   SHAPES,
   type ShapeEvidence,
+  type ShapeWeigher,
   type ValueShape,
-  weighShape,
 } from './shapes.ts';
-import { bareName, standardFunctionName } from './vocabulary.ts';
+import { bareName } from './vocabulary.ts';
 
 export interface Dialect {
   readonly syntax: Syntax;
@@ -51,10 +51,12 @@ export class DialectDetector {
   #keylessLine = 0;
   /** The shapes that nothing has ruled out, each with the best evidence for it. */
   readonly #candidates = new Map<ValueShape, ShapeEvidence>();
-  readonly #invokedValueByClient = new Map<Json | undefined, Json>();
+  readonly #callByClient = new Map<Json | undefined, { readonly f: string; readonly value: Json }>();
+  readonly #weighShape: ShapeWeigher;
 
   /** @param tuples what --tuples or --no-tuples says */
-  constructor(tuples: boolean | undefined) {
+  constructor(tuples: boolean | undefined, weighShape: ShapeWeigher) {
+    this.#weighShape = weighShape;
     this.#tuplesFlag = tuples;
   }
 
@@ -65,13 +67,15 @@ export class DialectDetector {
     const isEvent = kind !== 'operation';
     const clientId = record[FIELD.process];
     const value = record[FIELD.value] ?? null;
-    const invoked = isEvent && kind !== 'invoke' ? this.#invokedValueByClient.get(clientId) : value;
-    if (kind === 'invoke') this.#invokedValueByClient.set(clientId, value);
+    const isCompletion = isEvent && kind !== 'invoke';
+    const call = isCompletion ? this.#callByClient.get(clientId) : undefined;
+    const invoked = isCompletion ? call?.value : value;
+    const f = bareName(String(record[FIELD.f] || (call?.f ?? record[FIELD.f] ?? 'txn')));
+    if (kind === 'invoke') this.#callByClient.set(clientId, { f, value });
     if (invoked === undefined && kind !== 'ok') return false;
     const isKeyed = (record[FIELD.key] ?? null) !== null;
     this.#keyed ??= isKeyed;
     const completed = kind === 'ok' ? (record[FIELD.result] ?? value) : isEvent ? undefined : record[FIELD.result];
-    const f = standardFunctionName(bareName(String(record[FIELD.f] ?? 'txn')));
     if ([...this.#candidates.keys()].some(isTuple)) this.#keylessLine = fields.line;
     this.#updateCandidates({ f, invoked: invoked === undefined ? value : invoked, completed }, isKeyed);
     // Every value fits the plain shape, which is last in SHAPES. So it is certain only at index 0, when no other
@@ -109,7 +113,7 @@ export class DialectDetector {
 
   #updateCandidates(values: OperationValues, isKeyed: boolean): void {
     for (const [shape, before] of this.#candidates) {
-      const evidence = isKeyed && hasKeys(shape) ? 'rules out' : weighShape(shape, values);
+      const evidence = isKeyed && hasKeys(shape) ? 'rules out' : this.#weighShape(shape, values);
       if (evidence === 'rules out') this.#candidates.delete(shape);
       else if (evidence !== 'none' && before !== 'proves') this.#candidates.set(shape, evidence);
     }

@@ -8,12 +8,11 @@
  */
 
 import { isRecord, type Json, type Operation } from '../../operation.ts';
-import { putsValue } from '../../operation-names.ts';
 import { HistoryError, shortJson } from '../format.ts';
 import { parseCell, replaceDecimalComma } from '../syntax/cells.ts';
 import type { RecordLayout, RecordValues } from '../syntax/record.ts';
 import { describeDuplicateKey } from '../syntax/value-reader.ts';
-import { addColumnsAdvice, formatColumnsOption, guessFieldNames } from './columns.ts';
+import { formatColumnsOption, guessFieldNames } from './columns.ts';
 import {
   DECLARED_RANK,
   type EventRecord,
@@ -24,15 +23,8 @@ import {
   normaliseName,
   UNKNOWN_SLOT,
 } from './field-names.ts';
-import { CALL_WRAPPER_NAME, NestedObjects, valueAt } from './nested.ts';
-import {
-  bareName,
-  EXPECTED_OUTCOME,
-  isBlank,
-  type ReportedOutcome,
-  saysFailed,
-  standardFunctionName,
-} from './vocabulary.ts';
+import { CALL_WRAPPER_NAME, holdsFields, type ReplyDetector, valueAt } from './nested.ts';
+import { EXPECTED_OUTCOME, isBlank, type ReportedOutcome, saysFailed } from './vocabulary.ts';
 
 interface DeclaredPath {
   readonly column: FileColumn;
@@ -90,6 +82,7 @@ const MAY_BE_SPLIT: ReadonlySet<number> = new Set([
 /** The earlier name wins. */
 const CALL_ID_NAMES = ['opid', 'operationid', 'callid', 'requestid', 'reqid', 'id'];
 const FLAG_SLOTS: ReadonlySet<number> = new Set([FIELD.found, FIELD.absent, FIELD.swapped]);
+const LENT_SLOTS: ReadonlySet<number> = new Set([FIELD.f, FIELD.type, FIELD.key, FIELD.process]);
 const NESTING_SLOTS: ReadonlySet<number> = new Set([FIELD.f, FIELD.value, FIELD.result]);
 /**
  * Of several names for one field, the lowest rank wins. The field's own name has this rank, synonyms a higher one, and
@@ -109,9 +102,8 @@ function isSecondaryColumn({ slot, name, isFlag }: FileColumn, primary: FileColu
 }
 
 export class RecordFields {
-  readonly #objects: NestedObjects;
-  readonly #functions = new Map<string, string>();
-  readonly #names: FieldNames;
+  readonly replies: ReplyDetector | undefined;
+  readonly names: FieldNames;
   readonly #plans = new WeakMap<RecordLayout, FieldPlan>();
   #layout: RecordLayout | null = null;
   #planOfLayout: FieldPlan;
@@ -120,6 +112,8 @@ export class RecordFields {
   plan: FieldPlan;
   values: RecordValues = [];
   line = 0;
+  /** Finds the function of the call that the record completes. A file of events sets it. */
+  findOpenFunction = (): string | undefined => undefined;
   /** The record's outcome according to the user's flags. No field overrules it. */
   declaredOutcome: ReportedOutcome | undefined;
   /**
@@ -133,10 +127,10 @@ export class RecordFields {
   /** Whether the records come from a user's map. */
   readonly isMapped: boolean;
 
-  constructor(names: FieldNames) {
+  constructor(names: FieldNames, createReplyDetector?: (fields: RecordFields) => ReplyDetector) {
     this.isMapped = names.isMapped;
-    this.#names = names;
-    this.#objects = new NestedObjects(names);
+    this.names = names;
+    this.replies = createReplyDetector?.(this);
     this.plan = this.#planOfLayout = this.#buildPlan([]);
   }
 
@@ -171,12 +165,31 @@ export class RecordFields {
         slot === FIELD.failed ? !saysFailed(current) : current === null || (isEmpty && Boolean(other));
       if (mayOverwrite && other !== undefined) record[slot] = other;
     }
-    if (isRecord(record[FIELD.value])) this.#noteWrittenObject(record[FIELD.value] as object);
+    if (isRecord(record[FIELD.value])) this.replies?.observeValue(record[FIELD.value] as object);
     return record;
   }
 
   columnOf(slot: number): FileColumn | undefined {
     return this.plan.primary.find((column) => column.slot === slot);
+  }
+
+  /** The record's function, which may be inside an object that is not flattened yet, or only in its invocation. */
+  findFunction(): string {
+    const { plan, values } = this;
+    const topLevel = values[this.columnOf(FIELD.f)?.at ?? -1] ?? '';
+    if (topLevel !== '' && !isRecord(topLevel)) return String(topLevel);
+    const inType = this.findOpenFunction() ?? values[this.columnOf(FIELD.type)?.at ?? -1];
+    if (typeof inType === 'string' && topLevel === '') return inType;
+    for (const { at } of plan.flattenableColumns) {
+      const object = values[at];
+      if (!isRecord(object)) continue;
+      for (const name in object) {
+        const slot = this.names.slotOf(name);
+        const f = object[name];
+        if ((slot === FIELD.f || slot === FIELD.type) && typeof f === 'string') return f;
+      }
+    }
+    return '';
   }
 
   /** The record's name for a field. */
@@ -207,7 +220,7 @@ export class RecordFields {
 
   #buildPlanFromNames(names: readonly string[]): FieldPlan {
     const paths: DeclaredPath[] = [];
-    for (const { name, segments, match } of this.#names.paths) {
+    for (const { name, segments, match } of this.names.paths) {
       const from = names.findIndex((outer) => normaliseName(outer) === segments[0]);
       if (from < 0 || names.includes(name)) continue;
       paths.push({
@@ -220,7 +233,7 @@ export class RecordFields {
     return this.#buildPlan(columns, false, paths);
   }
 
-  #createColumn(name: string, at: number, match = this.#names.resolve(name)): FileColumn {
+  #createColumn(name: string, at: number, match = this.names.resolve(name)): FileColumn {
     const { slot = UNKNOWN_SLOT, rank = 0, unit } = match ?? {};
     const isFlag = slot === FIELD.outcome && /(?:^|[.:])(?:ok|succe)/i.test(name);
     return { name, path: name, at, slot, rank, unit, isAlias: rank > 0, isFlag, isText: KEPT_AS_TEXT.has(slot) };
@@ -245,7 +258,7 @@ export class RecordFields {
     const inFileOrder = (list: FileColumn[]): FileColumn[] => list.sort((a, b) => a.at - b.at);
     const names = columns.map(({ name }) => name);
     const mayBeLoggerRecord =
-      !primary.some(({ slot }) => slot === FIELD.f) && this.#names.resemblesOperation(names) !== 'surely';
+      !primary.some(({ slot }) => slot === FIELD.f) && this.names.resemblesOperation(names) !== 'surely';
     // In Ordeal's format, which the name `invokedAt` identifies, a result is never flattened.
     const mayHoldFields = ({ slot, rank }: FileColumn): boolean =>
       rank === CANONICAL_RANK
@@ -296,7 +309,7 @@ export class RecordFields {
     for (const { column, from, segments } of this.plan.paths) {
       values[column.at] = valueAt(values[from], segments);
       // Looking the name up takes it off the list of missing ones.
-      if (values[column.at] !== undefined) this.#names.resolve(column.name);
+      if (values[column.at] !== undefined) this.names.resolve(column.name);
     }
     this.values = values;
   }
@@ -307,13 +320,12 @@ export class RecordFields {
     let hasObject = false;
     for (const { at } of plan.flattenableColumns) hasObject ||= isRecord(values[at]);
     if (!hasObject) return;
-    const context = { f: this.#findFunction(), hasFunction: this.columnOf(FIELD.f) !== undefined, mayBeWrapped };
     // A write may return the object that it stored.
     const topLevel = this.columnOf(FIELD.value);
     if (topLevel?.isAlias === false && isRecord(values[topLevel.at]))
-      this.#noteWrittenObject(values[topLevel.at] as object);
+      this.replies?.observeValue(values[topLevel.at] as object);
     const flattened = plan.flattenableColumns.filter(
-      (outer) => isRecord(values[outer.at]) && this.#objects.holdsFields(outer, values[outer.at] as object, context),
+      (outer) => isRecord(values[outer.at]) && holdsFields(this, outer, values[outer.at] as object, mayBeWrapped),
     );
     if (flattened.length === 0) return;
     const cacheKey = flattened.map(({ at }) => `${at} ${Object.keys(values[at] as object).join('\n')}`).join('\0');
@@ -324,13 +336,19 @@ export class RecordFields {
 
   #buildFlattenedPlan(flattened: readonly FileColumn[], length: number): FieldPlan {
     const { plan, values } = this;
+    // A request that stays whole only lends the record its function, key and client.
+    const whole = this.replies === undefined ? this.columnOf(FIELD.value) : undefined;
     const columns = [...plan.primary, ...plan.secondary, ...plan.unknown].filter(
-      (column) => !flattened.includes(column),
+      (column) => column === whole || !flattened.includes(column),
     );
     let at = length;
     for (const outer of flattened)
       for (const inner of Object.keys(values[outer.at] as object)) {
         const column = this.#createColumn(inner, at++);
+        const isLent =
+          column.rank === DECLARED_RANK ||
+          (LENT_SLOTS.has(column.slot) && !this.columnOf(column.slot === FIELD.type ? FIELD.f : column.slot));
+        if (outer === whole && !isLent) continue;
         const path = `${outer.name}.${inner.replace(/^:/, '')}`;
         if (plan.paths.some((declared) => normaliseName(declared.column.name) === normaliseName(path))) continue;
         const slot = outer.slot === FIELD.result ? slotInsideResult(column) : column.slot;
@@ -343,36 +361,6 @@ export class RecordFields {
       columns,
       flattened.some(({ slot }) => slot === UNKNOWN_SLOT),
     );
-  }
-
-  /** The record's function, which may be inside an object that is not flattened yet. */
-  #findFunction(): string {
-    const { plan, values } = this;
-    const topLevel = values[(this.columnOf(FIELD.f) ?? this.columnOf(FIELD.type))?.at ?? -1];
-    if (typeof topLevel === 'string') return this.#standardName(topLevel);
-    for (const { at } of plan.flattenableColumns) {
-      const object = values[at];
-      if (!isRecord(object)) continue;
-      for (const name in object) {
-        const slot = this.#names.slotOf(name);
-        const f = object[name];
-        if ((slot === FIELD.f || slot === FIELD.type) && typeof f === 'string') return this.#standardName(f);
-      }
-    }
-    return '';
-  }
-
-  #standardName(f: string): string {
-    if (!this.#functions.has(f)) this.#functions.set(f, standardFunctionName(bareName(f)));
-    return this.#functions.get(f) as string;
-  }
-
-  #noteWrittenObject(object: object): void {
-    const f = this.#findFunction();
-    const misread = putsValue(f) || f === 'cas' ? this.#objects.noteWritten(object) : undefined;
-    if (misread === undefined) return;
-    const what = `an object like the one written here was taken for the fields of an earlier "${misread}"`;
-    throw addColumnsAdvice(this.error(what), '; if it holds stored objects, pass', [['result', misread]]);
   }
 }
 

@@ -14,7 +14,7 @@ const buildSynonymMap = <Name extends string>(words: { readonly [name in Name]: 
  * Other programs' words for Jepsen's event types. "failed" maps to info, because the operation may still have taken
  * effect.
  */
-const TYPES = buildSynonymMap<EventType>({
+export const TYPES = buildSynonymMap<EventType>({
   invoke: 'invoke invoked invocation call begin start started request req sent',
   ok: 'ok return returned response complete completed success succeeded successful done end ended finish finished resp reply replied received committed acked acknowledged yes true t',
   fail: 'fail',
@@ -87,7 +87,7 @@ export type ReportedOutcome = OperationOutcome | 'absent';
  * Status words that are not event types. A JavaScript Promise may be rejected by a timeout, so "rejected" is
  * indeterminate.
  */
-const STATUSES = buildSynonymMap<OperationOutcome>({
+export const STATUSES = buildSynonymMap<OperationOutcome>({
   ok: 'applied stored written created updated deleted swapped found fulfilled noerror errnone',
   fail: 'mismatch casmismatch errmismatch comparefailed conditionfailed preconditionfailed notapplied notswapped',
   info: 'rejected denied declined uncertain ambiguous maybe indoubt pending incomplete notleader wrongleader noleader',
@@ -134,7 +134,7 @@ function parseOutcomeText(word: string): ReportedOutcome | undefined {
 }
 
 /** Maps synonyms to the function names that the models use. */
-const FUNCTIONS = buildSynonymMap({
+export const FUNCTIONS = buildSynonymMap({
   read: 'read load',
   write: 'write store set',
   cas: 'cas compare-and-set compareandset compare-and-swap compareandswap compare_and_set compare_and_swap',

@@ -28,7 +28,8 @@ export class MarkFinder {
   }
 
   /** The meaning of the first mark that the record has. */
-  findMeaning({ plan, values, record }: RecordFields): MarkMeaning | undefined {
+  findMeaning(fields: RecordFields): MarkMeaning | undefined {
+    const { plan, values, record } = fields;
     const words = new Map<OutcomeMark, string>();
     const visit = (path: string, value: Json | undefined): void => {
       for (const mark of this.#marksForPath(path)) words.set(mark, toMarkWord(value, record[FIELD.key]));
@@ -40,9 +41,7 @@ export class MarkFinder {
     const matching = this.#marks.filter((mark) => {
       const word = words.get(mark) ?? NO_WORD;
       if (mark.word === undefined ? isBlankWord(word) : word !== mark.word) return false;
-      return (
-        mark.functions?.includes(standardFunctionName(bareName(String(record[FIELD.f] ?? record[FIELD.type])))) ?? true
-      );
+      return mark.functions?.includes(standardFunctionName(bareName(fields.findFunction()))) ?? true;
     });
     for (const mark of matching) this.#matched.add(mark);
     return matching[0]?.meaning;

@@ -30,10 +30,11 @@ export class UnknownOutcomes {
    * Throws HistoryError if the field has too many words to be an outcome.
    * @param earlier the operation with that word, unless it is the record in `fields`
    */
-  observe({ record }: RecordFields, field: string, status: Json, line: number, earlier?: Operation): void {
+  observe(fields: RecordFields, field: string, status: Json, line: number, earlier?: Operation): void {
+    const { record } = fields;
     this.#error ??= new HistoryError(`"${field}" is ${shortJson(status)}; expected ${EXPECTED_OUTCOME}`, line);
     this.#isResultField ||= earlier !== undefined;
-    const f = earlier?.f ?? standardFunctionName(bareName(String(record[FIELD.f] ?? record[FIELD.type])));
+    const f = earlier?.f ?? standardFunctionName(bareName(fields.findFunction()));
     const word = toMarkWord(status, earlier ? earlier.key : record[FIELD.key]);
     const counts = this.#words.get(word) ?? { field, updates: 0, answers: 0 };
     if (this.#words.set(word, counts).size > WORDS_MAX) throw this.#addIgnoreAdvice(this.#error);

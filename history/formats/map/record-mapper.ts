@@ -5,6 +5,7 @@
 
 import { cloneViaJson, describeNonJsonPart, hasToJson } from '../../../runtime/plain-data.ts';
 import { messageOf, WrongResultError } from '../../../runtime/user-code/user-results.ts';
+import { encodeBigInt } from '../../large-integers.ts';
 import { isRecord, type Json } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 import { FIELD, FieldNames } from '../dialect/field-names.ts';
@@ -84,7 +85,7 @@ export class RecordMapper implements RecordSink {
       const resultLayout = layouts.get(key) ?? { syntax: layout.syntax, isJson: layout.isJson === true, names };
       layouts.set(key, resultLayout);
       // The map may use an object again for the next record.
-      const copies = names.map((name) => cloneViaJson(result[name]));
+      const copies = names.map((name) => copyAsJson(result[name]));
       this.#sink.add(resultLayout, copies, line);
     }
   }
@@ -218,7 +219,11 @@ function watchField({ owner, name, value }: FailureField, onUse: () => void): vo
 }
 
 /** An invalid date would silently become null. */
-const isSerializable = (part: unknown): boolean => hasToJson(part) && cloneViaJson(part) !== null;
+const isSerializable = (part: unknown): boolean =>
+  typeof part === 'bigint' || (hasToJson(part) && cloneViaJson(part) !== null);
+
+const copyAsJson = (value: unknown): Json =>
+  typeof value === 'object' ? JSON.parse(JSON.stringify(value, encodeBigInt)) : (encodeBigInt('', value) as Json);
 
 function buildRecord({ names, cells }: RecordLayout, values: RecordValues): FileRecord {
   const parse = (value: Json | undefined): Json | undefined =>

@@ -4,6 +4,7 @@
  */
 
 import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
+import { isBuiltInModel } from '../../../checker/models/registry.ts';
 import { endTimeOf, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
 import { PUT_IF_VERSION } from '../../../history/operation-names.ts';
 import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
@@ -75,8 +76,11 @@ export function buildPhrases(
  * Describes an answer, e.g. "returned 12" or "found nothing". For a long answer, `aside` says what it contains or
  * lacks.
  */
-function describeAnswer({ anomaly }: SentenceContext, operation: Operation, aside?: ResultExcerpt): string {
+function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation, aside?: ResultExcerpt): string {
   const { f, result, value: argument } = operation;
+  // To a user's model, a name such as `cas` may mean anything.
+  if (anomaly.shape === 'no-order' && !isBuiltInModel(data.verdict.model))
+    return operation.outcome === 'fail' ? 'was refused' : `returned ${formatValue(result)}`;
   const { of: keyRead, found: valueRead, piece: relevantPart } = anomaly.facts;
   if (f === 'txn')
     return operation.index === anomaly.culprit && typeof keyRead === 'string'

@@ -16,18 +16,20 @@ const HISTORIES_PER_KIND = seriesLength({ suite: 80, nightly: 200 });
 
 function partOf(operations: readonly Operation[], name: string): RejectedPartition {
   const model = resolveLinearizableModel(name, operations);
-  const calls = operations.filter(isConstraining).map((one): CheckedCall => {
-    const { input, output } = model.translate(one);
-    const end = one.outcome === 'info' ? null : one.completedAt;
-    return {
-      id: one.index,
-      process: one.process,
-      input: input as CheckedCall['input'],
-      output,
-      call: one.invokedAt,
-      return: end,
-    };
-  });
+  const calls = operations
+    .filter((one) => isConstraining(one, model))
+    .map((one): CheckedCall => {
+      const { input, output } = model.translate(one);
+      const end = one.outcome === 'info' ? null : one.completedAt;
+      return {
+        id: one.index,
+        process: one.process,
+        input: input as CheckedCall['input'],
+        output,
+        call: one.invokedAt,
+        return: end,
+      };
+    });
   return { initial: null, calls, recorded: operations, finalFrom: 0, isOutOfTime: () => false };
 }
 

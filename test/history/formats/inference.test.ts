@@ -1,7 +1,7 @@
 /** What the reader infers about one operation from the others in its file. */
 
 import { expect, test } from 'vitest';
-import { createWrittenValueSet } from '../../../history/formats/builder/replies/written-values.ts';
+import { createWrittenValueSet } from '../../../history/conventions/replies/written-values.ts';
 import { parseOutcome } from '../../../history/formats/dialect/vocabulary.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { operation, readText } from './text.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
-import { TAKEN_AS_TXN_NOTE } from '../../../history/formats/builder/events.ts';
+import { TAKEN_AS_TXN_NOTE } from '../../../history/conventions/call-rewriter.ts';
 import { TUPLES_NOTE } from '../../../history/formats/dialect/dialect.ts';
 import { ednHistory } from '../edn-history.ts';
 import { readText } from './text.ts';

@@ -17,6 +17,7 @@ const guardKey = <S, I, O>(model: Model<S, I, O>): Model<S, I, O>['key'] => {
   return (state) => {
     const key: unknown = model.key(state);
     if (typeof key === 'string') return omitsContents(key, state) ? `${key} ${serializer.serialize(state)}` : key;
+    if (typeof key === 'bigint') return `${key}n`;
     if (typeof key === 'number' && !Number.isNaN(key)) return key;
     throw new TypeError(`key of the model ${model.name} answers ${key}: expected a string or a number`);
   };

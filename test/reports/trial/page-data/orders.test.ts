@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { judge } from '../../../../checker/judge.ts';
-import { isConstraining } from '../../../../checker/models/registry.ts';
+import { isObservedMismatch } from '../../../../checker/models/mismatch.ts';
 import { endTimeOf, type Json, type Operation } from '../../../../history/operation.ts';
 import { placeLinearizationPoints } from '../../../../reports/browser/linearization-points.ts';
 import { findKeyOrders } from '../../../../reports/trial/page-data/orders.ts';
@@ -43,7 +43,7 @@ test('every key has an order that explains its answers, each step within its ope
       }
       const end = stuck === null ? Number.POSITIVE_INFINITY : endTimeOf(stuck);
       const ofKey = data.operations.filter(({ key }) => key === order.key);
-      const owed = ofKey.filter((one) => isConstraining(one) && one.outcome !== 'info' && endTimeOf(one) < end);
+      const owed = ofKey.filter((one) => (one.outcome === 'ok' || isObservedMismatch(one)) && endTimeOf(one) < end);
       expect(owed.filter(({ index }) => !order.steps.includes(index))).toEqual([]);
       if (stuck === null) continue;
       failing++;

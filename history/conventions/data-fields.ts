@@ -4,7 +4,7 @@
  */
 
 import { splitIntoWords } from '../formats/doubts/unread-fields.ts';
-import type { RawHistory } from '../formats/file-history.ts';
+import { listUnjudgedFields, type RawHistory } from '../formats/file-history.ts';
 import { describeIgnoredFields } from '../formats/read-audit.ts';
 import { adoptAnswerFields } from './workloads/answer-fields.ts';
 import { adoptVersions } from './workloads/versions.ts';
@@ -12,14 +12,11 @@ import { adoptVersions } from './workloads/versions.ts';
 const DATA_WORD =
   /^(?:ver(?:sion)?|rev(?:ision)?|etag|prev(?:ious)?|old|replaced|existed|deleted|removed|current|actual|expected|if)$/;
 
-/** Changes the operations in place. A user's model may need a field of any name. */
-export function resolveDataFields(
-  history: RawHistory,
-  { mayBeKv, isUserModel }: { readonly mayBeKv: boolean; readonly isUserModel: boolean },
-): Pick<RawHistory, 'notes' | 'notation'> {
-  const { unread, reading, notation } = history;
+/** Changes the operations in place. */
+export function resolveDataFields(history: RawHistory, mayBeKv: boolean): RawHistory {
+  const { unread, reading } = history;
   let { notes } = history;
-  if (unread === undefined) return { notes };
+  if (unread === undefined) return history;
   const versions = mayBeKv ? adoptVersions(unread) : [];
   const answers = mayBeKv ? adoptAnswerFields(unread) : [];
   const adopted = [...versions, ...answers].map(({ name }) => name);
@@ -33,12 +30,7 @@ export function resolveDataFields(
       ...notes.flatMap((note) => (note === outdated ? describeIgnoredFields(stillIgnored, isTable) || [] : note)),
     ];
   }
-  const unjudgedFields = unread.fields
-    .filter(({ name }) => reading?.ignoredFields.includes(name) && !adopted.includes(name))
-    .filter(({ name }) => isUserModel || splitIntoWords(name).some((word) => DATA_WORD.test(word)))
-    .filter(({ atInvocation, atCompletion }) => atInvocation.some(Boolean) || atCompletion.some(Boolean))
-    .map(({ name }) => name)
-    .join(', ');
-  if (unjudgedFields === '') return { notes };
-  return { notes, notation: { ...notation, traits: { ...notation?.traits, unjudgedFields } } };
+  const isData = (name: string): boolean =>
+    !adopted.includes(name) && splitIntoWords(name).some((word) => DATA_WORD.test(word));
+  return listUnjudgedFields({ ...history, notes }, isData);
 }

@@ -4,14 +4,14 @@
  * position in the file, and resolve.ts interprets them once the whole file is read.
  */
 
-import type { Json, MutableOperation } from '../../../operation.ts';
-import { hasRole, returnsFoundValue } from '../../../operation-names.ts';
-import { addColumnsAdvice } from '../../dialect/columns.ts';
-import { FIELD } from '../../dialect/field-names.ts';
-import type { RecordFields } from '../../dialect/fields.ts';
-import { isBlank, parseBoolean } from '../../dialect/vocabulary.ts';
-import { NumberList } from '../number-list.ts';
-import { readSuccessFlag } from '../outcomes.ts';
+import { NumberList } from '../../formats/builder/number-list.ts';
+import { readSuccessFlag } from '../../formats/builder/outcomes.ts';
+import { addColumnsAdvice } from '../../formats/dialect/columns.ts';
+import { FIELD } from '../../formats/dialect/field-names.ts';
+import type { RecordFields } from '../../formats/dialect/fields.ts';
+import { isBlank, parseBoolean } from '../../formats/dialect/vocabulary.ts';
+import type { Json, MutableOperation } from '../../operation.ts';
+import { hasRole, returnsFoundValue } from '../../operation-names.ts';
 
 /** One bit for each signal. The first six are the fields `ok`, `found` and `swapped` being true or false. */
 export const SIGNAL = {

@@ -3,13 +3,13 @@
  * resolves one ambiguity that a single record leaves open, such as whether "OK" is a value or a status.
  */
 
-import type { Json } from '../../../operation.ts';
-import { isRead } from '../../../operation-names.ts';
-import { parseOutcome } from '../../dialect/vocabulary.ts';
-import type { FileReading } from '../../read-audit.ts';
-import type { HistoryBuilder } from '../builder.ts';
+import { parseOutcome } from '../../formats/dialect/vocabulary.ts';
+import type { FileReading } from '../../formats/read-audit.ts';
+import type { Json } from '../../operation.ts';
+import { isRead } from '../../operation-names.ts';
 import { chooseReadResultField, clearBlankResults, clearMetadataOnlyResults } from './blanks.ts';
 import { resolveFlags } from './flags.ts';
+import type { ProvisionalCalls } from './provisional-calls.ts';
 import { SIGNAL } from './signals.ts';
 import { resolveStatusResults } from './statuses.ts';
 import { createWrittenValueSet } from './written-values.ts';
@@ -19,23 +19,23 @@ const UNJUDGED_READ_NOTE =
   'failed reads whose error says that the key is missing, not judged (a read that found nothing is "ok", with the result null)';
 
 /** `reading.fields` holds the file's names for each field that it has. "Own" records come from `ordeal export`. */
-export function resolveReplies(builder: HistoryBuilder, reading: FileReading): void {
+export function resolveReplies(calls: ProvisionalCalls, reading: FileReading): void {
   const { records, fields } = reading;
   if (records === 'own events' || records === 'etcd operations') return;
   const isFromOtherTool = records !== 'own operations';
   if (isFromOtherTool && fields.result !== undefined) {
-    resolveStatusResults(builder, fields.result[0] as string);
-    clearMetadataOnlyResults(builder, reading.ignoredFields);
-    chooseReadResultField(builder);
+    resolveStatusResults(calls, fields.result[0] as string);
+    clearMetadataOnlyResults(calls, reading.ignoredFields);
+    chooseReadResultField(calls);
   }
-  if (isFromOtherTool) clearBlankResults(builder);
-  resolveFlags(builder, reading);
-  if (fields.error !== undefined) resolveMissingKeyErrors(builder, isFromOtherTool);
-  if (fields.expected !== undefined) normaliseCasOfMissingKey(builder);
+  if (isFromOtherTool) clearBlankResults(calls);
+  resolveFlags(calls, reading);
+  if (fields.error !== undefined) resolveMissingKeyErrors(calls, isFromOtherTool);
+  if (fields.expected !== undefined) normaliseCasOfMissingKey(calls);
 }
 
 /** A cas expects a missing key (null) if it has no expected value, or expects a "" that no key is known to hold. */
-function normaliseCasOfMissingKey({ operations }: HistoryBuilder): void {
+function normaliseCasOfMissingKey({ operations }: ProvisionalCalls): void {
   const wasRead = (value: Json): boolean =>
     operations.some((operation) => isRead(operation.f) && operation.outcome === 'ok' && operation.result === value);
   const meansMissing = wasRead(null) && !wasRead('') && !createWrittenValueSet(operations).has('');
@@ -50,10 +50,10 @@ function normaliseCasOfMissingKey({ operations }: HistoryBuilder): void {
  * Turns a read whose error says "key not found" into a successful read of null. Ordeal's own format only gets a note,
  * so that an export keeps the verdict of its trial.
  */
-function resolveMissingKeyErrors(builder: HistoryBuilder, isFromOtherTool: boolean): void {
+function resolveMissingKeyErrors(calls: ProvisionalCalls, isFromOtherTool: boolean): void {
   // A bank's read covers many keys, and its error does not say what the others held.
-  if ([...builder.functions.values()].includes('transfer')) return;
-  builder.operations.forEach((operation, at) => {
+  if ([...calls.builder.functions.values()].includes('transfer')) return;
+  calls.operations.forEach((operation, at) => {
     if (
       operation.error === null ||
       !isRead(operation.f) ||
@@ -61,12 +61,12 @@ function resolveMissingKeyErrors(builder: HistoryBuilder, isFromOtherTool: boole
       parseOutcome(operation.error) !== 'absent'
     )
       return;
-    const hasUserDeclaredOutcome = builder.replies.has(at, SIGNAL.outcomeSetByUser);
-    const lacksItsKey = operation.key === null && builder.keyedCount > 0;
+    const hasUserDeclaredOutcome = calls.replies.has(at, SIGNAL.outcomeSetByUser);
+    const lacksItsKey = operation.key === null && calls.builder.keyedCount > 0;
     if (hasUserDeclaredOutcome || lacksItsKey) return;
     // An ok read that returned a value keeps it, despite the error.
     if (operation.outcome === 'ok' && (operation.result || !isFromOtherTool)) return;
     if (isFromOtherTool) Object.assign(operation, { outcome: 'ok', result: null, value: operation.value || null });
-    builder.assume(at, isFromOtherTool ? MISSING_KEY_NOTE : UNJUDGED_READ_NOTE);
+    calls.assume(at, isFromOtherTool ? MISSING_KEY_NOTE : UNJUDGED_READ_NOTE);
   });
 }

@@ -21,12 +21,12 @@
  * 5. An unknown function's generic status, if its record is a whole operation with no status yet: `sell → "failed"`.
  */
 
-import type { Json } from '../../../operation.ts';
-import { returnsFoundValue } from '../../../operation-names.ts';
-import { isEventDialect } from '../../dialect/dialect.ts';
-import { isBlank, isGenericStatus, isOutcomeWord, parseOutcome } from '../../dialect/vocabulary.ts';
-import type { HistoryBuilder } from '../builder.ts';
-import { setOutcome } from '../outcomes.ts';
+import { setOutcome } from '../../formats/builder/outcomes.ts';
+import { isEventDialect } from '../../formats/dialect/dialect.ts';
+import { isBlank, isGenericStatus, isOutcomeWord, parseOutcome } from '../../formats/dialect/vocabulary.ts';
+import type { Json } from '../../operation.ts';
+import { returnsFoundValue } from '../../operation-names.ts';
+import type { ProvisionalCalls } from './provisional-calls.ts';
 import { isKnownFunction, SIGNAL } from './signals.ts';
 import { createWrittenValueSet } from './written-values.ts';
 
@@ -37,8 +37,8 @@ const HTTP_OK = 200;
 const isOutcomeWordOr200 = (result: Json): boolean => result === HTTP_OK || isOutcomeWord(result);
 
 /** @param resultFieldName what the imported file calls its result field, such as "output"; used in error messages */
-export function resolveStatusResults(builder: HistoryBuilder, resultFieldName: string): void {
-  const { operations, replies } = builder;
+export function resolveStatusResults(calls: ProvisionalCalls, resultFieldName: string): void {
+  const { operations, replies } = calls;
   if (!operations.some((operation) => operation.f !== 'txn' && isOutcomeWordOr200(operation.result))) return;
   const reads: number[] = [];
   const updates: number[] = [];
@@ -53,15 +53,15 @@ export function resolveStatusResults(builder: HistoryBuilder, resultFieldName: s
       (returnsFoundValue(operation.f) ? reads : isKnownFunction(operation.f) ? updates : unknownCalls).push(at);
   });
   const written = createWrittenValueSet(operations);
-  const resultAt = (at: number): Json => builder.at(at).result;
+  const resultAt = (at: number): Json => calls.at(at).result;
   const isUnwritten = (at: number): boolean => !written.has(resultAt(at));
   const isUnwrittenOutcomeWord = (at: number): boolean => isOutcomeWord(resultAt(at)) && isUnwritten(at);
   const saysOk = (at: number): boolean => isOutcomeWordOr200(resultAt(at)) && parseOutcome(resultAt(at)) === 'ok';
 
   // Question A.
-  const equalsArgument = (at: number): boolean => resultAt(at) === builder.at(at).value;
+  const equalsArgument = (at: number): boolean => resultAt(at) === calls.at(at).value;
   // An append may return the concatenated text, which nobody wrote as such, but which ends with its argument.
-  const endsWithArgument = (at: number): boolean => String(resultAt(at)).endsWith(String(builder.at(at).value));
+  const endsWithArgument = (at: number): boolean => String(resultAt(at)).endsWith(String(calls.at(at).value));
   const nonBooleanUpdates = updates.filter((at) => typeof resultAt(at) !== 'boolean');
   const updatesReturnStatus =
     updates.some((at) => isUnwrittenOutcomeWord(at) && !endsWithArgument(at)) ||
@@ -85,7 +85,7 @@ export function resolveStatusResults(builder: HistoryBuilder, resultFieldName: s
       someUpdateSaysOk &&
       typeof resultAt(at) === 'string' &&
       isUnwritten(at) &&
-      FUNCTIONS_WITHOUT_TEXT_RESULT.includes(builder.at(at).f)
+      FUNCTIONS_WITHOUT_TEXT_RESULT.includes(calls.at(at).f)
     );
   };
   // Rule 4.
@@ -93,33 +93,33 @@ export function resolveStatusResults(builder: HistoryBuilder, resultFieldName: s
     updatesReturnStatus && isUnwrittenOutcomeWord(at) && !saysOk(at) && !replies.has(at, SIGNAL.hasStatus);
   // Rule 5.
   const shouldConvertUnknownCall = (at: number): boolean =>
-    isGenericStatus(resultAt(at)) && !isEventDialect(builder.dialect) && !replies.has(at, SIGNAL.hasStatus);
+    isGenericStatus(resultAt(at)) && !isEventDialect(calls.dialect) && !replies.has(at, SIGNAL.hasStatus);
   const toConvert = [
     ...updates.filter(shouldConvertUpdate),
     ...(readsReturnStatus ? reads : reads.filter(isFailedRead)),
     ...unknownCalls.filter(shouldConvertUnknownCall),
   ];
-  for (const at of toConvert.sort((a, b) => a - b)) convertResultToOutcome(builder, at, resultFieldName);
+  for (const at of toConvert.sort((a, b) => a - b)) convertResultToOutcome(calls, at, resultFieldName);
 }
 
 const isTextOrHttpCode = (result: Json): boolean =>
   typeof result === 'string' || (typeof result === 'number' && parseOutcome(result) !== undefined);
 
-function convertResultToOutcome(builder: HistoryBuilder, at: number, resultFieldName: string): void {
-  const { replies, fields } = builder;
-  const operation = builder.at(at);
+function convertResultToOutcome(calls: ProvisionalCalls, at: number, resultFieldName: string): void {
+  const { replies, fields } = calls;
+  const operation = calls.at(at);
   const word = operation.result;
   // An outcome that the user set with `--columns` must stay. Taking the word as ok leaves it unchanged.
   const isOutcomeSetByUser = replies.has(at, SIGNAL.outcomeSetByUser);
   const reported = isOutcomeSetByUser ? 'ok' : parseOutcome(word);
   if (reported === undefined)
-    fields.onUnknownOutcome(resultFieldName, word, builder.completionLines.at(at) as number, operation);
+    fields.onUnknownOutcome(resultFieldName, word, calls.builder.completionLines.at(at) as number, operation);
   // The word may replace an ok. It replaces another outcome only with a definite failure, and only if no status gave
   // that outcome.
   const mayOverrideOutcome = operation.outcome === 'ok' || (reported === 'fail' && !replies.has(at, SIGNAL.hasStatus));
   if (mayOverrideOutcome) setOutcome(operation, reported ?? 'info');
   if (reported === 'info' && !isGenericStatus(word)) operation.error ??= String(word);
   operation.result = null;
-  if (reported === 'ok' && returnsFoundValue(operation.f)) builder.takeValueAsResult(at);
+  if (reported === 'ok' && returnsFoundValue(operation.f)) calls.takeValueAsResult(at);
   replies.add(at, SIGNAL.hasStatus);
 }

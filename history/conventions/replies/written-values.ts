@@ -1,7 +1,7 @@
 /** Tells whether a history writes a value, which helps the reader to distinguish data from statuses and blanks. */
 
-import type { Json, Operation } from '../../../operation.ts';
-import { putsValue } from '../../../operation-names.ts';
+import type { Json, Operation } from '../../operation.ts';
+import { putsValue } from '../../operation-names.ts';
 
 /**
  * Most files need only a few lookups, so each scans the history. A set of all values costs as much as this many scans.

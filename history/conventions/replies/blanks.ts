@@ -4,10 +4,10 @@
  * data.
  */
 
-import { FINAL_READ, isRecord, type Json } from '../../../operation.ts';
-import { returnsFoundValue } from '../../../operation-names.ts';
-import { isBlank } from '../../dialect/vocabulary.ts';
-import type { HistoryBuilder } from '../builder.ts';
+import { isBlank } from '../../formats/dialect/vocabulary.ts';
+import { FINAL_READ, isRecord, type Json } from '../../operation.ts';
+import { returnsFoundValue } from '../../operation-names.ts';
+import type { ProvisionalCalls } from './provisional-calls.ts';
 import { findOkPositions, isConditional, isUpdate, SIGNAL } from './signals.ts';
 import { createWrittenValueSet, writtenValueOf } from './written-values.ts';
 
@@ -15,20 +15,20 @@ const RESULT_IN_VALUE_NOTE =
   'reads with an empty result, taken to have found their value, because no read has a result';
 
 /** Sets the results of an update function to null if all of them are blank. A blank among other results is data. */
-export function clearBlankResults(builder: HistoryBuilder): void {
-  if (!builder.replies.hasBlanks) return;
-  for (const f of new Set(builder.functions.values())) {
+export function clearBlankResults(calls: ProvisionalCalls): void {
+  if (!calls.replies.hasBlanks) return;
+  for (const f of new Set(calls.builder.functions.values())) {
     if (!isUpdate(f) && !isConditional(f)) continue;
     // Elsewhere, 0 may be an offset, a total or a refusal.
-    const isCasWithSuccessFlag = f === 'cas' && (builder.replies.signalsInFile & SIGNAL.succeeded) !== 0;
+    const isCasWithSuccessFlag = f === 'cas' && (calls.replies.signalsInFile & SIGNAL.succeeded) !== 0;
     const isPlaceholder = (result: Json): boolean =>
       isBlank(result) && (result !== 0 || f === 'write' || f === 'put' || isCasWithSuccessFlag);
-    const returnsData = builder.operations.some(
+    const returnsData = calls.operations.some(
       (operation) => operation.f === f && operation.outcome === 'ok' && !isPlaceholder(operation.result),
     );
     if (returnsData) continue;
     // A write without a value may have it in its completion.
-    for (const operation of builder.operations)
+    for (const operation of calls.operations)
       if (operation.f === f && (operation.value !== null || operation.result !== 0)) operation.result = null;
   }
 }
@@ -37,15 +37,15 @@ export function clearBlankResults(builder: HistoryBuilder): void {
  * A read that found nothing may return only metadata, such as `{"term": 3}`, which other replies have beside their
  * value. Such a result becomes null, unless some operation writes objects.
  */
-export function clearMetadataOnlyResults(builder: HistoryBuilder, ignoredFields: readonly string[]): void {
+export function clearMetadataOnlyResults(calls: ProvisionalCalls, ignoredFields: readonly string[]): void {
   const metadataNames = new Set(ignoredFields.flatMap((path) => path.split('.')[1] ?? []));
   if (metadataNames.size === 0) return;
-  const reads = findOkPositions(builder, returnsFoundValue).map((position) => builder.at(position));
+  const reads = findOkPositions(calls, returnsFoundValue).map((position) => calls.at(position));
   const isMetadataOnly = (result: Json): boolean =>
     isRecord(result) && Object.keys(result).every((name) => metadataNames.has(name));
   const emptyReads = reads.filter(({ result }) => isMetadataOnly(result));
   if (emptyReads.length === 0 || reads.every(({ result }) => result === null || isMetadataOnly(result))) return;
-  if (!builder.operations.map(writtenValueOf).some(isRecord)) for (const read of emptyReads) read.result = null;
+  if (!calls.operations.map(writtenValueOf).some(isRecord)) for (const read of emptyReads) read.result = null;
 }
 
 /**
@@ -53,26 +53,26 @@ export function clearMetadataOnlyResults(builder: HistoryBuilder, ignoredFields:
  * it becomes each read's result. If the result field has data, a read without that field returned null, unless the
  * blank in its value field was really written.
  */
-export function chooseReadResultField(builder: HistoryBuilder): void {
-  const { replies, operations } = builder;
+export function chooseReadResultField(calls: ProvisionalCalls): void {
+  const { replies, operations } = calls;
   if (replies.valueFields.length === 0 && !replies.hasBlanks) return;
   // A log's poll has an argument, but is still called dequeue here.
-  const hasPolls = [...builder.functions.keys()].some((name) => /poll/i.test(String(name)));
-  const reads = findOkPositions(builder, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
+  const hasPolls = [...calls.builder.functions.keys()].some((name) => /poll/i.test(String(name)));
+  const reads = findOkPositions(calls, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
   const recordHasResultField = (position: number): boolean => replies.has(position, SIGNAL.hasResultField);
   const written = createWrittenValueSet(operations);
   const isDataInResultField = reads.some(
-    (position) => recordHasResultField(position) && !isBlank(builder.at(position).result),
+    (position) => recordHasResultField(position) && !isBlank(calls.at(position).result),
   );
   const mayBeReadResult = (value: Json | undefined): boolean => !isBlank(value) && value !== FINAL_READ;
   const isDataInValueField =
     !isDataInResultField && reads.some((position) => mayBeReadResult(replies.valueFields[position]));
   for (const position of reads) {
-    const read = builder.at(position);
+    const read = calls.at(position);
     if (isBlank(read.value)) read.value = null;
     if (isDataInValueField && recordHasResultField(position)) {
-      builder.takeValueAsResult(position);
-      builder.assume(position, RESULT_IN_VALUE_NOTE);
+      calls.takeValueAsResult(position);
+      calls.assume(position, RESULT_IN_VALUE_NOTE);
     } else if (
       isDataInResultField &&
       !recordHasResultField(position) &&

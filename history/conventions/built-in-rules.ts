@@ -1,0 +1,34 @@
+/**
+ * The one entry to this folder, which rewrites other tools' histories for the built-in models: synonyms, status words,
+ * reply objects and the conventions of workloads. A user's model gets none of that.
+ */
+
+import type { RawHistory } from '../formats/file-history.ts';
+import type { ValueRules } from '../formats/value-rules.ts';
+import { CallRewriter } from './call-rewriter.ts';
+import { resolveDataFields } from './data-fields.ts';
+import { ReplyObjects } from './reply-objects.ts';
+import { weighShape } from './weigh-shape.ts';
+import { applyConventions } from './workloads/conventions.ts';
+import { expandDrains } from './workloads/drains.ts';
+import { convertKafkaToLog, isKafka } from './workloads/kafka.ts';
+import { requireNoKeysInText } from './workloads/keys-in-text.ts';
+
+export interface RunRules extends ValueRules {
+  /** Takes all files of a run together: that of a client that only reads does not show its workload. */
+  finishRun(run: RawHistory, expect: readonly string[]): RawHistory;
+}
+
+export const createBuiltInRules = (model: string): RunRules => ({
+  weighShape,
+  createCallReader: (builder) => new CallRewriter(builder),
+  createReplyDetector: (fields) => new ReplyObjects(fields),
+  finishRun(run, expect) {
+    requireNoKeysInText(run);
+    const notes = applyConventions(run, /^auto$|\bset\b/.test(model));
+    const mayBeKv = (model === 'auto' || model === 'kv') && expect.every((level) => level === 'linearizable');
+    const resolved = resolveDataFields(run, mayBeKv);
+    const convert = isKafka(run.operations) ? convertKafkaToLog : expandDrains;
+    return { ...resolved, ...convert({ ...resolved, notes: [...notes, ...resolved.notes] }) };
+  },
+});
