@@ -108,7 +108,7 @@ async function addStarterMap(
 ): Promise<CheckedFile> {
   const isFromUserModel = typeof options.model === 'object' && checked.ops > 0;
   if (checked.error === null || options.map !== undefined || isFromUserModel) return checked;
-  const starterMap = await buildStarterMap(read, options);
+  const starterMap = await buildStarterMap(read, options, typeof options.model === 'object');
   return starterMap === null ? checked : { ...checked, starterMap };
 }
 

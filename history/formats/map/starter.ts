@@ -1,6 +1,7 @@
 /**
- * Writes a map for the user to start from, after a file was refused. It guesses nothing and drops no field, so it reads
- * the file as before until the user edits it. The user will run it, so the file's text appears only as escaped JSON.
+ * Writes a map for the user to start from, after a file was refused. Except for a dump from Porcupine, it guesses
+ * nothing and drops no field, so it reads the file as before until the user edits it. The user will run it, so the
+ * file's text appears only as escaped JSON.
  */
 
 import { escapeToOneLine } from '../../../runtime/escape-invisible.ts';
@@ -24,12 +25,13 @@ const HEAD = [
 export async function buildStarterMap(
   read: (options: ParserOptions) => Promise<unknown>,
   { columns }: ParserOptions,
+  isUserModel = false,
 ): Promise<string | null> {
   const examples = new Map<string, Json>();
   let count = 0;
   let forPorcupine: string | null = null;
   const collectExamples: RecordMap = (record) => {
-    if (count === 0) forPorcupine = buildPorcupineStarter(record);
+    if (count === 0) forPorcupine = buildPorcupineStarter(record, isUserModel);
     if (++count > RECORDS_MAX) throw new Error('the sample is complete');
     for (const [name, value] of Object.entries(record))
       if (value !== undefined && ((examples.get(name) ?? null) === null || isRecord(value))) examples.set(name, value);

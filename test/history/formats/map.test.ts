@@ -146,3 +146,31 @@ it("a field of any name counts as unjudged with a user's model", async () => {
   expect((await readText(text, withUserModel)).notation?.traits?.unjudgedFields).toBe('fee');
   expect((await readText(text)).notation?.traits?.unjudgedFields).toBeUndefined();
 });
+
+it.each(['operations', 'events'])("the starter for Porcupine's %s gives a built-in model bare values", async (kind) => {
+  const calls = [
+    [
+      { Op: 'put', Key: 'k', Value: 'a' },
+      { Value: '', Err: 'timeout' },
+    ],
+    [
+      { Op: 'get', Key: 'k', Value: '' },
+      { Value: 'a', Err: '' },
+    ],
+  ];
+  const records = calls.flatMap(([Input, Output], Id): object[] =>
+    kind === 'events'
+      ? [
+          { Kind: false, Value: Input, Id },
+          { Kind: true, Value: Output, Id },
+        ]
+      : [{ Input, Call: 2 * Id, Output, Return: 2 * Id + 1 }],
+  );
+  const text = JSON.stringify(records);
+  const source = await buildStarterMap((options) => readText(text, options), {});
+  const starter = new Function(String(source).replace('export default', 'return'))();
+  expect((await readText(text, { map: starter })).operations).toMatchObject([
+    { f: 'put', key: 'k', value: 'a', outcome: 'info' },
+    { f: 'get', key: 'k', result: 'a', outcome: 'ok' },
+  ]);
+});
