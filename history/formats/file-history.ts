@@ -2,7 +2,7 @@
 
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
-import type { UnreadData } from './doubts/find-doubts.ts';
+import type { UnreadData } from './doubts/unread-fields.ts';
 import { HistoryError } from './format.ts';
 import { formatLocation, type Location, toLine } from './location.ts';
 import type { FileReading } from './read-audit.ts';

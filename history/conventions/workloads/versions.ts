@@ -5,8 +5,7 @@
  */
 
 import { parseOutcome } from '../../formats/dialect/vocabulary.ts';
-import type { UnreadData } from '../../formats/doubts/find-doubts.ts';
-import type { UnreadField } from '../../formats/doubts/unread-fields.ts';
+import type { UnreadData, UnreadField } from '../../formats/doubts/unread-fields.ts';
 import type { Json, MutableOperation, Operation } from '../../operation.ts';
 import { isRead, PUT_IF_VERSION } from '../../operation-names.ts';
 

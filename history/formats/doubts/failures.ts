@@ -9,8 +9,8 @@ import { FIELD } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
 import { isUnderstoodError, parseEventType, saysFailed, saysNoAnswer } from '../dialect/vocabulary.ts';
 import { findPositions, hasContent } from './doubt.ts';
-import type { UnreadData } from './find-doubts.ts';
 import { matchesFieldName, visitNested } from './marks.ts';
+import type { UnreadData } from './unread-fields.ts';
 import { collapseValue } from './unread-fields.ts';
 
 export class FailureCollector {

@@ -8,25 +8,12 @@ import type { Json, Operation } from '../../operation.ts';
 import { putsValue, returnsFoundValue } from '../../operation-names.ts';
 import type { ColumnsFlag } from '../dialect/columns.ts';
 import { suspectDataField } from './data-field.ts';
-import { buildAlternative, type Doubt, findPositions, type RecordLocation, type Suspicion } from './doubt.ts';
+import { buildAlternative, type Doubt, findPositions, type Suspicion } from './doubt.ts';
 import { matchesFieldName, sanitiseFieldName, toMarkWord } from './marks.ts';
 import { suspectFailures, suspectSuccesses } from './outcome-words.ts';
-import { isRequestField, type UnreadField } from './unread-fields.ts';
+import { isRequestField, type UnreadData, type UnreadField } from './unread-fields.ts';
 
 const STATUSES_MAX = 4;
-
-/** What the reader did not understand, by the positions in `operations`. */
-export interface UnreadData {
-  readonly operations: readonly Operation[];
-  readonly fields: readonly UnreadField[];
-  /** The errors and statuses of the operations that did not succeed. */
-  readonly failures: readonly UnreadField[];
-  /** The operations that failed for no known reason, each with whether its record has a value. */
-  readonly unexplainedFailures: ReadonlyMap<number, boolean>;
-  /** What the imported file calls its result field, such as "output". */
-  readonly resultName: string | undefined;
-  locationAt(position: number): RecordLocation;
-}
 
 /**
  * Call this before `interpretHistory`, which renames functions.

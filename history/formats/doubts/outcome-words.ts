@@ -11,8 +11,8 @@ import { isRecord, type Operation } from '../../operation.ts';
 import { hasRole, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { isUnderstoodError, saysNoAnswer } from '../dialect/vocabulary.ts';
 import { type AlternativeReading, buildAlternative, findPositions, hasContent, type Suspicion } from './doubt.ts';
-import type { UnreadData } from './find-doubts.ts';
 import { isBlankWord, type MarkMeaning, NO_WORD } from './marks.ts';
+import type { UnreadData } from './unread-fields.ts';
 import { splitIntoWords, type UnreadField } from './unread-fields.ts';
 import {
   ANY_WORD,
@@ -84,7 +84,7 @@ export function suspectSuccesses(
   return buildSuspicion(name, hypotheses[0] ?? [], choices);
 }
 
-/** Applies the rule to the operations that failed for no known reason. Their word may be an answer, such as "not found". */
+/** Applies the rule to the operations that failed for no known reason. Their word may be an answer. */
 export function suspectFailures(
   field: UnreadField,
   { operations, failures, unexplainedFailures }: Pick<UnreadData, 'operations' | 'failures' | 'unexplainedFailures'>,

@@ -3,10 +3,10 @@
  * read, find-doubts.ts examines whether such a field holds an outcome or data.
  */
 
-import type { Json } from '../../operation.ts';
+import type { Json, Operation } from '../../operation.ts';
 import { FIELD } from '../dialect/field-names.ts';
 import type { RecordFields } from '../dialect/fields.ts';
-import { hasContent } from './doubt.ts';
+import { hasContent, type RecordLocation } from './doubt.ts';
 import { matchesFieldName, visitNested } from './marks.ts';
 
 export interface UnreadField {
@@ -16,6 +16,19 @@ export interface UnreadField {
   readonly atCompletion: (Json | undefined)[];
   /** Set once the whole run has shown what the field means, and its values are part of the operations. */
   isAdopted?: boolean;
+}
+
+/** What the reader did not understand, by the positions in `operations`. */
+export interface UnreadData {
+  readonly operations: readonly Operation[];
+  readonly fields: readonly UnreadField[];
+  /** The errors and statuses of the operations that did not succeed. */
+  readonly failures: readonly UnreadField[];
+  /** The operations that failed for no known reason, each with whether its record has a value. */
+  readonly unexplainedFailures: ReadonlyMap<number, boolean>;
+  /** What the imported file calls its result field, such as "output". */
+  readonly resultName: string | undefined;
+  locationAt(position: number): RecordLocation;
 }
 
 /**

@@ -31,14 +31,12 @@ export function buildPorcupineStarter(
     value: ${value}, // ${source} is ${example}${example === '{}' ? ': json.Marshal omits unexported fields' : ''}
   };`;
   return isEvent
-    ? `${head}
-export default ({ Kind, Value, Id }) => {
+    ? `${head}\nexport default ({ Kind, Value, Id }) => {
   if (Kind) return { type: '${isUserModel ? 'ok' : 'return'}', id: Id, ${result}: Value };
 ${call}
   return { ...call, type: 'invoke', id: Id };
 };`
-    : `${head}
-export default ({ Input, Call, Output, Return }) => {
+    : `${head}\nexport default ({ Input, Call, Output, Return }) => {
 ${call}
   if (Return === '9223372036854775807N') return { ...call, start: Call, outcome: 'info' }; // math.MaxInt64
   return { ...call, start: Call, ${result}: Output, end: Return };
