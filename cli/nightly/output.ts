@@ -15,7 +15,7 @@ import { renderProblem, renderSummary } from '../../reports/nightly/summary.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { maskSecrets } from '../../runtime/secrets/mask.ts';
-import { buildFailureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
+import { buildFailureJson, unlockOutputDirectory, writeOnlySummary } from '../../series/nightly/out-directory.ts';
 import type { NightlyPlan, Shard } from '../../series/nightly/plan.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { formatNightlyRun, type NightlyOutputFlags } from './result.ts';
@@ -36,6 +36,8 @@ export async function withErrorSummary(
   } catch (error) {
     writeErrorSummary(out, error instanceof Error ? error.message : String(error), isPrepared);
     throw error;
+  } finally {
+    if (isPrepared) unlockOutputDirectory(out);
   }
 }
 

@@ -13,6 +13,7 @@ import {
 import { dirname, join } from 'node:path';
 import { makeDirectory } from '../../history/store/directory.ts';
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
+import { identifyThisProcess, mayBeAlive } from '../../history/store/writer-identity.ts';
 import { buildBisectCommand } from '../../reports/nightly/commit-range.ts';
 import { renderIndex } from '../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../reports/nightly/junit.ts';
@@ -38,11 +39,18 @@ const TOP_FILES: { readonly [name: string]: (text: string) => boolean } = {
 const LISTED_TRIAL = /"(shards\/\d+\/)?(?:reports|bundles)\/(\w[\w+.-]*)\.(?:html|ordeal)"/g;
 /** Where a nightly run that cannot start puts the earlier results, so that nobody takes them for its own. */
 const PREVIOUS_RUN_FOLDER = 'previous-night';
+/** Names the process that uses the directory. Otherwise one run's pass could overwrite another's violation. */
+const LOCK_FILE = '.lock.tmp';
 
-/** Creates the directory, or removes what an earlier nightly run wrote there. Throws InputError. */
+/**
+ * Creates the directory, or removes what an earlier nightly run wrote there. It stays locked until
+ * `unlockOutputDirectory`, or until this process ends. Throws InputError.
+ */
 export function prepareOutputDirectory(directory: string): void {
   try {
     claimDirectory(directory);
+    const lock = JSON.stringify({ ...identifyThisProcess(), lockedAt: Date.now() });
+    writeFileSync(join(directory, LOCK_FILE), lock, { flag: 'wx' });
     const previous = listOutput(join(directory, PREVIOUS_RUN_FOLDER)).map((name) => join(PREVIOUS_RUN_FOLDER, name));
     for (const name of [...previous, ...listOutput(directory)]) {
       rmSync(join(directory, name), { recursive: true });
@@ -56,11 +64,30 @@ export function prepareOutputDirectory(directory: string): void {
   }
 }
 
+export function unlockOutputDirectory(directory: string): void {
+  rmSync(join(directory, LOCK_FILE), { force: true });
+}
+
+/** Throws InputError if another process still holds the lock. */
+function removeStaleLock(directory: string): void {
+  const text = tryReadText(join(directory, LOCK_FILE));
+  if (text === null) return;
+  // A kill or a full disk may have left the file empty.
+  const holder = text.endsWith('}') ? JSON.parse(text) : null;
+  if (holder !== null && holder.pid !== process.pid && mayBeAlive(holder, holder.lockedAt, Date.now()))
+    throw new InputError(
+      `another nightly run (process ${holder.pid}) is writing to ${directory}: give --out another directory`,
+    );
+  unlockOutputDirectory(directory);
+}
+
 /**
- * Creates the directory. Throws InputError if it holds only unrelated files, or one that a nightly run would overwrite.
+ * Creates the directory. Throws InputError if it is in use, or holds only unrelated files, or one that a nightly run
+ * would overwrite.
  */
 function claimDirectory(directory: string): void {
   makeDirectory(directory);
+  removeStaleLock(directory);
   const own = listOutput(directory);
   const others = readdirSync(directory).filter((name) => !own.includes(name) && !name.endsWith('.tmp'));
   const unrelated = others.find((name) => own.length === 0 || Object.hasOwn(TOP_FILES, name));

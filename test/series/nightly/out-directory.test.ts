@@ -1,7 +1,12 @@
 import { existsSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { prepareOutputDirectory, writeOnlySummary } from '../../../series/nightly/out-directory.ts';
+import { identifyThisProcess, readProcessStartTime } from '../../../history/store/writer-identity.ts';
+import {
+  prepareOutputDirectory,
+  unlockOutputDirectory,
+  writeOnlySummary,
+} from '../../../series/nightly/out-directory.ts';
 import { inProcessShellIn, projectWith, read } from '../../project/projects.ts';
 
 const items = [{ report: 'reports/a.html' }, { bundle: 'shards/1/bundles/b.ordeal' }, { report: 'reports/../c.html' }];
@@ -25,6 +30,7 @@ it.each([false, true])('a night removes the earlier results, and no other file (
   const out = createFolder({ ...OUTPUT, 'c.html': '', 'reports/coverage.html': '' });
   if (isMoved) writeOnlySummary(out, '## Ordeal: NO VERDICT', false);
   prepareOutputDirectory(out);
+  unlockOutputDirectory(out);
   expect(readdirSync(out).sort()).toEqual(['c.html', 'reports', 'summary.md']);
   expect(readdirSync(join(out, 'reports'))).toEqual(['coverage.html']);
   expect(() => prepareOutputDirectory(out)).not.toThrow();
@@ -35,6 +41,7 @@ it('a night deletes nothing through a link', () => {
   const elsewhere = createFolder({ 'a.html': 'mine' });
   symlinkSync(elsewhere, join(out, 'reports'), 'junction');
   prepareOutputDirectory(out);
+  unlockOutputDirectory(out);
   expect(read(elsewhere, 'a.html')).toBe('mine');
 });
 
@@ -66,4 +73,13 @@ it.each([
   ['isolation raft --out site', 'site/index.html', 'not written by Ordeal'],
 ])('"%s" refuses to replace %s', async (command, file, message) => {
   expect(await inProcessShellIn(projectWith({ [file]: 'mine' }))(command, 64)).toContain(message);
+});
+
+it('refuses a folder that another nightly run is using, but not one whose run has died', () => {
+  const holder = { ...identifyThisProcess(), pid: process.ppid, born: readProcessStartTime(process.ppid) };
+  const lockBy = (pid: number) => ({ ...JUNIT, '.lock.tmp': JSON.stringify({ ...holder, pid, lockedAt: Date.now() }) });
+  const inUse = createFolder(lockBy(holder.pid));
+  expect(() => prepareOutputDirectory(inUse)).toThrow('another nightly run');
+  expect(() => writeOnlySummary(inUse, '', false)).toThrow('another nightly run');
+  expect(() => prepareOutputDirectory(createFolder(lockBy(2 ** 30)))).not.toThrow();
 });
