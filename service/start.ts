@@ -124,7 +124,11 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
     }
   };
   const listWarnings = (): string[] =>
-    [describeOpenAccess(options), readOnly ? null : describeFullDisk(directory)].filter((warning) => warning !== null);
+    [
+      describeOpenAccess(options),
+      readOnly ? null : describeFullDisk(directory),
+      ...jobRunner.describeUploadsWithoutRoom(),
+    ].filter((warning) => warning !== null);
   const app = createApp({ options, readOnly, trialService, streams, metrics, whyNotReady, listWarnings });
 
   const server = createServer(

@@ -8,7 +8,7 @@
 import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Json } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { isDiskFull, withReserve } from '../../history/store/disk-space.ts';
+import { isDiskFull, measureRoom, withReserve } from '../../history/store/disk-space.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { createDiskFullError, StoreError } from '../../history/store/store-error.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
@@ -23,10 +23,10 @@ import type { Definitions } from '../../trial/spec/definitions.ts';
 import { trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { EventLog } from '../events/event-log.ts';
-import { requireRoom } from '../full-disk.ts';
+import { adviseFreeing, requireRoom } from '../full-disk.ts';
 import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
-import { removeOtherUploads, removeUpload } from '../work/uploads.ts';
+import { measureUpload, removeOtherUploads, removeUpload } from '../work/uploads.ts';
 import type { Job, JobState, JobTable } from './jobs.ts';
 import { type JobRequest, type Lane, laneOf, type Task, type TaskResult } from './tasks.ts';
 
@@ -50,6 +50,8 @@ const ERROR_CHARS_MAX = 600;
 const RETRY_MS = 1000;
 /** An upload that never fits on the disk, or that gets the service killed, must not block the queue for ever. */
 const UPLOAD_STARTS_MAX = 5;
+/** With this many times its size free, an upload is worth another start. */
+const UPLOAD_GROWTH_MAX = 32;
 
 type ExitWithoutResult = Exclude<TaskEnd<TaskResult>, { result: TaskResult }>;
 
@@ -66,6 +68,8 @@ export class JobRunner {
   readonly #running = new Map<number, RunningJob>();
   /** Steps that wait for room on the disk. */
   readonly #postponed = new Set<() => void>();
+  /** By job, the free bytes that an upload waits for, after it did not fit. */
+  readonly #neededRoom = new Map<number, number>();
   #isStopping = false;
   #onIdle: (() => void) | null = null;
 
@@ -137,6 +141,12 @@ export class JobRunner {
     await idle;
   }
 
+  describeUploadsWithoutRoom(): string[] {
+    return [...this.#measureMissingRoom()].map(
+      ([number, bytes]) => `job ${number} waits for room on the disk: ${adviseFreeing(bytes)}`,
+    );
+  }
+
   /** Repeats a step until the databases take its writes. After a stop, the next start recovers the job. */
   #runOrPostpone(step: () => void): void {
     try {
@@ -154,13 +164,28 @@ export class JobRunner {
 
   readonly #startWaitingJobs = (): void => {
     if (this.#isStopping) return;
-    const { jobs, limits } = this.#parts;
+    const { jobs, limits, database } = this.#parts;
+    const missingRoom = this.#measureMissingRoom();
     const concurrency = { trials: limits.trialsAtOnce, checks: 1 };
     for (const lane of ['trials', 'checks'] as const) {
       const freeSlots = concurrency[lane] - jobs.count('running', lane);
-      for (const job of jobs.listByState('waiting', lane).slice(0, Math.max(0, freeSlots))) this.#startJob(job);
+      const fitting = jobs.listByState('waiting', lane).filter(({ number }) => !missingRoom.has(number));
+      for (const job of fitting.slice(0, Math.max(0, freeSlots))) this.#startJob(job);
     }
+    if (missingRoom.size > 0) throw createDiskFullError(database.file);
   };
+
+  /** By job, the bytes that a waiting upload still lacks. */
+  #measureMissingRoom(): Map<number, number> {
+    const { jobs, database } = this.#parts;
+    const missing = new Map<number, number>();
+    for (const [number, neededBytes] of this.#neededRoom) {
+      const bytes = neededBytes - measureRoom(database.directory);
+      if (bytes > 0 && jobs.get(number)?.state === 'waiting') missing.set(number, bytes);
+      else this.#neededRoom.delete(number);
+    }
+    return missing;
+  }
 
   #startJob(job: Job): void {
     const { jobs, events, database, definitions } = this.#parts;
@@ -221,7 +246,7 @@ export class JobRunner {
   }
 
   #recordExit(number: number, { stopReason }: RunningJob, end: TaskEnd<TaskResult>): void {
-    if (wasCutShort(end, stopReason) && this.#requeueUpload(number)) return;
+    if (wasCutShort(end, stopReason) && this.#requeueUpload(number, end.result?.lackedRoom)) return;
     const { result } = end;
     if (result?.trial) this.#parts.jobs.setTrial(number, result.trial);
     if (result === undefined) {
@@ -239,7 +264,7 @@ export class JobRunner {
    * Lets an upload whose job was cut short wait again, without the part of it that was stored. Returns false if the job
    * must end instead.
    */
-  #requeueUpload(number: number): boolean {
+  #requeueUpload(number: number, lackedRoom = false): boolean {
     const { jobs, events, listing } = this.#parts;
     const job = jobs.get(number);
     if (job === null || !('upload' in job.task)) return false;
@@ -251,6 +276,12 @@ export class JobRunner {
     if (trial !== null) this.#writeResults((database) => database.deleteTrials([trial]));
     if (events.countStarts(number) >= UPLOAD_STARTS_MAX) return false;
     jobs.markWaiting(number);
+    if (lackedRoom) {
+      // Another start in the same room would fail in the same way.
+      const { directory } = this.#parts.database;
+      const bytes = measureUpload(directory, job.task.upload);
+      this.#neededRoom.set(number, Math.min(2 * measureRoom(directory) + bytes, UPLOAD_GROWTH_MAX * bytes));
+    }
     events.append('queued', number, null, { kind: job.task.kind });
     return true;
   }

@@ -56,6 +56,9 @@ export async function receiveUpload(
   throw writeError ?? new Problem(400, 'empty-upload', 'the body is empty: send the file as the body of the request');
 }
 
+export const measureUpload = (directory: string, name: string): number =>
+  statSync(join(directory, UPLOADS_FOLDER, name), { throwIfNoEntry: false })?.size ?? 0;
+
 export function removeUpload(directory: string, name: string): void {
   rmSync(join(directory, UPLOADS_FOLDER, name), { force: true });
 }

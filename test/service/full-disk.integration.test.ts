@@ -68,6 +68,19 @@ describe.skipIf(lacks('small-disk'))('the service on a full disk', () => {
     expect((await ask('/ready')).status).toBe(200);
   });
 
+  it('keeps an upload whose trial does not fit, until there is more room', async () => {
+    const { disk, ask, api, waitForEnd } = await serveOnSmallDisk();
+    const roomBytes = 1.5 * LARGE_HISTORY.length;
+    writeFileSync(`${disk.fromOutside}/filler`, Buffer.alloc(Math.round(disk.measureFreeBytes() - roomBytes)));
+    await api('POST', '/checks', file(LARGE_HISTORY));
+    await until(async () => {
+      await api('GET', '/queue/1?wait=0.5');
+      return (await (await ask('/')).text()).includes('job 1 waits for room');
+    }, 'the upload to wait');
+    disk.free();
+    expect(await waitForEnd(1)).toMatchObject({ state: 'done', outcome: 'pass' });
+  });
+
   it('ends a running trial as broken, and keeps waiting jobs until there is room', async () => {
     const { disk, api, waitForEnd, restart } = await serveOnSmallDisk();
     for (const spec of [{ ...ENDLESS_SPEC, nodes: 1 }, QUICK_SPEC, QUICK_SPEC])
