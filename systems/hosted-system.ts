@@ -7,6 +7,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { SECOND } from '../history/time-units.ts';
 import { compiledPath } from '../runtime/compiled.ts';
+import { maskSecrets } from '../runtime/secrets/mask.ts';
 import type { HostedWorld, NodeProtocol } from '../world/hosted-node.ts';
 import { startHostedProcesses } from '../world/processes/hosted/world.ts';
 import type { HandlerListener, NodeDelivery } from '../world/simulator/debug-stops.ts';
@@ -104,5 +105,5 @@ export async function startHosted<P extends NodeProtocol>(
 export const createSimulatedRun = (world: Pick<SimulatedWorld, 'traceHash' | 'events' | 'marks'>): SimulatedRun => ({
   traceHash: () => world.traceHash(),
   events: () => world.events,
-  marks: () => Object.fromEntries(world.marks),
+  marks: () => Object.fromEntries(Array.from(world.marks, ([name, count]) => [maskSecrets(name), count])),
 });

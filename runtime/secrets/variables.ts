@@ -45,12 +45,19 @@ export function findSecretsInVariable(name: string, value: string): string[] {
   // As in ETCDCTL_USER=name:password.
   if (/_(USER|AUTH|CREDS|CREDENTIALS)$/.test(name)) parts.push(/^[^\s:"]+:(?!\/\/)(.*)/s.exec(value)?.[1] ?? '');
   const secrets = [...parts, ...parts.map((part) => percentDecoded(part))];
-  if (isWhollySecret(name, value)) secrets.push(value.trim());
+  if (isWhollySecret(name, value)) secrets.push(value.trim(), ...listSecretItems(value));
   const wordsOfName = name.toLowerCase().split('_');
   const isGuessable = (word: string): boolean => COMMON_WORDS.has(word) || wordsOfName.includes(word);
   return [...new Set(secrets)].filter(
     (secret) => secret.length >= SECRET_LENGTH_MIN && !isGuessable(secret.toLowerCase()),
   );
+}
+
+/** A program may print one item of a list of tokens, of `name/password`, or of credentials in JSON. */
+function listSecretItems(value: string): string[] {
+  if (value.includes('://')) return [];
+  const items = value.split(/[\s,;:|/="]+/);
+  return items.filter((item) => item.length >= DOUBTFUL_LENGTH_MIN && /\d/.test(item) && /[a-z]/i.test(item));
 }
 
 function isWhollySecret(name: string, value: string): boolean {

@@ -44,6 +44,8 @@ it.each([
     '*** at postgres://me:***@db/x',
   ],
   ['DSN', "host=db password='my hunter2'", 'with my hunter2', 'with ***'],
+  ['API_TOKENS', 'aaab1x,lemur36cc,zzq9', 'with lemur36cc now', 'with *** now'],
+  ['NEO4J_AUTH', 'neo4j/tapir69', 'neo4j has tapir69 now', 'neo4j has *** now'],
   ['ETCDCTL_USER', 'root:hunter2', 'root hunter2', 'root ***'],
   ['AWS_SECRET_ACCESS_KEY', '/Jal7Xu/K7MDe', 'with /Jal7Xu/K7MDe', 'with ***'],
   ['DB_PASSWORD', '4711', 'with 4711 at 1947112', 'with *** at 1947112'],
