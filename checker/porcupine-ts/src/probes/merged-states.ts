@@ -64,7 +64,7 @@ export const requireMergedStatesAlike = <S, I, O>(
   if (proof === undefined) return;
   throw new ModelContractError(
     `${'equal' in model ? 'equal' : 'key'} of the model ${model.name} takes different states for the same: ${proof}. ` +
-      'It must cover every part of the state that step reads',
+      'It must cover every part of the state that step reads; if it has another purpose, rename it',
   );
 };
 
