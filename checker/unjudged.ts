@@ -12,7 +12,7 @@ import { sameJson } from '../history/same-json.ts';
 import type { JudgeOptions } from './judge-options.ts';
 import { type NamedModel, shortJson } from './models/history-model.ts';
 import type { JudgedParts } from './models/judged-parts.ts';
-import { failedForMissingKey } from './models/mismatch.ts';
+import { failedForMissingKey } from './models/kv/answers.ts';
 import { describeRefusals, type PossibleRefusal } from './refusals.ts';
 import type { Verdict } from './verdict.ts';
 

@@ -1,8 +1,6 @@
 /** How our clients record a compare-and-set that did not match. See registry.ts for how the checker uses it. */
 
-import { parseOutcome } from '../../history/formats/dialect/vocabulary.ts';
 import { type Completion, isFoundError, KEY_ABSENT_ERROR, type Operation } from '../../history/operation.ts';
-import { isRead } from '../../history/operation-names.ts';
 
 /** The error that a register or key-value client records for a compare-and-set that was applied but did not match. */
 export const MISMATCH = 'mismatch';
@@ -29,11 +27,4 @@ export function normaliseRefusedCas(operation: Operation): Operation {
   if (f !== 'cas' || outcome !== 'ok' || result !== false) return operation;
   const completion = toRecordedCompletion(f, operation);
   return { ...operation, ...completion, ...(isFoundError(error) && { error }) };
-}
-
-/** Whether an update was answered with "not found", which the models do not read as it stands. */
-export function failedForMissingKey(operation: Operation): boolean {
-  const { f, outcome, error, completedAt } = operation;
-  if (outcome === 'ok' || error === null || completedAt === null) return false;
-  return !isRead(f) && !isObservedMismatch(operation) && parseOutcome(error) === 'absent';
 }

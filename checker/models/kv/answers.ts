@@ -23,7 +23,7 @@ import type { Swap } from '../../explain/registers.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import type { HistoryModel, InterpretedAnswers } from '../history-model.ts';
 import { resolveInitial } from '../initial-values.ts';
-import { failedForMissingKey, isObservedMismatch } from '../mismatch.ts';
+import { isObservedMismatch } from '../mismatch.ts';
 import { tryMeaning } from '../try-meaning.ts';
 import { addExistenceChecks, KEY_EXISTED } from './existence.ts';
 
@@ -274,4 +274,11 @@ function mayBeCounts(answers: readonly Answer[]): boolean {
     }
     return true;
   });
+}
+
+/** Whether an update was answered with "not found", which the models do not read as it stands. */
+export function failedForMissingKey(operation: Operation): boolean {
+  const { f, outcome, error, completedAt } = operation;
+  if (outcome === 'ok' || error === null || completedAt === null) return false;
+  return !isRead(f) && !isObservedMismatch(operation) && parseOutcome(error) === 'absent';
 }
