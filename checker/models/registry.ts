@@ -329,11 +329,11 @@ function findFirstError(model: HistoryModel, operations: readonly Operation[]): 
 
 /**
  * Whether the checker receives this operation: see the top of this file. A read-only operation with unknown outcome
- * carries no information. Only the model's roles tell which those are, and a user's model declares none.
+ * carries no information. In a user's model every function has the role 'other', whatever its name.
  */
 export function isConstraining(operation: Operation, { functions }: HistoryModel): boolean {
   if (operation.outcome === 'fail') return isObservedMismatch(operation);
-  return operation.outcome === 'ok' || (functions[operation.f] !== 'reads' && functions[operation.f] !== 'asks');
+  return operation.outcome === 'ok' || functions[operation.f] === 'other' || !isReadOnly(operation.f);
 }
 
 /** True if the cas matched, false if it definitely did not, undefined if unknown. */
