@@ -138,6 +138,11 @@ export class Tally {
     if (trial.outcome === 'violation' && this.finds.size === 0) this.add(trial);
   }
 
+  /** For faults that took effect outside the series. Those that were requested must still take effect within it. */
+  addEffectiveFaults(names: readonly string[]): void {
+    for (const name of names) this.#effective.add(name);
+  }
+
   /** Ends the series before it begins, because an auxiliary trial was broken in a way that all trials would be. */
   giveUpAfter(trial: TrialSummary): void {
     this.brokenOrUnknown.push(trial);

@@ -7,7 +7,6 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/commit-range.ts';
-import { NO_HUNT_REASONS } from '../../reports/nightly/gaps.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
@@ -116,9 +115,6 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   for (const note of notes) printProblem(note);
   const date = flags.seedOf ?? readUtcDate();
   const fullPlan = planNightlyRun(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
-  const hasHunt = fullPlan.items.some(({ kind }) => kind === 'hunt');
-  const noHunt = hasHunt ? undefined : config.hunt.share === 0 ? 'off' : 'no-time';
-  if (noHunt === 'no-time' && flags.dryRun) printProblem(NO_HUNT_REASONS[noHunt]);
   const shard = flags.shard ?? null;
   const plan = shard === null ? fullPlan : selectShard(fullPlan, shard);
   if (flags.dryRun) {
@@ -165,7 +161,6 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       id: shard === null && plan.bugs.length === 0 ? runLog.claimId(plan.date) : runLog.freshId(plan.date),
       remote: queued,
       shard,
-      noHunt,
       config: file,
       targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),
       memory: recallFailures(fullPlan, { config, earlier: earlierRuns, shard, today: readUtcDate() }),

@@ -105,9 +105,11 @@ export function describePlan(plan: NightlyPlan, shard: Shard | null): string {
     const { id, system, estimateMs } = item;
     const worlds =
       item.kind === 'hunt' && item.mayUseBothWorlds ? ', on processes and, if possible, in the simulator' : '';
+    const length = item.kind === 'trial' && item.isShortened ? `, shortened to ${item.spec.timeMs / 1000} s` : '';
     const estimate = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
-    return `  ${escapeToOneLine(id).padEnd(64)} ${estimate.padStart(12)}  ${escapeToOneLine(system)}${worlds}`;
+    return `  ${escapeToOneLine(id).padEnd(64)} ${estimate.padStart(12)}  ${escapeToOneLine(system)}${worlds}${length}`;
   });
-  const head = `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in at most ${minutes} min${bugs}`;
+  const head = `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in ${minutes} min${bugs}`;
+  if (plan.unplanned.length > 0) lines.push(`  and ${plan.unplanned.length} more for which the budget has no room`);
   return `${head}\n${lines.join('\n')}\n`;
 }

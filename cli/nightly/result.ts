@@ -20,6 +20,7 @@ export interface NightlyOutputFlags {
 
 const ROW_LABELS: { readonly [label in NightlyNote['label']]: string } = {
   'no verdict': 'problem',
+  'not shrunk': 'shrink',
   expected: 'expects',
   'still open': 'open',
   closed: 'closed',

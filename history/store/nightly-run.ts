@@ -90,6 +90,8 @@ export const nightlyItemSchema = z.strictObject({
   node: z.string().optional(),
   /** A hash of what the item tests, without its seed. */
   check: name.optional(),
+  /** A matrix trial's combination. */
+  cell: name.optional(),
   title: text,
   /** The shard that ran the item, counting from 1; null if the nightly run was not sharded. */
   shard: z.number().int().min(1).nullable(),
@@ -105,7 +107,7 @@ export const nightlyItemSchema = z.strictObject({
     .optional(),
   /** What a trial or a hunt that passed has not covered. */
   gaps: z.array(z.string()).readonly().optional(),
-  /** What a hunt as a whole has left out, such as scenarios for which it had no time. */
+  /** What the item has left out, such as scenarios for which a hunt had no time. */
   omissions: z.array(z.string()).readonly().optional(),
   /** Nodes that never answered a client. */
   silentNodes: z.array(name).readonly().optional(),
@@ -127,6 +129,8 @@ export const nightlyItemSchema = z.strictObject({
   log: relativeFile.optional(),
   nodeFiles: relativeFile.optional(),
   original: relativeFile.optional(),
+  /** Set for a stored violation of a matrix trial or a hunt. */
+  isShrunk: z.boolean().optional(),
   /** The command that reruns the item; null if there is nothing to rerun. */
   again: text.nullable(),
   /** Milliseconds since 1970. */
@@ -188,7 +192,9 @@ export const nightlyRunSchema = z.strictObject({
   workload: text.optional(),
   /** The combinations that did not fit into the time budget. */
   unplanned: z.array(text).max(NIGHTLY_ITEMS_MAX).optional(),
-  /** Why the plan has no hunt. */
+  /** How many combinations the matrices have. */
+  combinations: count.optional(),
+  /** Why the run has no hunt. */
   noHunt: z.enum(['off', 'no-time']).optional(),
   /** For each system, the faults that it and the machine allow. */
   possibleFaults: z.record(z.string(), z.array(z.string())).optional(),

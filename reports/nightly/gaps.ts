@@ -8,19 +8,19 @@ import { describeGaps, intersectGaps, type SharedGaps } from '../shared-gaps.ts'
 import { joinWithAnd, truncateMiddle } from '../wording.ts';
 import { systemOfItem, systemsOf } from './systems.ts';
 
-/** Pass `earlier` oldest first. */
+/** The largest gaps come first. Pass `earlier` oldest first. */
 export function describeNightlyGaps(run: NightlyRun, earlier: readonly NightlyRun[]): string[] {
   const systems = systemsOf(run);
   const systemGaps = systems.flatMap((system) => {
     const shared = findSharedGaps(run, system) ?? {};
     const gaps = [
+      ...describeUnusedFaults(run, system),
       ...describeGaps(shared),
       ...describeNewlySilentNodes(shared, system, earlier),
-      ...describeUnusedFaults(run, system),
     ];
     return gaps.map((gap) => (systems.length === 1 ? gap : `${system}: ${gap}`));
   });
-  return [...systemGaps, ...(run.noHunt === undefined ? [] : [NO_HUNT_REASONS[run.noHunt]])];
+  return [...(run.noHunt === undefined ? [] : [NO_HUNT_REASONS[run.noHunt]]), ...systemGaps];
 }
 
 /** Names the first item that did not run, and the first for which the plan had no room, and counts the others. */
@@ -33,9 +33,9 @@ export function describeOmittedItems({ items, unplanned = [] }: NightlyRun): str
   return [...describe(skipped, 'not run'), ...describe(unplanned, 'no room in the budget')];
 }
 
-export const NO_HUNT_REASONS = {
+const NO_HUNT_REASONS = {
   off: 'no hunt (hunt.share is 0)',
-  'no-time': 'no hunt (its share is too short for a trial: raise --budget)',
+  'no-time': 'no hunt (too little time was left: raise --budget)',
 };
 
 const itemsOf = (run: NightlyRun, system: string): NightlyItem[] =>

@@ -13,7 +13,7 @@ import type { NightlyPage } from './page-data.ts';
 import { type EarlierFailure, isExcused } from './trends.ts';
 
 export interface NightlyNote {
-  readonly label: 'no verdict' | 'expected' | 'still open' | 'closed' | 'not tested';
+  readonly label: 'no verdict' | 'not shrunk' | 'expected' | 'still open' | 'closed' | 'not tested';
   /** It counts the entries for which it has no room. */
   readonly line: string;
   /** Everything in full. Empty if that would only repeat the line. */
@@ -43,11 +43,20 @@ export function listNightlyNotes({ night: run, failures, untested: open, closed,
   });
   return [
     buildNote('no verdict', withoutVerdict),
+    buildNote('not shrunk', describeUnshrunk(failures)),
     buildNote('expected', [...excused, ...describeUnusedExpectations(run)]),
     buildNote('still open', open.map(nameEarlierFailure), open.map(describeEarlierFailure)),
     buildNote('closed', closed.map(nameEarlierFailure), closed.map(describeEarlierFailure)),
     buildNotTestedNote(run, gaps),
   ].filter(({ line }) => line !== '');
+}
+
+function describeUnshrunk(failures: NightlyPage['failures']): string[] {
+  const ids = failures
+    .filter((failure) => !isExcused(failure) && describeFailure(failure).example.isShrunk === false)
+    .map(({ fingerprint }) => fingerprint.id);
+  const subject = `${keepFirst(ids, NAMES_MAX).join(', ')} ${ids.length === 1 ? 'is' : 'are'}`;
+  return ids.length === 0 ? [] : [`${subject} still at full size: run the command with “shrink” in place of “repro”`];
 }
 
 const nameEarlierFailure = ({ title, last }: EarlierFailure): string => `${truncate(title, 100)}, last seen on ${last}`;
@@ -61,10 +70,10 @@ function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNo
   const allGaps = [...gaps, ...new Set(items.flatMap(({ omissions = [] }) => omissions))];
   return buildNote(
     'not tested',
-    [...describeOmittedItems(run), ...(hasCanary ? [] : ['the checker (no canary)']), ...allGaps.map(abridgeGap)],
+    [...describeOmittedItems(run), ...allGaps.map(abridgeGap), ...(hasCanary ? [] : ['the checker (no canary)'])],
     [
-      ...(hasCanary ? [] : [NO_CANARY_ADVICE]),
       ...allGaps,
+      ...(hasCanary ? [] : [NO_CANARY_ADVICE]),
       ...items
         .filter(({ outcome }) => outcome === null)
         .map(({ id, sentence, state }) => `${id}: ${sentence || state}`),

@@ -55,9 +55,19 @@ function describeResult(run: NightlyRun): string {
     items.reduce((sum, { measures }) => sum + measures.operations, 0),
     'operation',
   );
-  return known.length === 0
-    ? `no inconsistency found in ${operations}`
-    : `nothing new in ${operations}, but ${joinWithAnd(known)}`;
+  const result =
+    known.length === 0
+      ? `no inconsistency found in ${operations}`
+      : `nothing new in ${operations}, but ${joinWithAnd(known)}`;
+  return result + describeExtent(run);
+}
+
+/** Says how much of the plan ran. Earlier versions did not record the combinations. */
+function describeExtent({ items, combinations = 0, noHunt }: NightlyRun): string {
+  const ran = new Set(items.flatMap(({ cell }) => cell ?? [])).size;
+  if (combinations <= 1) return noHunt === 'no-time' ? '; no hunt ran' : '';
+  const hunt = items.some(({ kind }) => kind === 'hunt') ? 'and a hunt' : 'but no hunt';
+  return `; it ran ${ran === combinations ? 'all' : `${ran} of`} ${combinations} combinations, ${hunt}`;
 }
 
 const countIfAny = (count: number, noun: string, many?: string): string[] =>

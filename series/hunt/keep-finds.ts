@@ -10,6 +10,7 @@ import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
@@ -110,7 +111,13 @@ export async function keepFinds(
   for (const [index, original] of shrinkable.entries()) {
     const isFirstOfCheck = kept.findIndex(({ find }) => isSameOracle(find.oracle, original.find.oracle)) === index;
     if (isFirstOfCheck && shouldShrink(original))
-      kept[index] = { ...original, shrunk: await shrinkFind(original, options).catch(collectError) };
+      kept[index] = {
+        ...original,
+        shrunk: await shrinkFind(original, specOf(original.find, options.parts), {
+          ...options,
+          definitions: options.parts.main.hunted.definitions,
+        }).catch(collectError),
+      };
   }
   return { kept, error: errors[0] ?? null };
 }
@@ -163,14 +170,18 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
 }
 
 /** Null if the failure does not recur. */
-async function shrinkFind({ find, trial, isReproduced }: KeptFind, options: KeepOptions): Promise<ShrunkFind | null> {
-  const { store: database, runner, parts, tally, shrinkMs: budgetMs, signal } = options;
+export async function shrinkFind(
+  { find, trial, isReproduced }: Pick<KeptFind, 'find' | 'trial' | 'isReproduced'>,
+  spec: CompleteSpec,
+  options: Omit<KeepOptions, 'parts'> & WithDefinitions,
+): Promise<ShrunkFind | null> {
+  const { store: database, runner, definitions, tally, shrinkMs: budgetMs, signal } = options;
   const { oracle } = find;
   if (budgetMs <= 0 || oracle === null || !isReproduced) return null;
   if (!traitsOf(find).isDeterministic) {
     const { found, minimal } = await shrinkByRerunning(
       database,
-      { ...database.getTrial(trial.id), definitions: parts.main.hunted.definitions },
+      { ...database.getTrial(trial.id), definitions },
       {
         ...options,
         oracle,
@@ -179,7 +190,7 @@ async function shrinkFind({ find, trial, isReproduced }: KeptFind, options: Keep
     );
     return found && { ...found, minimal, ...describeShrunkTrial(database, found.trial.id) };
   }
-  const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal, failed: find });
+  const shrunk = await shrinkSpec(spec, { runner, tally, oracle, budgetMs, signal, failed: find });
   if (shrunk === null) return null;
   const kept = await storeShrunkTrial(shrunk, trial.id, options);
   if ('problem' in kept) return null;

@@ -1,12 +1,10 @@
 /**
- * Builds the items of a nightly run's plan from the configuration, for plan.ts: canaries (known bugs that a check must
- * catch) and trials for the cells of the test matrices. All seeds derive from `day`, the date as YYYYMMDD, so every
- * machine builds the same items.
+ * Builds the canaries of a nightly run's plan (known bugs that a check must catch), and has what all kinds of item
+ * share. All seeds derive from `day`, the date as YYYYMMDD, so every machine builds the same items.
  */
 
 import { createHash } from 'node:crypto';
-import { NIGHTLY_ITEMS_MAX } from '../../history/store/nightly-run.ts';
-import { below, draws, shuffle } from '../../seed/draw.ts';
+import { below, draws } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { type CanaryConfig, type Config, canarySchema, type Matrix } from '../../trial/project/config.ts';
@@ -16,12 +14,11 @@ import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { runsSlowly } from '../slow-trials.ts';
-import { estimateTrialMs, longestRealMs, type MatrixCell, parseConfiguredSpec, sortMatrices } from './matrix.ts';
-import type { CanaryItem, TrialItem } from './plan-item.ts';
+import { estimateTrialMs, longestRealMs, parseConfiguredSpec, sortMatrices } from './matrix.ts';
+import type { CanaryItem } from './plan-item.ts';
 
 const SIMULATED_CANARY_ESTIMATE_MS = 5000;
 const CANARY_TRIAL_MS = 8000;
@@ -29,7 +26,7 @@ const CANARY_TRIAL_MS = 8000;
 export const SLACK_MS = 120_000;
 const CANARY_TRIES = { inVirtualTime: 200, servers: 40, plantedBug: 3, system: 10 } as const;
 /** Keeps seeds short enough to type, like those of `ordeal run`. */
-const SEED_LIMIT = 1_000_000_000;
+export const SEED_LIMIT = 1_000_000_000;
 
 export const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
@@ -108,59 +105,6 @@ export function buildCanarySpec(
     ...(bug !== undefined && { bugs: [bug], faults: [], timeMs: CANARY_TRIAL_MS, nodes: 3, recoveryMs: 10_000 }),
     ...withoutUndefined({ faults, timeMs: time }),
   });
-}
-
-/**
- * Plans rounds of trials. Each round covers every cell once, in a new random order. A matrix with a number of `seeds`
- * gets that many rounds, and the others go on until `availableMs` is used up. `unplanned` lists the cells that got no
- * trial.
- */
-export function buildTrialItems(given: readonly MatrixCell[], day: number, availableMs: number) {
-  const all = requireUniqueIds(given, 'matrix cell');
-  const cells = all.filter(({ matrix, estimateMs }) => matrix.seeds !== null || estimateMs <= availableMs);
-  const starved = all.find(({ matrix }) => !cells.some((cell) => cell.matrix === matrix));
-  if (starved !== undefined)
-    throw new InputError(
-      `the budget leaves no time for a single trial of the matrix "${starved.matrix.name}" ` +
-        `after canaries and the hunt (${Math.ceil((starved.estimateMs - availableMs) / 1000)} s short): ` +
-        'raise --budget, or shorten the time in the matrices',
-    );
-  const order = draws(day, 'nightly.order');
-  const items: TrialItem[] = [];
-  const unplanned = new Set(all.map(({ id }) => id));
-  let leftMs = availableMs;
-  let isFull = false;
-  let countBeforeRound = -1;
-  for (let round = 0; items.length > countBeforeRound && items.length <= NIGHTLY_ITEMS_MAX; round++) {
-    countBeforeRound = items.length;
-    for (const cell of shuffle(order, round, cells)) {
-      const { matrix, estimateMs } = cell;
-      isFull ||= matrix.seeds === null && leftMs < estimateMs;
-      if (matrix.seeds === null ? isFull : round >= matrix.seeds) continue;
-      items.push(buildTrialItem(cell, day, round));
-      unplanned.delete(cell.id);
-      leftMs -= estimateMs;
-    }
-  }
-  return { items, unplanned: [...unplanned] };
-}
-
-function buildTrialItem({ id, matrix, spec: unseeded, estimateMs }: MatrixCell, day: number, round: number): TrialItem {
-  const seed = below(draws(day, `nightly.trial.${id}`)(round), SEED_LIMIT);
-  const spec = parseSpec({ ...unseeded, seed });
-  const { system, world, workload, model, faults, nodes, reads } = spec;
-  return {
-    id: `trial/${id}/s${seed}`,
-    kind: 'trial',
-    system,
-    check: hashOf([system, unseeded.options, world, workload, model, faults, nodes, reads]),
-    title: `${workload} under ${faults.join(', ') || 'no faults'}`,
-    seed,
-    spec,
-    isSpare: matrix.seeds === null && round > 0,
-    estimateMs,
-    limitMs: longestRealMs(spec) + SLACK_MS,
-  };
 }
 
 /** Throws InputError for duplicate IDs, whose results would be indistinguishable. */

@@ -23,15 +23,8 @@ export function resolveMatrices(config: Config): readonly Matrix[] {
   return sortMatrices(isDefault ? schema.parse([{}, ...listExtraMatrices(config)]) : config.matrices);
 }
 
-/**
- * The built-in cluster runs many simulated seeds in the time of one trial on processes, so its hunt gets most of the
- * budget. A short run still leaves time for one matrix trial after the `spentMs` of regressions and canaries.
- */
-export function computeHuntShare(config: Config, cells: readonly MatrixCell[], spentMs: number): number {
-  if (config.hunt.share !== undefined) return config.hunt.share;
-  if (![config, ...cells.map(({ spec }) => spec)].every(isBuiltIn)) return HUNT_SHARE.usual;
-  const neededMs = spentMs + cells.reduce((longest, { estimateMs }) => Math.max(longest, estimateMs), 0);
-  // Counting from 99 rounds down, so that the trial is sure to fit.
-  const percentLeft = 99 - Math.floor((100 * neededMs) / Math.max(1, config.budget));
-  return Math.max(HUNT_SHARE.usual, Math.min(HUNT_SHARE.builtIn, percentLeft / 100));
+/** The built-in cluster runs many simulated seeds in the time of one trial on processes, so it mostly hunts. */
+export function resolveHuntShare(config: Config, cells: readonly MatrixCell[]): number {
+  const isAllBuiltIn = [config, ...cells.map(({ spec }) => spec)].every(isBuiltIn);
+  return config.hunt.share ?? (isAllBuiltIn ? HUNT_SHARE.builtIn : HUNT_SHARE.usual);
 }

@@ -16,40 +16,33 @@ import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { runsSlowly } from '../slow-trials.ts';
+import { QUICK_HUNT_MS } from './budget.ts';
 import { hashOf, listMainMatrices } from './build-items.ts';
-import { estimateTrialMs, parseConfiguredSpec } from './matrix.ts';
+import { parseConfiguredSpec } from './matrix.ts';
 import type { HuntItem } from './plan-item.ts';
 
-/** Enough for the determinism check and a few seeds, even if they must run on processes. */
-const PROGRAM_HUNT_MIN_MS = 10_000;
-/** With less time for hunting, the determinism check of servers would leave too little for their seeds. */
-const SERVER_SIMULATION_MIN_MS = 30_000;
-/** The time for hunting is not divided into smaller parts than this. */
-const PART_MIN_MS = 3000;
+/** In a shorter hunt of servers, the determinism check would leave too little time for the seeds of either world. */
+export const BOTH_WORLDS_MIN_MS = 120_000;
+/** Estimates for the shortest hunt whose seeds take seconds. */
+const SHORTEST_HUNT = { planningMs: 3000, trialMs: 3000, failovers: 3 };
 
-/**
- * Divides `share` of the budget evenly. If it is too short for all hunts, the date chooses some, and `unplanned` names
- * the others. If it is too short for one slow trial, there is no hunt.
- */
-export function buildHuntItems(config: Config, day: number, bugs: readonly string[], share: number) {
-  if (share === 0) return { items: [], unplanned: [] };
+/** Divides `share` of the budget evenly. The date decides the order, since a short run may not reach every hunt. */
+export function buildHuntItems(config: Config, day: number, bugs: readonly string[], share: number): HuntItem[] {
+  if (share === 0) return [];
   const groups = groupBySettings(config);
   const hunts = [...(groups.size === 0 ? new Map<string, Matrix[]>([['', []]]) : groups)].map(([hash, matrices]) => {
     const names = [...new Set(matrices.map(({ name }) => name))].join(', ');
     const id = groups.size > 1 ? `hunt-${hash}` : 'hunt';
     const title = groups.size > 1 ? `hunting with the settings of ${names}` : 'hunting in the time that remains';
-    return buildHunt(config, matrices, { id, title, seed: draws(day, `nightly.${id}`)(), bugs, share });
+    return buildHunt(config, matrices, {
+      id,
+      title,
+      seed: draws(day, `nightly.${id}`)(),
+      bugs,
+      share: share / Math.max(1, groups.size),
+    });
   });
-  const availableMs = share * config.budget;
-  const possible = hunts.filter(({ leastMs }) => config.matrices.length === 0 || leastMs <= availableMs);
-  const partMs = Math.max(PART_MIN_MS, ...possible.map(({ leastMs }) => leastMs));
-  const count = Math.max(1, Math.floor(availableMs / partMs));
-  const chosen = shuffle(draws(day, 'nightly.hunts'), 0, possible).slice(0, count);
-  const omitted = chosen.length === 0 ? [] : hunts.filter((hunt) => !chosen.includes(hunt));
-  return {
-    items: chosen.map(({ item }): HuntItem => ({ ...item, share: share / chosen.length })),
-    unplanned: omitted.map(({ item }) => item.title.slice(0, 200)),
-  };
+  return shuffle(draws(day, 'nightly.hunts'), 0, hunts);
 }
 
 /** The matrices to hunt, by a hash of their settings. */
@@ -92,12 +85,12 @@ function chooseWorkload(config: Config, matrix: Matrix): TestTarget {
   return { ...matrix, workload, model: undefined, expect: undefined };
 }
 
-/** The hunt of matrices that have the same settings, and the least time that it needs. */
+/** The hunt of matrices that have the same settings. */
 function buildHunt(
   config: Config,
   matrices: readonly Matrix[],
   given: Pick<HuntItem, 'id' | 'title' | 'seed' | 'bugs' | 'share'>,
-): { readonly item: HuntItem; readonly leastMs: number } {
+): HuntItem {
   const { target, nodes } = resolveHuntSettings(config, matrices[0]);
   const { time = null, finds, world = chooseDefaultWorld(target) } = config.hunt;
   const matrixFaults =
@@ -117,11 +110,11 @@ function buildHunt(
     seed: 0,
     bugs: [...given.bugs],
   });
-  const { runsPrograms, runsServers, worlds } = systemOf(spec);
+  const { runsPrograms, runsServers, worlds, failoverMs = 0 } = systemOf(spec);
   const maySimulateServers =
-    runsServers && worlds.simulator !== undefined && given.share * config.budget >= SERVER_SIMULATION_MIN_MS;
+    runsServers && worlds.simulator !== undefined && given.share * config.budget >= BOTH_WORLDS_MIN_MS;
   const mayUseBothWorlds = config.hunt.world === undefined && (runsPrograms || maySimulateServers);
-  const leastMs = mayUseBothWorlds && runsPrograms ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateTrialMs(spec) : 0;
+  const { planningMs, trialMs, failovers } = SHORTEST_HUNT;
   const choosesWorkloads = runsSlowly(spec) || chooseHostedWorkloads(fields).length > 1;
   const testedFields = {
     ...(matrixFaults !== null && {
@@ -132,7 +125,7 @@ function buildHunt(
     ...(!choosesWorkloads && { workload: spec.workload }),
     ...fields,
   };
-  const item: HuntItem = {
+  return {
     ...given,
     kind: 'hunt',
     system: spec.system,
@@ -143,8 +136,8 @@ function buildHunt(
     timeMs: time,
     finds,
     asked: config.hunt.faults && spec.faults,
+    leastMs: runsSlowly(spec) ? planningMs + (time ?? trialMs) + failovers * failoverMs : QUICK_HUNT_MS,
     estimateMs: 0,
     limitMs: Number.MAX_SAFE_INTEGER,
   };
-  return { item, leastMs };
 }

@@ -36,12 +36,14 @@ export interface OutputPaths {
 export interface ItemOptions {
   /** Where the item's trials, reports and bundles go. */
   readonly paths: OutputPaths;
-  /** How long a hunt may run. */
+  /** How long a hunt may run, or a trial together with its shrinking. */
   readonly budgetMs: number;
-  /** After this much wall time, the item is stopped. */
+  /** After this much wall time, the item is stopped. For a hunt, it limits the shrinking. */
   readonly limitMs: number;
   /** Which violations are expected, or known from earlier runs. */
   readonly known?: KnownFailures;
+  /** The items of this run that have ended. A queue's worker does not know them, and shrinks nothing. */
+  readonly finished?: readonly NightlyItem[];
   readonly onProgress: (text: string) => void;
   readonly signal: AbortSignal;
 }
@@ -67,6 +69,8 @@ export interface ItemResult
   readonly fingerprint: Fingerprint | null;
   /** Set if a matrix trial would have been vacuous without its sanitizers' reports. It is not stored. */
   readonly vacuity?: Fingerprint | undefined;
+  /** Set if a hunt is vacuous after too few seeds to blame the system. It is not stored. */
+  readonly isTooShort?: boolean;
   /** The id of its trial in the results database. */
   readonly trial: string | null;
   readonly seed: number | null;

@@ -113,6 +113,8 @@ export function mergeShards(
     else if (shard.run.interrupted) items.push(buildBrokenShardItem(index, count, 'was interrupted'));
   }
   const runs = shards.map(({ run }) => run);
+  const ran = new Set(items.map(({ cell }) => cell));
+  const unplanned = [...new Set(runs.flatMap((run) => run.unplanned ?? []))].filter((name) => !ran.has(name));
   return {
     ...base,
     id: id(base.date),
@@ -123,6 +125,8 @@ export function mergeShards(
     startedAt: Math.min(base.startedAt, ...runs.map(({ startedAt }) => startedAt)),
     endedAt: Math.max(base.startedAt, ...runs.map(({ startedAt, endedAt }) => endedAt ?? startedAt)),
     interrupted: false,
+    ...(unplanned.length > 0 && { unplanned }),
+    noHunt: items.some(({ kind }) => kind === 'hunt') ? undefined : base.noHunt,
     replays: runs.flatMap(({ replays = [] }) => replays),
     items: items.sort((a, b) => NIGHTLY_ITEM_KINDS.indexOf(a.kind) - NIGHTLY_ITEM_KINDS.indexOf(b.kind)),
   };

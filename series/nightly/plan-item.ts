@@ -58,7 +58,13 @@ export interface TrialItem extends PlanItemBase {
   readonly kind: 'trial';
   readonly seed: number;
   readonly spec: CompleteSpec;
-  /** It only fills the budget, so a slow nightly run may leave it out. */
+  /** The id of its combination. */
+  readonly cell: string;
+  /** Its place in the order of work; see budget.ts. */
+  readonly priority: 'required' | 'core' | 'optional';
+  /** Set if it is shorter than the system's default, so that more combinations fit. */
+  readonly isShortened?: true;
+  /** It repeats a combination to fill the budget, so leaving it out is no gap. */
   readonly isSpare: boolean;
 }
 
@@ -73,8 +79,10 @@ export interface HuntItem extends PlanItemBase {
   readonly mayUseBothWorlds?: true;
   /** The length of each trial; null for the hunt's default. */
   readonly timeMs: number | null;
-  /** The part of the budget that spare trials must leave to it. */
+  /** The part of the budget that optional trials must leave to it. */
   readonly share: number;
+  /** The time for its planning and one seed. */
+  readonly leastMs: number;
   /** The hunt ends after this many new failures. */
   readonly finds: number;
   /**

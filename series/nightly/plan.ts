@@ -8,19 +8,16 @@ import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../his
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
-import { buildCanaryItems, buildTrialItems, hashOf } from './build-items.ts';
-import { computeHuntShare, resolveMatrices } from './defaults.ts';
+import { sumEstimatesMs } from './budget.ts';
+import { buildCanaryItems, hashOf } from './build-items.ts';
+import { resolveHuntShare, resolveMatrices } from './defaults.ts';
 import { buildHuntItems } from './hunt-items.ts';
 import { expandMatrix } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
 import { itemTargetOf } from './plan-item.ts';
-import {
-  buildRegressionItems,
-  computeRegressionBudgetMs,
-  estimateDemand,
-  longestFillerTrialMs,
-} from './regression-items.ts';
+import { buildRegressionItems, computeRegressionBudgetMs, estimateDemand } from './regression-items.ts';
 import { packTurns } from './rotation.ts';
+import { buildTrialItems } from './trial-items.ts';
 
 export interface Shard {
   /** One-based. */
@@ -37,8 +34,10 @@ export interface NightlyPlan {
   readonly definitions: Definitions;
   /** A hash of the fields above, as twelve hexadecimal digits. */
   readonly hash: string;
-  /** The regressions, matrix cells and hunts for which the budget has no time on this date. */
+  /** The matrix cells and regressions for which the budget has no time on this date. */
   readonly unplanned: readonly string[];
+  /** How many cells the matrices have. */
+  readonly combinations: number;
 }
 
 export interface NightlyPlanOptions {
@@ -48,9 +47,6 @@ export interface NightlyPlanOptions {
   /** How many shards will divide the plan. */
   readonly shards?: number | undefined;
 }
-
-const sumEstimatesMs = (items: readonly PlanItem[]): number =>
-  items.reduce((sum, { estimateMs }) => sum + estimateMs, 0);
 
 /** The shards start hunting this many seeds apart, so that their ranges never overlap. */
 const SHARD_STRIDE = 100_000_000;
@@ -69,17 +65,11 @@ export function planNightlyRun(
   const cells = resolveMatrices(config).flatMap((matrix) => expandMatrix(config, matrix, bugs));
   const regressionBudgetMs = computeRegressionBudgetMs(config, cells, shards * sumEstimatesMs(canaries));
   const corpus = buildRegressionItems(config, regressions, { date, budgetMs: regressionBudgetMs, shards });
-  const leadingItems = [...corpus.items, ...canaries];
-  const share = computeHuntShare(config, cells, sumEstimatesMs(leadingItems));
-  const beforeHuntMs = budgetMs * (1 - share) - sumEstimatesMs(canaries);
-  // Regressions reduce the time for matrix trials, but leave enough for one. Beyond that they shorten the hunt.
-  const trialBudgetMs = Math.max(
-    beforeHuntMs - sumEstimatesMs(corpus.items),
-    Math.min(beforeHuntMs, longestFillerTrialMs(cells)),
-  );
-  const { items: trials, unplanned } = buildTrialItems(cells, day, trialBudgetMs);
-  const hunts = buildHuntItems(config, day, bugs, share);
-  const items: PlanItem[] = [...leadingItems, ...trials, ...hunts.items];
+  const share = resolveHuntShare(config, cells);
+  const leftMs = budgetMs - shards * sumEstimatesMs(canaries) - sumEstimatesMs(corpus.items);
+  const trials = buildTrialItems(cells, { day, budgetMs, shards, leftMs, huntMs: share * budgetMs });
+  const hunts = buildHuntItems({ ...config, budget: budgetMs / shards }, day, bugs, share);
+  const items: PlanItem[] = [...corpus.items, ...canaries, ...trials.items, ...hunts];
   if (items.length > NIGHTLY_ITEMS_MAX)
     throw new InputError(
       `the plan has ${items.length} items, more than ${NIGHTLY_ITEMS_MAX}: give it a smaller budget`,
@@ -89,7 +79,8 @@ export function planNightlyRun(
     budgetMs,
     bugs,
     items,
-    unplanned: [...corpus.deferred, ...unplanned, ...hunts.unplanned],
+    unplanned: [...trials.unplanned, ...corpus.deferred],
+    combinations: cells.length,
     definitions: config.definitions ?? BUILT_IN_DEFINITIONS,
     hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };
@@ -140,6 +131,9 @@ export function createPendingItem(item: PlanItem, shard: Shard | null): NightlyI
     kind: item.kind,
     system: item.system,
     ...(item.system === 'maelstrom' && { node: String(itemTargetOf(item).options?.node) }),
+    ...(item.kind === 'trial' && { cell: item.cell }),
+    ...(item.kind === 'trial' &&
+      item.isShortened && { omissions: ['trials of full length (shortened to fit the budget)'] }),
     check: item.check,
     title: item.title,
     shard: shard?.index ?? null,

@@ -32,7 +32,7 @@ const ONLY_RECORDED: TryRange = { from: 0, count: 1 };
 const MARGIN = { realTime: 1.2, simulated: 2 };
 
 /** The longest trial of the matrices that have no fixed number of seeds. The plan must leave time for one. */
-export const longestFillerTrialMs = (cells: readonly MatrixCell[]): number =>
+const longestFillerTrialMs = (cells: readonly MatrixCell[]): number =>
   cells.reduce((most, { matrix, estimateMs }) => (matrix.seeds === null ? Math.max(most, estimateMs) : most), 0);
 
 /**
@@ -91,6 +91,12 @@ export function buildRegressionItems(
     return `${pluralize(tries - furtherTries, 'further try', 'further tries')} of ${id}`;
   });
   return { items, deferred };
+}
+
+/** The same regression without its further tries, for a run that is late. Null if it has none to leave out. */
+export function withoutFurtherTries(item: CorpusItem): CorpusItem | null {
+  const { fixedMs } = estimateDemand(item.regression);
+  return fixedMs > 0 && fixedMs < item.estimateMs ? { ...item, part: ONLY_RECORDED, estimateMs: fixedMs } : null;
 }
 
 /** The entries of Ordeal's own corpus for this system, except where the project has one of the same name. */

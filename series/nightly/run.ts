@@ -3,9 +3,8 @@
  * Then it runs the planned items (regressions, canaries, matrix trials, and last the hunt), in sequence on this machine
  * or on the workers of a queue.
  *
- * When time is short, spare trials, which only fill the budget, are dropped, and other items are recorded as not run.
- * The run continues if an item crashes. Results are published as they arrive, so they survive if the run itself is
- * killed.
+ * budget.ts decides which items begin. The run continues if an item crashes. Results are published as they arrive, so
+ * they survive if the run itself is killed.
  */
 
 import { existsSync } from 'node:fs';
@@ -24,8 +23,8 @@ import { ordealVersion } from '../../runtime/compiled.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { listAncestors, projectRoot } from '../../trial/project/root.ts';
 import { projectCommit } from '../../trial/provenance.ts';
-import { GRACE_MS } from '../hunt/budget.ts';
 import { type Runner, withRunner } from '../runner.ts';
+import { Budget, HUNG_AFTER_MS, isOptional } from './budget.ts';
 import { runPlanItem } from './execute/run-item.ts';
 import { KnownFailures } from './failures/known-failures.ts';
 import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
@@ -34,6 +33,7 @@ import { buildVacuousResult, type ItemContext, type ItemOptions, type ItemResult
 import { createPendingItem, type NightlyPlan, type Shard } from './plan.ts';
 import type { PlanItem } from './plan-item.ts';
 import { listFaultsBySystem } from './possible-faults.ts';
+import { withoutFurtherTries } from './regression-items.ts';
 
 /**
  * Runs items on other machines. An item must begin within its `budgetMs`. If nobody runs it, the result is a sentence
@@ -43,7 +43,7 @@ export interface RemoteItemRunner extends Pick<Runner, 'runExclusively'> {
   run(item: PlanItem, options: ItemOptions): Promise<readonly ItemResult[] | string>;
 }
 
-export interface NightlyRunOptions extends Pick<NightlyRun, 'noHunt'> {
+export interface NightlyRunOptions {
   readonly remote?: RemoteItemRunner | undefined;
   readonly id: string;
   /** The shard to run, or null for the whole nightly run. `plan` holds only this shard's items. */
@@ -60,15 +60,6 @@ export interface NightlyRunOptions extends Pick<NightlyRun, 'noHunt'> {
   readonly onProgress: (item: Pick<NightlyItem, 'id'>, text: string) => void;
 }
 
-/** An item may run this far past the end of the budget before it is stopped. */
-const OVERTIME_MS = 15_000;
-/** A hunt does not start with less time than this. */
-const HUNT_MS_MIN = 1000;
-const REPLAY_SHARE_MAX = 0.5;
-/** Within their share, replays get this much even if the plan fills the budget. */
-const REPLAY_MS_MIN = 30_000;
-/** The nightly run runs at most this much longer to make up for replays and slow regressions. */
-const EXTENSION_MAX_MS = 60_000;
 const SENTENCE_CHARS_MAX = 3000;
 
 /** Runs a plan and resolves with the nightly run's record, even if items failed. */
@@ -77,8 +68,8 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   const known = new KnownFailures(memory.histories, memory.expected);
   const failedReplays: NightlyItem[] = [];
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
-  const deadline = performance.now() + budgetMs;
-  let extensionMs = 0;
+  const budget = new Budget(plan.items, budgetMs);
+  const leftOut: string[] = [];
   const createWaitingItem = (item: PlanItem): NightlyItem => ({
     ...createPendingItem(item, shard),
     systemName: plan.definitions.systems.get(item.system)?.name,
@@ -98,8 +89,8 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     budgetMs,
     config: options.config,
     ...options.targetOverrides,
-    ...(plan.unplanned.length > 0 && { unplanned: plan.unplanned.slice(0, NIGHTLY_ITEMS_MAX) }),
-    noHunt: options.noHunt,
+    combinations: plan.combinations,
+    ...(!plan.items.some(isHunt) && { noHunt: 'off' }),
     possibleFaults: listFaultsBySystem(plan),
     ...(memory.expected.length > 0 && { expected: memory.expected }),
     startedAt: Date.now(),
@@ -108,7 +99,13 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     items: [],
   };
   const publish = (change: Partial<NightlyRun> = {}): void => {
-    record = { ...record, ...change, items: [...failedReplays, ...items.values()] };
+    const unplanned = [...leftOut, ...plan.unplanned].slice(0, NIGHTLY_ITEMS_MAX);
+    record = {
+      ...record,
+      ...change,
+      ...(unplanned.length > 0 && { unplanned }),
+      items: [...failedReplays, ...items.values()],
+    };
     onChange(record);
   };
   const updateItem = (id: string, change: Partial<NightlyItem>): void => {
@@ -117,7 +114,11 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   };
   const listedFailures = new Set<string | undefined>();
   /** Adds a result for each further failure of the same trial that the run does not list yet. */
-  const identifyFailures = ({ vacuity, ...result }: ItemResult, system: string, replayOf?: string): ItemResult[] => {
+  const identifyFailures = (
+    { vacuity, isTooShort: _, ...result }: ItemResult,
+    system: string,
+    replayOf?: string,
+  ): ItemResult[] => {
     const primary = known.identify(result, system, replayOf);
     const results: ItemResult[] = [primary];
     if (primary.isExpected && vacuity !== undefined) results.push(buildVacuousResult(result, vacuity));
@@ -131,11 +132,16 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     return results;
   };
 
-  const hunts = plan.items.filter((item) => item.kind === 'hunt');
   const tracker: RunTracker = {
-    leftMs: () => deadline - performance.now(),
-    huntMs: budgetMs * hunts.reduce((sum, { share }) => sum + share, 0),
-    drop: ({ id }) => items.delete(id),
+    budget,
+    leftOut,
+    drop(item) {
+      items.delete(item.id);
+      if (item.kind === 'trial' && !item.isSpare) leftOut.push(item.cell);
+      if (!isHunt(item)) return;
+      if ([...items.values()].some(isHunt)) leftOut.unshift(item.title);
+      else publish({ noHunt: 'no-time' });
+    },
     skip: ({ id }, reason) =>
       updateItem(id, { state: 'not-run', sentence: `not run: ${reason}`.slice(0, SENTENCE_CHARS_MAX) }),
     begin({ id }) {
@@ -145,28 +151,22 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
         paths: { ...options.paths, date: plan.date },
         signal,
         known,
+        finished: record.items.filter(({ state }) => state === 'done'),
         onProgress: (text) => options.onProgress({ id }, text),
       };
     },
-    leftMsFor(item) {
-      const leftMs = tracker.leftMs();
-      const extended = leftMs + Math.min(extensionMs, EXTENSION_MAX_MS);
-      if (item.kind !== 'hunt') return isSpare(item) ? leftMs : extended;
-      const huntsLeft = hunts.length - hunts.indexOf(item);
-      // A hunt that overran, as by finishing a slow trial, must not starve the next one.
-      const availableMs = item === hunts[0] ? extended : Math.max(extended, leftMs + OVERTIME_MS);
-      return Math.max(leftMs / huntsLeft, Math.min(availableMs, budgetMs * item.share));
-    },
     end(planned, results, wallMs) {
-      if (planned.kind === 'corpus') extensionMs += Math.max(0, wallMs - planned.estimateMs);
+      if (results[0]?.isTooShort && budget.hasTested) return tracker.drop(planned);
+      budget.recordEnd(planned, wallMs, results[0]?.outcome === 'pass');
       for (const result of markExpectedHunt(results.flatMap((one) => identifyFailures(one, planned.system)))) {
         if (!items.has(result.id)) items.set(result.id, { ...createWaitingItem(planned), startedAt: Date.now() });
         updateItem(result.id, { wallMs: result.id === planned.id ? wallMs : null, ...result, state: 'done' });
+        const isFind = result.outcome === 'violation' && (planned.kind === 'trial' || isHunt(planned));
+        if (isFind && result.bundle !== null) updateItem(result.id, { isShrunk: result.original !== undefined });
       }
       publish();
     },
     recordReplay({ fingerprint: { id }, system }, { violation, ...replayed }, wallMs) {
-      extensionMs += wallMs;
       if (replayed.isGone) known.markGone(id);
       if (violation !== undefined && system !== null) {
         const { systemName, node, check } = violation.finder;
@@ -205,12 +205,10 @@ function markExpectedHunt(results: readonly ItemResult[]): readonly ItemResult[]
 
 /** Tracks the remaining time, and updates the run's record as items start and end. */
 interface RunTracker {
-  leftMs(): number;
-  /** The time left, plus what replays and slow regressions have taken from the planned items. Hunts divide it. */
-  leftMsFor(item: PlanItem): number;
-  /** The time that spare trials must leave to the hunt. */
-  readonly huntMs: number;
-  /** Removes the item from the record, whereas `skip` lists it as not run. */
+  readonly budget: Budget;
+  /** The planned work for which there was no time after all. */
+  readonly leftOut: string[];
+  /** Turns the item into a gap, whereas `skip` lists it as not run, which keeps the run from passing. */
   drop(item: PlanItem): void;
   skip(item: PlanItem, reason: string): void;
   begin(item: PlanItem): Omit<ItemOptions, 'budgetMs' | 'limitMs'>;
@@ -218,26 +216,20 @@ interface RunTracker {
   recordReplay(failure: FailureHistory, replayed: FailureReplayResult, wallMs: number): void;
 }
 
-const isSpare = (item: PlanItem): boolean => item.kind === 'trial' && item.isSpare;
+const isHunt = ({ kind }: Pick<NightlyItem, 'kind'>): boolean => kind === 'hunt';
 const INTERRUPTED = 'the nightly run was interrupted before this item started';
 
-/**
- * Replays are not part of the plan, which must be the same on machines with different results databases. They take
- * their time from spare trials and from half of the hunt.
- */
+/** Replays are not part of the plan, which must be the same on machines with different results databases. */
 async function runReplays(
-  { items, definitions, date }: NightlyPlan,
+  { definitions, date }: NightlyPlan,
   tracker: RunTracker,
   options: NightlyRunOptions & FailureMemory & Pick<NightlyRun, 'commit'> & Pick<ItemContext, 'runner' | 'known'>,
 ): Promise<void> {
   const { open, runner, remote, paths, signal } = options;
   if (remote !== undefined) runner.runExclusively = remote.runExclusively;
-  const plannedMs = items.reduce((sum, item) => sum + (isSpare(item) ? 0 : item.estimateMs), 0);
+  const { budget } = tracker;
   // Nobody knows yet how many workers will share the planned items.
-  const neededMs = remote === undefined ? plannedMs : Math.min(plannedMs, tracker.leftMs() / 2);
-  const marginMs = Math.max(tracker.huntMs / 2, GRACE_MS);
-  const freeMs = Math.max(tracker.leftMs() - neededMs - marginMs, REPLAY_MS_MIN);
-  const reservedMs = tracker.leftMs() - Math.min(freeMs, tracker.leftMs() * REPLAY_SHARE_MAX);
+  const reservedMs = remote === undefined ? budget.leftMs - budget.replayMs : budget.leftMs / 2;
   const database = openResultsDatabase(paths.store, 'write');
   const context = {
     ...options,
@@ -248,7 +240,7 @@ async function runReplays(
   };
   for (const [index, failure] of open.entries()) {
     if (signal.aborted) break;
-    const leftMs = tracker.leftMs();
+    const { leftMs } = budget;
     const limitMs = leftMs - reservedMs;
     const onProgress = (text: string): void => options.onProgress({ id: `replay/${failure.fingerprint.id}` }, text);
     const replayed = await replayFailure(failure, {
@@ -257,7 +249,7 @@ async function runReplays(
       limitMs,
       budgetMs: limitMs / (open.length - index),
     });
-    tracker.recordReplay(failure, replayed, Math.round(leftMs - tracker.leftMs()));
+    tracker.recordReplay(failure, replayed, Math.round(leftMs - budget.leftMs));
   }
   database.close();
 }
@@ -268,31 +260,18 @@ async function runLocally(
   signal: AbortSignal,
   runner: Runner,
 ): Promise<void> {
-  /** The latest duration of each kind of item, by the hash of what it tests. */
-  const tookMs = new Map<string, number>();
+  const { budget } = tracker;
   for (const planned of items) {
-    const leftMs = tracker.leftMsFor(planned);
+    if (!admitItem(planned, tracker, signal)) continue;
     const startedAt = performance.now();
-    if (isSpare(planned) && leftMs < tracker.huntMs + Math.max(planned.estimateMs, tookMs.get(planned.check) ?? 0)) {
-      tracker.drop(planned);
-      continue;
-    }
-    const reason = signal.aborted ? INTERRUPTED : whyNoTime(planned, leftMs);
-    if (reason !== null) {
-      tracker.skip(planned, reason);
-      continue;
-    }
-    const limitMs = Math.min(planned.limitMs, leftMs + OVERTIME_MS);
-    const results = await runPlanItem(planned, {
-      ...tracker.begin(planned),
-      runner,
-      definitions,
-      budgetMs: leftMs,
-      limitMs,
-    });
-    const wallMs = Math.round(performance.now() - startedAt);
-    tookMs.set(planned.check, wallMs);
-    tracker.end(planned, results, wallMs);
+    const budgetMs = budget.allotMs(planned);
+    const limitMs = isHunt(planned) ? budgetMs + budget.overtimeMs : planned.limitMs;
+    const reduced =
+      planned.kind === 'corpus' && budget.leftMs < planned.estimateMs ? withoutFurtherTries(planned) : null;
+    if (reduced !== null) tracker.leftOut.push(`the further tries of ${planned.id}`);
+    const context = { ...tracker.begin(planned), runner, definitions, budgetMs, limitMs };
+    const results = await runPlanItem(reduced ?? planned, context);
+    tracker.end(planned, results, Math.round(performance.now() - startedAt));
   }
 }
 
@@ -303,28 +282,33 @@ async function runRemotely(
   signal: AbortSignal,
   remote: RemoteItemRunner,
 ): Promise<void> {
-  const run = async (planned: PlanItem): Promise<void> => {
-    const leftMs = tracker.leftMsFor(planned);
+  const { budget } = tracker;
+  const run = async (planned: PlanItem, budgetMs: number, limitMs: number): Promise<void> => {
+    if (!admitItem(planned, tracker, signal)) return;
     const startedAt = performance.now();
-    const budgetMs = isSpare(planned) ? leftMs - tracker.huntMs - planned.estimateMs : leftMs;
-    const reason = signal.aborted ? INTERRUPTED : whyNoTime(planned, leftMs);
-    const resultsOrReason =
-      reason ?? (await remote.run(planned, { ...tracker.begin(planned), budgetMs, limitMs: leftMs + OVERTIME_MS }));
-    if (typeof resultsOrReason !== 'string')
-      tracker.end(planned, resultsOrReason, Math.round(performance.now() - startedAt));
-    else if (isSpare(planned) && tracker.huntMs > 0) tracker.drop(planned);
-    else tracker.skip(planned, signal.aborted ? 'the nightly run was interrupted' : resultsOrReason);
+    const resultsOrReason = await remote.run(planned, { ...tracker.begin(planned), budgetMs, limitMs });
+    const wallMs = Math.round(performance.now() - startedAt);
+    if (typeof resultsOrReason !== 'string') tracker.end(planned, resultsOrReason, wallMs);
+    else if (signal.aborted) tracker.skip(planned, 'the nightly run was interrupted');
+    // A job that no worker took comes back within the budget. One that comes back later has hung.
+    else if (isOptional(planned) && budget.leftMs > 0) tracker.drop(planned);
+    else tracker.skip(planned, resultsOrReason);
   };
-  await Promise.all(items.filter(({ kind }) => kind !== 'hunt').map(run));
-  for (const hunt of items.filter(({ kind }) => kind === 'hunt')) await run(hunt);
+  const { leftMs, huntMs } = budget;
+  const latestStartMs = (item: PlanItem): number => (isOptional(item) ? leftMs - huntMs - item.estimateMs : leftMs);
+  await Promise.all(
+    items.filter((item) => !isHunt(item)).map((item) => run(item, latestStartMs(item), leftMs + HUNG_AFTER_MS)),
+  );
+  for (const hunt of items.filter(isHunt))
+    await run(hunt, budget.allotMs(hunt), budget.allotMs(hunt) + budget.overtimeMs);
 }
 
-/** Returns the reason to skip an item for lack of time, or null if it can start. Canaries always run. */
-function whyNoTime(item: PlanItem, leftMs: number): string | null {
-  // A regression begins with its recorded trial, which may fail long before the estimate is over.
-  if (item.kind === 'corpus' && leftMs > 0) return null;
-  const neededMs =
-    item.kind === 'hunt' ? HUNT_MS_MIN : item.kind === 'canary' ? Number.NEGATIVE_INFINITY : item.estimateMs;
-  if (leftMs >= neededMs) return null;
-  return `not enough time: ${Math.max(0, Math.floor(leftMs / 1000))} s left, about ${Math.ceil(neededMs / 1000)} s needed`;
+/** Returns whether the item may begin, and otherwise records why not. */
+function admitItem(item: PlanItem, tracker: RunTracker, signal: AbortSignal): boolean {
+  if (signal.aborted) tracker.skip(item, INTERRUPTED);
+  else if (tracker.budget.admits(item)) return true;
+  else if (item.kind === 'trial' && item.priority === 'required')
+    tracker.skip(item, 'not enough time for all "seeds" of the matrices: raise --budget');
+  else tracker.drop(item);
+  return false;
 }

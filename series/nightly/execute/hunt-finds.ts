@@ -23,6 +23,9 @@ import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
 import { exportTrialResult, type ItemNames } from '../trial-result.ts';
 
+/** The most time for shrinking one failure, by the speed of its trials. */
+export const SHRINK_MS = { quick: 20_000, slow: 120_000 };
+
 type KeepContext = ItemContext & Omit<KeepOptions, 'shrinkMs'>;
 
 export class HuntFinds {
@@ -106,14 +109,7 @@ export async function keepFind(
   const result = buildFindResult(names, keptFind, context);
   return {
     ...result,
-    sentence: [
-      result.sentence,
-      keptFind.shrunk === null ? [] : describeShrinking(keptFind.shrunk),
-      keptFind.shrunk?.scenario?.slice(0, 1000) ?? [],
-      keptFind.isReproduced ? [] : `But ${NOT_REPRODUCED_MESSAGE}.`,
-    ]
-      .flat()
-      .join(' '),
+    sentence: keptFind.isReproduced ? result.sentence : `${result.sentence} But ${NOT_REPRODUCED_MESSAGE}.`,
     seed,
     // The hunt's own result already counts this trial's operations.
     measures: { ...result.measures, seeds: 0, operations: 0 },
@@ -124,12 +120,18 @@ export async function keepFind(
  * The fingerprint comes from the original trial: a shrunk one may show another anomaly, and depends on the time that
  * was left.
  */
-function buildFindResult(names: ItemNames, { trial, shrunk }: KeptFind, context: ItemContext): ItemResult {
+export function buildFindResult(
+  names: ItemNames,
+  { trial, shrunk }: Pick<KeptFind, 'trial' | 'shrunk'>,
+  context: ItemContext,
+): ItemResult {
   if (shrunk === null) return exportTrialResult(names, trial, context);
   const original = exportTrialResult({ ...names, id: `${names.id}-original` }, trial, context);
   const shrunkResult = exportTrialResult(names, shrunk.trial, context);
   return {
     ...shrunkResult,
+    sentence: `${shrunkResult.sentence} ${describeShrinking(shrunk)} ${shrunk.scenario?.slice(0, 1000) ?? ''}`.trim(),
+    measures: original.measures,
     fingerprint: original.fingerprint,
     symptoms: dedupeSymptoms([original, shrunkResult].flatMap(({ symptoms = [] }) => symptoms)),
     ...(original.report !== null && { original: original.report }),

@@ -12,7 +12,6 @@ import { pluralize } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import { createCutoffSignal, GRACE_MS } from '../../hunt/budget.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
 import { canBeKept } from '../../hunt/keep-finds.ts';
@@ -30,12 +29,15 @@ import {
 import { compareCountedFirst, formatTrialName, isCounted } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
+import { HUNG_AFTER_MS } from '../budget.ts';
 import { fingerprintOfReason } from '../fingerprint.ts';
+import { BOTH_WORLDS_MIN_MS } from '../hunt-items.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
-import { HuntFinds, keepFind } from './hunt-finds.ts';
+import { HuntFinds, keepFind, SHRINK_MS } from './hunt-finds.ts';
 
-const SHRINK_MS = { quick: 20_000, slow: 120_000 };
+/** Fewer seeds than this may all be inconclusive by chance. */
+const TELLING_SEEDS_MIN = 3;
 /** Time reserved for closing files after a hunt. */
 const CLEANUP_MS = 500;
 /**
@@ -50,16 +52,16 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const tally = new Tally({ requested: item.asked });
   const budgetMs = context.budgetMs - CLEANUP_MS;
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
-  const cutoff = createCutoffSignal(budgetMs);
-  const lateOrInterrupted = abortAfter(budgetMs + GRACE_MS, signal);
+  const cutoff = abortAfter(budgetMs + HUNG_AFTER_MS);
+  const shrinkingEnds = abortAfter(context.limitMs, signal);
   const planned = await planHuntParts(item.hunted, runner, {
     world: item.mayUseBothWorlds ? undefined : item.world,
-    maySimulateServers: true,
+    maySimulateServers: budgetMs >= BOTH_WORLDS_MIN_MS,
     bugs: item.bugs,
     timeMs: item.timeMs,
     budgetMs,
     tally,
-    signal: lateOrInterrupted,
+    signal: abortAfter(budgetMs + HUNG_AFTER_MS, signal),
   });
   const examines = context.known?.expectsAny;
   const parts: HuntParts = {
@@ -67,10 +69,12 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     main: { ...planned.main, examines },
     ...(planned.onProcesses && { onProcesses: { ...planned.onProcesses, examines } }),
   };
-  const keepContext = { ...context, parts, tally, signal: lateOrInterrupted };
+  const keepContext = { ...context, parts, tally, signal: shrinkingEnds };
   const finds = new HuntFinds(item, keepContext);
   const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
-  const keep = (find: TrialSummary): Promise<void> => finds.add(find, Math.min(shrinkMs(find), leftMs()));
+  const shrinkRoomMs = (): number =>
+    shrinkingEnds.aborted ? 0 : Math.max(leftMs(), context.limitMs - context.budgetMs);
+  const keep = (find: TrialSummary): Promise<void> => finds.add(find, Math.min(shrinkMs(find), shrinkRoomMs()));
   const wantsMore = (): boolean => finds.counts.new < item.finds;
   let mainSeedCount = 1;
   await runHunt(parts, {
@@ -106,6 +110,11 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const problemTrial = brokenOrUnknown.find(({ outcome }) => outcome === 'broken') ?? brokenOrUnknown[0];
   const conclusiveFinds = [...tally.finds.keys()].filter((find) => !isAlsoVacuous(find));
   const tested = new Set([...tally.tested.keys(), ...conclusiveFinds.flatMap((find) => find.tested)]);
+  // A short hunt may draw a fault only once, and miss. A matrix trial can show as well that it reaches the system.
+  const testedBefore = (context.finished ?? [])
+    .filter(({ kind, system, outcome }) => kind === 'trial' && system === item.system && outcome === 'pass')
+    .flatMap((trial) => trial.tested ?? []);
+  tally.addEffectiveFaults(testedBefore);
   const neverEffective = tally.untested.filter((name) => !tested.has(name));
   // Known failures may be expected, and must not then hide that the hunt tested too little.
   const testedTooLittle = neverEffective.length > 0 || tally.hardlyServed || countVacuous(tally) === tally.trials;
@@ -125,6 +134,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     ...tally.gaps.shared,
     omissions: listHuntOmissions(parts, tally),
     tested: [...tested],
+    isTooShort: tally.outcome === 'vacuous' && seeds < TELLING_SEEDS_MIN && item.asked === undefined,
     trial: problemResult?.trial ?? null,
     report: problemResult?.report ?? null,
     again: formatHuntCommand(parts.main, item.seed, mainSeedCount),

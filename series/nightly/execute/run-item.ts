@@ -8,17 +8,21 @@ import { openResultsDatabase, type ResultsDatabase } from '../../../history/stor
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { loadTrialData } from '../../../trial/trial-report.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
+import { shrinkFind } from '../../hunt/keep-finds.ts';
 import { runWithVacuousRetries } from '../../retry-vacuous.ts';
 import { createSingleTrialOptions } from '../../runner.ts';
+import { runsSlowly } from '../../slow-trials.ts';
 import type { TrialEvent } from '../../summary.ts';
-import { fingerprintOfReason } from '../fingerprint.ts';
+import { Tally } from '../../tally.ts';
+import { fingerprintOfReason, symptomsOf } from '../fingerprint.ts';
 import { buildFailedResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { PlanItem, TrialItem } from '../plan-item.ts';
-import { exportTrialResult } from '../trial-result.ts';
 import { runCanaryItem } from './canary.ts';
 import { runCorpusItem } from './corpus.ts';
 import { runHuntItem } from './hunt.ts';
+import { buildFindResult, SHRINK_MS } from './hunt-finds.ts';
 
 /** Never rejects. Trials run in the runner's threads and child processes, so none can crash the nightly run. */
 export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
@@ -61,9 +65,30 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
     hasTime,
     known?.createExcuseTest(item.system),
   );
-  const result = exportTrialResult({ ...item, again: formatRunCommand(spec) }, trial.stored, context);
+  const leftMs = Math.min(context.budgetMs, context.limitMs) - single.tally.effort.wallMs;
+  const shrinkMs = Math.min(runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick, leftMs);
+  const find = { find: trial, trial: trial.stored, isReproduced: true };
+  const shrinking = { ...context, tally: new Tally(), shrinkMs, signal: abortAfter(leftMs, signal) };
+  // The violation stands even if shrinking fails. The run then lists it as not shrunk.
+  const shrunk =
+    trial.outcome === 'violation' && shouldShrink(item, trial.stored.id, context)
+      ? await shrinkFind(find, spec, shrinking).catch(() => null)
+      : null;
+  const result = buildFindResult({ ...item, again: formatRunCommand(spec) }, { ...find, shrunk }, context);
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
   const vacuity =
     isAlsoVacuous(trial) && fingerprintOfReason('vacuous', trial.reasons[1] ?? because('also-vacuous'), item.system);
   return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested, ...(vacuity && { vacuity }) };
+}
+
+/** Only the first trial with a new failure is shrunk. A matrix with a number of `seeds` runs just those trials. */
+function shouldShrink(
+  { priority, system }: TrialItem,
+  trial: string,
+  { store, known, finished }: ItemContext,
+): boolean {
+  if (priority === 'required' || finished === undefined) return false;
+  const [first] = symptomsOf(loadTrialData(store, trial));
+  if (first === undefined || known?.isKnown([first], system)) return false;
+  return !finished.some(({ symptoms = [] }) => symptoms.some(({ id }) => id === first.id));
 }

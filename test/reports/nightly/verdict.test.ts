@@ -178,11 +178,11 @@ it('a night has the gaps that all its passes share, whatever their figures', () 
   ];
   const earlier = [7, 8].map((day) => buildNightlyRun(day, [buildItem({ gaps: [] })]));
   expect(describeNightlyGaps(buildNightlyRun(9, items, { noHunt: 'off' }), earlier)).toEqual([
+    expect.stringContaining('hunt.share is 0'),
     expect.stringMatching(/^n2 never answered/),
     'only 3 ran',
     'never called: cas',
     'n2 fell silent after the nightly run of 2026-11-08',
-    expect.stringContaining('hunt.share is 0'),
   ]);
 });
 

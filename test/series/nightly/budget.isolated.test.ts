@@ -1,19 +1,23 @@
 /** Nights whose items and replays are scripted, on a virtual clock. */
 
+import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NightlyRun } from '../../../history/store/nightly-run.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
+import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
+import { formatNightlyHeadline } from '../../../reports/nightly/sentence.ts';
 import { runPlanItem } from '../../../series/nightly/execute/run-item.ts';
 import { NO_MEMORY } from '../../../series/nightly/failures/memory.ts';
 import { replayFailure } from '../../../series/nightly/failures/replay.ts';
 import { buildBareResult } from '../../../series/nightly/item.ts';
-import { readNightlyRun } from '../../../series/nightly/merge.ts';
-import { planNightlyRun } from '../../../series/nightly/plan.ts';
+import { mergeShards, readNightlyRun } from '../../../series/nightly/merge.ts';
+import { type NightlyPlan, planNightlyRun, selectShard } from '../../../series/nightly/plan.ts';
 import type { PlanItem } from '../../../series/nightly/plan-item.ts';
 import { startPublisher } from '../../../series/nightly/publisher.ts';
 import { executeNightlyRun, type NightlyRunOptions, type RemoteItemRunner } from '../../../series/nightly/run.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
+import { addSystem, own } from '../../own-definitions.ts';
 import { buildFailedItem, buildNightlyRun } from './records.ts';
 
 vi.mock('../../../series/nightly/execute/run-item.ts', () => ({ runPlanItem: vi.fn() }));
@@ -30,8 +34,9 @@ const planItem = (id: string) =>
     ...plan.items.find(({ kind }) => kind === id.replace('spare', 'trial')),
     id,
     estimateMs: 10_000,
+    priority: id === 'spare' ? 'optional' : 'required',
     isSpare: id === 'spare',
-    ...(id === 'hunt' && { share: 0.25 }),
+    ...(id === 'hunt' && { share: 0.25, leastMs: 6000 }),
   }) as PlanItem;
 
 /** The night has 100 s, of which the hunt is due 25 s. Each item is planned with 10 s, and takes the given seconds. */
@@ -40,41 +45,133 @@ function runItems(seconds: Record<string, number>, options: Partial<NightlyRunOp
     vi.advanceTimersByTime(1000 * (seconds[planned.id] ?? 0));
     return [buildBareResult(planned, 'pass', 'fine')];
   });
+  return runPlan({ ...plan, budgetMs: 100_000, items: Object.keys(seconds).map(planItem) }, options);
+}
+
+function runPlan(planned: NightlyPlan, options: Partial<NightlyRunOptions> = {}): Promise<NightlyRun> {
   const out = scratchDirectory();
-  return executeNightlyRun(
-    { ...plan, budgetMs: 100_000, items: Object.keys(seconds).map(planItem) },
-    {
-      id: 'tonight',
-      shard: null,
-      config: null,
-      paths: { store: out, out },
-      signal: new AbortController().signal,
-      onChange() {},
-      onProgress() {},
-      ...options,
-    },
-  );
+  return executeNightlyRun(planned, {
+    id: 'tonight',
+    shard: null,
+    config: null,
+    paths: { store: out, out },
+    signal: new AbortController().signal,
+    onChange() {},
+    onProgress() {},
+    ...options,
+  });
 }
 const statesOf = ({ items }: NightlyRun) => Object.fromEntries(items.map(({ id, state }) => [id, state]));
 
 it.each<[string, Record<string, number>, string | undefined]>([
-  ['runs a trial that just fits', { canary: 90, trial: 0 }, 'done'],
-  ['lists a trial that does not fit', { canary: 91, trial: 0 }, 'not-run'],
+  ['runs a required trial after a slow regression', { corpus: 200, trial: 0 }, 'done'],
+  ['runs a regression however late it is', { trial: 200, corpus: 0 }, 'done'],
   ['runs a canary however late it is', { trial: 200, canary: 0 }, 'done'],
   ['runs a spare trial that leaves the hunt its share', { hunt: 65, spare: 0 }, 'done'],
   ['drops a spare trial that does not', { hunt: 66, spare: 0 }, undefined],
-  ['drops a spare trial whose check has been slow', { trial: 51, spare: 0 }, undefined],
-  ['makes up for a slow regression', { corpus: 150, trial: 0 }, 'done'],
-  ['makes up for at most a minute', { corpus: 151, trial: 0 }, 'not-run'],
-  ['makes up nothing for a spare trial', { corpus: 95, spare: 0 }, undefined],
-  ['does not hunt for less than a second', { trial: 99.5, hunt: 0 }, 'not-run'],
+  ['drops a spare trial after a slow one', { trial: 51, spare: 0 }, undefined],
+  ['leaves out a hunt that has no time for a seed', { trial: 99.5, hunt: 0 }, undefined],
+  ['hunts however late it is, if it has tested nothing', { canary: 200, hunt: 0 }, 'done'],
 ])('a night %s', async (_, seconds, lastState) => {
   expect((await runItems(seconds)).items[1]?.state).toBe(lastState);
 });
 
+addSystem('./budgeted.js', { name: 'budgeted', command: () => ['store'], client: () => ({}) }, '.');
+const CONFIGS = [
+  '',
+  'system: ./budgeted.js',
+  'system: ./budgeted.js\nmatrices: [{ faults: [[slow], [pause], [kill], [partition]], nodes: [3, 5] }]',
+];
+const planOf = (text: string, seconds: number, day = 1, shards = 1): NightlyPlan =>
+  planNightlyRun(
+    { ...parseConfig(text, 'a test'), ...own, budget: 1000 * seconds },
+    { date: `2026-11-0${day}`, bugs: [], shards },
+  );
+
+/** Each item passes after `slowdown` times its estimate, and a hunt uses its time. Returns the items as they begin. */
+function scriptMachine(slowdown: number): PlanItem[] {
+  const begun: PlanItem[] = [];
+  vi.mocked(runPlanItem).mockImplementation(async (item, { budgetMs, limitMs }) => {
+    begun.push(item);
+    const wallMs = item.kind === 'hunt' ? budgetMs : slowdown * item.estimateMs;
+    vi.advanceTimersByTime(wallMs);
+    return [buildBareResult(item, wallMs > limitMs ? 'unknown' : 'pass', 'scripted')];
+  });
+  return begun;
+}
+const between = (min: number, max: number) => fc.integer({ min, max });
+const listIds = (items: readonly Pick<PlanItem, 'id' | 'kind'>[], ...kinds: string[]): string[] =>
+  items.filter(({ kind }) => kinds.includes(kind)).map(({ id }) => id);
+
+it('with any budget, speed and shards, a sound store passes a harsh trial, and the run says what it left out', () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.constantFrom(...CONFIGS),
+      between(10, 400),
+      between(5, 40),
+      between(1, 9),
+      between(1, 3),
+      async (text, seconds, tenths, day, count) => {
+        const whole = planOf(text, seconds, day, count);
+        const begun = scriptMachine(tenths / 10);
+        const results = [];
+        for (let index = 1; index <= count; index++) {
+          const shard = { index, count };
+          results.push({ directory: '.', run: await runPlan(selectShard(whole, shard), { shard }) });
+        }
+        const merged = mergeShards({ results, damaged: [], count }, String, whole.date);
+        expect(new Set([merged, ...results.map(({ run }) => run)].map(nightlyOutcomeOf))).toEqual(new Set(['pass']));
+        expect(new Set(listIds(begun, 'corpus', 'canary'))).toEqual(new Set(listIds(whole.items, 'corpus', 'canary')));
+        const trials = begun.filter((item) => item.kind === 'trial');
+        expect(trials[0]?.spec.faults.join()).toMatch(/partition|kill/);
+        const ran = new Set(trials.map(({ cell }) => cell)).size;
+        const missing = merged.unplanned?.filter((name) => /\/\dn$/.test(name)) ?? [];
+        expect(ran + missing.length).toBe(whole.combinations);
+        expect(formatNightlyHeadline(merged)).toContain(missing.length === 0 ? `all ${ran} ` : `ran ${ran} of `);
+        expect(merged.noHunt === undefined).toBe(begun.some(({ kind }) => kind === 'hunt'));
+      },
+    ),
+    { numRuns: 30 },
+  ));
+
+it('from one minute on, a run partitions and kills before any mild fault, and ends within 10 % of its budget', () =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.constantFrom(...CONFIGS.slice(1)),
+      between(60, 600),
+      between(5, 14),
+      between(1, 9),
+      async (text, seconds, tenths, day) => {
+        const begun = scriptMachine(tenths / 10);
+        const startedAt = performance.now();
+        await runPlan(planOf(text, seconds, day));
+        expect(Math.abs(performance.now() - startedAt - 1000 * seconds)).toBeLessThanOrEqual(100 * seconds);
+        const faults = begun.slice(0, 2).flatMap((item) => (item.kind === 'trial' ? item.spec.faults : []));
+        expect(faults).toEqual(expect.arrayContaining(['partition', 'kill']));
+      },
+    ),
+    { numRuns: 40 },
+  ));
+
+it('a configuration that requires more seeds than its budget holds does not pass', async () => {
+  scriptMachine(1);
+  const run = await runPlan(planOf('system: ./budgeted.js\nmatrices: [{ seeds: 2 }]', 60));
+  expect(nightlyOutcomeOf(run)).toBe('unknown');
+});
+
+it.each([
+  ['is a gap beside a trial', '[{}]', 'pass'],
+  ['never passes alone', '[]', 'vacuous'],
+])('a hunt that was too short to conclude anything %s', async (_, matrices, outcome) => {
+  vi.mocked(runPlanItem).mockImplementation(async (item) => [
+    { ...buildBareResult(item, item.kind === 'hunt' ? 'vacuous' : 'pass', ''), isTooShort: item.kind === 'hunt' },
+  ]);
+  expect(nightlyOutcomeOf(await runPlan(planOf(`system: ./budgeted.js\nmatrices: ${matrices}`, 60)))).toBe(outcome);
+});
+
 it('a shard hunts for the rest of its part of the budget', async () => {
   await runItems({ trial: 10, hunt: 0 }, { shard: { index: 1, count: 2 } });
-  expect(vi.mocked(runPlanItem).mock.lastCall?.[1]).toMatchObject({ budgetMs: 40_000, limitMs: 55_000 });
+  expect(vi.mocked(runPlanItem).mock.lastCall?.[1]).toMatchObject({ budgetMs: 40_000, limitMs: 42_500 });
 });
 
 it('an interrupted night begins nothing', async () => {
@@ -84,7 +181,7 @@ it('an interrupted night begins nothing', async () => {
   });
 });
 
-it('replays share half of the night, and the hunt still gets its time', async () => {
+it('replays share half of the night, and the hunt gets the rest', async () => {
   const open = buildFailureHistories([
     buildNightlyRun(1, [buildFailedItem('violation', 'stale'), buildFailedItem('violation', 'lost')]),
   ]);
@@ -92,10 +189,10 @@ it('replays share half of the night, and the hunt still gets its time', async ()
     vi.advanceTimersByTime(20_000);
     return { isGone: true, cleanRuns: 1, sentence: 'passed' };
   });
-  const { replays } = await runItems({ trial: 55, hunt: 0 }, { memory: { ...NO_MEMORY, open } });
+  const { replays } = await runItems({ trial: 10, hunt: 0 }, { memory: { ...NO_MEMORY, open } });
   expect(replays).toMatchObject(open.map(({ fingerprint }) => ({ failure: fingerprint.id, isGone: true })));
   expect(vi.mocked(replayFailure).mock.calls.map(([, { budgetMs }]) => budgetMs)).toEqual([25_000, 30_000]);
-  expect(vi.mocked(runPlanItem).mock.lastCall?.[1].budgetMs).toBe(25_000);
+  expect(vi.mocked(runPlanItem).mock.lastCall?.[1].budgetMs).toBe(50_000);
 });
 
 it('a queue gets the hunt last, and only spare trials may go undone without mention', async () => {

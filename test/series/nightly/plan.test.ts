@@ -72,10 +72,25 @@ describe('the plan of a night', () => {
     expect(items.at(-1)).toMatchObject({ kind: 'hunt', share: 0.25 });
   });
 
-  it('keeps the trials of a smaller budget at the beginning of a larger one', () => {
+  it('shortens trials before it leaves a combination out, the mildest first', () => {
+    const lengthsAt = (budget: string) => {
+      const text = `{ budget: ${budget}, corpus: null, canaries: [], hunt: { share: 0 },
+        matrices: [{ workloads: [register], faults: [[slow], [kill]] }] }`;
+      const { items } = planNightlyRun(parseConfig(text, 'x'), { date: '2026-11-21', bugs: [] });
+      return items.map((item) => item.kind === 'trial' && `${item.spec.faults} ${item.spec.timeMs / 1000}`).join(', ');
+    };
+    expect(['10s', '35s', '50s', '60s'].map(lengthsAt)).toEqual([
+      'kill 8',
+      'kill 8, slow 8',
+      'kill 20, slow 8',
+      'kill 20, slow 20',
+    ]);
+  });
+
+  it('keeps the trials of a smaller budget in a larger one', () => {
     const small = ids(plan('2026-11-21', 600_000), 'trial');
     const large = ids(plan('2026-11-21', 3_600_000), 'trial');
-    expect(large.slice(0, small.length)).toEqual(small);
+    expect(large).toEqual(expect.arrayContaining(small));
   });
 
   it('runs each trial and regression in exactly one shard, every canary in all, and hunts different seeds', () => {
@@ -126,7 +141,7 @@ describe('the plan of a night', () => {
   });
 
   it('rejects a budget too small for a trial, and duplicate cell names', () => {
-    expect(() => plan('2026-11-21', 30_000)).toThrow(/no time for a single trial/);
+    expect(() => plan('2026-11-21', 1000)).toThrow(/no time for a single trial/);
     const twins = parseConfig('matrices: [{ faults: [[kill], [kill]] }]', 'x');
     expect(() => planNightlyRun(twins, { date: '2026-11-21', bugs: [] })).toThrow(
       /twice: give each matrix a unique name/,

@@ -3,9 +3,13 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
+import { planNightlyRun } from '../../../series/nightly/plan.ts';
+import { executeNightlyRun } from '../../../series/nightly/run.ts';
+import { parseConfig } from '../../../trial/project/config-file.ts';
 import { COMMAND, type CommandResult } from '../../cli/command.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { processesOf } from '../../cli/processes.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
 import { until } from '../../until.ts';
 import { NightlyWorkspace, OUTPUT_FILES, TINY_CONFIG, WITHOUT_CANARY } from './workspace.ts';
@@ -111,4 +115,24 @@ describe('a night', () => {
     expect(memory.list()).toEqual([expect.objectContaining({ id: '2026-11-20', endedAt: null })]);
     memory.close();
   });
+});
+
+it('a night shrinks the first matrix trial that shows a failure, and no later one', async () => {
+  const config = parseConfig(WITHOUT_CANARY.replace(', seeds: 2', '').replace('[[], [kill]]', '[[]]'), 'a test');
+  const plan = planNightlyRun(config, { date: '2026-11-20', bugs: ['follower-read'] });
+  const twice = ['first', 'second'].flatMap((id) => plan.items.slice(0, 1).map((item) => ({ ...item, id })));
+  const out = scratchDirectory();
+  const { items } = await executeNightlyRun(
+    { ...plan, items: twice },
+    {
+      id: 'test',
+      shard: null,
+      config: null,
+      signal: new AbortController().signal,
+      paths: { store: out, out },
+      onProgress() {},
+      onChange() {},
+    },
+  );
+  expect(items.map(({ isShrunk }) => isShrunk)).toEqual([true, false]);
 });

@@ -88,7 +88,7 @@ it('a pass with every qualification, or a failure, takes six short lines in the 
 it('a pass names each of many gaps, without their explanations', () => {
   const gaps = [...'abcdefgh'].map((name) => `no node reported the state ${name}, so no fault was aimed at one`);
   const text = inTerminal(buildNightlyPage(buildNightlyRun(1, [buildItem({ gaps })]), []));
-  expect(text).toContain('the state g; no node reported the state h\n');
+  expect(text).toContain('the state g; no node reported the state h; the checker');
 });
 
 it('a new failure does not borrow the name and headline of an expected one in the same trial', () => {
