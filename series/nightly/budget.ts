@@ -24,7 +24,7 @@ export const HUNG_AFTER_MS = 60_000;
 /** A hunt whose seeds take milliseconds gets this long even if the run is late. */
 export const QUICK_HUNT_MS = 3000;
 /** A failure that is found at the very end may be shrunk for this share of the budget. */
-const OVERTIME_SHARE = 0.05;
+const OVERTIME_SHARE = 0.03;
 /** Replays may take this long even if required work fills the budget. Otherwise no failure could ever be closed. */
 const REPLAY_MS_MIN = 30_000;
 

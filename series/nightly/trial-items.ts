@@ -9,6 +9,7 @@ import { below, draws, shuffle } from '../../seed/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { computeRoomMs, sumEstimatesMs, type TimeLeft } from './budget.ts';
 import { hashOf, requireUniqueIds, SEED_LIMIT, SLACK_MS } from './build-items.ts';
 import { estimateTrialMs, longestRealMs, type MatrixCell } from './matrix.ts';
@@ -69,20 +70,25 @@ export function buildTrialItems(given: readonly MatrixCell[], options: TrialPlan
 
 const leastMsOf = ({ spec, estimateMs }: MatrixCell): number => Math.min(spec.timeMs ?? Infinity, estimateMs);
 
+const isReal = ({ matrix }: MatrixCell): boolean => traitsOf(matrix).hasRealTime;
+
 /** A fault's name may include a role, as "kill:cache" does. */
 const listHarshFaults = ({ spec: { faults = [] } }: MatrixCell): string[] =>
   HARSH_FAULTS.filter((kind) => faults.some((name) => name === 'all' || name.split(':')[0] === kind));
 
 /**
  * Each set of faults gets a turn, the harshest first, before any gets another with a different workload or size. So
- * a large matrix does not crowd out the mild faults. The date breaks ties.
+ * a large matrix does not crowd out the mild faults. Among equals, real processes go first, and
+ * then the date decides.
  */
 function rankCells(cells: readonly MatrixCell[], day: number): RankedCell[] {
   const shuffled = shuffle(draws(day, 'nightly.order'), 0, cells);
   const covered = new Set<string>();
   const ranked = [...groupBy(shuffled, ({ matrix, spec }) => `${matrix.name} ${spec.faults}`).values()]
     .flatMap((group) => group.map((cell, turn) => ({ cell, turn, harsh: listHarshFaults(cell) })))
-    .sort((a, b) => a.turn - b.turn || b.harsh.length - a.harsh.length)
+    .sort(
+      (a, b) => a.turn - b.turn || b.harsh.length - a.harsh.length || Number(isReal(b.cell)) - Number(isReal(a.cell)),
+    )
     .map(({ cell, harsh }): RankedCell => {
       if (cell.matrix.seeds !== null) return { ...cell, priority: 'required' };
       const coveredBefore = covered.size;

@@ -171,7 +171,7 @@ it.each([
 
 it('a shard hunts for the rest of its part of the budget', async () => {
   await runItems({ trial: 10, hunt: 0 }, { shard: { index: 1, count: 2 } });
-  expect(vi.mocked(runPlanItem).mock.lastCall?.[1]).toMatchObject({ budgetMs: 40_000, limitMs: 42_500 });
+  expect(vi.mocked(runPlanItem).mock.lastCall?.[1]).toMatchObject({ budgetMs: 40_000, limitMs: 41_500 });
 });
 
 it('an interrupted night begins nothing', async () => {
