@@ -4,18 +4,19 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildBundle } from '../runtime/bundle.mjs';
 import { canWrite } from '../runtime/writable-folder.mjs';
 
-// npm sets this variable when it packs a folder.
-if (process.env.npm_package_resolved === undefined) process.exit();
+// npm sets this variable when it packs or links a folder. Only packing sets it to the folder's path.
+const resolved = process.env.npm_package_resolved;
+if (resolved === undefined) process.exit();
+// `npx ordeal` in a checkout links it, and needs no dist/. `npx GIT-URL` packs it, and does.
+if (process.env.npm_command === 'exec' && !isAbsolute(resolved)) process.exit();
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 if (!canWrite(root)) {
-  // `npx ordeal` in a checkout runs this script too, but needs no dist/.
-  if (process.env.npm_command === 'exec') process.exit();
   console.error(`ordeal: ${root} is read-only, so the package cannot be built there: pack a writable copy`);
   process.exit(4);
 }

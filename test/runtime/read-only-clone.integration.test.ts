@@ -73,9 +73,12 @@ describe.skipIf(lacks('clone') || (isRoot && lacks('user-namespaces')))('a read-
   });
 
   it('builds no package for npx, and refuses to be packed', () => {
-    const prepare = (command: string) =>
-      node('scripts/build-package.mjs', 'home', 'tmp', { npm_package_resolved: inClone(), npm_command: command });
-    expect(prepare('exec').status).toBe(0);
+    const prepare = (command: string, resolved = inClone()) =>
+      node('scripts/build-package.mjs', 'home', 'tmp', { npm_package_resolved: resolved, npm_command: command });
+    expect({ linked: prepare('exec', 'null').status, fromGit: prepare('exec').status }).toEqual({
+      linked: 0,
+      fromGit: 4,
+    });
     expect(prepare('pack')).toMatchObject({ status: 4, stderr: expect.stringContaining('pack a writable copy') });
   });
 
