@@ -162,11 +162,16 @@ describe('with pnpm', () => {
 });
 
 describe('.gitignore', () => {
-  it('has the installed dependencies too, if it is new', () => {
-    const root = projectWith({});
+  it.each([
+    ['', 'node_modules/\n'],
+    ['/target\n', 'node_modules/\n'],
+    ['/node_modules\n', ''],
+    ['!node_modules/\n', ''],
+  ])('of %j gets %j for the installed dependencies', (before, added) => {
+    const root = projectWith({ '.gitignore': before });
     mkdirSync(path.join(root, 'node_modules'), { recursive: true });
     ignoreOutput(root);
-    expect(read(root, '.gitignore')).toMatch(/^node_modules\/\nordeal-data\/\n/);
+    expect(read(root, '.gitignore')).toBe(before + added + ALL);
   });
 
   const ALL = 'ordeal-data/\nordeal-nightly/\nordeal-isolation/\n';

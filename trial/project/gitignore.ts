@@ -16,9 +16,9 @@ export function ignoreOutput(directory: string): string[] {
     if (text.includes('\0')) throw new Error('it is not UTF-8');
     // Reduce each pattern to its folder's name. A negated one ("!") counts too: the user chose to commit that folder.
     const mentioned = text.split('\n').map((line) => line.trim().replace(/^!?(?:\*\*)?\/?|\/\**$/g, ''));
-    // Add node_modules only to a new file. An existing one already reflects the user's choice.
-    const isNew = text === '' && existsSync(path.join(directory, 'node_modules'));
-    const wanted = isNew ? ['node_modules', ...OUTPUT_FOLDERS] : OUTPUT_FOLDERS;
+    // A project in another language may have this folder only for Ordeal.
+    const hasPackages = existsSync(path.join(directory, 'node_modules'));
+    const wanted = hasPackages ? ['node_modules', ...OUTPUT_FOLDERS] : OUTPUT_FOLDERS;
     const missing = wanted.filter((name) => !mentioned.includes(name)).map((name) => `${name}/`);
     if (missing.length === 0) return [];
     const isAtLineStart = /(?:^|\n)$/.test(text);
