@@ -15,6 +15,7 @@ import { knowsSecrets, maskSecrets } from '../runtime/secrets/mask.ts';
 import { messageOf } from '../runtime/user-code/user-results.ts';
 import { openProject } from '../trial/project/project.ts';
 import { printStderr } from './output/print.ts';
+import { formatElapsed, HEARTBEAT_MS } from './output/progress.ts';
 
 /** How long to wait for more output after the build has ended. */
 const DRAIN_MS = 500;
@@ -44,7 +45,12 @@ export async function buildStore(flags: BuildFlags, findFallback?: () => string 
   // Without `set -e`, only the last of several lines could fail the build.
   const script = command.includes('\n') && !IS_WINDOWS ? `set -e\n${command}` : command;
   const cwd = flags.build === undefined ? root : '.';
+  const startedAtMs = Date.now();
+  // A status line would overwrite the build's own output.
+  const printHeartbeat = () => printStderr(`still building after ${formatElapsed(startedAtMs)}\n`);
+  const heartbeat = flags.quiet ? undefined : setInterval(printHeartbeat, HEARTBEAT_MS);
   const failure = await runScript(script, cwd).catch(messageOf);
+  clearInterval(heartbeat);
   if (failure === null) return true;
   throw new BuildError(`the build failed (${failure}): ${maskSecrets(command)}`);
 }

@@ -87,6 +87,10 @@ export function testedCommit(recorded: { readonly projectCommit?: unknown; reado
   return typeof commit === 'string' ? commit : null;
 }
 
+/** The commit of the code that a rerun of the trial would test now. */
+export const currentCommit = (recorded: object): string | null =>
+  'projectCommit' in recorded ? projectCommit() : getOrdealCommit();
+
 /** Returns the commit as twelve hex digits. Null if git is missing, or if the folder is not in a checkout. */
 function readGitCommit(directory: string): string | null {
   const git = (...args: string[]): string =>

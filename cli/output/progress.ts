@@ -8,6 +8,8 @@ import type { TrialProgress } from '../../trial/phases/driver.ts';
 import { printStderr } from './print.ts';
 
 const INTERVAL_MS = { terminal: 100, verboseLog: 5000, log: 30_000 };
+/** For builds and reruns, which somebody watches even if their output goes through a pipe. */
+export const HEARTBEAT_MS = 10_000;
 const ERASE_LINE = '\r\x1b[2K';
 
 interface ProgressFlags {
@@ -22,8 +24,12 @@ export interface StatusLine {
   clear(): void;
 }
 
-export function createStatusLine(stream: NodeJS.WriteStream, { quiet, verbose }: ProgressFlags): StatusLine {
-  const logIntervalMs = verbose ? INTERVAL_MS.verboseLog : INTERVAL_MS.log;
+export function createStatusLine(
+  stream: NodeJS.WriteStream,
+  { quiet, verbose }: ProgressFlags,
+  silenceMs = INTERVAL_MS.log,
+): StatusLine {
+  const logIntervalMs = verbose ? INTERVAL_MS.verboseLog : silenceMs;
   const intervalMs = stream.isTTY ? INTERVAL_MS.terminal : logIntervalMs;
   let dueAtMs = stream.isTTY || verbose ? 0 : Date.now() + intervalMs;
   let lastState: string | undefined;
@@ -47,6 +53,15 @@ export function createStatusLine(stream: NodeJS.WriteStream, { quiet, verbose }:
   };
   return { show, clear };
 }
+
+/** A status line that adds the time since it was created, so that it moves during one long run too. */
+export function createTimedStatusLine(stream: NodeJS.WriteStream, flags: ProgressFlags): StatusLine {
+  const { show, clear } = createStatusLine(stream, flags, HEARTBEAT_MS);
+  const startedAtMs = Date.now();
+  return { show: (text, state) => show(() => `${formatElapsed(startedAtMs)}  ${text()}`, state), clear };
+}
+
+export const formatElapsed = (startedAtMs: number): string => `${Math.round((Date.now() - startedAtMs) / 1000)} s`;
 
 /** Says why a trial has not begun yet. On a terminal, the status line then goes on below. */
 export function printPreflightError(error: string, { quiet }: ProgressFlags): void {

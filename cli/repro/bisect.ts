@@ -21,6 +21,7 @@ import { BuildError, buildStore } from '../build.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { print, printJson } from '../output/print.ts';
+import { createTimedStatusLine } from '../output/progress.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 
@@ -68,11 +69,16 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
     const exitCode = await reexecInPrivateNetwork(trial.provenance.network);
     if (exitCode !== null) return exitCode;
     const { tries, threads } = flags;
+    const line = createTimedStatusLine(process.stderr, flags);
+    const onProgress = (text: string, stage: string): void => line.show(() => text, flags.verbose ? text : stage);
     return await withInterruptibleRunner({ max: threads, showsOutput: true }, async (runner, signal) => {
       const verdict = await loadTrial(database, trial, flags)
         .then((loaded) => (isBuilt ? loaded : requireFreshPrograms(loaded)))
-        .then((loaded) => runBisectStep(database, loaded, { runner, signal, bundle, tries, atOnce: threads }))
-        .catch(skipUnusableCommit);
+        .then((loaded) =>
+          runBisectStep(database, loaded, { runner, signal, bundle, tries, onProgress, atOnce: threads }),
+        )
+        .catch(skipUnusableCommit)
+        .finally(line.clear);
       return signal.aborted ? EXIT_INTERRUPTED : printVerdict(verdict);
     });
   } finally {

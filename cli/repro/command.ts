@@ -16,6 +16,7 @@ import { listViolationBundles } from '../../series/repro/nightly-output.ts';
 import { type RecordedFailure, readRecordedFailure, saveFailureRate } from '../../series/repro/recorded-failure.ts';
 import { reproduceTrial } from '../../series/repro/reproduce.ts';
 import { isHistoryFile, resolveInput } from '../../series/repro/resolve-input.ts';
+import { isCodeUnchanged } from '../../series/repro/unchanged-code.ts';
 import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
@@ -30,7 +31,7 @@ import { listedTitle, loadTrialData, writeReport } from '../../trial/trial-repor
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
-import { WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
+import { traitsOf, WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
 import { buildStore } from '../build.ts';
 import { buildCheckedFileJson } from '../check/json.ts';
 import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
@@ -39,7 +40,7 @@ import { addRerunFlags } from '../flags/project.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
-import { createStatusLine } from '../output/progress.ts';
+import { createTimedStatusLine } from '../output/progress.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
@@ -87,8 +88,8 @@ If the recorded trial no longer fails, the trial that it was shrunk from runs to
 exit code is 1 if any run shows a violation, and 0 if the failure is gone. It is 3 if too few runs could have failed,
 because they lacked the failure's faults or operations. It is 4 if the record was modified, its verdict has changed, or
 a simulated trial did not reproduce with the same code.
-If --world names the other world and the failure does not reproduce there, the exit code is 2, because
-that does not show that it is fixed.`;
+It is 2 if no run fails, but the code is still the one that failed, or --world names the other world. Neither
+shows that the failure is fixed.`;
 
 export function createReproCommand(setExitCode: (exitCode: number) => void): Command {
   const command = addRerunFlags(new Command('repro'))
@@ -176,10 +177,11 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
     const exitCode = await reexecInPrivateNetwork(chooseNetworkMode([input.spec], input.network));
     if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
-    if (flags.verbose && !flags.quiet) printStderr('a spec has no record: running it once as the baseline\n');
+    const line = createTimedStatusLine(process.stderr, flags);
+    line.show(() => 'a spec has no record: running it once as the baseline');
     const baseline = await withInterruptibleRunner({ showsOutput: true }, (runner, signal) =>
       runner.record(input.spec, { purpose: 'baseline', tally, store: database, signal }),
-    );
+    ).finally(line.clear);
     const { id, interrupted } = baseline.stored;
     if (interrupted) return EXIT_INTERRUPTED;
     const entry = input.oracle ? { ...input.failure, oracle: input.oracle, spec: input.spec } : undefined;
@@ -256,21 +258,24 @@ async function reproduceRecord(
   const failure = entry ?? (oracle && readRecordedFailure(database, trial, bundle));
   const warning = describeVersionChange(trial);
   if (warning !== null) printProblem(warning);
-  const line = createStatusLine(process.stderr, flags);
+  const line = createTimedStatusLine(process.stderr, flags);
   const onProgress = (text: string): void => line.show(() => text, flags.verbose ? text : undefined);
   const onWarning = (text: string): void => {
     line.clear();
     printProblem(text);
   };
+  // A corpus entry failed long before its fresh run.
+  const isUnchanged = entry === undefined && failure !== null && isCodeUnchanged({ trial, changes });
   const reproduction = await withInterruptibleRunner({ max: flags.threads, showsOutput: true }, (runner, signal) =>
     reproduceTrial(
       database,
       { trial, changes, oracle },
-      { ...flags, failure, runner, signal, tally, onProgress, onWarning },
+      { ...flags, failure, runner, signal, tally, isCodeUnchanged: isUnchanged, onProgress, onWarning },
     ),
   ).finally(line.clear);
   const { recorded, mismatch, outcome, isCutShort } = reproduction;
-  const savedRate = flags.set === undefined ? saveFailureRate(database, trial, oracle, recorded) : null;
+  const givesRate = flags.set === undefined && !traitsOf(trial).isDeterministic;
+  const savedRate = givesRate ? saveFailureRate(database, trial, oracle, recorded) : null;
   const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
   const failedRun = reproduction.decisiveRun?.outcome === 'violation' ? reproduction.decisiveRun.stored : undefined;
   const describe = flags.verbose ? describeTrialVerdict : describeStoredResult;

@@ -24,7 +24,7 @@ import { buildStoreArgs } from '../flags/parsers.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { linkToTrial } from '../output/failures.ts';
 import { print, printJson } from '../output/print.ts';
-import { createStatusLine } from '../output/progress.ts';
+import { createTimedStatusLine } from '../output/progress.ts';
 import { formatResult, type Row } from '../output/result.ts';
 import type { BisectFlags } from './bisect.ts';
 
@@ -85,7 +85,7 @@ async function reproduceInSimulator(context: Context): Promise<SearchResult> {
   const whyUnavailable = whyNotSimulatable(trial);
   if (whyUnavailable !== null) throw new InputError(`--world simulator: ${whyUnavailable}`);
   const tally = new Tally();
-  const line = createStatusLine(process.stderr, flags);
+  const line = createTimedStatusLine(process.stderr, flags);
   const { found, trials, problem } = await searchInSimulator(trial, oracle, {
     ...context,
     tally,
@@ -108,7 +108,7 @@ async function reproduceOnProcesses({
   runner,
   signal,
 }: Context): Promise<SearchResult> {
-  const line = createStatusLine(process.stderr, flags);
+  const line = createTimedStatusLine(process.stderr, flags);
   const sampleSize = flags.tries ?? PROCESS_TRIES;
   const { tries, same, trials } = await rerun(convertSpecToProcesses(database, trial), sampleSize, {
     runner,

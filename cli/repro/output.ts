@@ -104,12 +104,20 @@ const listFaultDifferences = ({ trials }: RerunResult): (readonly string[])[] =>
 
 const countInconclusive = ({ tally }: RerunResult): number => tally.trials - tally.counted - tally.outcomes.broken;
 
+const isCleanButUndecided = (recurrence: ReproSummary['recurrence']): boolean =>
+  recurrence?.answer === 'undecided' && recurrence.isClean;
+
+const UNCHANGED_CODE_ADVICE =
+  'the failure is rare, or needs something that differs here. If your fix lies outside git, make a commit to mark it';
+
 /** Summarises the reruns in which no faults were left out. */
 function formatHeadline(summary: ReproSummary): string {
   const { trial, recurrence, recorded, sameTrace, title: name } = summary;
   const { tries, same, other } = recorded;
   const outcome = outcomeOfReruns(summary);
   const recordedOutcome = trial.outcome ?? 'unfinished';
+  if (isCleanButUndecided(recurrence))
+    return `UNKNOWN: not seen in ${pluralize(recurrence?.cleanTries ?? 0, 'run')}, but ${recurrence?.why}; before: ${name}`;
   if (outcome !== 'pass' && outcome !== 'violation') {
     const { counted, interrupted } = (recurrence ?? recorded).tally;
     const unusable = counted === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result';
@@ -177,6 +185,7 @@ function formatLogsCommand(summary: ReproSummary): string | null {
 
 /** The anomaly's sentence, or why the reruns proved nothing, or how sure it is that the failure is gone. */
 function explainOutcome({ recurrence, decisiveRun, sentence, title, outcome }: ReproSummary): string | undefined {
+  if (isCleanButUndecided(recurrence)) return UNCHANGED_CODE_ADVICE;
   if (decisiveRun === undefined) return outcome === 'pass' ? recurrence?.why : undefined;
   const why = recurrence?.outcome === 'vacuous' ? recurrence.why : (sentence ?? describeFailure(decisiveRun));
   // The headline has the name already, unless this is another anomaly.
@@ -197,7 +206,7 @@ function describeRejudging({ rejudged: { now, agrees } }: ReproSummary): string 
 }
 
 export function formatReproSummary(summary: ReproSummary): string {
-  const { trial, outcome, rejudged, variants, reportPath, flags } = summary;
+  const { trial, outcome, rejudged, variants, nearbyRate, reportPath, flags } = summary;
   const reruns = formatHeadline(summary);
   const worse = findWorseFailure(summary);
   const found = worse === undefined ? reruns : `${worse.outcome} in a ${formatTrialName(worse)}; reruns: ${reruns}`;
@@ -217,6 +226,7 @@ export function formatReproSummary(summary: ReproSummary): string {
         ...(outcome === 'pass' && summary.recurrence !== null ? [] : rateRows.slice(0, 1)),
         ...[...variants].flatMap(([without, row]) => listRateRows(row, without, summary)),
         ['trace', summary.sameTrace !== null && !hasDrifted(trial, summary.oracle) && describeTrace(summary)],
+        ['nearby', nearbyRate && `the same in ${describeRate(nearbyRate.same, nearbyRate.tries, 'seed')}`],
         ['differs', summary.environmentDifferences.map(({ text }) => text).join('; ')],
       ],
       gaps: listGaps(summary),

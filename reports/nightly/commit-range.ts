@@ -55,7 +55,7 @@ export function describeRange({ lastPassed, firstFailed }: CommitRange): string 
 }
 
 export const HOW_TO_BISECT =
-  `“git bisect” expects the nightly run’s results in the project’s ${DEFAULT_OUT}/. ` +
+  'The “git bisect” command needs a POSIX shell. It first measures how often the bad commit fails, and stops if it does not. ' +
   'Each step runs the “build” command of ordeal.yaml. End with “git bisect reset”. ' +
   'If git says “both good and bad”, the nightly run that passed had missed the bug: start from an older commit.';
 
@@ -78,6 +78,14 @@ export function buildBisectCommand(
   // gives "../.."), and back down for each test.
   const git = folder === undefined ? 'git' : `git -C ${folder.replace(/[^/]+/g, '..')}`;
   const testCommand = folder === undefined ? repro : `sh -c 'cd "$0" && "$@"' ${quoteForPosixShell(folder)} ${repro}`;
-  // Git trusts the good commit, but that nightly run may have missed the bug, so test that commit first.
-  return `${git} bisect start ${commits.join(' ')} && ${git} checkout -q ${commits[1]} && ${git} bisect run ${testCommand}`;
+  const [bad, good] = commits;
+  return [
+    `${git} bisect start ${bad} ${good}`,
+    // The bad commit must fail here too. That step measures the rate, which sets the runs of each good commit.
+    `${git} checkout -q ${bad}`,
+    `(${repro}; test $? = 1)`,
+    // Git trusts the good commit, but that nightly run may have missed the bug, so test that commit next.
+    `${git} checkout -q ${good}`,
+    `${git} bisect run ${testCommand}`,
+  ].join(' && ');
 }

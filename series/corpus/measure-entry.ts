@@ -7,18 +7,11 @@
 import { pluralize } from '../../reports/wording.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeCertainty, type FailureRate, limitsOf, planTries } from '../repro/certainty.ts';
-import { buildNeighbourSpec, measureFailoverMs } from '../repro/neighbours.ts';
-import { type RerunResult, rerun } from '../repro/rerun.ts';
+import { measureRate } from '../repro/measure-rate.ts';
+import { measureFailoverMs } from '../repro/neighbours.ts';
 import type { Runner } from '../runner.ts';
-import { runsSlowly } from '../slow-trials.ts';
 import { Tally } from '../tally.ts';
 import type { CorpusEntry } from './corpus.ts';
-
-/** Measuring ends after this many failures or runs. */
-const LIMITS = {
-  slow: { failures: 5, runs: 30 },
-  quick: { failures: 10, runs: 300 },
-};
 
 export interface MeasureOptions {
   readonly runner: Runner;
@@ -51,7 +44,7 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
       notes: isDeterministic ? [] : [describeCertainty(given.rate, tries)],
     };
   }
-  const { tally, same, tries } = await measureRate(given, options);
+  const { tally, same, tries } = await measureRate(given, { ...options, onTry: options.onRun });
   const runMs = tries === 0 ? undefined : Math.ceil(tally.effort.wallMs / tries);
   const measured = same > 0 ? { same, tries } : undefined;
   const rate = measured
@@ -66,17 +59,4 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
     describeCertainty(rate, plan.tries),
   ];
   return { entry: { ...given, ...plan, rate, runMs, failoverMs }, measured, notes };
-}
-
-/** Makes the tries that a check of the entry would make. */
-function measureRate(entry: CorpusEntry, { onRun, ...options }: MeasureOptions): Promise<RerunResult> {
-  const { spec } = entry;
-  const { failures, runs } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
-  const triesIfFixed = entry.rate ? planTries(entry, 'high').tries : runs;
-  return rerun(traitsOf(spec).isDeterministic ? (n) => buildNeighbourSpec(spec, n + 1) : spec, runs, {
-    ...options,
-    failure: entry,
-    isEnough: ({ same, tries }) => same >= failures || (same === 0 && tries >= triesIfFixed),
-    onTry: onRun,
-  });
 }

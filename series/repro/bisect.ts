@@ -5,8 +5,11 @@ import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeFailure } from '../describe-failure.ts';
 import { planTries } from './certainty.ts';
+import { completeStoredRate } from './measure-rate.ts';
+import type { ProgressListener } from './progress.ts';
 import { readRecordedFailure, saveFailureRate } from './recorded-failure.ts';
 import { decideRecurrence, type RecurrenceOptions } from './recurrence.ts';
+import { isCodeUnchanged } from './unchanged-code.ts';
 
 export interface BisectVerdict {
   readonly commit: 'good' | 'bad' | 'skip';
@@ -17,11 +20,10 @@ interface BisectOptions extends Pick<RecurrenceOptions, 'runner' | 'signal' | 'a
   /** The file that the trial came from. */
   readonly bundle: string | undefined;
   readonly tries: number | undefined;
+  readonly onProgress: ProgressListener;
 }
 
 const VERDICTS = { recurs: 'bad', gone: 'good', undecided: 'skip' } as const;
-/** One failure makes a commit bad. A few more runs measure the rate, which saves runs on the good commits. */
-const SAMPLE_ON_PROCESSES = 3;
 
 export async function runBisectStep(
   database: ResultsDatabase,
@@ -29,17 +31,21 @@ export async function runBisectStep(
   { bundle, tries, ...options }: BisectOptions,
 ): Promise<BisectVerdict> {
   const failure = readRecordedFailure(database, trial, bundle);
-  const { answer, outcome, why, recorded, decisiveRun } = await decideRecurrence(failure, {
+  const { answer, isClean, outcome, why, recorded, decisiveRun } = await decideRecurrence(failure, {
     ...options,
     ...(tries === undefined ? planTries(failure, 'high') : { tries }),
-    sampleSize: traitsOf(trial).isDeterministic ? 1 : SAMPLE_ON_PROCESSES,
+    isCodeUnchanged: isCodeUnchanged({ trial, changes }),
     database: () => database,
     repeatOf: trial.id,
     keepsRuns: true,
   });
-  if (recorded.same > 0 && !changes.some(({ of }) => of === 'option'))
-    saveFailureRate(database, trial, failure.oracle, recorded);
+  if (answer === 'recurs' && !changes.some(({ of }) => of === 'option')) {
+    if (recorded.same > 0 && !traitsOf(trial).isDeterministic)
+      saveFailureRate(database, trial, failure.oracle, recorded);
+    // One failure makes a commit bad, but the rate sets how many runs each good commit takes.
+    if (tries === undefined) await completeStoredRate(database, trial, failure, options);
+  }
   if (answer === 'recurs' && decisiveRun) return { commit: VERDICTS[answer], why: describeFailure(decisiveRun) };
-  const prefix = answer === 'gone' ? 'not seen; ' : `${outcome}: `;
+  const prefix = isClean ? 'not seen; ' : `${outcome}: `;
   return { commit: VERDICTS[answer], why: outcome === 'violation' ? why : prefix + why };
 }

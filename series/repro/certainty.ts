@@ -15,6 +15,11 @@ export interface FailureRate {
   readonly tries: number;
 }
 
+export function sumRates(rates: readonly FailureRate[]): FailureRate {
+  const sum = (field: keyof FailureRate): number => rates.reduce((total, rate) => total + rate[field], 0);
+  return { same: sum('same'), tries: sum('tries') };
+}
+
 /** The chance that an unfixed bug shows. Somebody waits for `repro`; unattended commands need the high one. */
 const CONFIDENCE = { normal: 0.95, high: 0.99 };
 export type Confidence = keyof typeof CONFIDENCE;

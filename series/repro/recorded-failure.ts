@@ -4,14 +4,13 @@ import { type ReproCount, readReproCounts, saveReproCount } from '../../history/
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { testedCommit } from '../../trial/provenance.ts';
+import { currentCommit, testedCommit } from '../../trial/provenance.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
-import { traitsOf } from '../../world/traits.ts';
 import { type FailureSignature, listSymptoms } from '../equivalent-anomalies.ts';
 import type { EvidenceRule } from '../evidence.ts';
 import { findEquivalentIds, fingerprintOf } from '../nightly/fingerprint.ts';
-import type { FailureRate } from './certainty.ts';
+import { type FailureRate, sumRates } from './certainty.ts';
 import type { TimedScenario } from './neighbours.ts';
 import { findNightlyFailureRate, listOtherFailureIds } from './nightly-output.ts';
 import type { RerunResult } from './rerun.ts';
@@ -55,24 +54,23 @@ function readFailureRate(database: ResultsDatabase, trial: TrialRow): FailureRat
   const counts = readReproCounts(database.directory, trial.id).filter(
     ({ same, commit }) => same > 0 || (commit !== null && commit === recordedCommit && !commit.endsWith('-dirty')),
   );
-  const sum = (field: keyof FailureRate): number => counts.reduce((total, count) => total + count[field], 0);
-  return sum('same') === 0 ? undefined : { same: sum('same'), tries: sum('tries') };
+  const rate = sumRates(counts);
+  return rate.same === 0 ? undefined : rate;
 }
 
-/** Stores how often a trial on processes was reproduced. Null if it is simulated, or if no rerun was conclusive. */
+/** Stores how often repeats on processes, or simulated neighbours, ended as a trial did. Null if none was conclusive. */
 export function saveFailureRate(
   database: ResultsDatabase,
   trial: TrialRow,
   oracle: Oracle | null,
   { tries, same, other, trials }: Omit<RerunResult, 'tally'>,
 ): ReproCount | null {
-  const first = trials.find(({ stored }) => stored !== undefined)?.stored;
-  if (traitsOf(trial).isDeterministic || first === undefined || tries === 0) return null;
+  if (tries === 0) return null;
   // Failures count whatever their faults were. Leaving out only the clean runs that differed would raise the rate.
   const differing = trials.filter(({ outcome, differences }) => outcome === 'pass' && differences !== undefined);
   const count: ReproCount = {
     at: Date.now(),
-    commit: testedCommit(database.getTrial(first.id).provenance),
+    commit: currentCommit(trial.provenance),
     oracle: oracle === null ? null : describeOracle(oracle),
     tries: oracle !== null && same > 0 ? tries + differing.length : tries,
     same,

@@ -6,8 +6,8 @@
  * 3. neighbours of both (other seeds and timing), because any code change shifts the events of a seed.
  *
  * The failure *recurs* if a run shows it. It is *gone* if no run failed in any way, and enough runs were conclusive,
- * which means that they could have failed. Otherwise it is *undecided*. A shrunk trial may be too small ever to be
- * conclusive; runs of the original then take the place of its runs.
+ * which means that they could have failed, and the code has changed. Otherwise it is *undecided*. A shrunk trial may be
+ * too small ever to be conclusive; runs of the original then take the place of its runs.
  */
 
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -21,6 +21,7 @@ import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { countOriginalRuns, countRuns, describeCertainty, limitsOf, type TryPlan } from './certainty.ts';
 import { buildNeighbourSpec, fitSpecToFailover, measureTimeScale } from './neighbours.ts';
+import { type ProgressListener, reportTries } from './progress.ts';
 import type { RecordedFailure } from './recorded-failure.ts';
 import { type RerunOptions, type RerunResult, rerun, storeDecisiveRun } from './rerun.ts';
 
@@ -30,8 +31,10 @@ export type RerunStage =
   | 'a nearby seed'
   | 'a seed near the original trial';
 
-export interface RecurrenceOptions extends Omit<RerunOptions, 'failure'>, TryPlan {
-  readonly onStage?: (stage: RerunStage) => void;
+export interface RecurrenceOptions extends Omit<RerunOptions, 'failure' | 'onTry'>, TryPlan {
+  /** The runs test the very code that failed. */
+  readonly isCodeUnchanged?: boolean;
+  readonly onProgress?: ProgressListener;
 }
 
 export interface Recurrence {
@@ -40,7 +43,9 @@ export interface Recurrence {
   readonly outcome: TrialOutcome;
   /** The anomaly's sentence, or how sure "gone" is, or why the answer is undecided. */
   readonly why: string;
-  /** Unless the failure is gone: the run that shows why, and its stage. */
+  /** Enough runs were clean. Only unchanged code can then leave the answer undecided. */
+  readonly isClean: boolean;
+  /** Unless the runs were clean: the run that shows why, and its stage. */
   readonly decisiveRun: TrialSummary | undefined;
   readonly stage: RerunStage;
   /** The runs of the recorded trial itself. */
@@ -51,6 +56,7 @@ export interface Recurrence {
   readonly tally: Tally;
 }
 
+const UNCHANGED_CODE = 'the commit is still the one that failed';
 export const NO_TIME = 'the budget left too little time';
 
 /** Throws InputError if the original trial no longer suits the system. */
@@ -64,14 +70,16 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
   const finds = unexcused.length > 0 ? unexcused : [...tally.finds.keys()];
   const recurring = finds.findLast((run) => isSameFailure(run, failure));
   const failed = recurring ?? finds[0] ?? tally.brokenOrUnknown.find(({ outcome }) => outcome === tally.outcome);
-  const isGone = isEnough && failed === undefined && !tally.interrupted;
-  const run = isGone ? undefined : (failed ?? runs.findLast((one) => whyInconclusive(one, failure) !== null));
+  const isClean = isEnough && failed === undefined && !tally.interrupted;
+  const run = isClean ? undefined : (failed ?? runs.findLast((one) => whyInconclusive(one, failure) !== null));
   const [stage = 'the recorded trial'] = [...stages].find(([, { trials }]) => run && trials.includes(run)) ?? [];
   const decisiveRun = await storeDecisiveRun(run, runs, options);
-  const details = { decisiveRun, stage, recorded, tally, cleanTries: finds.length > 0 ? 0 : cleanTries };
+  const details = { isClean, decisiveRun, stage, recorded, tally, cleanTries: finds.length > 0 ? 0 : cleanTries };
 
   if (recurring) return { ...details, answer: 'recurs', outcome: 'violation', why: recurring.summary };
-  if (isGone) {
+  if (isClean && options.isCodeUnchanged)
+    return { ...details, answer: 'undecided', outcome: 'unknown', why: UNCHANGED_CODE };
+  if (isClean) {
     const certainty = describeCertainty(failure.rate, cleanTries + (options.cleanBefore ?? 0));
     const why = [certainty, failure.spec.original && 'the original trial no longer fails either'];
     return { ...details, answer: 'gone', outcome: 'pass', why: why.filter(Boolean).join('; ') };
@@ -94,7 +102,8 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
     isDeterministic ? trial : fitSpecToFailover({ ...failure, spec: trial });
 
   const repeats = isDeterministic ? (options.sampleSize ?? 1) : planned.repeats;
-  const recorded = await rerun(scaleOnProcesses(spec), repeats, { ...options, failure });
+  const onTry = reportTries('the recorded trial', repeats, options.onProgress);
+  const recorded = await rerun(scaleOnProcesses(spec), repeats, { ...options, failure, onTry });
   const stages = new Map<RerunStage, RerunResult>([['the recorded trial', recorded]]);
   let isOutOfTime = recorded.tally.missing > 0 && performance.now() >= deadline;
 
@@ -113,13 +122,12 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
     more: Partial<RerunOptions>,
   ) => {
     if (needed <= 0 || isOver()) return 0;
-    options.onStage?.(stage);
     const result = await rerun(specs, needed, {
       ...options,
       failure,
       sampleSize: 1,
       budgetMs: null,
-      onTry: undefined,
+      onTry: reportTries(stage, needed, options.onProgress),
       ...more,
     });
     stages.set(stage, result);

@@ -4,12 +4,14 @@
  */
 
 import { worstOf } from '../../history/outcome.ts';
+import { readReproCounts } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { qualifiedFaultName } from '../../nemesis/scheduling/schedule.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { digestAnswers, isSameTrial } from '../confirm/same-trial.ts';
@@ -23,6 +25,7 @@ import {
   readRecordedSoftware,
   readRerunEnvironment,
 } from './differences.ts';
+import { completeStoredRate } from './measure-rate.ts';
 import {
   adjustOutcomeForMismatch,
   findMismatch,
@@ -31,10 +34,13 @@ import {
   mayHaveChanged,
   type TrialToReproduce,
 } from './mismatch.ts';
+import { type ProgressListener, reportTries } from './progress.ts';
 import type { RecordedFailure } from './recorded-failure.ts';
 import { decideRecurrence, type Recurrence } from './recurrence.ts';
 import { type RerunResult, rerun } from './rerun.ts';
 import { buildRerunSpec } from './rerun-spec.ts';
+
+const MEASURING_BUDGET_MS = 30_000;
 
 interface ReproduceOptions {
   readonly failure: RecordedFailure | null;
@@ -47,7 +53,8 @@ interface ReproduceOptions {
   readonly threads?: number;
   /** Kinds of faults to leave out, one at a time, or "each". */
   readonly without?: readonly string[];
-  onProgress(text: string): void;
+  readonly isCodeUnchanged: boolean;
+  readonly onProgress: ProgressListener;
   onWarning(text: string): void;
 }
 
@@ -61,6 +68,8 @@ export interface Reproduction extends Pick<MismatchContext, 'sameTrace' | 'decis
   readonly outcome: TrialOutcome;
   readonly failures: readonly TrialSummary[];
   readonly isCutShort: boolean;
+  /** How many nearby seeds failed, if this command measured that. */
+  readonly nearbyRate: FailureRate | null;
   /** The trace differs, but no operation does, as after adding a print. */
   readonly isSameHistory: boolean;
   /** Why a simulated rerun does not match its record, although it should. */
@@ -111,6 +120,7 @@ export async function reproduceTrial(
     decisiveRun,
     failures,
     isCutShort,
+    nearbyRate: recorded.same > 0 && mismatch === null ? await measureNearbyRate(database, record, options) : null,
     mismatch,
     outcome: adjustOutcomeForMismatch(mismatch, worstOutcome, spec),
     isSameHistory:
@@ -121,8 +131,24 @@ export async function reproduceTrial(
   };
 }
 
+/**
+ * An exact repeat says nothing about the rate, so the first `repro` of simulated servers also runs nearby seeds. For
+ * other simulated trials, a rate would save none of the tries that confirm a fix.
+ */
+async function measureNearbyRate(
+  database: ResultsDatabase,
+  { trial, changes }: TrialToReproduce,
+  { failure, runner, signal, tries, threads, onProgress }: ReproduceOptions,
+): Promise<FailureRate | null> {
+  if (failure === null || failure.rate !== undefined || !trialTraits(failure.spec).simulatesServers) return null;
+  if (tries !== undefined || signal.aborted || changes.some(({ of }) => of === 'option')) return null;
+  if (readReproCounts(database.directory, trial.id).length > 0) return null;
+  const options = { runner, signal, onProgress, atOnce: threads, budgetMs: MEASURING_BUDGET_MS };
+  return completeStoredRate(database, trial, failure, options);
+}
+
 async function runReruns(database: ResultsDatabase, repeatOf: string, spec: CompleteSpec, options: ReproduceOptions) {
-  const { failure, runner, signal, tries, onProgress } = options;
+  const { failure, runner, signal, tries, isCodeUnchanged, onProgress } = options;
   const kindsToOmit = resolveKindsToOmit(spec, options);
   const { isDeterministic } = traitsOf(spec);
   const plan = tries === undefined || isDeterministic ? planTries(failure ?? { spec }, 'normal') : { tries };
@@ -139,18 +165,10 @@ async function runReruns(database: ResultsDatabase, repeatOf: string, spec: Comp
     parent: options.tally,
     atOnce: options.threads,
   };
-  const reportTries = (label: string) => {
-    let runs = 0;
-    onProgress(`running the trial again${label}`);
-    return ({ same }: FailureRate): void => {
-      const result = same === 0 ? '' : `, ${same} the same as before`;
-      onProgress(`finished run ${++runs} of ${Math.max(runs, repeats)}${label}${result}`);
-    };
-  };
-  const onTry = reportTries('');
-  const onStage = (stage: string): void => onProgress(`not seen yet: trying ${stage}`);
-  const recurrence = failure && (await decideRecurrence(failure, { ...common, ...plan, onTry, onStage }));
-  const recorded = recurrence?.recorded ?? (await rerun(spec, repeats, { ...common, onTry }));
+  const recurrence = failure && (await decideRecurrence(failure, { ...common, ...plan, isCodeUnchanged, onProgress }));
+  const recorded =
+    recurrence?.recorded ??
+    (await rerun(spec, repeats, { ...common, onTry: reportTries('the recorded trial', repeats, onProgress) }));
 
   const variants = new Map<string, RerunResult>();
   for (const kind of kindsToOmit)
@@ -160,7 +178,7 @@ async function runReruns(database: ResultsDatabase, repeatOf: string, spec: Comp
         await rerun(omitFaults(spec, kind), repeats, {
           ...common,
           purpose: 'variant',
-          onTry: reportTries(` without ${kind}`),
+          onTry: reportTries(`without ${kind}`, repeats, onProgress),
         }),
       );
   if (variants.size > 0 && recurrence?.answer === 'recurs' && recorded.same === 0)

@@ -1,7 +1,7 @@
-/** What git knows about the project during `git bisect`. Outside a repository, every answer is empty. */
+/** What git knows about the project during `git bisect` and other reruns. Outside a repository, every answer is empty. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { isInside } from '../../runtime/slashes.ts';
 import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
@@ -18,7 +18,7 @@ const RELATIVE_PATH = /[\w.-]+(?:\/[\w.-]+)+/g;
 
 /** Returns what git printed, or '' if it failed. */
 function runGit(...args: string[]): string {
-  const { status, stdout } = spawnSync('git', args, { cwd: projectRoot(), encoding: 'utf8' });
+  const { status, stdout } = spawnSync('git', args, { cwd: projectRoot(), encoding: 'utf8', maxBuffer: Infinity });
   return status === 0 ? stdout.trimEnd() : '';
 }
 
@@ -55,16 +55,38 @@ export function findLaterBuildCommand(configPath?: string): string | undefined {
 export function findStaleProgram(files: readonly UserFileRecord[]): string | undefined {
   const head = findGitFile('HEAD');
   if (head === null) return undefined;
+  const checkedOutAtMs = statSync(head).mtimeMs;
+  return listNamedFiles(files).find((file) => statSync(file).mtimeMs < checkedOutAtMs && isBuildOutput(file));
+}
+
+/** Whether a file in git was written after that time, or is missing. */
+export function hasTrackedEditSince(timeMs: number): boolean {
+  const names = runGit('ls-files', '-z', '--recurse-submodules', ':/').split('\0').filter(Boolean);
+  return names.some((name) => isEditedSince(path.resolve(projectRoot(), name), timeMs));
+}
+
+/** Whether the files name a script that is not in git yet, and was written after that time. */
+export function hasUntrackedEditSince(timeMs: number, files: readonly UserFileRecord[]): boolean {
+  return listNamedFiles(files)
+    .filter((file) => SCRIPT.test(file) && isEditedSince(file, timeMs))
+    .some((file) => runGit('ls-files', '--others', '--exclude-standard', '--', file) !== '');
+}
+
+const isEditedSince = (file: string, timeMs: number): boolean =>
+  (lstatSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Infinity) > timeMs;
+
+/** Whether the file is, or starts, a program that was built in the repository. */
+export const isBuiltProgram = (file: UserFileRecord): boolean => listNamedFiles([file]).some(isBuildOutput);
+
+/** The files and all that they name, directly or not, within the repository. */
+function listNamedFiles(files: readonly UserFileRecord[]): string[] {
   const repository = path.resolve(projectRoot(), runGit('rev-parse', '--show-cdup'));
   const isInRepository = (file: string) => isInside(repository, file) && !INSTALLED.test(file) && isFile(file);
   const entryFiles = files.flatMap((file) => (file.role === 'node' ? splitCommand(file.path) : file.path));
   const reachable = new Set(entryFiles.filter(isFile));
   // Iterating over a Set also visits elements added during the loop.
   for (const file of reachable) for (const next of listNamedPaths(file).filter(isInRepository)) reachable.add(next);
-  const checkedOutAtMs = statSync(head).mtimeMs;
-  return [...reachable].find(
-    (file) => isInRepository(file) && statSync(file).mtimeMs < checkedOutAtMs && isBuildOutput(file),
-  );
+  return [...reachable].filter(isInRepository);
 }
 
 /** The paths in a script or a YAML file, resolved from its folder. */

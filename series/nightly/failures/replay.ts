@@ -3,7 +3,7 @@
  * gone.
  *
  * A failure may recur only sometimes, so it takes several clean runs (in the simulator: nearby seeds), more for a rarer
- * one. They add up over nightly runs, but count only on another commit than the one that failed. Only a violation
+ * one. They add up over nightly runs, but count only if the code has changed since it failed. Only a violation
  * changes the nightly run's outcome: an inconclusive replay leaves the failure open, and says why.
  */
 
@@ -11,11 +11,10 @@ import { reasonFor } from '../../../history/reasons/reason.ts';
 import type { NightlyItem, Replay } from '../../../history/store/nightly-run.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
-import type { TrialRow } from '../../../history/store/stored-trial.ts';
-import { type FailureHistory, isSameCommit, rankExamples } from '../../../reports/nightly/failure-history.ts';
-import { pluralize, truncate } from '../../../reports/wording.ts';
+import { type FailureHistory, isCommit, rankExamples } from '../../../reports/nightly/failure-history.ts';
+import { truncate } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
-import { loadTrial } from '../../../trial/project/recorded.ts';
+import { type LoadedTrial, loadTrial } from '../../../trial/project/recorded.ts';
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { describeOracle } from '../../../trial/verdict/oracle.ts';
@@ -25,6 +24,7 @@ import { countCellFailures } from '../../repro/nightly-output.ts';
 import { readRecordedFailure } from '../../repro/recorded-failure.ts';
 import { decideRecurrence, NO_TIME } from '../../repro/recurrence.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
+import { isCodeUnchanged } from '../../repro/unchanged-code.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
 import { exportTrialResult } from '../trial-result.ts';
 import type { FailureMemory } from './memory.ts';
@@ -40,9 +40,8 @@ export interface FailureReplayResult extends Omit<Replay, 'failure'> {
   readonly violation?: { readonly result: ItemResult; readonly finder: NightlyItem; readonly isSame: boolean };
 }
 
-interface FailureExample {
+interface FailureExample extends LoadedTrial {
   readonly finder: NightlyItem;
-  readonly trial: TrialRow;
   readonly spec: CompleteSpec;
 }
 
@@ -79,9 +78,9 @@ async function findExample(
   let problem = 'its trial is not in the results folder';
   for (const finder of sightings.toReversed().flatMap(({ items }) => rankExamples(items))) {
     if (finder.trial === null || !stored.has(finder.trial)) continue;
-    const { trial } = await loadTrial(database, database.getTrial(finder.trial), { config, definitions });
+    const { trial, changes } = await loadTrial(database, database.getTrial(finder.trial), { config, definitions });
     const spec = buildRerunSpec(database, trial);
-    if (context.isStillTested(finder, spec)) return { finder, trial, spec };
+    if (context.isStillTested(finder, spec)) return { finder, trial, changes, spec };
     problem = 'the configuration no longer has its options, workload, consistency model or faults';
   }
   return problem;
@@ -89,7 +88,7 @@ async function findExample(
 
 async function replayExample(
   history: FailureHistory,
-  { finder, trial, spec }: FailureExample,
+  { finder, trial, changes, spec }: FailureExample,
   context: ReplayContext,
 ): Promise<FailureReplayResult> {
   const { store: database, runner, commit, budgetMs } = context;
@@ -100,7 +99,8 @@ async function replayExample(
   const isOriginalTested = context.isStillTested(finder, buildOriginalSpec(spec) ?? spec);
   const failure = { ...recordedFailure, rate, spec: isOriginalTested ? spec : { ...spec, original: undefined } };
   const plan = { ...planTries(failure, 'high'), cleanBefore: history.cleanRuns.changed };
-  const { answer, why, decisiveRun, recorded, cleanTries } = await decideRecurrence(failure, {
+  const isUnchanged = isCodeUnchanged({ trial, changes }, { failed: history.last.run.commit, current: commit });
+  const { answer, isClean, why, decisiveRun, recorded, cleanTries } = await decideRecurrence(failure, {
     ...plan,
     runner,
     budgetMs,
@@ -109,7 +109,8 @@ async function replayExample(
     isExcused: context.known?.createExcuseTest(spec.system),
     atOnce: CONCURRENCY_MAX,
     signal: abortAfter(context.limitMs, context.signal),
-    onTry: ({ tries }) => context.onProgress(pluralize(tries, 'run')),
+    isCodeUnchanged: isUnchanged,
+    onProgress: (text) => context.onProgress(text),
   });
 
   if (decisiveRun?.outcome === 'violation' && decisiveRun.stored !== undefined) {
@@ -129,9 +130,9 @@ async function replayExample(
   if (decisiveRun?.stored !== undefined) discardTrials(database, [decisiveRun.stored.id]);
 
   const cause = truncate(why, CAUSE_CHARS_MAX);
-  if (answer !== 'gone' && cleanTries === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);
-  if (isSameCommit(history.last.run.commit, commit))
-    return buildOpenResult('its replay passed, but the commit is still the one that failed', cleanTries);
+  if (!isClean && cleanTries === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);
+  // Later nightly runs would take the runs of uncommitted code for those of a fix.
+  if (isUnchanged) return buildOpenResult(`its replay passed, but ${cause}`, isCommit(commit) ? cleanTries : 0);
   if (answer === 'gone') return { isGone: true, cleanRuns: cleanTries, sentence: `its replay passed; ${why}` };
   const passed = Math.min(plan.cleanBefore + cleanTries, plan.tries - 1);
   return buildOpenResult(

@@ -240,7 +240,7 @@ describe('an earlier failure', () => {
       buildNightlyRun(8, [{ ...excused, id: stale.id }], { commit: 'cc' }),
     ];
     const command = buildBisectCommand(tonight, groupFailures(tonight, earlier)[0]!);
-    expect(command).toContain('git -C ../.. bisect start dd bb && git -C ../.. checkout -q bb');
+    expect(command).toContain('git -C ../.. bisect start dd bb && git -C ../.. checkout -q dd && (npx ordeal repro');
     expect(command).toContain('a/b npx ordeal repro ordeal-nightly/b.zip --bisect');
   });
 });

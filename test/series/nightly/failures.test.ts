@@ -156,7 +156,7 @@ describe('the commits of a failure', () => {
         buildNightlyRun(4, [failed], { commit: 'cc' }),
       ),
     ).toBe(
-      'git bisect start cc aa && git checkout -q aa && git bisect run npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect',
+      'git bisect start cc aa && git checkout -q cc && (npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect; test $? = 1) && git checkout -q aa && git bisect run npx ordeal repro ordeal-nightly/bundles/a.ordeal --bisect',
     );
   });
 

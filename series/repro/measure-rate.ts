@@ -1,0 +1,66 @@
+/**
+ * Measures how often a failure shows while its bug is present. The rate sets how many clean tries it later takes to
+ * call the failure gone. The runs are those that such tries would make: repeats on processes, neighbours in the simulator.
+ */
+
+import { readReproCounts } from '../../history/store/repro-counts.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { pluralize } from '../../reports/wording.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { runsSlowly } from '../slow-trials.ts';
+import { type FailureRate, limitsOf, planTries, sumRates } from './certainty.ts';
+import { buildNeighbourSpec } from './neighbours.ts';
+import type { ProgressListener } from './progress.ts';
+import { type RecordedFailure, saveFailureRate } from './recorded-failure.ts';
+import { type RerunOptions, type RerunResult, rerun } from './rerun.ts';
+
+/** Measuring ends after this many failures or runs. */
+const LIMITS = {
+  slow: { failures: 5, runs: 30 },
+  quick: { failures: 10, runs: 300 },
+};
+const STAGE = 'measuring the failure rate';
+const NO_RUNS: FailureRate = { same: 0, tries: 0 };
+
+type RateOptions = Pick<RerunOptions, 'runner' | 'signal' | 'budgetMs' | 'atOnce' | 'onTry'>;
+
+const sampleLimitsOf = ({ spec }: RecordedFailure) => (runsSlowly(spec) ? LIMITS.slow : LIMITS.quick);
+
+/** Goes on after the runs `before`, which the result leaves out. */
+export function measureRate(failure: RecordedFailure, options: RateOptions, before = NO_RUNS): Promise<RerunResult> {
+  const { spec } = failure;
+  const { failures, runs } = sampleLimitsOf(failure);
+  const triesIfFixed = failure.rate ? planTries(failure, 'high').tries : runs;
+  const firstNeighbour = 1 + before.tries * limitsOf(spec).runsPerTry;
+  const specs = traitsOf(spec).isDeterministic ? (n: number) => buildNeighbourSpec(spec, firstNeighbour + n) : spec;
+  return rerun(specs, runs - before.tries, {
+    ...options,
+    failure,
+    isEnough: ({ same, tries }) => before.same + same >= failures || (same === 0 && tries >= triesIfFixed),
+  });
+}
+
+/** For a failure that has just recurred: adds to its trial's stored counts until they suffice. Returns their sum. */
+export async function completeStoredRate(
+  database: ResultsDatabase,
+  trial: TrialRow,
+  failure: RecordedFailure,
+  { onProgress, ...options }: RateOptions & { readonly onProgress: ProgressListener },
+): Promise<FailureRate> {
+  const { failures, runs } = sampleLimitsOf(failure);
+  const counts = readReproCounts(database.directory, trial.id);
+  // On processes, `repro` also stores the clean runs of fixed code.
+  const before = sumRates(counts.filter(({ same }) => same > 0 || traitsOf(trial).isDeterministic));
+  if (before.same >= failures || before.tries >= runs) return before;
+  const onTry = (added: FailureRate): void => {
+    const { same, tries } = sumRates([before, added]);
+    onProgress(
+      `${STAGE}: ${pluralize(same, 'failure')} of the ${failures} needed, after ${tries} of at most ${runs} runs`,
+      STAGE,
+    );
+  };
+  onTry(NO_RUNS);
+  const measured = await measureRate(failure, { ...options, onTry }, before);
+  return sumRates([before, saveFailureRate(database, trial, failure.oracle, measured) ?? NO_RUNS]);
+}
