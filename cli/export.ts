@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { Command } from 'commander';
 import { buildExportedJudging } from '../checker/files/exported-judging.ts';
 import type { Judging } from '../checker/verdict.ts';
-import { writeBundle } from '../history/bundle/bundle.ts';
+import { openBundle, writeBundle } from '../history/bundle/bundle.ts';
 import { writeJepsenEdn } from '../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../history/formats/writers/ndjson.ts';
 import { hasReason } from '../history/reasons/reason.ts';
@@ -18,6 +18,7 @@ import { parseStoredVerdict } from '../trial/stored.ts';
 import { readStoredJudging } from '../trial/verdict/stored-judging.ts';
 import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { print, printProblem, printStderr } from './output/print.ts';
+import { findBundle } from './trial-argument.ts';
 
 const WRITERS = new Map([
   ['ndjson', writeNdjson],
@@ -28,7 +29,7 @@ const FORMATS = [...WRITERS.keys(), 'spec'];
 export function createExportCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('export')
     .description("print a trial's history as NDJSON (one operation per line) or as Jepsen's EDN, for Knossos and Elle")
-    .argument('<trial>', 'name of a trial, a unique part of it, or "latest"')
+    .argument('<trial>', 'name of a trial, a unique part of it, "latest", or a bundle')
     .option(
       '--format <name>',
       'ndjson or edn; or spec, which prints its settings, faults and script for `run --spec`',
@@ -40,9 +41,12 @@ export function createExportCommand(setExitCode: (exitCode: number) => void): Co
       setExitCode(0);
       const write = WRITERS.get(flags.format);
       if (!FORMATS.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, FORMATS));
-      const database = openResultsDatabase(flags.store, 'read');
+      const bundle = findBundle(reference);
+      if (bundle !== null && flags.bundle !== undefined)
+        throw new InputError(`--bundle: ${bundle} is a file already; copy it`);
+      const database = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
       try {
-        const trial = database.getTrial(reference);
+        const trial = database.getTrial(bundle === null ? reference : (database.listTrials()[0]?.id ?? ''));
         const change = describeHistoryChange(database, trial);
         if (change !== null) printProblem(change);
         if (flags.bundle !== undefined) {

@@ -1,19 +1,18 @@
 /** `ordeal logs`: print what the nodes logged, with the faults and operations, in order of time. */
 
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { isBundle, openBundle } from '../history/bundle/bundle.ts';
+import { openBundle } from '../history/bundle/bundle.ts';
 import { IO_EVENT_KINDS } from '../history/io-events.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
-import { formatMissingBundleHint, listViolationBundles } from '../series/repro/nightly-output.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { DEFAULT_ENTRY_KINDS, type LogQuery, readTrialLog, type TrialLog } from '../trial/log/read.ts';
 import { parseDurationFlag, parseListFlag } from '../trial/spec/flag-values.ts';
 import { DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
 import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { printProblem } from './output/print.ts';
+import { findBundle } from './trial-argument.ts';
 
 interface LogsFlags {
   readonly store: string;
@@ -99,20 +98,6 @@ function buildLogQuery(flags: LogsFlags): LogQuery {
   // The output rounds times to microseconds, so widen the range by half of one.
   const range = { fromNs: from - 500, toNs: to + 500 };
   return { nodes: on, keys: key, ...range, kinds, text, showsStacks: stacks, isReadable, isKeyStory, asJson: json };
-}
-
-/**
- * Returns the bundle file that the argument refers to, or null for the name of a trial, which has no dot or slash. The
- * folder of a nightly run refers to the bundle of its only violation.
- */
-function findBundle(reference: string): string | null {
-  const nightlyBundles = listViolationBundles(reference) ?? [];
-  if (nightlyBundles.length > 1)
-    throw new InputError(`this nightly run has several violations; give one of ${nightlyBundles.join(', ')}`);
-  const [file = reference] = nightlyBundles;
-  if (!isBundle(file) && !/[./]/.test(file)) return null;
-  if (!existsSync(file)) throw new InputError(`${file}: there is no such file${formatMissingBundleHint(file)}`);
-  return file;
 }
 
 /** In nanoseconds. A bare number means seconds, so that a time can be copied from the output. */

@@ -2,7 +2,7 @@
 
 import { Command, InvalidArgumentError } from 'commander';
 import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
-import { DEFAULT_OUT } from '../reports/nightly/commit-range.ts';
+import { DEFAULT_OUT } from '../reports/nightly/default-out.ts';
 import { DEFAULT_LOOKBACK_RUNS } from '../reports/nightly/failure-history.ts';
 import { nightlyExitCodeOf } from '../reports/nightly/outcome.ts';
 import { copyShardFiles, importViolations, mergeShards, readShards } from '../series/nightly/merge.ts';

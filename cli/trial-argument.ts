@@ -5,10 +5,12 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { readBundle, verifyBundle } from '../history/bundle/bundle.ts';
+import { isBundle, readBundle, verifyBundle } from '../history/bundle/bundle.ts';
 import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
+import { formatMissingBundleHint, listViolationBundles } from '../series/repro/nightly-output.ts';
 import type { ResolvedInput } from '../series/repro/resolve-input.ts';
+import { InputError } from '../trial/input-error.ts';
 import { requireValidVerdict } from '../trial/stored.ts';
 
 type TrialInput = Exclude<ResolvedInput, { kind: 'history' }>;
@@ -29,4 +31,18 @@ export function findOrImportTrial(
   return database.getTrial(
     input.kind === 'bundle' ? readBundle(input.file, database, requireValidVerdict) : input.reference,
   );
+}
+
+/**
+ * Returns the bundle file that the argument refers to, or null for the name of a trial, which has no dot or slash. The
+ * folder of a nightly run refers to the bundle of its only violation.
+ */
+export function findBundle(reference: string): string | null {
+  const nightlyBundles = listViolationBundles(reference) ?? [];
+  if (nightlyBundles.length > 1)
+    throw new InputError(`this nightly run has several violations; give one of ${nightlyBundles.join(', ')}`);
+  const [file = reference] = nightlyBundles;
+  if (!isBundle(file) && !/[./]/.test(file)) return null;
+  if (!existsSync(file)) throw new InputError(`${file}: there is no such file${formatMissingBundleHint(file)}`);
+  return file;
 }

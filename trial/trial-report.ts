@@ -85,6 +85,7 @@ export function loadTrialData(database: ResultsDatabase, id: string, bundle: str
   const summary = loadTrialHistory(database, trial);
   const moments = listTimesOfInterest(summary.verdict, summary.faults, summary.trial.durationNs);
   const { messages, total } = database.readMessagesNear(id, moments, MESSAGES_MAX);
+  const trialArgs = bundle === null ? [id, ...storeFlag(database)] : [bundle];
   const record: TrialData = {
     ...summary,
     messages,
@@ -92,10 +93,12 @@ export function loadTrialData(database: ResultsDatabase, id: string, bundle: str
     io: database.readIoRecord(id),
     ...(bundle === null && suggestRemedy(summary.verdict, summary.trial.spec, [id, ...storeFlag(database)])),
     logs: database.readLogLines(id),
-    logCommand: ordealCommand('logs', ...(bundle === null ? [id, ...storeFlag(database)] : [bundle])),
+    logCommand: ordealCommand('logs', ...trialArgs),
+    exportCommand: `${ordealCommand('export', ...trialArgs)} > history.ndjson`,
     repeat: buildReproCommands(database, id, bundle),
-    repeatIn: `the folder that contains ${bundle === null ? filesNeeded(database, trial) : 'reports/ and bundles/'}`,
-    ...(bundle === null ? {} : { repeatNote: WITHOUT_NPX_HINT }),
+    repeatIn: bundle === null ? `the folder that contains ${filesNeeded(database, trial)}` : 'the tested project',
+    // A built-in system needs no project.
+    ...(bundle !== null && trial.provenance.files === undefined && { repeatNote: WITHOUT_NPX_HINT }),
   };
   const related =
     trial.outcome === 'violation'
@@ -189,7 +192,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
         ? PROCESSES_REPRO[trial.outcome === 'violation' ? 'violation' : 'other']
         : [rate, ...(earlier === undefined ? [] : [earlier])].map(describeReproRateAt).join('; before that, '),
   };
-  // A bundle needs no check command, because repro judges it again. There is also no database to export from.
+  // A bundle needs no check command, because repro judges it again.
   const check = bundle === null ? buildCheckCommands(trial, storeArgs) : [];
   if (bundle === null && Object(trial.spec).script !== undefined) return [repro, buildEditCommand(trialArgs), ...check];
   if (trial.outcome !== 'violation' || trial.provenance.shrunkFrom !== undefined) return [repro, ...check];

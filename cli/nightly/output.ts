@@ -7,7 +7,7 @@
 import { appendFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { formatAnnotations } from '../../reports/nightly/annotations.ts';
-import { DEFAULT_OUT } from '../../reports/nightly/commit-range.ts';
+import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf, nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
 import type { NightlyPage } from '../../reports/nightly/page-data.ts';
 import { describeNightlyRun } from '../../reports/nightly/sentence.ts';

@@ -86,6 +86,7 @@ async function reproduceInSimulator(context: Context): Promise<SearchResult> {
   if (whyUnavailable !== null) throw new InputError(`--world simulator: ${whyUnavailable}`);
   const tally = new Tally();
   const line = createTimedStatusLine(process.stderr, flags);
+  line.show(() => 'searching the simulator');
   const { found, trials, problem } = await searchInSimulator(trial, oracle, {
     ...context,
     tally,
@@ -109,6 +110,7 @@ async function reproduceOnProcesses({
   signal,
 }: Context): Promise<SearchResult> {
   const line = createTimedStatusLine(process.stderr, flags);
+  line.show(() => 'running the trial on processes');
   const sampleSize = flags.tries ?? PROCESS_TRIES;
   const { tries, same, trials } = await rerun(convertSpecToProcesses(database, trial), sampleSize, {
     runner,

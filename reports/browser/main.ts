@@ -3,6 +3,7 @@
  * verdict and its proof are static HTML and need no script.
  */
 
+import { locateBundles } from './bundle-paths.ts';
 import { mountCharts } from './charts.ts';
 import { createControls } from './controls.ts';
 import { wireCopyButtons } from './copy.ts';
@@ -21,6 +22,7 @@ import { View } from './timeline/view.ts';
 
 document.documentElement.classList.add('js');
 wireCopyButtons();
+locateBundles('..');
 // The report of a trial without operations has no timeline.
 if (document.getElementById('timeline-root') !== null)
   start().catch((error: unknown) => {

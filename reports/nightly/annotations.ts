@@ -3,9 +3,10 @@
  * checks) that failed in the same way share a fingerprint, and get one annotation.
  */
 
+import { DEFAULT_OUT } from './default-out.ts';
 import { describeExpected } from './expected.ts';
 import { describeFailure } from './failure-text.ts';
-import { effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
+import { buildItemReproCommand, effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
 import { describeRecurrence } from './trends.ts';
@@ -29,7 +30,7 @@ export function formatAnnotations(page: NightlyPage): string[] {
     const { example, name, headline } = describeFailure(failure);
     const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(example));
     const othersNote = items.length === 1 ? '' : ` (and ${items.length - 1} more like it)`;
-    const { again: reproCommand } = example;
+    const reproCommand = buildItemReproCommand(DEFAULT_OUT, example);
     const reproLine = reproCommand === null ? '' : `\nAgain: ${reproCommand}`;
     const note = expected === null ? '' : `; ${describeExpected(expected)}`;
     const text = `${example.id}: ${headline}${othersNote}\n${describeRecurrence(recurrence)}${note}${reproLine}`;

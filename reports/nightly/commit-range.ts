@@ -5,11 +5,9 @@
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
+import { DEFAULT_OUT } from './default-out.ts';
 import { type FailureHistory, hasRerunCheck, isCommit, isSameCommit, rankExamples } from './failure-history.ts';
 import { buildItemReproCommand } from './outcome.ts';
-
-/** The default of `--out`. */
-export const DEFAULT_OUT = 'ordeal-nightly';
 
 interface TestedCommit {
   readonly commit: string;

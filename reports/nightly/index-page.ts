@@ -8,6 +8,8 @@ import { html } from '../escape.ts';
 import { renderCopyableCommand } from '../parts.ts';
 import { renderStaticPage } from '../static-page.ts';
 import type { NightlyLinks } from './banner.ts';
+import { DEFAULT_OUT } from './default-out.ts';
+import { buildItemReproCommand } from './outcome.ts';
 import { renderNightlyBody } from './page-body.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
@@ -16,10 +18,10 @@ const RELATIVE_LINKS: NightlyLinks = {
   report: ({ report }) => report && encodeURI(report),
   file: encodeURI,
   // The command names a bundle (the exported failing trial) by a relative path, which index-script.js makes absolute.
-  renderRepro: ({ again: reproCommand, bundle, id }) =>
-    reproCommand === null
-      ? null
-      : html`<span data-bundle="${bundle ?? ''}">${renderCopyableCommand(reproCommand, `repeat ${id}`)}</span>`,
+  renderRepro(item) {
+    const command = buildItemReproCommand(DEFAULT_OUT, item);
+    return command === null ? null : renderCopyableCommand(command, `repeat ${item.id}`);
+  },
   runUrl: () => null,
 };
 

@@ -6,6 +6,8 @@
 
 import type { NightlyItem, NightlyItemKind, NightlyRun } from '../../history/store/nightly-run.ts';
 import { escapeText } from '../escape.ts';
+import { DEFAULT_OUT } from './default-out.ts';
+import { buildItemReproCommand } from './outcome.ts';
 import { describeNightlyRun } from './sentence.ts';
 import { describeTestedSystems } from './systems.ts';
 
@@ -17,7 +19,7 @@ const SUITE_NAMES: { readonly [kind in NightlyItemKind]: string } = {
   hunt: 'hunt',
 };
 
-export function renderJUnit(run: NightlyRun): string {
+export function renderJUnit(run: NightlyRun, out = DEFAULT_OUT): string {
   const suites = (Object.keys(SUITE_NAMES) as NightlyItemKind[])
     .map((kind) => ({ kind, items: run.items.filter((item) => item.kind === kind) }))
     .filter(({ items }) => items.length > 0);
@@ -26,13 +28,13 @@ export function renderJUnit(run: NightlyRun): string {
   const lines = [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites${renderAttributes({ name, ...countResults(run.items) })}>`,
-    ...suites.flatMap(({ kind, items }) => renderSuite(run, kind, items)),
+    ...suites.flatMap(({ kind, items }) => renderSuite(run, kind, items, out)),
     '</testsuites>',
   ];
   return `${lines.join('\n')}\n`;
 }
 
-function renderSuite(run: NightlyRun, kind: NightlyItemKind, items: readonly NightlyItem[]): string[] {
+function renderSuite(run: NightlyRun, kind: NightlyItemKind, items: readonly NightlyItem[], out: string): string[] {
   const skipped = String(items.filter(({ isExpected }) => isExpected).length);
   const timestamp = new Date(run.startedAt).toISOString().slice(0, 19);
   return [
@@ -46,12 +48,12 @@ function renderSuite(run: NightlyRun, kind: NightlyItemKind, items: readonly Nig
       sentence: describeNightlyRun(run),
     }).map(([name, value]) => `<property${renderAttributes({ name, value })}/>`),
     '</properties>',
-    ...items.flatMap((item) => renderTestCase(item)),
+    ...items.flatMap((item) => renderTestCase(item, out)),
     '</testsuite>',
   ];
 }
 
-function renderTestCase(item: NightlyItem): string[] {
+function renderTestCase(item: NightlyItem, out: string): string[] {
   const shard = item.shard === null ? '' : ` (shard ${item.shard})`;
   const openTag = `<testcase${renderAttributes({
     name: `${item.id}${shard}`,
@@ -64,7 +66,7 @@ function renderTestCase(item: NightlyItem): string[] {
     return [`${openTag}>`, `<skipped>${escapeText(`expected violation: ${item.sentence}`)}</skipped>`, '</testcase>'];
   if (element === null) return [`${openTag}/>`];
   const type = item.outcome ?? 'not-run';
-  const { again: reproCommand } = item;
+  const reproCommand = buildItemReproCommand(out, item);
   const body = [
     item.sentence,
     ...(reproCommand === null ? [] : [`again: ${reproCommand}`]),

@@ -8,6 +8,8 @@ import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../../history/outcome.ts'
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { ordealCommand, WITHOUT_NPX_HINT } from '../../runtime/shell-quoting.ts';
+import { withSlashes } from '../../runtime/slashes.ts';
+import { DEFAULT_OUT } from './default-out.ts';
 
 /**
  * An item that did not run counts as unknown. A canary (a known bug that must be caught) that did not run counts as
@@ -55,7 +57,7 @@ export function tallyItems(items: readonly NightlyItem[]): ItemTally {
 
 /** Explains the commands that reproduce a run's failures. */
 export const HOW_TO_REPRODUCE = [
-  'Run the commands in the tested project. A path that begins with “bundles/” or “shards/” starts in the folder of this nightly run’s index.html.',
+  `Run the commands in the tested project. A path that begins with “${DEFAULT_OUT}/” expects this nightly run’s results in that folder.`,
   'With “logs” in place of “repro”, a command prints the nodes’ logs.',
   WITHOUT_NPX_HINT,
 ].join(' ');
@@ -65,7 +67,9 @@ export const HOW_TO_REPRODUCE = [
  */
 export function buildItemReproCommand(folder: string, { again: reproCommand, bundle }: NightlyItem): string | null {
   if (reproCommand === null || bundle === null) return reproCommand;
-  return reproCommand.replace(ordealCommand('repro', bundle), () => ordealCommand('repro', join(folder, bundle)));
+  return reproCommand.replace(ordealCommand('repro', bundle), () =>
+    ordealCommand('repro', withSlashes(join(folder, bundle))),
+  );
 }
 
 /** Builds the command that starts the same run again. It gives the same plan unless the configuration has changed. */

@@ -9,10 +9,12 @@ import { escapeMarkdown } from '../escape.ts';
 import { formatDuration } from '../times.ts';
 import { capitalize, truncate } from '../wording.ts';
 import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
+import { DEFAULT_OUT } from './default-out.ts';
 import { describeExpected } from './expected.ts';
 import { describeFailure } from './failure-text.ts';
 import { listNightlyNotes } from './notes.ts';
 import {
+  buildItemReproCommand,
   buildNightlyCommand,
   HOW_TO_REPRODUCE,
   nightlyExitCodeOf,
@@ -51,7 +53,8 @@ export function renderProblem(problem: string): string {
   return `${SUMMARY_HEAD}NO VERDICT\n\nThe nightly run could not be completed: ${lines.join('\n\n')}\n`;
 }
 
-export function renderSummary(page: NightlyPage): string {
+/** `out` is where the reader has the run's results. */
+export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
   const { night: run, failures } = page;
   const state = run.interrupted ? ' (interrupted)' : run.endedAt === null ? ' so far' : '';
   const notes = listNightlyNotes(page);
@@ -60,10 +63,13 @@ export function renderSummary(page: NightlyPage): string {
     `${SUMMARY_HEAD}${nightlyOutcomeOf(run).toUpperCase()}${state}`,
     escapeMarkdown(formatNightlyHeadline(run)),
     ...notes.map(({ label, line }) => `**${capitalize(label)}:** ${formatCodeSpan(line)}`),
-    ...formatFailures(run, unexpected),
+    ...formatFailures(run, unexpected, out),
+    unexpected.some(({ items }) => items.some(({ bundle }) => bundle !== null))
+      ? `Run the commands in the project, with these results in ${formatCodeSpan(out)}.`
+      : '',
     ...fold('All results', [
       formatTallyTable(page),
-      ...formatFailures(run, failures.filter(isExcused)),
+      ...formatFailures(run, failures.filter(isExcused), out),
       ...notes.map(({ label, details }) => formatQuotedList(capitalize(label), details)),
       formatCanaries(page),
       formatTrends(page),
@@ -100,32 +106,33 @@ function fold(summary: string, paragraphs: readonly string[]): string[] {
   return [`<details><summary>${summary}</summary>`, ...paragraphs, '</details>'];
 }
 
-function formatFailures(run: NightlyRun, failures: readonly NightlyFailure[]): string[] {
-  const paragraphs = failures.slice(0, FAILURES_MAX).flatMap((failure) => formatFailure(run, failure));
+function formatFailures(run: NightlyRun, failures: readonly NightlyFailure[], out: string): string[] {
+  const paragraphs = failures.slice(0, FAILURES_MAX).flatMap((failure) => formatFailure(run, failure, out));
   if (failures.length > FAILURES_MAX) paragraphs.push(`… and ${failures.length - FAILURES_MAX} more failures.`);
   return paragraphs;
 }
 
-function formatFailure(run: NightlyRun, failure: NightlyFailure): string[] {
+function formatFailure(run: NightlyRun, failure: NightlyFailure, out: string): string[] {
   const { fingerprint, items, memory: recurrence } = failure;
   const { example, place, name, headline, steps } = describeFailure(failure);
+  const repro = buildItemReproCommand(out, example);
   return [
     `#### ${escapeMarkdown(`${name} in ${place}`)} · ${failureStateOf(failure)} · \`${fingerprint.id}\``,
     formatCodeSpan(headline),
-    example.again === null ? '' : formatCodeLine(example.again),
+    repro === null ? '' : formatCodeLine(repro),
     ...(steps.length === 0 ? [] : fold('Script', [steps.map(formatCodeLine).join('\n')])),
     ...fold('Details', [
       `${capitalize(describeRecurrence(recurrence))}.`,
-      ...formatFailureContext(run, failure),
+      ...formatFailureContext(run, failure, out),
       ...items.slice(0, ITEMS_OF_FAILURE_MAX).map((item) => formatItem(item, headline)),
       items.length > ITEMS_OF_FAILURE_MAX ? `* and ${items.length - ITEMS_OF_FAILURE_MAX} more` : '',
     ]),
   ];
 }
 
-function formatFailureContext(run: NightlyRun, failure: NightlyFailure): string[] {
+function formatFailureContext(run: NightlyRun, failure: NightlyFailure, out: string): string[] {
   const { expected, aliases, range } = failure;
-  const bisect = buildBisectCommand(run, failure);
+  const bisect = buildBisectCommand(run, failure, out);
   return [
     expected && `**${escapeMarkdown(capitalize(describeExpected(expected)))}**`,
     aliases.length === 0 ? null : `Also seen as ${aliases.map(formatCodeSpan).join(', ')}.`,

@@ -4,7 +4,6 @@
  * same verdict, and hides the command if nothing is missing.
  */
 
-import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { html, type Markup } from '../escape.ts';
 import { renderCopyableCommand, renderParagraph } from '../parts.ts';
 import type { TrialData } from './trial-data.ts';
@@ -24,15 +23,14 @@ export function renderDownloads(data: TrialData): Markup {
 ${historyButton && html`<div id="whole-history">${renderExportHelp(data)}</div>${renderParagraph(caveat, 'note')}`}`;
 }
 
-function renderExportHelp({ trial, repeat: suggestedCommands }: TrialData): Markup | null {
+function renderExportHelp({ trial, repeat: suggestedCommands, exportCommand }: TrialData): Markup | null {
   // Only an imported history has no workload.
   if (trial.workload === null)
     return renderParagraph('To check the whole history again, use the original file.', 'note');
   const checkCommand = suggestedCommands.find(({ name }) => name === 'check')?.command;
   const introduction =
-    checkCommand === undefined
-      ? 'To export the whole history (if you have the trial as a bundle, run “ordeal import” on it first):'
-      : 'To export the whole history and check it:';
-  const commandLine = checkCommand ?? `${ordealCommand('export', trial.id)} > history.ndjson`;
+    checkCommand === undefined ? 'To export the whole history:' : 'To export the whole history and check it:';
+  const commandLine = checkCommand ?? exportCommand;
+  if (commandLine === undefined) return null;
   return html`${renderParagraph(introduction, 'note')}<p>${renderCopyableCommand(commandLine, 'export the history')}</p>`;
 }

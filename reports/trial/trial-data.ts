@@ -67,6 +67,8 @@ export interface TrialData {
   readonly logs: readonly LogLine[];
   /** The command that prints the whole log. Absent if the reader has neither the results database nor a bundle. */
   readonly logCommand?: string | undefined;
+  /** The command that exports the whole history. Absent in the same case. */
+  readonly exportCommand?: string | undefined;
   /** Interesting states and how often they were reached. */
   readonly marks: { readonly [name: string]: number };
   /** Commands that reproduce, shrink or recheck the trial. */

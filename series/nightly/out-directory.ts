@@ -171,8 +171,8 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
     night: run,
   };
   const files: readonly (readonly [name: string, text: string])[] = [
-    ['junit.xml', renderJUnit(run)],
-    ['summary.md', renderSummary(page)],
+    ['junit.xml', renderJUnit(run, directory)],
+    ['summary.md', renderSummary(page, directory)],
     ['index.html', renderIndex(page)],
     [RESULT_FILE, `${JSON.stringify(result, null, 1)}\n`],
   ];

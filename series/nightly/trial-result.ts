@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import type { Measurements } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { abridgeSteps, formatScriptSteps } from '../../reports/trial/script-steps.ts';
@@ -53,7 +54,7 @@ export function exportTrialResult(
   const verdict = parseStoredVerdict(database.getTrial(trial.id));
   const failed = verdict.outcome !== 'pass';
   const bundle = failed ? exportBundle(database, trial.id, paths, file) : null;
-  const data = loadTrialData(database, trial.id, bundle);
+  const data = loadTrialData(database, trial.id, bundle && `${DEFAULT_OUT}/${bundle}`);
   const fileFlags = buildFileFlags({ ...(data.trial.spec as HuntTarget), definitions });
   const { symptoms, notes } = collectAllSymptoms(data, { definitions });
   return {
@@ -120,7 +121,13 @@ function exportBundle(database: ResultsDatabase, id: string, paths: OutputPaths,
  */
 function withRerunCommand(data: TrialData, command: string | null): TrialData {
   const commands = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
-  return { ...data, repeat: commands, logCommand: undefined, repeatIn: 'the project of the nightly run' };
+  return {
+    ...data,
+    repeat: commands,
+    logCommand: undefined,
+    exportCommand: undefined,
+    repeatIn: 'the project of the nightly run',
+  };
 }
 
 /**
@@ -139,11 +146,7 @@ function withFileFlags(data: TrialData, fileFlags: readonly string[]): TrialData
     ...entry,
     command: [entry.command, ...fileFlags.map(quoteForUserShell)].join(' '),
   }));
-  return {
-    ...data,
-    repeat: commands,
-    repeatNote: 'If that folder is outside your project, type it in the project and give the path to the bundle.',
-  };
+  return { ...data, repeat: commands };
 }
 
 /** Writes the trial's page into the nightly run's directory. */

@@ -36,16 +36,15 @@ export function listViolationBundles(folder: string): string[] | null {
 }
 
 /**
- * A nightly report names bundles relative to its own folder. Returns a hint for the error message when such a path is
- * not found.
+ * A summary cannot know where its reader has unpacked the nightly run's results. Returns a hint for the error message
+ * when a bundle is not found.
  */
 export function formatMissingBundleHint(missing: string): string {
-  if (!/^(shards\/\d+\/)?bundles\/[^/]+$/.test(missing)) return '';
-  const found = readdirSync('.')
-    .map((folder) => path.join(folder, missing))
-    .find((file) => existsSync(file));
+  const [, bundle] = /(?:^|\/)((?:shards\/\d+\/)?bundles\/[^/]+)$/.exec(missing) ?? [];
+  if (bundle === undefined) return '';
+  const found = ['.', ...readdirSync('.')].map((folder) => path.join(folder, bundle)).find((file) => existsSync(file));
   return found === undefined
-    ? " here. The path starts in the folder of the night's index.html: go there, or put that folder in front of it"
+    ? " here. Unpack the nightly run's results there, or copy the command from their index.html"
     : ` here; did you mean ${quoteForUserShell(found)}?`;
 }
 

@@ -5,7 +5,9 @@ import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { type Content, html } from '../../reports/escape.ts';
 import type { NightlyLinks } from '../../reports/nightly/banner.ts';
+import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { describeFailure } from '../../reports/nightly/failure-text.ts';
+import { buildItemReproCommand } from '../../reports/nightly/outcome.ts';
 import { renderNightlyBody } from '../../reports/nightly/page-body.ts';
 import { buildNightlyPage } from '../../reports/nightly/page-data.ts';
 import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
@@ -96,7 +98,8 @@ export function buildNightlyLinks(listing: TrialListing): NightlyLinks {
       const trial = findStoredTrial(item);
       const name = `repeat ${item.id}`;
       if (command === null) return null;
-      if (trial === null || bundle === null) return renderCopyableCommand(command, name);
+      if (trial === null || bundle === null)
+        return renderCopyableCommand(buildItemReproCommand(DEFAULT_OUT, item) ?? command, name);
       const commandForDownload = command.replace(
         ordealCommand('repro', bundle),
         ordealCommand('repro', `${trial}.ordeal`),

@@ -133,10 +133,9 @@ describe('the reproduction rate of a trial', () => {
     const trials = [{ stored: { id } } as TrialSummary];
     const whole = { tries: 1, same: 1, other: 0, trials };
     const trial = store.getTrial(id);
-    expect(saveFailureRate(store, trial, oracle, whole)).toMatchObject({ commit: 'c0ffee', oracle: 'linearizability' });
+    expect(saveFailureRate(store, trial, oracle, whole)).toMatchObject({ oracle: 'linearizability' });
     expect(saveFailureRate(store, trial, oracle, { ...whole, tries: 0, trials: [] })).toBeNull();
     expect(saveFailureRate(store, trial, oracle, { ...whole, tries: 0, same: 0 })).toBeNull();
-    expect(saveFailureRate(store, { ...trial, world: 'simulator' }, oracle, whole)).toBeNull();
     expect(readReproCounts(store.directory, id)).toHaveLength(1);
   });
 });

@@ -1,13 +1,13 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { createStatusLine } from '../../../cli/output/progress.ts';
+import { createStatusLine, createTimedStatusLine } from '../../../cli/output/progress.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-function openLine(isTTY: boolean) {
+function openLine(isTTY: boolean, create = createStatusLine) {
   const written: string[] = [];
   const stream = { isTTY, columns: 10, write: (text: string) => written.push(text) };
-  return { written, line: createStatusLine(stream as unknown as NodeJS.WriteStream, {}) };
+  return { written, line: create(stream as unknown as NodeJS.WriteStream, {}) };
 }
 
 it('a log gets a line when the state changes, and one each half minute until the work ends', () => {
@@ -19,6 +19,14 @@ it('a log gets a line when the state changes, and one each half minute until the
   line.clear();
   vi.advanceTimersByTime(60_000);
   expect(written).toEqual(['two\n', 'three\n']);
+});
+
+it('a timed line goes on in a log during one long run', () => {
+  const { written, line } = openLine(false, createTimedStatusLine);
+  line.show(() => 'try 1');
+  vi.advanceTimersByTime(25_000);
+  line.clear();
+  expect(written).toEqual(['10 s  try 1\n', '20 s  try 1\n']);
 });
 
 it('a terminal gets one line that fits, and is erased at the end', () => {

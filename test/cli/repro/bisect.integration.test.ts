@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { appendFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -35,6 +35,41 @@ it.skipIf(lacks('git'))('git bisect finds the commit of a failure, past one that
   expect(git('log', '-1', '--format=%s', 'refs/bisect/bad')).toBe('guilty\n');
   expect((await ordealInProcess(cwd, 'repro', 'latest', '--bisect', '--build', 'false')).code).toBe(125);
 });
+
+it('the first bad commit measures the rate, which sets the tries of a good one', async () => {
+  const cwd = scratchDirectory();
+  const ordeal = inProcessShellIn(cwd);
+  writeSolo(cwd, INVENTS);
+  await ordeal(RUN, 1);
+  expect(await ordeal(`${REPRO} --bisect`, 1)).toContain('measuring the failure rate');
+  expect(await ordeal(`${REPRO} --bisect`, 1)).not.toContain('measuring');
+  writeSolo(cwd);
+  expect(await ordeal(`${REPRO} --bisect`, 0)).toMatch(/try 1 of 29.*failed in 10 of \d+ runs before, so 30 tries/s);
+});
+
+it.skipIf(lacks('git')).each(['committed', 'uncommitted', 'untracked'])(
+  'a failure of %s code is undecided until that code is edited',
+  async (state) => {
+    const cwd = projectWith({ 'store.py': '', 'luck.txt': 'bad' });
+    const git = createRepository(cwd);
+    const ordeal = inProcessShellIn(cwd);
+    const solo = writeSolo(cwd, `if (asked > 20 && isUnlucky()) ${INVENTS} // stands for ./store.py`);
+    const luck = join(cwd, 'luck.txt');
+    appendFileSync(
+      solo,
+      `import fs from 'node:fs';\nconst isUnlucky = () => fs.statSync(${JSON.stringify(luck)}).size;`,
+    );
+    git('add', solo, ...(state === 'untracked' ? [] : ['store.py']));
+    git('commit', '-m', 'first');
+    if (state === 'uncommitted') writeFileSync(join(cwd, 'store.py'), 'bug');
+    await ordeal(RUN, 1);
+    writeFileSync(luck, '');
+    if (state === 'committed') expect(await ordeal(REPRO, 2)).toMatch(/UNKNOWN: .* still the one that failed/);
+    await ordeal(`${REPRO} --bisect --tries 2`, 125);
+    writeFileSync(join(cwd, 'store.py'), 'fix');
+    await ordeal(`${REPRO} --bisect --tries 2`, 0);
+  },
+);
 
 it('a commit with only another anomaly is skipped, and one whose bug has moved to rare seeds is bad', async () => {
   const cwd = scratchDirectory();

@@ -17,13 +17,18 @@ hunt: { share: 0 }
 /** Runs a night of one trial, copies its results out of the project and deletes the store. */
 async function download(project: string, ...flags: readonly string[]) {
   writeFileSync(join(project, 'ordeal.yaml'), CONFIG);
-  await ordealInProcess(project, 'nightly', '--seed-of', '2026-11-20', '--out', 'out', ...flags);
-  const folder = scratchDirectory();
-  cpSync(join(project, 'out'), folder, { recursive: true });
+  await ordealInProcess(project, 'nightly', '--seed-of', '2026-11-20', ...flags);
+  const folder = join(scratchDirectory(), 'ordeal-nightly');
+  cpSync(join(project, 'ordeal-nightly'), folder, { recursive: true });
   rmSync(join(project, 'ordeal-data'), { recursive: true });
   const text = (file: string): string => readFileSync(join(folder, file), 'utf8').replace(/<\/?\w[^<>]*>/g, '');
   const [{ again, report, outcome }] = JSON.parse(text('result.json')).night.items;
-  return { folder, again, outcome, pages: ['index.html', 'summary.md', report].map(text) };
+  return {
+    folder,
+    again: again.replace('bundles/', 'ordeal-nightly/bundles/'),
+    outcome,
+    pages: ['index.html', 'summary.md', report].map(text),
+  };
 }
 
 /** Types a page's command, changed as the pages say. */
@@ -38,11 +43,13 @@ it('every page of a downloaded night says how to repeat a failure outside a proj
     expect(page).toContain(again);
     expect(page).toContain('replace “npx ordeal” with “node DIR/bin/ordeal.mjs”');
   }
-  expect(type(again, folder)).toMatch(/violation, the same as before.*event by event/s);
+  expect(type(again, join(folder, '..'))).toMatch(/violation, the same as before.*event by event/s);
   const project = scratchDirectory();
   cpSync(folder, join(project, 'night'), { recursive: true });
   const bundle = again.split(' ').at(-1);
-  expect((await ordealInProcess(project, 'repro', bundle)).err).toContain(`did you mean night/${bundle}?`);
+  expect((await ordealInProcess(project, 'repro', bundle)).err).toContain(
+    `did you mean ${bundle.replace('ordeal-nightly', 'night')}?`,
+  );
 });
 
 it('a failure of a user’s own system is repeated by a command that names its file, also after a merge', async () => {
@@ -51,13 +58,12 @@ it('a failure of a user’s own system is repeated by a command that names its f
     join(project, 'crashing.mjs'),
     "export default { name: 'crashing', operations: ['read', 'write', 'cas'], start() { throw new Error('crash'); } };",
   );
-  const { folder, again, outcome, pages } = await download(project, '--system', './crashing.mjs', '--shard', '1/1');
+  const { again, outcome, pages } = await download(project, '--system', './crashing.mjs', '--shard', '1/1');
   for (const page of pages) expect(page).toContain(again);
   writeFileSync(join(project, 'package.json'), '{}');
-  cpSync(folder, join(project, 'download'), { recursive: true });
-  expect(type(again, join(project, 'download'))).toContain(`${outcome}, the same as before`);
-  await ordealInProcess(project, 'merge', 'out', '--out', 'merged');
+  expect(type(again, project)).toContain(`${outcome}, the same as before`);
+  await ordealInProcess(project, 'merge', 'ordeal-nightly', '--out', 'merged');
   expect(readFileSync(join(project, 'merged/summary.md'), 'utf8')).toContain(
-    again.replace('bundles/', 'shards/1/bundles/'),
+    again.replace('ordeal-nightly/bundles/', 'merged/shards/1/bundles/'),
   );
 });

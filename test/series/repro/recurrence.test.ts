@@ -1,7 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { TryPlan } from '../../../series/repro/certainty.ts';
-import { decideRecurrence } from '../../../series/repro/recurrence.ts';
+import { decideRecurrence, type RecurrenceOptions } from '../../../series/repro/recurrence.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { buildOriginalSpec, withOriginal } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -31,7 +30,11 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
   const shrunk = parseSpec({ world, seed: 1, faults: [], timeMs: 100 });
   const withItsOriginal = withOriginal(shrunk, parseSpec({ world, seed: ORIGINAL_SEED, faults: [] }));
 
-  async function decide(resultOf: (spec: CompleteSpec) => Result, plan: Partial<TryPlan> = {}, spec = withItsOriginal) {
+  async function decide(
+    resultOf: (spec: CompleteSpec) => Result,
+    plan: Partial<RecurrenceOptions> = {},
+    spec = withItsOriginal,
+  ) {
     const runs: CompleteSpec[] = [];
     const runner = createScriptedRunner((run) => {
       runs.push(run);
@@ -48,6 +51,21 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
       cleanTries: 6,
       order: KINDS,
     });
+  });
+
+  it.each(Object.keys(RESULTS) as Result[])(
+    'is never gone if the code is unchanged, and its runs are %s',
+    async (result) => {
+      const { answer, outcome } = await decide(() => result, { isCodeUnchanged: true });
+      expect(answer).toBe(result === 'same' ? 'recurs' : 'undecided');
+      expect(outcome).not.toBe('pass');
+    },
+  );
+
+  it('announces every try', async () => {
+    const lines = new Set<string>();
+    const { runs } = await decide(() => 'clean', { onProgress: (text) => lines.add(text) });
+    expect(lines.size).toBe(runs.length);
   });
 
   it.each(KINDS)('recurs if only the %s trial shows it', async (kind) => {
