@@ -46,7 +46,7 @@ export function createExportCommand(setExitCode: (exitCode: number) => void): Co
         throw new InputError(`--bundle: ${bundle} is a file already; copy it`);
       const database = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
       try {
-        const trial = database.getTrial(bundle === null ? reference : (database.listTrials()[0]?.id ?? ''));
+        const trial = database.getTrial(bundle === null ? reference : 'latest');
         const change = describeHistoryChange(database, trial);
         if (change !== null) printProblem(change);
         if (flags.bundle !== undefined) {

@@ -7,7 +7,6 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
-import { NO_HUNT_REASONS } from '../../reports/nightly/gaps.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';

@@ -13,6 +13,7 @@ import { renderReport } from '../../reports/trial/report.ts';
 import { saveFailureRate } from '../../series/repro/recorded-failure.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
+import { collectProvenance } from '../../trial/provenance.ts';
 import { describeReproRate, sumReproRates } from '../../trial/repro-rate.ts';
 import { describeExpectedRecheck, loadTrialData } from '../../trial/trial-report.ts';
 
@@ -133,7 +134,10 @@ describe('the reproduction rate of a trial', () => {
     const trials = [{ stored: { id } } as TrialSummary];
     const whole = { tries: 1, same: 1, other: 0, trials };
     const trial = store.getTrial(id);
-    expect(saveFailureRate(store, trial, oracle, whole)).toMatchObject({ oracle: 'linearizability' });
+    expect(saveFailureRate(store, trial, oracle, whole)).toMatchObject({
+      commit: collectProvenance().commit,
+      oracle: 'linearizability',
+    });
     expect(saveFailureRate(store, trial, oracle, { ...whole, tries: 0, trials: [] })).toBeNull();
     expect(saveFailureRate(store, trial, oracle, { ...whole, tries: 0, same: 0 })).toBeNull();
     expect(readReproCounts(store.directory, id)).toHaveLength(1);
