@@ -44,26 +44,24 @@ it('the first bad commit measures the rate, which sets the tries of a good one',
   expect(await ordeal(`${REPRO} --bisect`, 1)).toContain('measuring the failure rate');
   expect(await ordeal(`${REPRO} --bisect`, 1)).not.toContain('measuring');
   writeSolo(cwd);
-  expect(await ordeal(`${REPRO} --bisect`, 0)).toMatch(/try 1 of 29.*failed in 10 of \d+ runs before, so 30 tries/s);
+  expect(await ordeal(`${REPRO} --bisect`, 0)).toMatch(/10 of 10 runs before, so 30 tries.*try 1 of 29/s);
 });
 
 it.skipIf(lacks('git')).each(['committed', 'uncommitted', 'untracked'])(
   'a failure of %s code is undecided until that code is edited',
   async (state) => {
-    const cwd = projectWith({ 'store.py': '', 'luck.txt': 'bad' });
+    // An installed package is no part of the project's code. Here it stands for chance.
+    const luck = 'node_modules/luck/index.mjs';
+    const cwd = projectWith({ 'store.py': '', [luck]: 'export const isUnlucky = true;' });
     const git = createRepository(cwd);
     const ordeal = inProcessShellIn(cwd);
-    const solo = writeSolo(cwd, `if (asked > 20 && isUnlucky()) ${INVENTS} // stands for ./store.py`);
-    const luck = join(cwd, 'luck.txt');
-    appendFileSync(
-      solo,
-      `import fs from 'node:fs';\nconst isUnlucky = () => fs.statSync(${JSON.stringify(luck)}).size;`,
-    );
+    const solo = writeSolo(cwd, `if (isUnlucky) ${INVENTS} // stands for ./store.py`);
+    appendFileSync(solo, "import { isUnlucky } from 'luck/index.mjs';");
     git('add', solo, ...(state === 'untracked' ? [] : ['store.py']));
     git('commit', '-m', 'first');
     if (state === 'uncommitted') writeFileSync(join(cwd, 'store.py'), 'bug');
     await ordeal(RUN, 1);
-    writeFileSync(luck, '');
+    writeFileSync(join(cwd, luck), 'export const isUnlucky = false;');
     if (state === 'committed') expect(await ordeal(REPRO, 2)).toMatch(/UNKNOWN: .* still the one that failed/);
     await ordeal(`${REPRO} --bisect --tries 2`, 125);
     writeFileSync(join(cwd, 'store.py'), 'fix');

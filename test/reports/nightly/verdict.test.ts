@@ -47,7 +47,7 @@ describe('a night with mixed outcomes', () => {
     expect(xml.match(/<testcase /g)).toHaveLength(7);
     expect(xml).toContain('<skipped>expected violation: lost write');
     expect(xml).toContain('canary/bug (shard 2)');
-    expect(xml).toContain('again: npx ordeal repro b.zip\nreport: stale.html');
+    expect(xml).toContain('again: npx ordeal repro ordeal-nightly/b.zip\nreport: stale.html');
   });
 
   it('annotates the worst failure first, and only warns of undecided and expected ones', () => {

@@ -12,7 +12,7 @@ import { launchBrowser, openTab, type Tab } from '../../reports/browser.ts';
 import { writeSolo } from '../solo-node.ts';
 
 const CONFIG = `system: ./solo.mjs
-matrices: [{ world: simulator, faults: [[]], nodes: [1], time: 300ms, seeds: 1 }]
+matrices: [{ world: simulator, faults: [[]], nodes: [1], time: 300ms, rate: 1000, seeds: 1 }]
 hunt: { share: 0 }
 `;
 
