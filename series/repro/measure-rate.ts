@@ -1,6 +1,6 @@
 /**
  * Measures how often a failure shows while its bug is present. The rate sets how many clean tries it later takes to
- * call the failure gone. The runs are those that such tries would make: repeats on processes, neighbours in the simulator.
+ * call the failure gone. It makes the same runs as those tries: repeats on processes, neighbours in the simulator.
  */
 
 import { readReproCounts } from '../../history/store/repro-counts.ts';

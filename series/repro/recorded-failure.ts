@@ -58,7 +58,7 @@ function readFailureRate(database: ResultsDatabase, trial: TrialRow): FailureRat
   return rate.same === 0 ? undefined : rate;
 }
 
-/** Stores how often repeats on processes, or simulated neighbours, ended as a trial did. Null if none was conclusive. */
+/** Stores how often repeats on processes, or simulated neighbours, ended as a trial did. Null if none counted. */
 export function saveFailureRate(
   database: ResultsDatabase,
   trial: TrialRow,

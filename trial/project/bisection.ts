@@ -1,4 +1,4 @@
-/** What git knows about the project during `git bisect` and other reruns. Outside a repository, every answer is empty. */
+/** What git knows about the project for bisecting and other reruns. Outside a repository, every answer is empty. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';

@@ -51,7 +51,7 @@ it.skipIf(lacks('git', 'chromium', 'bash'))(
     git(project, 'add', '.', writeSolo(project));
     commit('sound');
     await ordeal('nightly --seed-of 2026-11-20', 0);
-    writeSolo(project, "if (operation.f === 'read' && asked > 10) return reply.ok(999999);");
+    writeSolo(project, "host.log('asked'); if (operation.f === 'read' && asked > 10) return reply.ok(999999);");
     commit('guilty');
     commit('later');
     const terminal = await ordeal('nightly --seed-of 2026-11-21 --verbose', 1);
