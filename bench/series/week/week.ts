@@ -132,7 +132,7 @@ function stateOf(id: string, { failures, gone, untested }: NightlyOutput): strin
  * what went wrong.
  */
 function bisect(cwd: string, failure: string): string {
-  const sections = readFileSync(join(cwd, 'ordeal-nightly/summary.md'), 'utf8').split('\n####');
+  const sections = readFileSync(join(cwd, 'ordeal-nightly/summary.md'), 'utf8').split('\n####').slice(1);
   const [command] = /git bisect start .*/.exec(sections.find((text) => text.includes(failure)) ?? '') ?? [];
   if (command === undefined) return 'the summary has no command';
   mkdirSync(join(cwd, 'node_modules/.bin'), { recursive: true });
