@@ -14,6 +14,8 @@ interface TraceSyntax {
   readonly error?: (trace: readonly string[]) => string | undefined;
   /** A frame in a trace that the program printed after catching the error. The error is the line above the frames. */
   readonly printedFrame?: RegExp;
+  /** The function's name, if it stands in the line above its frame. */
+  readonly nameAbove?: RegExp;
   readonly isInnermostLast?: true;
 }
 
@@ -38,8 +40,9 @@ const JAVA: TraceSyntax = {
   foreign: /at (?:javax?|jdk|sun|kotlinx?|scala|clojure|com\.fasterxml|com\.google)\./,
 };
 const GO: TraceSyntax = {
-  begins: /^(?:panic|fatal error): | http: panic serving /,
+  begins: /^(?:panic|fatal error|SIG[A-Z]+): | http: panic serving /,
   frame: /^\t(?<file>\S.*\.(?:go|s)):(?<line>\d+)/,
+  nameAbove: /([^/\s]+)\([^()]*\)$/,
   // Unlike the paths of modules, those of the standard library have no dot in their first part.
   foreign: /\/pkg\/mod\/|\/vendor\/|\/(?:go|golang|go-?[\d.]+|libexec)\/src\/[^./]+\/|^\t(?:runtime|internal|sync)\//,
 };
@@ -63,10 +66,26 @@ const FRAMES_MAX = 3;
 /** If more lines than this follow a trace, it is not why the program ended. */
 const LINES_AFTER_MAX = 10;
 /** What the runtimes print after a trace. */
-const TRAILER = /^(?:\s|\}$|Node\.js v\d|exit status \d|note: )/;
+const TRAILER = /^(?:\s|\}$|Node\.js v\d|exit status \d|note: |stack backtrace:)/;
+
+interface Frame {
+  /** Without its folders. */
+  readonly file: string;
+  readonly name: string | undefined;
+  /** As in "a.py:2 in parse". */
+  readonly text: string;
+}
+
+interface FinalTrace {
+  readonly error: string;
+  /** The frames of the user's own code, innermost first. */
+  readonly frames: readonly Frame[];
+  /** What the program itself printed after the trace. */
+  readonly linesAfter: readonly string[];
+}
 
 /** Null unless the output ends with a trace. `output` is oldest first. */
-export function summariseCrash(output: readonly string[]): string | null {
+export function parseFinalTrace(output: readonly string[]): FinalTrace | null {
   const lines = output.filter((line) => line.trim() !== '');
   const [language] = lines
     .slice(-LINES_AFTER_MAX)
@@ -75,31 +94,47 @@ export function summariseCrash(output: readonly string[]): string | null {
   const start = language === undefined ? -1 : findLastTraceStart(language, lines);
   if (language === undefined || start < 0) return null;
   const trace = lines.slice(start);
-  const locations = findUserFrames(language, trace).slice(0, FRAMES_MAX);
+  const error = language.error?.(trace) ?? (trace[0] as string);
+  const end = trace.findLastIndex((line) => line === error || language.frame.test(line));
+  const linesAfter = trace.slice(end + 1).filter((line) => !TRAILER.test(line));
+  return { error, frames: findUserFrames(language, trace), linesAfter };
+}
+
+/** Null unless the output ends with a trace. */
+export function summariseCrash(output: readonly string[]): string | null {
+  const trace = parseFinalTrace(output);
+  if (trace === null) return null;
+  const locations = [...new Set(trace.frames.map(({ text }) => text))].slice(0, FRAMES_MAX);
   const where = locations.length === 0 ? '' : `; at ${locations.join(', called from ')}`;
-  const error = language.error?.(trace) ?? trace[0];
-  const last = trace.at(-1) as string;
-  const endsWithTrace = last === error || TRAILER.test(last) || language.frame.test(last);
-  return `it says: ${error}${where}${endsWithTrace ? '' : `; its last line: ${last}`}`;
+  const last = trace.linesAfter.at(-1);
+  return `it says: ${trace.error}${where}${last === undefined ? '' : `; its last line: ${last}`}`;
 }
 
 function findLastTraceStart({ begins, frame, printedFrame }: TraceSyntax, lines: readonly string[]): number {
   const lastFrame = lines.findLastIndex((line) => frame.test(line));
   if (printedFrame?.test(lines[lastFrame] as string))
     return lines.slice(0, lastFrame).findLastIndex((line) => !printedFrame.test(line));
-  return lines.findLastIndex((line) => begins.test(line));
+  const start = lines.slice(0, lastFrame + 1).findLastIndex((line) => begins.test(line));
+  if (start >= 0 || begins !== EXCEPTION_LINE) return start;
+  // The class of an exception may have any name.
+  return lines.slice(0, lastFrame).findLastIndex((line) => /^\S/.test(line));
 }
 
 /** The frames of the user's own code, innermost first. */
-function findUserFrames(language: TraceSyntax, trace: readonly string[]): string[] {
+function findUserFrames(language: TraceSyntax, trace: readonly string[]): Frame[] {
   // After the failed goroutine, Go prints all the others.
   const secondGoroutine = trace.flatMap((line, at) => (/^goroutine \d/.test(line) ? at : []))[1];
-  const locations = trace.slice(0, secondGoroutine).flatMap((text) => {
-    const { file, line, name } = language.frame.exec(text)?.groups ?? {};
-    if (file === undefined || language.foreign.test(text)) return [];
-    return `${file.split(/[\\/]/).at(-1)}:${line}${name === undefined ? '' : ` in ${name}`}`;
+  const frames = trace.slice(0, secondGoroutine).flatMap((text, at) => {
+    const { file: path, line, name } = language.frame.exec(text)?.groups ?? {};
+    if (path === undefined || language.foreign.test(text)) return [];
+    const file = path.replace(/^.*[\\/]/, '');
+    return {
+      file,
+      name: name ?? language.nameAbove?.exec(trace[at - 1] ?? '')?.[1],
+      text: `${file}:${line}${name === undefined ? '' : ` in ${name}`}`,
+    };
   });
-  return [...new Set(language.isInnermostLast ? locations.reverse() : locations)];
+  return language.isInnermostLast ? frames.reverse() : frames;
 }
 
 export interface StackTrace {
@@ -142,5 +177,5 @@ function parseTraceAt(language: TraceSyntax, output: readonly string[], from: nu
   const lines = output.slice(from, end);
   const error = language.error?.(lines) ?? first;
   const to = Math.max(lastFrame, from + lines.indexOf(error)) + 1;
-  return { from, to, error, place: findUserFrames(language, lines)[0] };
+  return { from, to, error, place: findUserFrames(language, lines)[0]?.text };
 }

@@ -6,6 +6,7 @@ import type { FaultRecord, NodeEvent } from '../history/trial-records.ts';
 import { type TrialData, trialOfHistory } from '../reports/trial/trial-data.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { nodesOf } from '../trial/spec/spec.ts';
+import { storeKeyOf } from '../trial/spec/store-key.ts';
 import { trialTraits } from '../trial/spec/traits.ts';
 
 export interface RunRecord {
@@ -18,8 +19,11 @@ export interface RunRecord {
 }
 
 export function buildRunData(spec: CompleteSpec, { verdict, faults, virtualNs, io, recording }: RunRecord): TrialData {
-  const provenance = trialTraits(spec).simulatesServers ? { simulated: 'servers' } : {};
+  const provenance = {
+    storeKey: storeKeyOf(spec),
+    ...(trialTraits(spec).simulatesServers && { simulated: 'servers' }),
+  };
   const data = trialOfHistory('', [...recording.operations], verdict, provenance, []);
-  const trial = { ...data.trial, world: spec.world, nodes: nodesOf(spec), durationNs: virtualNs };
+  const trial = { ...data.trial, system: spec.system, world: spec.world, nodes: nodesOf(spec), durationNs: virtualNs };
   return { ...data, trial, faults, io, nodeEvents: [...(recording.nodeEvents ?? [])] };
 }

@@ -30,8 +30,9 @@ import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { isSanitizerReport } from '../trial/verdict/sanitizer-reports.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
-import { listSymptoms } from './equivalent-anomalies.ts';
 import { listEffectivePairs } from './hunt/pairs/effective.ts';
+import { formatFormerSymptom } from './identity/former.ts';
+import { identifyAnomalies, listSymptoms } from './identity/identity.ts';
 import { buildRunData, type RunRecord } from './run-data.ts';
 import type { FrozenRun } from './shrink/servers/freeze.ts';
 
@@ -60,8 +61,9 @@ export interface TrialSummary {
   /** The check and the kind of the first anomaly. Null unless the outcome is a violation. */
   readonly oracle: Oracle | null;
   readonly shape: string | null;
-  /** What its anomalies have in common with other occurrences of the same bugs; see `listSymptoms`. */
+  /** The identities of its anomalies, and what earlier releases called them; see identity/. */
   readonly symptoms?: readonly string[] | undefined;
+  readonly formerSymptoms?: readonly string[] | undefined;
   /** The symptoms of all its anomalies, even those that the verdict omits. Present if `examines` was set. */
   readonly fingerprints?: readonly Fingerprint[] | undefined;
   /** A violation's name for readers, as in its report: "Stale read". Workers of earlier versions send none. */
@@ -181,7 +183,6 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
     outcome,
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
-    ...(anomalies.length > 0 && { symptoms: listSymptoms(anomalies) }),
     ...describeResult(spec, run, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,
@@ -218,11 +219,18 @@ function describeResult(
   spec: CompleteSpec,
   run: RunRecord,
   differences: readonly string[],
-): Pick<TrialSummary, 'title' | 'summary'> {
+): Pick<TrialSummary, 'title' | 'summary' | 'symptoms' | 'formerSymptoms'> {
   const { outcome, anomalies, reasons } = run.verdict;
   if (outcome === 'violation') {
-    const { title, sentence } = summarizeVerdict(buildRunData(spec, run));
-    return { title: title ?? undefined, summary: sentence };
+    const data = buildRunData(spec, run);
+    const { title, sentence } = summarizeVerdict(data);
+    const identified = identifyAnomalies(data);
+    return {
+      title: title ?? undefined,
+      summary: sentence,
+      symptoms: listSymptoms(identified),
+      formerSymptoms: [...new Set(identified.map(({ anomaly }) => formatFormerSymptom(anomaly)))],
+    };
   }
   const isClean = outcome === 'pass' || outcome === 'vacuous';
   return {

@@ -6,7 +6,7 @@
 import type { NightlyRun } from '../history/store/nightly-run.ts';
 import type { TrialLine } from '../history/store/trial-listing.ts';
 import { buildFailureHistories, collectSymptoms, type FailureHistory } from '../reports/nightly/failure-history.ts';
-import { findEquivalentIds } from '../series/nightly/fingerprint.ts';
+import { findEquivalentIds } from '../series/identity/former.ts';
 
 export type FailureState = 'open' | 'expected' | 'closed' | 'not tracked';
 

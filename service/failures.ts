@@ -88,7 +88,7 @@ export class FailureIndex {
       }
       const fingerprint = this.#fingerprints.get(key) ?? null;
       if (fingerprint === null) continue;
-      // A lost write and a stale read can share a fingerprint. Group by anomaly too, so that a group's title fits all
+      // Anomalies with different titles can share a fingerprint. Group by anomaly too, so that a group's title fits all
       // its trials.
       const groupKey = `${fingerprint.id} ${line.anomaly}`;
       const group = byGroupKey.get(groupKey);

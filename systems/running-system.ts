@@ -308,6 +308,8 @@ export interface TrialSystem {
   readonly size: ClusterSize;
   /** Present if its nodes are of several kinds. They then have the names that the roles give them. */
   readonly roles?: readonly NodeRole[] | undefined;
+  /** For a system in YAML: the name of the program that its nodes run. */
+  readonly program?: string | undefined;
   readonly hasClientProgram?: boolean;
   readonly syncsWithFsync?: boolean | undefined;
   /**

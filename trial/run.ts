@@ -32,6 +32,7 @@ import { systemOf } from './spec/definitions.ts';
 import { isFileName } from './spec/file-name.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
+import { storeKeyOf } from './spec/store-key.ts';
 import { trialTraits } from './spec/traits.ts';
 import { storedFilesOf } from './spec/user-files.ts';
 import { startSystem } from './start-system.ts';
@@ -99,6 +100,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     startedAt: Date.now(),
     provenance: {
       ...collectProvenance(),
+      storeKey: storeKeyOf(spec),
       ...(files.length > 0 && { files, projectCommit: projectCommit() }),
       ...(isFileName(spec.system) && { systemName: name }),
       ...(hasPrivateNetwork() && { network: 'namespaces' }),

@@ -1,6 +1,6 @@
 /**
  * `ordeal repro --world`: looks in the simulator for a failure that was found on real processes, or the reverse. A
- * failure counts as the same if it fails the same check (`oracle`).
+ * failure counts as the same if it has the same identity.
  */
 
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
@@ -11,14 +11,16 @@ import { pluralize } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
+import { isSameFailure } from '../../series/identity/identity.ts';
 import { convertSpecToProcesses, searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
+import { readSymptoms } from '../../series/repro/recorded-failure.ts';
 import { rerun } from '../../series/repro/rerun.ts';
 import type { Runner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
-import { describeOracle, isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf, type WorldKind } from '../../world/traits.ts';
 import { buildStoreArgs } from '../flags/parsers.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
@@ -111,19 +113,20 @@ async function reproduceOnProcesses({
 }: Context): Promise<SearchResult> {
   const line = createTimedStatusLine(process.stderr, flags);
   line.show(() => 'running the trial on processes');
+  const failure = { oracle, symptoms: readSymptoms(database, trial) };
   const sampleSize = flags.tries ?? PROCESS_TRIES;
   const { tries, same, trials } = await rerun(convertSpecToProcesses(database, trial), sampleSize, {
     runner,
     signal,
     sampleSize,
-    failure: { oracle },
+    failure,
     atOnce: flags.threads,
     database: () => database,
     repeatOf: trial.id,
     keepsRuns: true,
     onTry: (counts) => line.show(() => `on processes: ${counts.same} of ${counts.tries} the same as before`),
   }).finally(line.clear);
-  const failed = trials.find((run) => isSameOracle(run.oracle, oracle)) ?? trials.find((run) => run.oracle !== null);
+  const failed = trials.find((run) => isSameFailure(run, failure)) ?? trials.find((run) => run.oracle !== null);
   const problem = failed ? null : (trials.find(({ outcome }) => outcome === 'broken')?.summary ?? null);
   return { tries, same, failed, isExact: false, problem };
 }

@@ -1,6 +1,6 @@
 /**
  * `ordeal shrink`: minimises a failing trial or history. This file picks the method for the input, and series/shrink
- * does the work. A smaller trial must fail the same check (`oracle`) as the original.
+ * does the work. A smaller trial must show the same failure as the original.
  */
 
 import { basename } from 'node:path';
@@ -12,6 +12,7 @@ import { describeTestedSystem } from '../../reports/tested-system.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { describeShrunkTrial } from '../../series/describe-failure.ts';
 import { searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
+import { readSymptoms } from '../../series/repro/recorded-failure.ts';
 import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
 import { isHistoryFile, resolveInput } from '../../series/repro/resolve-input.ts';
 import type { Runner } from '../../series/runner.ts';
@@ -196,7 +197,7 @@ async function shrinkSimulated(
   return exitCodeOf('violation');
 }
 
-/** Shrinks a spec and stores the result. Null if the spec does not fail the given oracle. */
+/** Shrinks a spec and stores the result. Null if the spec does not show the original's failure. */
 async function shrinkAndStore(
   spec: CompleteSpec,
   oracle: Oracle,
@@ -211,6 +212,7 @@ async function shrinkAndStore(
     tally,
     signal,
     oracle,
+    symptoms: original === null ? undefined : readSymptoms(database, database.getTrial(original)),
     budgetMs: flags.budget ?? (trialTraits(spec).simulatesServers ? BUDGET_MS.slow : BUDGET_MS.quick),
     measuresRate: true,
     onProgress,

@@ -4,7 +4,7 @@
  *
  * Codes are stored, so they never change; sentences may be reworded freely. Two failures are the same if they agree in
  * their code and in the data called `name` (of a fault, a function, a signal) and `cause` (what a node, a driver or the
- * operating system said).
+ * operating system said). A crash is identified by the `error` and `frame` that world/lifecycle/crash-cause.ts adds.
  */
 
 type StringFields<Field extends string> = { readonly [field in Field]: string };

@@ -35,6 +35,10 @@ export const fingerprintSchema = z
     title: text,
     /** The code of its reason. An anomaly other than a crash has none. */
     code: name.optional(),
+    /** For a violation: the ids that releases up to 0.3.0 gave it. Their own records lack this field. */
+    formerIds: z.array(name).optional(),
+    /** Set for a crash, a sanitizer's report and a loss, which are never grouped with other symptoms. */
+    standsAlone: z.boolean().optional(),
   })
   .overwrite(migrateFingerprint);
 export type Fingerprint = z.output<typeof fingerprintSchema>;

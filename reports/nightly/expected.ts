@@ -4,6 +4,7 @@
  */
 
 import type { ExpectedFailure, NightlyRun } from '../../history/store/nightly-run.ts';
+import { truncate } from '../wording.ts';
 
 export function describeExpected({ reason, until, hasExpired }: ExpectedFailure): string {
   return hasExpired ? `was expected until ${until}, which has passed: ${reason}` : `expected until ${until}: ${reason}`;
@@ -22,4 +23,16 @@ export function describeUnusedExpectations({ expected = [], items, endedAt, shar
       ({ failure, reason }) =>
         `${failure} (${reason}) was not seen: check its id in "expectedFailures", or remove it if it is fixed`,
     );
+}
+
+/** An entry that has excused a symptom with another id was made by an earlier release. Says what to replace it with. */
+export function describeWideExpectations({ expected = [], items }: NightlyRun): string[] {
+  return expected.flatMap(({ failure }) => {
+    const excused = items
+      .filter(({ fingerprint, isExpected }) => isExpected && fingerprint?.id === failure)
+      .flatMap(({ symptoms = [] }) => symptoms.filter(({ formerIds }) => formerIds !== undefined));
+    if (excused.every(({ id }) => id === failure)) return [];
+    const choices = new Map(excused.map(({ id, title }) => [id, `${id} for "${truncate(title, 70)}"`]));
+    return `${failure} is an id of an earlier release, and may excuse other failures too: in "expectedFailures", replace it with ${[...choices.values()].join(' or ')}`;
+  });
 }

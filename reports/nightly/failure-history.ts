@@ -44,7 +44,7 @@ export function buildFailureHistories(runs: readonly NightlyRun[], lookback = DE
     for (const items of groupBy(run.items, ({ fingerprint }) => fingerprint?.id).values()) {
       const [item] = items;
       if (item?.fingerprint == null) continue;
-      const before = histories.get(item.fingerprint.id);
+      const before = histories.get(item.fingerprint.id) ?? takeFormerHistory(histories, item.fingerprint, run);
       const last = { run, items };
       const earlier = before === undefined || before.isGone ? [] : before.occurrences;
       histories.set(item.fingerprint.id, {
@@ -66,6 +66,22 @@ export function buildFailureHistories(runs: readonly NightlyRun[], lookback = DE
     }
   }
   return [...histories.values()];
+}
+
+/** If the user has replaced an id of an earlier release by today's, the failure's history moves to the new id. */
+function takeFormerHistory(
+  histories: Map<string, FailureHistory>,
+  { id }: Fingerprint,
+  run: NightlyRun,
+): FailureHistory | undefined {
+  const former = [...histories.values()].find(
+    (history) =>
+      history.last.run !== run &&
+      history.last.items.every(({ symptoms = [] }) => symptoms[0]?.id === id) &&
+      run.expected?.some(({ failure }) => failure === id),
+  );
+  if (former !== undefined) histories.delete(former.fingerprint.id);
+  return former;
 }
 
 function recordAbsence(history: FailureHistory, run: NightlyRun): FailureHistory {

@@ -5,7 +5,7 @@
 
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { pluralize, truncate } from '../wording.ts';
-import { describeExpected, describeUnusedExpectations } from './expected.ts';
+import { describeExpected, describeUnusedExpectations, describeWideExpectations } from './expected.ts';
 import { describeFailure } from './failure-text.ts';
 import { describeOmittedItems } from './gaps.ts';
 import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
@@ -44,7 +44,7 @@ export function listNightlyNotes({ night: run, failures, untested: open, closed,
   return [
     buildNote('no verdict', withoutVerdict),
     buildNote('not shrunk', describeUnshrunk(failures)),
-    buildNote('expected', [...excused, ...describeUnusedExpectations(run)]),
+    buildNote('expected', [...describeWideExpectations(run), ...excused, ...describeUnusedExpectations(run)]),
     buildNote('still open', open.map(nameEarlierFailure), open.map(describeEarlierFailure)),
     buildNote('closed', closed.map(nameEarlierFailure), closed.map(describeEarlierFailure)),
     buildNotTestedNote(run, gaps),

@@ -75,7 +75,7 @@ export function groupFailures(
       fingerprint,
       items: last.items,
       memory: measureRecurrence(history, selectEarlierRuns(run, earlier, history.system), lookback),
-      aliases: [...new Set(otherSymptoms.map(({ title }) => title))],
+      aliases: otherSymptoms.map(({ id, title }) => `${title} [${id}]`),
       range: findCommitRange(history, runs),
       expected: fingerprint.outcome === 'violation' ? expected : null,
     };

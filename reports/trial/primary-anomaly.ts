@@ -43,13 +43,6 @@ export function rankAnomalies(data: TrialData): readonly Anomaly[] {
   return order;
 }
 
-/**
- * The anomaly whose kind gives a nightly failure its id. Users store these ids, so this choice must stay as it is. To
- * open reports with another anomaly, change `rankAnomalies`.
- */
-export const findIdentifyingAnomaly = (data: TrialData): Anomaly | undefined =>
-  chooseAnomaly(data, data.verdict.anomalies, findVanishedWrite);
-
 export function isScriptedCall({ verdict }: TrialData, index: number): boolean {
   const { firstScripted = Infinity, ran = 0 } = verdict.coverage?.load ?? {};
   return index >= firstScripted && index < firstScripted + ran;

@@ -38,7 +38,7 @@ export const entrySchema = z.strictObject({
   name: z.string(),
   /** The check that detected the failure. */
   oracle: oracleSchema,
-  /** The kinds of anomaly that count as this failure. */
+  /** The identities of the trial's anomalies, beginning with this failure's. */
   symptoms: z.array(z.string()).optional(),
   /** The client methods in the failure's proof. A try counts only if each succeeds. */
   methods: z.array(z.string()).optional(),

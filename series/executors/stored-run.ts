@@ -13,6 +13,7 @@ import { traitsOf } from '../../world/traits.ts';
 import { digestAnswers } from '../confirm/same-trial.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
+import { buildRunData } from '../run-data.ts';
 import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
 
 export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier' | 'report' | 'storesOnlyFailure'> {
@@ -37,7 +38,8 @@ export async function runStored(
   const watch = watchUserCode(spec, (reason) => emit({ fatal: endAsBroken(settings.store, id, reason, spec) }));
   const { verdict, durationNs, traceHash, marks, methods, ...stored } = await runTrial(spec, {
     ...settings,
-    failFast,
+    // An expected failure must not end the trial, and only the final reads tell a loss from a stale read.
+    failFast: failFast && !examines,
     onBegan(began) {
       id = began;
       emit({ began });
@@ -58,7 +60,8 @@ export async function runStored(
     ...summarizeTrial(spec, finished),
     stored,
     ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations) }),
-    ...(examines && { fingerprints: listAllFingerprints(spec, verdict, recording.operations) }),
+    ...(examines &&
+      verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, finished)) }),
   };
 }
 

@@ -7,6 +7,7 @@ import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { digestAnswers } from '../confirm/same-trial.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
+import { buildRunData } from '../run-data.ts';
 import { freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 
@@ -38,7 +39,8 @@ export async function simulateUnrecorded(
     ...(verdict.outcome === 'violation' && { answersDigest: digestAnswers(recording.operations) }),
     ...(crashSites && { crashSites }),
     ...(shrinksToScript(spec) && { frozen: freezeRun(spec, simulated) }),
-    ...(examines && { fingerprints: listAllFingerprints(spec, verdict, recording.operations) }),
+    ...(examines &&
+      verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, simulated)) }),
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
     ...(withExecution && {
       execution: {

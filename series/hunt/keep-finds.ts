@@ -14,10 +14,10 @@ import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
-import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeTrialDifference } from '../confirm/same-trial.ts';
 import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../describe-failure.ts';
+import { isSameFailure } from '../identity/identity.ts';
 import { importTrialBundle, type KeptTrial } from '../import-bundle.ts';
 import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
@@ -109,8 +109,8 @@ export async function keepFinds(
   kept.unshift(...seedFinds);
   const shrinkable = seedFinds.length > 0 ? seedFinds : kept;
   for (const [index, original] of shrinkable.entries()) {
-    const isFirstOfCheck = kept.findIndex(({ find }) => isSameOracle(find.oracle, original.find.oracle)) === index;
-    if (isFirstOfCheck && shouldShrink(original))
+    const isFirstOfFailure = kept.findIndex(({ find }) => isSameFailure(original.find, find)) === index;
+    if (isFirstOfFailure && shouldShrink(original))
       kept[index] = {
         ...original,
         shrunk: await shrinkFind(original, specOf(original.find, options.parts), {

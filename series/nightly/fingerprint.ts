@@ -1,12 +1,9 @@
 /**
- * Decides whether two failures are the same. A fingerprint hashes only properties that stay the same when a bug recurs.
- * These are the outcome, the system, the kind of violation, and one detail. The detail is the invariant's name, the
- * anomaly's shape, the name of a sanitizer's report, or the reason's code and cause. Seeds, keys, times, faults and the
- * size of the core are left out, because they differ between occurrences of the same bug. The title is for readers
- * only, so a failure keeps its id when its title changes.
+ * Gives a failure the id and the title under which nightly runs and lists show it. A violation's id hashes its store and
+ * its identity (see ../identity/). Other outcomes hash their system and reason. The title is for readers only.
  */
 
-import { kindOf } from '../../checker/explain/kinds.ts';
+import { ANOMALY_KINDS, kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -17,18 +14,29 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { formatSystemLabel } from '../../reports/tested-system.ts';
-import { findIdentifyingAnomaly } from '../../reports/trial/primary-anomaly.ts';
+import { LOSS_TITLES } from '../../reports/trial/sentence/anomaly-sentence.ts';
+import { trialIndexesOf } from '../../reports/trial/sentence/context.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
-import { listedTitle, titleOf } from '../../trial/trial-report.ts';
-import { crashReasonOf, EQUIVALENT_SHAPES, normalizeShape } from '../equivalent-anomalies.ts';
+import { listedTitle, loadTrialHistory, titleOf } from '../../trial/trial-report.ts';
+import { crashReasonOf } from '../identity/crash.ts';
+import { computeFormerId, findEquivalentIds } from '../identity/former.ts';
+import { type IdentifiedAnomaly, identifyAnomalies, identifyAnomaly, standsAlone } from '../identity/identity.ts';
+import { LOST_ELEMENT, LOST_WRITE, STALE_OR_LOST, STALE_READ } from '../identity/missed-write.ts';
 
 const MESSAGE_CHARS_MAX = 160;
+/** The checker may have called a loss a stale read. */
+const TITLE_OF_LOSS = new Map([
+  [LOST_WRITE, LOSS_TITLES.proved],
+  [LOST_ELEMENT, ANOMALY_KINDS['lost-element'].title],
+]);
 
 export interface FingerprintContext {
   /** The system's name, such as "raft"; null for an imported history. */
   readonly system: string | null;
+  /** See `storeKeyOf`. Trials of earlier releases have none, and keep the ids that they had. */
+  readonly storeKey?: unknown;
   /** What the system's file calls it, for the title. */
   readonly systemName?: unknown;
   /** Finds an operation by its index; used for anomalies without a specific shape. */
@@ -45,8 +53,12 @@ export function fingerprintOfTrial(database: ResultsDatabase, trial: TrialRow): 
     const [found] = database.readOperations(trial.id, index);
     return found;
   };
-  const { systemName } = trial.provenance;
-  return fingerprintOf(verdict, { system: trial.system, systemName, operation, title: listedTitle(database, trial) });
+  const { systemName, storeKey } = trial.provenance;
+  const title = listedTitle(database, trial);
+  // A list has hundreds of trials, so a history is loaded only if it may show a loss.
+  if (storeKey !== undefined && [LOSS_TITLES.unproved, ...TITLE_OF_LOSS.values()].includes(title ?? ''))
+    return symptomsOf(loadTrialHistory(database, trial))[0] ?? null;
+  return fingerprintOf(verdict, { system: trial.system, storeKey, systemName, operation, title });
 }
 
 /**
@@ -55,40 +67,48 @@ export function fingerprintOfTrial(database: ResultsDatabase, trial: TrialRow): 
 export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fingerprint | null {
   if (verdict.outcome === 'pass') return null;
   const [anomaly] = verdict.anomalies;
-  if (verdict.outcome === 'violation' && anomaly !== undefined) return fingerprintOfAnomaly(anomaly, context);
+  if (verdict.outcome === 'violation' && anomaly !== undefined) {
+    const identity = identifyAnomaly(anomaly, (index) => context.operation?.(index));
+    return fingerprintOfAnomaly({ anomaly, identity }, context);
+  }
   return fingerprintOfReason(verdict.outcome, reasonsOf(verdict)[0] ?? reasonFor(''), context.system);
 }
 
 /**
  * A violation's symptoms: the distinct fingerprints of its anomalies. The first has the title of its report.
  */
-export function symptomsOf(data: TrialData): Fingerprint[] {
-  const byIndex = new Map(data.operations.map((operation) => [operation.index, operation]));
-  const { system, outcome, provenance } = data.trial;
-  const context = { system, systemName: provenance.systemName, operation: (index: number) => byIndex.get(index) };
-  const identifying = outcome === 'violation' ? findIdentifyingAnomaly(data) : undefined;
-  if (identifying === undefined) return [];
-  const titled = fingerprintOfAnomaly(identifying, { ...context, title: titleOf(data) });
-  const all = data.verdict.anomalies.map((anomaly) => fingerprintOfAnomaly(anomaly, context));
-  // Among equivalent anomalies, the first in the verdict gives the id, as in `fingerprintOf`.
-  const equivalentIds = findEquivalentIds(titled.id, system);
-  const { id } = all.find((fingerprint) => equivalentIds.includes(fingerprint.id)) ?? titled;
-  return dedupeSymptoms([{ ...titled, id }, ...all]);
+export function symptomsOf(data: TrialData, identified = identifyAnomalies(data)): Fingerprint[] {
+  if (data.trial.outcome !== 'violation') return [];
+  const context = buildFingerprintContext(data);
+  return dedupeSymptoms(
+    identified.map((one, index) =>
+      fingerprintOfAnomaly(one, { ...context, title: index === 0 ? titleOf(data) : null }),
+    ),
+  );
 }
 
+export function buildFingerprintContext(data: TrialData): FingerprintContext {
+  const { system, provenance } = data.trial;
+  const { byIndex } = trialIndexesOf(data);
+  return {
+    system,
+    storeKey: provenance.storeKey,
+    systemName: provenance.systemName,
+    operation: (index) => byIndex.get(index),
+  };
+}
+
+/** Keeps the first of each id, with the former ids of all. */
 export function dedupeSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] {
-  return [...groupBy(symptoms, ({ id }) => id).values()].flatMap((same) => same.slice(0, 1));
+  return [...groupBy(symptoms, ({ id }) => id).values()].map((same) => ({
+    ...(same[0] as Fingerprint),
+    formerIds: [...new Set(same.flatMap(({ formerIds = [] }) => formerIds))],
+  }));
 }
 
-/**
- * The ids of all fingerprints whose anomalies count as the same bug, such as "stale-read" and "nil-after-write". It
- * needs no trial, so it works for any stored id.
- */
-export function findEquivalentIds(id: string, system: string | null): string[] {
-  const idOf = (parts: string): string =>
-    computeFailureId('violation', system, ['linearizability', ...parts.split(' ')]);
-  return EQUIVALENT_SHAPES.map((group) => group.map(idOf)).find((ids) => ids.includes(id)) ?? [id];
-}
+/** The ids under which a configuration or an earlier nightly run may name this symptom. */
+export const listMatchingIds = ({ id, formerIds = [] }: Fingerprint, system: string | null): string[] =>
+  [id, ...formerIds].flatMap((one) => findEquivalentIds(one, system));
 
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
@@ -99,39 +119,36 @@ export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, syste
 }
 
 /** Stands for whatever a failed trial may show besides the anomalies that were found. */
-export const fingerprintOfUnexamined = (context: FingerprintContext): Fingerprint =>
-  buildFingerprint('violation', context, ['unexamined'], 'Not every answer could be examined');
+export const fingerprintOfUnexamined = (context: FingerprintContext): Fingerprint => ({
+  ...buildFingerprint('violation', context, ['unexamined'], 'Not every answer could be examined'),
+  formerIds: [computeFailureId('violation', context.system, ['unexamined'])],
+});
 
-export function fingerprintOfAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
-  const { operation } = context;
-  const { violation, facts } = anomaly;
-  const shape = normalizeShape(anomaly);
-  const title = context.title ?? kindOf(anomaly).title;
-  switch (shape) {
-    case 'invariant':
-      return buildFingerprint('violation', context, [violation, String(facts.invariant)], title);
-    case 'crash': {
-      // `codedReason` is the cause of the crash as a code with data. Earlier versions stored only its text.
-      const reason = crashReasonOf(anomaly);
-      return {
-        ...buildFingerprint('violation', context, [violation, ...stablePartsOf(reason)], appendMessage(title, reason)),
-        code: reason.code,
-      };
-    }
-    case 'sanitizer-report': {
-      const name = String(facts.name);
-      return { ...buildFingerprint('violation', context, [violation, shape, name], `${title}: ${name}`), code: shape };
-    }
-    case 'no-order':
-      return buildFingerprint(
-        'violation',
-        context,
-        [violation, shape, ...listOperationTypes(anomaly.core, operation)],
-        title,
-      );
-    default:
-      return buildFingerprint('violation', context, [violation, shape], title);
-  }
+export function fingerprintOfAnomaly(
+  { anomaly, identity }: IdentifiedAnomaly,
+  context: FingerprintContext,
+): Fingerprint {
+  const name = context.title ?? TITLE_OF_LOSS.get(identity) ?? kindOf(anomaly).title;
+  const reason = findCrashMessage(anomaly);
+  // Without evidence of a loss, a missed write is listed as a stale read.
+  const parts = (identity === STALE_OR_LOST ? STALE_READ : identity).split(': ');
+  const formerId = computeFormerId(anomaly, context.system, (index) => context.operation?.(index));
+  return {
+    ...buildFingerprint('violation', context, parts, reason ? appendMessage(name, reason) : name),
+    ...(reason && { code: reason.code }),
+    ...(standsAlone(identity) && { standsAlone: true }),
+    ...(context.storeKey === undefined ? { id: formerId } : { formerIds: [formerId] }),
+  };
+}
+
+function findCrashMessage(anomaly: Anomaly): Reason | null {
+  const { shape, facts } = anomaly;
+  if (shape === 'sanitizer-report') return { code: shape, data: {}, text: String(facts.name) };
+  if (shape !== 'crash') return null;
+  const reason = crashReasonOf(anomaly);
+  // The sentence of an exit begins with routine log lines, which would fill the title.
+  const { error, frame } = reason.data;
+  return reason.code === 'program-exited' && frame === '' ? { ...reason, text: String(error) } : reason;
 }
 
 function appendMessage(title: string, { text }: Reason): string {
@@ -139,24 +156,13 @@ function appendMessage(title: string, { text }: Reason): string {
   return message === '' ? title : `${title}: ${message}`;
 }
 
-/**
- * Lists the distinct operation types in a core (a minimal violating subhistory). A "?" marks an indeterminate
- * operation, as in "write?".
- */
-function listOperationTypes(core: readonly number[], operation: FingerprintContext['operation']): string[] {
-  const kinds = core.flatMap((index) => {
-    const found = operation?.(index);
-    return found === undefined ? [] : [`${found.f}${found.outcome === 'info' ? '?' : ''}`];
-  });
-  return [...new Set(kinds)].sort();
-}
-
 function buildFingerprint(
   outcome: TrialOutcome,
-  { system, systemName }: FingerprintContext,
+  { system, systemName, storeKey }: FingerprintContext,
   parts: readonly string[],
   title: string,
 ): Fingerprint {
   const suffix = system === null ? '' : ` (${formatSystemLabel(system, systemName)})`;
-  return { id: computeFailureId(outcome, system, parts), outcome, title: `${title}${suffix}` };
+  const store = typeof storeKey === 'string' ? storeKey : system;
+  return { id: computeFailureId(outcome, store, parts), outcome, title: `${title}${suffix}` };
 }

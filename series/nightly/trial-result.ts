@@ -25,7 +25,7 @@ import { traitsOf } from '../../world/traits.ts';
 import type { HuntTarget } from '../hunt/target.ts';
 import type { KeptTrial } from '../import-bundle.ts';
 import { examineTrial } from './failures/examine.ts';
-import { findEquivalentIds, fingerprintOf, symptomsOf } from './fingerprint.ts';
+import { fingerprintOf } from './fingerprint.ts';
 import type { ItemResult, OutputPaths } from './item.ts';
 import { exportNodeOutput } from './node-output.ts';
 import { INDEX_FROM_REPORT } from './out-directory.ts';
@@ -89,13 +89,10 @@ function buildFinding(data: TrialData): ItemResult['finding'] {
 
 /** `notes` has a sentence for each symptom that the trial's report does not show. */
 function collectAllSymptoms(data: TrialData, { definitions }: WithDefinitions) {
-  const { system, provenance } = data.trial;
-  const reported = symptomsOf(data);
-  const reportedIds = reported.flatMap(({ id }) => findEquivalentIds(id, system));
-  const all = examineTrial({ system, systemName: provenance.systemName, definitions }, data.verdict, data.operations);
-  const further = all.filter(({ fingerprint }) => !reportedIds.includes(fingerprint.id));
+  const all = examineTrial({ definitions }, data);
+  const further = all.filter(({ example }) => example === null || !data.verdict.anomalies.includes(example));
   return {
-    symptoms: [...reported, ...further.map(({ fingerprint }) => fingerprint)],
+    symptoms: all.map(({ fingerprint }) => fingerprint),
     notes: further.map(({ example }) =>
       example === null
         ? 'Not every other answer could be examined.'

@@ -13,11 +13,12 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
-import { isSameFailure, listSymptoms } from '../equivalent-anomalies.ts';
 import { DeterminismCheck } from '../hunt/programs/determinism-check.ts';
+import { isSameFailure } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
 import { rankSuspectFaults } from '../shrink/processes/suspects.ts';
 import { restoreLoad } from './neighbours.ts';
+import { readSymptoms } from './recorded-failure.ts';
 import {
   planReplay,
   type ReplayOptions,
@@ -46,7 +47,7 @@ interface SimulatorSearchOptions extends ReplayOptions {
 }
 
 /**
- * Tries simulated variations of the trial until one fails the same check (`oracle`). Servers first get a determinism
+ * Tries simulated variations of the trial until one shows the same failure. Servers first get a determinism
  * check, and then cheaper candidates with only the faults nearest to the anomaly.
  */
 export async function searchInSimulator(
@@ -56,6 +57,7 @@ export async function searchInSimulator(
 ): Promise<ReplayResult> {
   const { store: database, runner, tally, budgetMs } = options;
   const anomalies = parseStoredVerdict(trial).anomalies.filter((entry) => isSameOracle(oracleOfAnomaly(entry), oracle));
+  const original = { oracle, symptoms: readSymptoms(database, trial) };
   const faults = database.readFaults(trial.id);
   const operations = [...database.readOperations(trial.id)];
   if (!systemOf(parseStoredSpec(trial)).runsServers) {
@@ -64,7 +66,7 @@ export async function searchInSimulator(
       operations[0]?.invokedAt ?? 0,
     );
     const plan = planReplay(parseStoredSpec(trial), faults, oracle, { beganAtNs, shownAtNs: anomalies[0]?.at ?? null });
-    return searchReplay(plan, runner, options);
+    return searchReplay({ ...plan, ...original }, runner, options);
   }
   const spec = buildRerunSpec(database, trial);
   const signal = abortAfter(budgetMs, options.signal);
@@ -78,7 +80,6 @@ export async function searchInSimulator(
   const suspects = rankSuspectFaults(spec.schedule, faults, anomalies, operations).filter(
     (fault) => fault.recorded === undefined || mustReproduce(fault),
   );
-  const original = { oracle, symptoms: listSymptoms(anomalies) };
   const result = await searchCandidates(
     (index) => buildServerCandidate(spec, suspects, index),
     (run) => isSameFailure(run, original),

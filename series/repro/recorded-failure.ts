@@ -5,11 +5,11 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { currentCommit, testedCommit } from '../../trial/provenance.ts';
-import { parseStoredVerdict } from '../../trial/stored.ts';
+import { loadTrialHistory } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
-import { type FailureSignature, listSymptoms } from '../equivalent-anomalies.ts';
 import type { EvidenceRule } from '../evidence.ts';
-import { findEquivalentIds, fingerprintOf } from '../nightly/fingerprint.ts';
+import { type FailureSignature, identifyAnomalies, listSymptoms } from '../identity/identity.ts';
+import { buildFingerprintContext, fingerprintOfAnomaly, listMatchingIds } from '../nightly/fingerprint.ts';
 import { type FailureRate, sumRates } from './certainty.ts';
 import type { TimedScenario } from './neighbours.ts';
 import { findNightlyFailureRate, listOtherFailureIds } from './nightly-output.ts';
@@ -28,25 +28,31 @@ export interface RecordedFailure extends FailureSignature, EvidenceRule, TimedSc
  */
 export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, bundle?: string) {
   const { id, system } = trial;
-  const verdict = parseStoredVerdict(trial);
-  const operations = [...database.readOperations(id)];
-  const otherIds = bundle ? listOtherFailureIds(bundle).flatMap((other) => findEquivalentIds(other, system)) : [];
-  const context = { system, operation: (index: number) => operations[index] };
-  const own = verdict.anomalies.filter(
-    (anomaly) => !otherIds.includes(fingerprintOf({ ...verdict, anomalies: [anomaly] }, context)?.id ?? ''),
+  const data = loadTrialHistory(database, trial);
+  const { operations } = data;
+  const otherIds = bundle ? listOtherFailureIds(bundle) : [];
+  const context = buildFingerprintContext(data);
+  const all = identifyAnomalies(data);
+  const own = all.filter(
+    (one) => !listMatchingIds(fingerprintOfAnomaly(one, context), system).some((match) => otherIds.includes(match)),
   );
-  const anomalies = own.length > 0 ? own : verdict.anomalies;
+  const identified = own.length > 0 ? own : all;
+  const anomalies = identified.map(({ anomaly }) => anomaly);
   if (anomalies[0] === undefined) throw new InputError(`trial ${id} shows no violation`);
   const proof = anomalies.flatMap(({ core }) => core).flatMap((index) => operations[index] ?? []);
   const spec = buildRerunSpec(database, trial);
   return {
     spec,
     oracle: oracleOfAnomaly(anomalies[0]),
-    symptoms: listSymptoms(anomalies),
+    symptoms: listSymptoms(identified),
     methods: [...new Set(proof.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f))].sort(),
     rate: readFailureRate(database, trial) ?? (bundle ? findNightlyFailureRate(bundle) : undefined),
   } satisfies RecordedFailure;
 }
+
+/** The symptoms of a stored trial, which a shrunk trial or one in the other world must show. */
+export const readSymptoms = (database: ResultsDatabase, trial: TrialRow): string[] =>
+  listSymptoms(identifyAnomalies(loadTrialHistory(database, trial)));
 
 /** Sums the reruns of code that had the bug: series that failed, and series at the recorded commit. */
 function readFailureRate(database: ResultsDatabase, trial: TrialRow): FailureRate | undefined {

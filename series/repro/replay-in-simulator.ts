@@ -18,20 +18,21 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { listSupportedFaults } from '../../trial/spec/supported.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
-import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import type { Oracle } from '../../trial/verdict/oracle.ts';
 import {
   EXACT_CLOCKS,
   FAULT_FREE_DISK,
   FAULT_FREE_NETWORK,
   FAULT_FREE_PROCESS,
 } from '../../world/simulator/options.ts';
+import { type FailureSignature, isSameFailure } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Effort } from '../tally.ts';
 
 /** The input for generating candidates. */
-export interface ReplayPlan {
+export interface ReplayPlan extends FailureSignature {
   readonly spec: CompleteSpec;
   /** The faults as observed, with times relative to the clients' start. */
   readonly schedule: readonly ScheduledFault[];
@@ -151,7 +152,7 @@ function computeWindow(plan: ReplayPlan, windowNs: number | null): { readonly fr
 }
 
 export interface ReplayResult extends Effort {
-  /** The lowest-numbered candidate that fails with the plan's oracle; null if none was found. */
+  /** The lowest-numbered candidate that shows the plan's failure; null if none was found. */
   readonly found: ReplayCandidate | null;
   /** Why the simulator could not run the system; null if it could. */
   readonly problem: string | null;
@@ -162,7 +163,7 @@ export interface ReplayOptions extends Pick<SeriesOptions, 'tally' | 'budgetMs' 
 }
 
 export function searchReplay(plan: ReplayPlan, runner: Runner, options: ReplayOptions): Promise<ReplayResult> {
-  const isAlike = ({ oracle }: TrialSummary): boolean => isSameOracle(oracle, plan.oracle);
+  const isAlike = (trial: TrialSummary): boolean => isSameFailure(trial, plan);
   return searchCandidates((number) => buildReplayCandidate(plan, number), isAlike, runner, options);
 }
 

@@ -8,8 +8,8 @@ import { discardTrials } from '../../history/store/results-folder.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { recordAgain } from '../confirm/record-again.ts';
-import { type FailureSignature, isSameFailure } from '../equivalent-anomalies.ts';
 import { type EvidenceRule, whyInconclusive } from '../evidence.ts';
+import { type FailureSignature, isSameFailure, needsFinalReads } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -102,10 +102,11 @@ export async function rerun(
   // A simulation can be run again to store it, so most need no record.
   const isStored = !isDeterministic || (keepsRuns && isRepeat);
   const examines = options.isExcused !== undefined;
+  const failFast = !keepsRuns && !needsFinalReads(failure);
   const executor = runner.executor(
     first.world,
     isStored && options.database
-      ? { purpose, examines, store: options.database(), origin: repeatOf ? { repeatOf } : {}, failFast: !keepsRuns }
+      ? { purpose, examines, store: options.database(), origin: repeatOf ? { repeatOf } : {}, failFast }
       : { purpose, examines, withExecution: isTraced && isRepeat },
     isStored || options.isEnough ? () => atOnce : undefined,
   );

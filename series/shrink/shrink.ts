@@ -1,6 +1,6 @@
 /**
  * Shrinks a failing simulated trial. It tries smaller specs (passes.ts), one change at a time, and keeps each that
- * still fails the same check (oracle), until no change works. Lists use delta debugging (Zeller and Hildebrandt,
+ * still shows the same failure, until no change works. Lists use delta debugging (Zeller and Hildebrandt,
  * "Simplifying and Isolating Failure-Inducing Input", 2002).
  *
  * Each random draw depends only on the seed and on what it is for, so removing one event leaves the others unchanged,
@@ -12,8 +12,8 @@ import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { keysOf } from '../../workload/operation-kinds.ts';
+import { type FailureSignature, isSameFailure, opensWithFailure } from '../identity/identity.ts';
 import type { FailureRate } from '../repro/certainty.ts';
 import type { Runner } from '../runner.ts';
 import type { ExecutionDetails, TrialSummary } from '../summary.ts';
@@ -22,11 +22,10 @@ import { SHRINK_PASSES } from './passes.ts';
 import { shrinksToScript } from './servers/freeze.ts';
 import { measureNearbyRate, type ShrinkSearch, searchInSteps } from './servers/search.ts';
 
-export interface ShrinkOptions {
+export interface ShrinkOptions extends FailureSignature {
   readonly runner: Pick<Runner, 'run'>;
   /** The tally of the command that found the failure, if there is one. */
   readonly tally?: Tally;
-  readonly oracle: Oracle;
   /** Wall time after which the smallest spec so far is returned. */
   readonly budgetMs: number;
   /** A run of the spec that was just made. For servers, it saves the first run. */
@@ -90,7 +89,7 @@ export function sizeOf(
 }
 
 /**
- * Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle, or was
+ * Shrinks the spec of a simulated trial. Returns null if the original spec does not show the given failure, or was
  * stopped.
  */
 export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<ShrinkResult | null> {
@@ -101,20 +100,22 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
   const run = (trialSpec: CompleteSpec) =>
     runner.run(trialSpec, { purpose: 'shrinking', tally, signal, withExecution: true });
   const first = options.failed?.frozen ? options.failed : await run(spec);
-  if (first === null || !isSameOracle(first.oracle, options.oracle)) return null;
+  if (first === null || !isSameFailure(first, options)) return null;
+  const symptoms = options.symptoms ?? first.symptoms;
+  // Another symptom of the same trial may be another bug. Servers get too few runs to insist on the first.
+  const failure = { oracle: first.oracle, symptoms: shrinksToScript(spec) ? symptoms : symptoms?.slice(0, 1) };
   const measuresRate = options.measuresRate && trialTraits(spec).simulatesServers;
   let tried = 0;
   let kept = 0;
   const search = {
     best: { spec, trial: first },
     isOver: () => hasUsedBudgetShare(measuresRate ? SEARCH_SHARE : 1),
-    async attempt(proposed, trying, isAlike = () => true): Promise<boolean> {
+    async attempt(proposed, trying): Promise<boolean> {
       options.onProgress?.({ tried, kept, size: sizeOf(search.best.spec, search.best.trial), trying });
       tried++;
       const candidate = parseSpecOrNull(proposed);
       const trial = candidate && (await run(candidate));
-      if (candidate === null || trial === null || !isSameOracle(trial.oracle, options.oracle) || !isAlike(trial))
-        return false;
+      if (candidate === null || trial === null || !opensWithFailure(trial, failure)) return false;
       search.best = { spec: candidate, trial };
       kept++;
       return true;

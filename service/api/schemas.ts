@@ -55,7 +55,14 @@ export function toTrialLineJson(line: TrialLine): z.output<typeof trialLineSchem
 }
 
 export const fingerprintSchema = z
-  .strictObject({ id: z.string(), outcome: outcomeSchema, title: z.string(), code: z.string().optional() })
+  .strictObject({
+    id: z.string(),
+    outcome: outcomeSchema,
+    title: z.string(),
+    code: z.string().optional(),
+    formerIds: z.array(z.string()).optional(),
+    standsAlone: z.boolean().optional(),
+  })
   .meta({ id: 'Fingerprint' });
 
 export const faultSchema = z

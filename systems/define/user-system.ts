@@ -24,6 +24,7 @@ import type { SystemSource } from './simulator/source.ts';
 import { hasLinks, startNodes } from './start-nodes.ts';
 import type { AnySystem, Client, Node, System } from './system.ts';
 import { listAdminAbilities } from './user-operator.ts';
+import { findProgramName } from './yaml/program-name.ts';
 
 const DEFAULT_NODE_COUNT = 3;
 
@@ -58,6 +59,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
       ...(roles && { max: NODES_OF_ROLES_MAX }),
     },
     roles,
+    program: source?.is === 'file' && source.description ? findProgramName(source.description) : undefined,
     hasClientProgram,
     options: buildOptionsSchema(system.options ?? {}, system),
     // A client program says only at its start whether it answers `status`.

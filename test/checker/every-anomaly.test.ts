@@ -3,6 +3,7 @@ import { findEveryAnomaly } from '../../checker/every-anomaly.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { examineTrial } from '../../series/nightly/failures/examine.ts';
 
 type Step = readonly [f: string, value: Json, result?: Json, key?: string];
@@ -91,6 +92,7 @@ it.each<[string, Step[], string[]]>([
   const history = buildSerialHistory([...staleRead(), ['write', 3], ...steps]).map((operation) =>
     operation.value === 3 ? { ...operation, completedAt: 11 } : operation,
   );
-  const symptoms = examineTrial({ system: 'a store' }, await judge(history, { model: 'cas-register' }), history);
+  const verdict = await judge(history, { model: 'cas-register' });
+  const symptoms = examineTrial({}, trialOfHistory('', history, verdict, { storeKey: 'a store' }, []));
   expect(symptoms.map(({ example }) => example?.shape)).toEqual(kinds);
 });

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findEquivalentIds } from '../../series/nightly/fingerprint.ts';
+import { findEquivalentIds } from '../../series/identity/former.ts';
 import {
   type Asked,
   ask,
@@ -30,6 +30,7 @@ interface Night {
   readonly gone: readonly unknown[];
   readonly failures: readonly {
     readonly id: string;
+    readonly formerIds?: readonly string[];
     readonly new: boolean;
     readonly memory: { readonly seenOn: number };
     readonly expected: object | null;
@@ -52,7 +53,7 @@ async function preventOverlap(folder: string): Promise<void> {
 /** Both failures keep their ids, are known from two nights, and are replayed. One of them is expected. */
 function summariseNight(out: string): unknown {
   const { outcome, gone, failures } = first<Night>(out);
-  const certain = failures.filter(({ id }) => !IDS_OF_OVERLAP.includes(id));
+  const certain = failures.filter(({ id, formerIds = [] }) => !IDS_OF_OVERLAP.includes(formerIds[0] ?? id));
   const failedItems = failures.flatMap(({ items }) => items);
   return [
     outcome,

@@ -1,4 +1,4 @@
-/** An oracle identifies the check that detected a failure. Two failures of the same kind have the same oracle. */
+/** An oracle names the check that detected a failure. Different failures may share one: see series/identity/. */
 
 import { z } from 'zod';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';

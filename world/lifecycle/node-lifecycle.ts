@@ -20,6 +20,7 @@ import { describeExit, findExitCauseLine, formatLastLines, quoteOutput } from '.
 import type { ExitStatus, ProcessEnd } from '../processes/supervisor/node-process.ts';
 import type { Testbed } from '../processes/testbed.ts';
 import type { Evidence, NodeId, NodeState } from '../world.ts';
+import { addCrashCause } from './crash-cause.ts';
 import type { ProgramOutput } from './program-output.ts';
 
 const RESTART_DELAY_NS = 500_000_000;
@@ -237,7 +238,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     } else if (worldLimitation !== null) this.endAsBroken(incarnation, worldLimitation);
     else {
       this.#endWithFailure(incarnation, reason, { ...end, ...facts });
-      this.#reportFailure(reason, { node, ...end, ...facts });
+      this.#reportFailure(addCrashCause(reason, output.keptLines), { node, ...end, ...facts });
     }
   }
 

@@ -7,6 +7,7 @@ import { because } from '../../history/reasons/reason.ts';
 import { chance, type Draw, draws } from '../../seed/draw.ts';
 import type { HaltCode } from '../host.ts';
 import type { HostedNode, HostedStatus } from '../hosted-node.ts';
+import { addCrashCause } from '../lifecycle/crash-cause.ts';
 import type { Evidence } from '../world.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { CrashDamage } from './disk.ts';
@@ -300,7 +301,8 @@ export class SimulatedLifecycle implements IncarnationContext {
     node.lastExit = { code: 'exception', reason: stack };
     this.end(node, 'exited');
     state.report(node, 'exited', { code: 'exception', reason: stack, expected: false });
-    state.observer.failure(because('node-threw', { node: node.id, cause: message }), {
+    const reason = because('node-threw', { node: node.id, cause: message });
+    state.observer.failure(addCrashCause(reason, stack.split('\n')), {
       node: node.id,
       at: state.now,
       event: state.events,

@@ -84,6 +84,9 @@ const WRITE_NOT_FOUND = {
     'An acknowledged write must stay until another replaces it. This one was missing, but the final reads do not show whether it was lost or only hidden for a while.',
 };
 
+/** The titles of a register's write that never came back. */
+export const LOSS_TITLES = { proved: LOST_WRITE.title, unproved: WRITE_NOT_FOUND.title };
+
 /** The anomaly's name in every output. */
 export function anomalyTitleOf(data: TrialData, anomaly: Anomaly): string {
   const stale = staleAnswerOf(data, anomaly);

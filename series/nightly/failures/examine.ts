@@ -6,10 +6,12 @@ import type { Operation } from '../../../history/operation.ts';
 import { isRead } from '../../../history/operation-names.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
+import type { TrialData } from '../../../reports/trial/trial-data.ts';
 import { resolveModelOption } from '../../../trial/imported/import-options.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
-import { findEquivalentShapes, normalizeShape } from '../../equivalent-anomalies.ts';
-import { type FingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined } from '../fingerprint.ts';
+import { identifyAnomalies } from '../../identity/identity.ts';
+import { isMissedWrite, normalizeShape } from '../../identity/shape.ts';
+import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from '../fingerprint.ts';
 
 const EXAMINE_MS = 10_000;
 const REGISTER_UPDATES = ['write', 'put', 'cas', 'delete'];
@@ -20,31 +22,24 @@ interface Symptom {
   readonly example: Anomaly | null;
 }
 
-type Tested = Pick<FingerprintContext, 'system' | 'systemName'> & WithDefinitions;
-
 /** Returns nothing unless the verdict is a violation. The verdict's own symptoms come first. */
-export function examineTrial(tested: Tested, verdict: Verdict, history: Iterable<Operation>): Symptom[] {
+export function examineTrial(tested: WithDefinitions, data: TrialData): Symptom[] {
+  const { verdict, operations } = data;
   if (verdict.outcome !== 'violation') return [];
-  const operations = [...history];
   const { anomalies, isComplete } = examineHistory(tested, verdict, operations);
-  const context = { ...tested, operation: (index: number) => operations[index] };
-  const hasStaleRead = verdict.anomalies.some((anomaly) =>
-    findEquivalentShapes('stale-read').includes(normalizeShape(anomaly)),
-  );
+  const hasStaleRead = verdict.anomalies.some(isMissedWrite);
   const further = anomalies.filter((anomaly) => !(hasStaleRead && isExplainedByStaleRead(anomaly, operations)));
-  const symptoms = new Map<string, Symptom>();
-  for (const example of [...verdict.anomalies, ...further]) {
-    const fingerprint = fingerprintOfAnomaly(example, context);
-    if (!symptoms.has(fingerprint.id)) symptoms.set(fingerprint.id, { fingerprint, example });
-  }
-  return [
-    ...symptoms.values(),
-    ...(isComplete ? [] : [{ fingerprint: fingerprintOfUnexamined(tested), example: null }]),
-  ];
+  const identified = identifyAnomalies(data, further);
+  const context = buildFingerprintContext(data);
+  const symptoms = symptomsOf(data, identified).map((fingerprint) => ({
+    fingerprint,
+    example: identified.find((one) => fingerprintOfAnomaly(one, context).id === fingerprint.id)?.anomaly ?? null,
+  }));
+  return isComplete ? symptoms : [...symptoms, { fingerprint: fingerprintOfUnexamined(context), example: null }];
 }
 
-export const listAllFingerprints = (tested: Tested, verdict: Verdict, history: Iterable<Operation>): Fingerprint[] =>
-  examineTrial(tested, verdict, history).map(({ fingerprint }) => fingerprint);
+export const listAllFingerprints = (tested: WithDefinitions, data: TrialData): Fingerprint[] =>
+  examineTrial(tested, data).map(({ fingerprint }) => fingerprint);
 
 /**
  * Among many stale reads, some miss a write that is not yet acknowledged. Such a read contradicts only another answer,
@@ -61,7 +56,11 @@ function isExplainedByStaleRead(anomaly: Anomaly, operations: readonly Operation
   return shape === 'newer-then-older' || shape === 'seen-then-gone';
 }
 
-function examineHistory({ definitions }: Tested, verdict: Verdict, operations: readonly Operation[]): Examination {
+function examineHistory(
+  { definitions }: WithDefinitions,
+  verdict: Verdict,
+  operations: readonly Operation[],
+): Examination {
   const { anomalies, model, judging = { model } } = verdict;
   // After a crash, for example, the checker may have found nothing, and then it has not stopped early.
   if (anomalies.every(({ violation }) => violation !== 'linearizability'))

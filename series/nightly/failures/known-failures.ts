@@ -5,15 +5,15 @@
  * set of them, collected from the trial that first showed it, from its shrunk trial, and from its replays. A violation
  * belongs to the failure that owns its primary symptom.
  *
- * An expected failure is one that the configuration lists, so that it does not fail the run. The rules here keep a new
- * bug from hiding behind one.
+ * An expected failure is one that the configuration lists, so that it does not fail the run. It owns only the
+ * symptom that its id names, because a symptom that was merely seen beside it may be another bug.
  */
 
 import type { ExpectedFailure, Fingerprint, NightlyItem } from '../../../history/store/nightly-run.ts';
 import { collectSymptoms, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
 import { messageOf } from '../../../reports/nightly/failure-text.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { findEquivalentIds, fingerprintOfUnexamined } from '../fingerprint.ts';
+import { listMatchingIds } from '../fingerprint.ts';
 
 type FailureFields = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected' | 'finding'>;
 
@@ -41,7 +41,11 @@ export class KnownFailures {
     for (const id of this.#configured) this.#failures.set(id, { id, symptoms: new Set([id]), state: 'open' });
     for (const history of histories) {
       const { fingerprint, isGone } = history;
-      const symptoms = new Set([fingerprint, ...(isGone ? [] : collectSymptoms(history))].map(({ id }) => id));
+      // An id of an earlier release still covers the symptoms that this release had recorded for it.
+      const grouped = collectSymptoms(history).filter(
+        ({ formerIds }) => !this.#expected.has(fingerprint.id) || formerIds === undefined,
+      );
+      const symptoms = new Set([fingerprint, ...(isGone ? [] : grouped)].map(({ id }) => id));
       this.#failures.set(fingerprint.id, {
         id: fingerprint.id,
         fingerprint,
@@ -83,9 +87,9 @@ export class KnownFailures {
    * Returns the result with the fingerprint of its failure. `replayOf` is set if the result comes from replaying that
    * failure, and failed the same check. The first rule that applies chooses the failure:
    *
-   * 1. An unknown crash beside a tracked anomaly is a new failure.
+   * 1. An unknown crash or loss beside a tracked anomaly is a new failure.
    * 2. A replay belongs to the replayed failure, unless that is expected, or all that the replay shows is. A
-   *    sanitizer's report is matched only by its name.
+   *    symptom that stands alone is matched only by its id.
    * 3. The failure that owns the primary symptom takes the result.
    * 4. Otherwise a new failure is created.
    */
@@ -93,16 +97,17 @@ export class KnownFailures {
     const { symptoms = [] } = result;
     const primary = this.#findPrimarySymptom(symptoms, system);
     if (primary === undefined) return result;
-    const crash = this.#findNewCrash(symptoms, system);
+    const separate = this.#findNewSeparateSymptom(symptoms, system);
     const replaceFinding = (symptom: Fingerprint) =>
       symptom === symptoms[0] ? {} : { finding: buildSecondFinding(symptom) };
     const isTracked = replayOf !== undefined || this.#findOwner(primary, system) !== undefined;
-    if (crash !== undefined && isTracked)
-      return this.identify({ ...result, symptoms: [crash], ...replaceFinding(crash) }, system);
+    if (separate !== undefined && isTracked)
+      return this.identify({ ...result, symptoms: [separate], ...replaceFinding(separate) }, system);
     // An expected failure gains no symptoms: they might be those of a new bug, which would then never fail a run.
     const replayed =
       replayOf === undefined ||
       this.#expected.has(replayOf) ||
+      standsAlone(primary) ||
       standsAlone(this.#failures.get(replayOf)?.fingerprint) ||
       this.#excuses(symptoms, system)
         ? undefined
@@ -111,9 +116,7 @@ export class KnownFailures {
     const isExpected = this.#expected.has(failure.id);
     // A failure that an earlier run left open gains symptoms only from its own replays.
     const mayGainSymptoms = !isExpected && (failure === replayed || failure.state !== 'open');
-    // If a failure owned this symptom, expecting it would excuse answers that nobody examined.
-    const unexaminedId = fingerprintOfUnexamined({ system }).id;
-    const gained = symptoms.filter((symptom) => symptom.id !== unexaminedId && !standsAlone(symptom));
+    const gained = symptoms.filter((symptom) => !standsAlone(symptom));
     if (mayGainSymptoms && !standsAlone(failure.fingerprint)) for (const { id } of gained) failure.symptoms.add(id);
     return {
       ...result,
@@ -126,7 +129,7 @@ export class KnownFailures {
 
   /**
    * `identify` chooses one failure for a trial. This returns those that must be listed even if they were not chosen:
-   * sanitizers' reports, and the failures that the configuration names.
+   * the symptoms that stand alone, and the failures that the configuration names.
    */
   identifySeparate({ symptoms = [] }: FailureFields, system: string): FailureFields[] {
     return symptoms
@@ -137,13 +140,10 @@ export class KnownFailures {
       }));
   }
 
-  /**
-   * A crash beside a known wrong answer is more likely a new bug than a new symptom. Only crashes and sanitizers'
-   * reports have a code.
-   */
-  #findNewCrash(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
-    if (symptoms.every(({ code }) => code !== undefined)) return undefined;
-    return symptoms.find((symptom) => symptom.code !== undefined && this.#findOwner(symptom, system) === undefined);
+  /** A new crash or loss matters more than the known wrong answer beside it. */
+  #findNewSeparateSymptom(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
+    if (symptoms.every(standsAlone)) return undefined;
+    return symptoms.find((symptom) => standsAlone(symptom) && this.#findOwner(symptom, system) === undefined);
   }
 
   /**
@@ -154,12 +154,17 @@ export class KnownFailures {
     return symptoms.find((symptom) => !this.#expected.has(this.#findOwner(symptom, system)?.id ?? '')) ?? symptoms[0];
   }
 
-  /** Prefers a failure that is not gone, and then the one that is named after the symptom. */
+  /** Prefers a failure that is expected, then one that is not gone, and then the one that is named after the symptom. */
   #findOwner(symptom: Fingerprint, system: string): TrackedFailure | undefined {
     const all = [...this.#failures.values()].filter(({ symptoms }) => includesSymptom(symptoms, symptom, system));
     const present = all.filter(({ state }) => state !== 'gone');
-    const owners = present.length > 0 ? present : all;
-    return owners.find(({ id }) => includesSymptom([id], symptom, system)) ?? owners[0];
+    const expected = all.filter(({ id }) => this.#expected.has(id));
+    const owners = [expected, present].find(({ length }) => length > 0) ?? all;
+    return (
+      owners.find(({ id }) => id === symptom.id) ??
+      owners.find(({ id }) => includesSymptom([id], symptom, system)) ??
+      owners[0]
+    );
   }
 
   #addFailure(fingerprint: Fingerprint): TrackedFailure {
@@ -180,10 +185,10 @@ function buildSecondFinding(symptom: Fingerprint): NightlyItem['finding'] {
   return { headline: symptom.code === undefined ? note : `${messageOf(symptom)}. ${note}` };
 }
 
-/** A sanitizer's report shares its failure with no other symptom, so that expecting one never excuses the other. */
-const standsAlone = (symptom: Fingerprint | undefined): boolean => symptom?.code === 'sanitizer-report';
+/** Records of earlier releases lack the flag. Their crashes and sanitizers' reports have a code. */
+const standsAlone = (symptom: Fingerprint | undefined): boolean => symptom?.standsAlone ?? symptom?.code !== undefined;
 
 function includesSymptom(ids: Iterable<string>, symptom: Fingerprint, system: string): boolean {
-  const equivalentIds = findEquivalentIds(symptom.id, system);
-  return [...ids].some((id) => equivalentIds.includes(id));
+  const matchingIds = listMatchingIds(symptom, system);
+  return [...ids].some((id) => matchingIds.includes(id));
 }

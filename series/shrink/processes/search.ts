@@ -12,8 +12,9 @@
 import { setMaxListeners } from 'node:events';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { isSameOracle, type Oracle } from '../../../trial/verdict/oracle.ts';
+import type { Oracle } from '../../../trial/verdict/oracle.ts';
 import { whyInconclusive } from '../../evidence.ts';
+import { type FailureSignature, isSameFailure, needsFinalReads } from '../../identity/identity.ts';
 import type { Runner } from '../../runner.ts';
 import { Tally } from '../../tally.ts';
 import {
@@ -25,7 +26,7 @@ import {
   withSchedule,
 } from './candidates.ts';
 
-export interface ProcessShrinkOptions {
+export interface ProcessShrinkOptions extends FailureSignature {
   readonly runner: Pick<Runner, 'run' | 'capacity'>;
   /** The tally of the command that found the failure, if there is one. */
   readonly tally?: Tally;
@@ -205,8 +206,9 @@ class CandidateTester {
   }
 
   async #run(runs: CandidateRuns, rank: number, signal: AbortSignal): Promise<void> {
-    const { runner, oracle, onProgress, tally = new Tally() } = this.#options;
-    const trial = await runner.run(runs.spec, { purpose: 'shrinking', tally, signal, rank });
+    const { runner, onProgress, tally = new Tally() } = this.#options;
+    const failFast = !needsFinalReads(this.#options);
+    const trial = await runner.run(runs.spec, { purpose: 'shrinking', tally, signal, rank, failFast });
     if (trial === null || signal.aborted) return;
     // A run whose faults missed their recorded targets (`differences`) is normally inconclusive. Here it counts, so
     // that unreliable candidates lose.
@@ -216,7 +218,7 @@ class CandidateTester {
       return;
     }
     runs.tries++;
-    if (isSameOracle(trial.oracle, oracle)) {
+    if (isSameFailure(trial, this.#options)) {
       runs.same++;
       runs.bundle = trial.bundle;
       this.#onFailure();

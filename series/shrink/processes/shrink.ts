@@ -15,6 +15,7 @@ import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
 import { importTrialBundle, type KeptTrial } from '../../import-bundle.ts';
+import { readSymptoms } from '../../repro/recorded-failure.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import { sizeOf, type TrialSize } from '../shrink.ts';
 import { describeShrunkScenario } from './describe-scenario.ts';
@@ -48,7 +49,10 @@ export async function shrinkByRerunning(
   );
   const operations = [...database.readOperations(original.id)];
   const suspects = rankSuspectFaults(spec.schedule, database.readFaults(original.id), anomalies, operations);
-  const { smallest, control, ...effort } = await searchSmallerTrial(withOriginal(spec, spec), suspects, options);
+  const { smallest, control, ...effort } = await searchSmallerTrial(withOriginal(spec, spec), suspects, {
+    ...options,
+    symptoms: readSymptoms(database, original),
+  });
   if (smallest?.bundle === undefined) return { ...effort, found: null };
   const { tries, same, other } = smallest;
   let scenario = '';

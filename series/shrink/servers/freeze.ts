@@ -19,7 +19,8 @@ import { trialTraits } from '../../../trial/spec/traits.ts';
 import { selectMainPhase } from '../../../trial/verdict/figures.ts';
 import { isReadOnlyOperation, keysOf } from '../../../workload/operation-kinds.ts';
 import type { ScriptCall } from '../../../workload/script/script.ts';
-import { listSymptoms } from '../../equivalent-anomalies.ts';
+import { identifyAnomalies } from '../../identity/identity.ts';
+import { buildRunData } from '../../run-data.ts';
 import { toPlainCrash } from './move-fault.ts';
 
 /** All times count from the start of the main phase. */
@@ -66,9 +67,9 @@ export const shrinksToScript = (spec: CompleteSpec): boolean =>
 export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | undefined {
   const { verdict, recording, faults, drive } = run;
   if (verdict.anomalies.length === 0 || drive?.firstMainIndex === undefined) return undefined;
-  const [symptom] = listSymptoms(verdict.anomalies);
+  const identified = identifyAnomalies(buildRunData(spec, run));
   const proofs = verdict.anomalies
-    .filter((anomaly) => listSymptoms([anomaly])[0] === symptom)
+    .filter((anomaly) => identified.find((one) => one.anomaly === anomaly)?.identity === identified[0]?.identity)
     .map((anomaly) =>
       anomaly.shape === 'no-progress' ? locateOutage(run, drive) : freezeProof(anomaly, recording.operations, drive),
     );

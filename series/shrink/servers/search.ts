@@ -8,8 +8,8 @@ import { withPlainValues } from '../../../trial/large-values/fallback.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyNotScriptable } from '../../../workload/script/rules.ts';
-import { isSameFailure } from '../../equivalent-anomalies.ts';
 import { whyInconclusive } from '../../evidence.ts';
+import { isSameFailure } from '../../identity/identity.ts';
 import type { FailureRate } from '../../repro/certainty.ts';
 import { buildNeighbourSpec } from '../../repro/neighbours.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
@@ -27,8 +27,8 @@ export interface FailingTrial {
 /** The state of a search, which the caller keeps. */
 export interface ShrinkSearch {
   readonly best: FailingTrial;
-  /** Runs a candidate. It becomes the best if it fails the same check, and `isAlike` holds. */
-  attempt(candidate: CompleteSpec, stepName: string, isAlike?: (trial: TrialSummary) => boolean): Promise<boolean>;
+  /** Runs a candidate. It becomes the best if it shows the same failure. */
+  attempt(candidate: CompleteSpec, stepName: string): Promise<boolean>;
   isOver(): boolean;
 }
 
@@ -40,7 +40,7 @@ const PLAIN_VALUES: ShrinkStep = {
 };
 
 export async function searchInSteps(search: ShrinkSearch): Promise<void> {
-  const { spec, trial: original } = search.best;
+  const { spec } = search.best;
   const seen = new Set<string>();
   const runSteps = async (steps: readonly ShrinkStep[]): Promise<void> => {
     for (const step of steps) {
@@ -48,8 +48,7 @@ export async function searchInSteps(search: ShrinkSearch): Promise<void> {
       for (let run = 0; run < step.trials && !search.isOver(); run++) {
         const { done, value: candidate } = candidates.next();
         if (done) break;
-        if (await search.attempt(candidate, step.name, (trial) => isSameFailure(trial, original)))
-          candidates = listCandidates(step, search.best, seen);
+        if (await search.attempt(candidate, step.name)) candidates = listCandidates(step, search.best, seen);
       }
     }
   };

@@ -2,8 +2,17 @@
 
 import { z } from 'zod';
 
-/** `overflows` and `asserts` are crashes with different reasons. */
-const flawKind = z.enum(['loses-writes', 'ignores-deletes', 'invents', 'overflows', 'asserts']);
+/** `overflows` and `asserts` are crashes with different errors; `overflows-log` has the first one's error elsewhere. */
+const flawKind = z.enum([
+  'loses-writes',
+  'ignores-deletes',
+  'invents',
+  'reads-stale',
+  'forgets',
+  'overflows',
+  'overflows-log',
+  'asserts',
+]);
 export type FlawKind = z.output<typeof flawKind>;
 
 /** What keeps a commit from being tested. */

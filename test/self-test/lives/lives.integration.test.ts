@@ -50,6 +50,29 @@ const SHORT_LIVES: Lives = {
 
 /** These run long trials or many seeds. */
 const LONG_LIVES: Lives = {
+  'an expected crash moves, and then gives way to one with the same error': {
+    flaw: 'overflows',
+    steps: [
+      FIND_NIGHTLY,
+      { do: 'expect' },
+      { do: 'refactor' },
+      { do: 'bisect' },
+      { do: 'add-flaw', kind: 'overflows-log', shows: 'soon' },
+      NIGHTLY,
+      { do: 'bisect' },
+    ],
+  },
+  'all data is lost behind an expected stale read': {
+    flaw: 'reads-stale',
+    steps: [
+      FIND_NIGHTLY,
+      { do: 'expect' },
+      { do: 'add-flaw', kind: 'forgets', shows: 'soon' },
+      NIGHTLY,
+      { do: 'fix', flaws: 'first' },
+      { do: 'bisect' },
+    ],
+  },
   'a flaw in transactions is fixed for half of the seeds': {
     workload: 'list-append',
     steps: [FIND, { do: 'fix-partly', leaves: 'half of the other seeds' }, REPRO],

@@ -46,6 +46,9 @@ export function isPossible(model: Model, step: Step): boolean {
     case 'botch-fix':
       return step.obstacle !== 'broken-build' || life.build !== 'by hand';
     case 'add-flaw':
+      // No history tells this loss from another flaw that loses writes.
+      if (step.kind === 'forgets' && life.flaw !== 'reads-stale') return false;
+      if (step.kind === 'overflows-log' && life.flaw !== 'overflows') return false;
       return step.kind !== life.flaw && code.obstacle === null;
     case 'corpus':
       return hasDone(model, 'keep') && canTest;
@@ -77,7 +80,9 @@ function describeEdit({ life, code }: Model, step: Step): Partial<Code> {
       return { first: null, second: null, obstacle: step.obstacle };
     case 'add-flaw': {
       const onset = step.shows === 'late' ? ONSETS.late : ONSETS.soon;
-      return { second: { kind: step.kind, onset, seeds: step.shows === 'in some seeds' ? 'a quarter' : 'all' } };
+      const second: Flaw = { kind: step.kind, onset, seeds: step.shows === 'in some seeds' ? 'a quarter' : 'all' };
+      // The first crash would end every trial before this one.
+      return step.kind === 'overflows-log' ? { first: null, second } : { second };
     }
     default:
       return {};

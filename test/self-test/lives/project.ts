@@ -63,8 +63,11 @@ export class Project {
   /** Leaves the built file as it is, like `git checkout`. */
   checkOut(settings: StoreSettings): void {
     const path = join(this.#folder, SOURCE_FILE);
+    // A refactoring also moves every line.
+    const padding = settings.latencyNs > 0 ? '\n' : '';
     if (settings.obstacle === 'broken-build') rmSync(path, { force: true });
-    else writeFileSync(path, `const SETTINGS = ${JSON.stringify(settings)};\n${bundleFile('lives/store.ts')}`);
+    else
+      writeFileSync(path, `${padding}const SETTINGS = ${JSON.stringify(settings)};\n${bundleFile('lives/store.ts')}`);
   }
 
   /** Does nothing if ordeal.yaml has the build command, so that Ordeal finds the built file of an earlier version. */

@@ -70,6 +70,11 @@ export const PROPERTIES: Record<string, (observation: Observation) => string | n
     return `git would blame a commit with ${code.obstacle ?? code.second?.kind ?? 'no flaw'}`;
   },
 
+  'a crash that has only moved is still bad'({ step, run, code: { first, second, latencyNs } }) {
+    const hasMoved = first?.kind === 'overflows' && first.seeds === 'all' && second === null && latencyNs > 0;
+    return hasMoved && step.do === 'bisect' && !isBadForGit(run.exitCode) ? 'git would not blame it' : null;
+  },
+
   'the unchanged failure recurs'({ step, run, code: { first, second, latencyNs } }) {
     const isUnchanged = first?.seeds === 'the found seed' && second === null && latencyNs === 0;
     return isUnchanged && step.do !== 'nightly' && run.exitCode !== EXIT.violation ? `${step.do} missed it` : null;

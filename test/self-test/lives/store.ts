@@ -16,18 +16,29 @@ const INVENTED_VALUE = -777;
 /** Enough that faults cannot keep them all from the clients, and too few to reach the final reads of every key. */
 const INVENTIONS = 10;
 const CRASHES = [
-  ['overflows', 'the buffer is full'],
-  ['asserts', 'an index is out of order'],
+  ['overflows', () => fillBuffer('the buffer is full')],
+  ['asserts', () => fillBuffer('an index is out of order')],
+  ['overflows-log', () => appendToLog('the buffer is full')],
 ] as const;
 
 type Change = readonly [key: Json, value: Json];
 type MicroOperation = [f: string, key: Json, value: Json];
 
+function fillBuffer(error: string): never {
+  throw new Error(error);
+}
+
+function appendToLog(error: string): never {
+  throw new Error(error);
+}
+
 /** The last one is the operation without which the first flaw cannot show. */
 function listOperations() {
   if (SETTINGS.workload === 'list-append') return ['txn'] as const;
   if (SETTINGS.flaw === 'ignores-deletes') return ['read', 'write', 'delete'] as const;
-  return SETTINGS.flaw === 'invents' ? (['write', 'read'] as const) : (['read', 'write'] as const);
+  return ['invents', 'reads-stale'].includes(SETTINGS.flaw)
+    ? (['write', 'read'] as const)
+    : (['read', 'write'] as const);
 }
 
 function affectsSeed({ seeds }: Flaw, seedTag: number): boolean {
@@ -60,6 +71,8 @@ export default defineNode({
     const flaws = [SETTINGS.first, SETTINGS.second].flatMap((flaw) => (flaw && affectsSeed(flaw, seedTag) ? flaw : []));
     const values = new Map(recoverChanges(host.disk));
     const unlogged: Change[] = [];
+    /** Each is served at most once, so that a stale read never looks like a loss. */
+    const previousValues = new Map<Json, Json>();
     let firstRequestNs = 0;
     let requests = 0;
     let inventions = 0;
@@ -81,8 +94,22 @@ export default defineNode({
       return true;
     }
 
+    function read(key: Json): Json {
+      const previous = isActive('reads-stale') ? previousValues.get(key) : undefined;
+      previousValues.delete(key);
+      return previous ?? values.get(key) ?? null;
+    }
+
+    function forgetAll(): void {
+      // With a disk, a restart brings the data back.
+      if (values.size > 0 && host.options.storage === 'memory') record('forgets');
+      values.clear();
+      previousValues.clear();
+    }
+
     function write(key: Json, value: Json): void {
       if (values.has(key) && isActive(value === null ? 'ignores-deletes' : 'loses-writes')) return;
+      previousValues.set(key, values.get(key) ?? null);
       values.set(key, value);
       unlogged.push([key, value]);
     }
@@ -96,7 +123,7 @@ export default defineNode({
 
     function apply(f: string, key: Json, value: Json): Json | undefined {
       if (f === 'txn') return (value as MicroOperation[]).map(applyMicroOperation);
-      if (f === 'read') return inventsValue(key) ? INVENTED_VALUE : (values.get(key) ?? null);
+      if (f === 'read') return inventsValue(key) ? INVENTED_VALUE : read(key);
       write(key, f === 'delete' ? null : value);
       return undefined;
     }
@@ -105,13 +132,14 @@ export default defineNode({
     return {
       request({ f, key, value }, reply) {
         if (++requests === 1) firstRequestNs = host.now();
-        for (const [kind, reason] of CRASHES) {
+        for (const [kind, crash] of CRASHES) {
           if (!isActive(kind)) continue;
           record(kind);
-          throw new Error(reason);
+          crash();
         }
         if (SETTINGS.obstacle === 'operation-fails' && f === listOperations().at(-1))
           return reply.notDone('internal error');
+        if (isActive('forgets')) forgetAll();
         const result = apply(f, key, value);
         const changes = unlogged.splice(0);
         const answer = () => host.after(SETTINGS.latencyNs, () => reply.ok(result));

@@ -3,7 +3,8 @@ import type { Verdict } from '../../../checker/verdict.ts';
 import type { Json } from '../../../history/operation.ts';
 import { because, buildVerdictReasons, reasonsOf } from '../../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
-import { isSameFailure, listSymptoms } from '../../../series/equivalent-anomalies.ts';
+import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
+import { identifyAnomalies, isSameFailure, listSymptoms } from '../../../series/identity/identity.ts';
 import { listAllFingerprints } from '../../../series/nightly/failures/examine.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { runWithVacuousRetries } from '../../../series/retry-vacuous.ts';
@@ -44,8 +45,13 @@ function judgeOutput(output: string, failure?: Json): Promise<Verdict> {
   return run.conclude([], false);
 }
 
-const fingerprintsOf = (verdict: Verdict) =>
-  listAllFingerprints({ system: 'raft', definitions: parseSpec({ seed: 1 }).definitions }, verdict, []);
+function dataOf(verdict: Verdict) {
+  const data = trialOfHistory('', [], verdict, { storeKey: 'raft' }, []);
+  return { ...data, trial: { ...data.trial, system: 'raft' } };
+}
+
+const fingerprintsOf = (verdict: Verdict) => listAllFingerprints({}, dataOf(verdict));
+const TWO_RACES = renderRace(5, 5) + renderRace(6, 6).replaceAll('put', 'get');
 
 it.each([
   [['data race at a.cc:5 (put(int, int)) and a.cc:6 (put(int, int))'], renderRace(6, 5) + renderRace(5, 6)],
@@ -65,10 +71,15 @@ it.each([
 });
 
 it('a report shares its failure with no other', async () => {
-  const symptoms = fingerprintsOf(await judgeOutput(renderRace(5, 5) + renderRace(6, 6)));
+  const symptoms = fingerprintsOf(await judgeOutput(TWO_RACES));
   expect(symptoms).toHaveLength(2);
   const result = new KnownFailures().identify({ fingerprint: null, symptoms }, 'raft');
   expect(result.symptoms).toEqual(symptoms.slice(0, 1));
+});
+
+it('a report keeps its id when its lines move', async () => {
+  const [before] = fingerprintsOf(await judgeOutput(renderRace(5, 6)));
+  expect(fingerprintsOf(await judgeOutput(renderRace(9, 10)))).toMatchObject([{ id: before?.id }]);
 });
 
 it('a report does not hide that the trial was broken', async () => {
@@ -77,16 +88,19 @@ it('a report does not hide that the trial was broken', async () => {
 
 it('a later crash is a finding of its own, which the report alone does not reproduce', async () => {
   const crashed = await judgeOutput(GO_RACE, { node: 'n1', code: 2, output: ['panic: no'] });
-  const signatureOf = (verdict: Verdict) => ({ oracle: oracleOf(verdict), symptoms: listSymptoms(verdict.anomalies) });
+  const signatureOf = (verdict: Verdict) => ({
+    oracle: oracleOf(verdict),
+    symptoms: listSymptoms(identifyAnomalies(dataOf(verdict))),
+  });
   expect(crashed.anomalies.map(({ shape }) => shape)).toEqual(['crash', 'sanitizer-report']);
   expect(isSameFailure(signatureOf(await judgeOutput(GO_RACE)), signatureOf(crashed))).toBe(false);
 });
 
 it('a second report is listed with its place, and is not taken for the first in a replay', async () => {
-  const symptoms = fingerprintsOf(await judgeOutput(renderRace(5, 5) + renderRace(6, 6)));
+  const symptoms = fingerprintsOf(await judgeOutput(TWO_RACES));
   const known = new KnownFailures();
   const [first, second] = known.identifySeparate({ fingerprint: null, symptoms }, 'raft');
-  expect(second?.finding?.headline).toMatch(/^Data race at a.cc:6 \(put\(int, int\)\)\. /);
+  expect(second?.finding?.headline).toMatch(/^Data race at a.cc:6 \(get\(int, int\)\)\. /);
   expect(known.identify(first!, 'raft', second?.fingerprint?.id).fingerprint).toEqual(symptoms[0]);
 });
 

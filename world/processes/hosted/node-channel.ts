@@ -86,7 +86,9 @@ export class NodeChannel {
           halt !== null && (damaged || halt.code === 'removed' || (halt.code === 'disk-full' && diskWasFull));
         const cause = halt?.reason ?? findExitCauseLine(end.output);
         const reason = because(expected ? 'node-halted' : 'node-exited', { node: id, name: describeExit(end), cause });
-        return { reason, expected, halt };
+        // A node that halts states its error, so its output does not count.
+        const data = { ...reason.data, ...(halt && { error: halt.reason, frame: '' }) };
+        return { reason: { ...reason, data }, expected, halt };
       },
     };
   }

@@ -8,6 +8,7 @@ import { constants } from 'node:os';
 import { dirname } from 'node:path';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { summariseCrash } from '../../../history/stack-trace.ts';
+import { addCrashCause } from '../../lifecycle/crash-cause.ts';
 import {
   describeExit,
   findExitCauseLine,
@@ -131,5 +132,5 @@ function explainExit(node: string, program: string, status: number, stderrLines:
     output:
       summariseCrash(stderrLines) ?? quoteOutput(output, undefined, findExitCauseLine(output)) ?? 'it wrote nothing',
   });
-  return { reason, exit };
+  return { reason: addCrashCause(reason, stderrLines), exit };
 }

@@ -7,13 +7,13 @@ import type { Json } from '../../../../history/operation.ts';
 import { toFaultEntries } from '../../../../reports/log/entries.ts';
 import { chooseTimeScale } from '../../../../reports/times.ts';
 import { faultPeriodsOf } from '../../../../reports/trial/faults/periods.ts';
-import { findIdentifyingAnomaly, primaryAnomalyOf } from '../../../../reports/trial/primary-anomaly.ts';
+import { primaryAnomalyOf } from '../../../../reports/trial/primary-anomaly.ts';
 import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
 import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss.ts';
 import { summarizeVerdict } from '../../../../reports/trial/sentence/short-verdict.ts';
 import { describeSituation } from '../../../../reports/trial/sentence/situation.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
-import { fingerprintOfAnomaly, symptomsOf } from '../../../../series/nightly/fingerprint.ts';
+import { symptomsOf } from '../../../../series/nightly/fingerprint.ts';
 import { chooseDefaultStop } from '../../../../series/repro/debug/default-stop.ts';
 import { event, fault, operation, read, status, trialWith } from '../../records.ts';
 
@@ -44,7 +44,7 @@ describe('a write that is missing after a restart', () => {
   });
 });
 
-it('a proved loss names the trial and stops the debugger, but does not change the id of the failure', async () => {
+it('a proved loss names the trial and stops the debugger', async () => {
   const unproved = [
     operation(0, 'write', 1),
     read(15, null),
@@ -56,14 +56,8 @@ it('a proved loss names the trial and stops the debugger, but does not change th
     operations: [...unproved.map((call) => ({ ...call, key: 'a' })), ...LOST],
     ...cutPower(),
   });
-  const identifying = findIdentifyingAnomaly(data)!;
-  expect({ primary: primaryAnomalyOf(data)?.key, identifying: identifying.key }).toEqual({
-    primary: 'k',
-    identifying: 'a',
-  });
-  expect(symptomsOf(data)[0]).toEqual(
-    fingerprintOfAnomaly(identifying, { system: null, title: 'Acknowledged write lost' }),
-  );
+  expect(primaryAnomalyOf(data)?.key).toBe('k');
+  expect(symptomsOf(data)[0]?.title).toBe('Acknowledged write lost');
   expect(chooseDefaultStop(data)).toMatchObject({ calls: [{ key: 'k' }, { key: 'k' }] });
 });
 
@@ -71,7 +65,7 @@ it("a script's own calls go before a loss among Ordeal's probes", async () => {
   const scripted = [operation(10, 'write', 1), read(11, null), read(12, 1)].map((call) => ({ ...call, key: 'a' }));
   const coverage = { load: { firstScripted: LOST.length, ran: scripted.length } } as Coverage;
   const data = await trialWith({ operations: [...LOST, ...scripted], verdict: { coverage } });
-  expect([primaryAnomalyOf(data)?.key, findIdentifyingAnomaly(data)?.key]).toEqual(['a', 'k']);
+  expect(primaryAnomalyOf(data)?.key).toBe('a');
 });
 
 it.each([

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { judge } from '../../checker/judge.ts';
-import type { Operation } from '../../history/operation.ts';
-import { normalizeShape } from '../../series/equivalent-anomalies.ts';
+import { judge } from '../../../checker/judge.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { normalizeShape } from '../../../series/identity/shape.ts';
 
 /** 1 is written and read, then 2 is written, and then 1 is read again. */
 async function symptomIfFirstWriteEndsAt(end: number): Promise<string[]> {

@@ -1,0 +1,74 @@
+import { expect, it } from 'vitest';
+import { judge } from '../../../checker/judge.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { computeFailureId } from '../../../history/reasons/failure-id.ts';
+import type { Fingerprint, NightlyRun } from '../../../history/store/nightly-run.ts';
+import { describeWideExpectations } from '../../../reports/nightly/expected.ts';
+import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
+import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
+import { identifyAnomalies, isSameFailure, listSymptoms } from '../../../series/identity/identity.ts';
+import { listAllFingerprints } from '../../../series/nightly/failures/examine.ts';
+import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
+import { oracleOf } from '../../../trial/verdict/oracle.ts';
+import { buildItem, buildNightlyRun } from '../nightly/records.ts';
+
+const STALE = 'w1 w2 r1 r2';
+const LOST = 'w3 w4 r3 r3';
+const SYSTEM = './ordeal.yaml';
+
+/** "w1" writes 1, "r1" reads it, and "r" finds nothing. A comma begins another key. */
+async function examine(calls: string, storeKey = 'one store') {
+  const operations = calls
+    .split(', ')
+    .flatMap((ofKey, key) => ofKey.split(' ').map((call) => ({ call, key: `k${key}` })))
+    .map(({ call: [f, digit], key }, index): Operation => {
+      const value = digit === undefined ? null : Number(digit);
+      const call = f === 'w' ? { f: 'write', value, result: null } : { f: 'read', value: null, result: value };
+      const times = { invokedAt: 2 * index, completedAt: 2 * index + 1 };
+      return { ...call, ...times, index, process: 0, key, outcome: 'ok', error: null, node: 'n1' };
+    });
+  const verdict = await judge(operations, { model: 'cas-register' });
+  const data = trialOfHistory('', operations, verdict, { storeKey }, []);
+  const fingerprints = listAllFingerprints({}, { ...data, trial: { ...data.trial, system: SYSTEM } });
+  const signature = { oracle: oracleOf(verdict), symptoms: listSymptoms(identifyAnomalies(data)) };
+  return { ...signature, fingerprints, id: fingerprints[0]!.id };
+}
+
+function runNight(symptoms: Fingerprint[], expectedIds: string[], earlier: NightlyRun[] = []): NightlyRun {
+  const expected = expectedIds.map((failure) => ({ failure, reason: 'known', until: '2099-01-01', hasExpired: false }));
+  const known = new KnownFailures(buildFailureHistories(earlier), expected);
+  const item = known.identify(buildItem({ outcome: 'violation', system: SYSTEM, symptoms }), SYSTEM);
+  return buildNightlyRun(earlier.length + 1, [item], { expected });
+}
+
+it.each([
+  ['another stale read', 'w1 r r1', true],
+  ['a loss', LOST, undefined],
+  ['a loss behind it', `${STALE} ${LOST}`, undefined],
+  ['a loss behind many stale keys', `${`${STALE}, `.repeat(300)}w1 w2 r1 r2 ${LOST}`, undefined],
+  ['a loss that is overwritten', `${STALE} r w3 r3`, undefined],
+  ['an invented value beside it', `${STALE}, w1 r9`, undefined],
+])('an expected stale read is compared with %s, which an earlier night saw', async (_, calls, isExpected) => {
+  const { id } = await examine(STALE);
+  const { fingerprints } = await examine(calls);
+  expect(runNight(fingerprints, [id], [runNight(fingerprints, [])]).items[0]?.isExpected).toBe(isExpected);
+});
+
+it('a loss does not recur as the stale read that was seen beside it', async () => {
+  const both = await examine(`${STALE}, ${LOST}`);
+  expect(isSameFailure(await examine(STALE), both)).toBe(false);
+  expect(isSameFailure(await examine(LOST), both)).toBe(true);
+});
+
+it('two stores with one path share no id', async () => {
+  expect((await examine(STALE, 'another store')).id).not.toBe((await examine(STALE)).id);
+});
+
+it.each([STALE, LOST])('an earlier id still excuses %s, and its replacement takes over its history', async (calls) => {
+  const { id, fingerprints } = await examine(calls);
+  const first = runNight(fingerprints, [computeFailureId('violation', SYSTEM, ['linearizability', 'nil-after-write'])]);
+  expect(describeWideExpectations(first)).toEqual([expect.stringContaining(`replace it with ${id}`)]);
+  const second = runNight(fingerprints, [id], [first]);
+  expect(describeWideExpectations(second)).toEqual([]);
+  expect(buildFailureHistories([first, second])).toMatchObject([{ fingerprint: { id }, occurrences: { length: 2 } }]);
+});

@@ -1,0 +1,55 @@
+/** Reads from a program's last output why it crashed. The result is stored with the reason, and identifies the crash. */
+
+import { stripVTControlCharacters } from 'node:util';
+import type { Reason } from '../../history/reasons/reason.ts';
+import { parseFinalTrace } from '../../history/stack-trace.ts';
+import { isErrorLine } from '../processes/supervisor/exit-output.ts';
+
+interface CrashCause {
+  readonly error: string;
+  /** The innermost file and function of the store's own code, without a line. Empty if the output names none. */
+  readonly frame: string;
+}
+
+const LAST_LINES = 10;
+/** What runtimes, shells and launchers print after any crash. */
+const BOILERPLATE =
+  /^(?:\s*$|\}$|Node\.js v\d|\(Use `node |exit status \d|note: |npm (?:ERR|error)|-----|\s+at |\s*\d+: 0x|\w{2,6} +0x\w+$)|\b(?:Aborted|Segmentation fault)(?:$| {2}| \(core dumped)/;
+const ROUTINE_LINE = /\b(?:INFO|DEBUG|TRACE)\b|level"?[=:]"?(?:info|debug)/;
+/** Errors that name their place in the same line: assertions of glibc, musl and macOS, and panics before Rust 1.73. */
+const LOCATED_ERRORS = [
+  /(?<file>[^\s/:]+):\d+: (?<name>.+): Assertion [`'](?<error>.*)' failed/,
+  /Assertion failed: (?<error>.*) \((?:.*\/)?(?<file>[^/:]+): (?<name>.+): \d+\)$/,
+  /Assertion failed: \((?<error>.*)\), function (?<name>.+), file (?:.*\/)?(?<file>.+), line \d+/,
+  /panicked at '(?<error>.*)', (?:.*\/)?(?<file>.+\.rs):\d+/,
+];
+
+/** Adds the `error` and the `frame` to a reason's data. `output` is oldest first. */
+export function addCrashCause(reason: Reason, output: readonly string[]): Reason {
+  return { ...reason, data: { ...findCrashCause(output, String(reason.data.name ?? '')), ...reason.data } };
+}
+
+/** `exit` is the exit code or signal, which counts only if the cause is not recognised. */
+function findCrashCause(output: readonly string[], exit: string): CrashCause {
+  const lines = output.map((line) => stripVTControlCharacters(line).trimEnd());
+  const trace = parseFinalTrace(lines);
+  const last = (trace?.linesAfter ?? lines).filter((line) => !BOILERPLATE.test(line)).slice(-LAST_LINES);
+  const located = last.flatMap((line) => LOCATED_ERRORS.map((pattern) => pattern.exec(line))).findLast(Boolean)?.groups;
+  if (located !== undefined) return { error: String(located.error), frame: joinParts([located.file, located.name]) };
+
+  // The program may have survived an error and ended for another reason, so its last word counts too.
+  const notable = last.filter((line) => !ROUTINE_LINE.test(line));
+  const errorLine = notable.findLast(isErrorLine);
+  if (trace === null)
+    return { error: joinParts([exit, errorLine, (errorLine === undefined ? last : notable).at(-1)]), frame: '' };
+  const [frame] = trace.frames;
+  const error = trace.error.replace(/^(?:Uncaught |Caused by: |Exception in thread ".*?" )/, '');
+  // Python's bare assertions differ only in their source.
+  const assertion = error === 'AssertionError' ? lines.findLast((line) => /^ +assert\b/.test(line)) : undefined;
+  return {
+    error: joinParts([error, assertion, errorLine, notable.at(-1)]),
+    frame: joinParts([frame?.file, frame?.name]),
+  };
+}
+
+const joinParts = (parts: readonly (string | undefined)[]): string => [...new Set(parts)].filter(Boolean).join(' | ');
