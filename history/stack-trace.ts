@@ -87,10 +87,13 @@ interface FinalTrace {
 /** Null unless the output ends with a trace. `output` is oldest first. */
 export function parseFinalTrace(output: readonly string[]): FinalTrace | null {
   const lines = output.filter((line) => line.trim() !== '');
-  const [language] = lines
+  const candidates = lines
     .slice(-LINES_AFTER_MAX)
     .reverse()
     .flatMap((line) => LANGUAGES.filter(({ frame }) => frame.test(line)));
+  // A full backtrace of Rust ends with frames in C, which look like those of Node.js.
+  const isRust = candidates.length > 0 && lines.includes('stack backtrace:');
+  const language = isRust ? RUST : candidates[0];
   const start = language === undefined ? -1 : findLastTraceStart(language, lines);
   if (language === undefined || start < 0) return null;
   const trace = lines.slice(start);

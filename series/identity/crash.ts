@@ -1,4 +1,4 @@
-/** Identifies a crash or a sanitizer's report by its error and its place, without what varies between runs or edits. */
+/** Identifies a crash or a sanitizer's report by its error and its place, without what varies between runs. */
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import { parseLegacyReason } from '../../history/reasons/legacy-sentences.ts';
@@ -14,8 +14,10 @@ export function identifyCrash({ code, data }: Reason): string | null {
   if (code === 'node-looped') return `endless loop at ${maskValues(String(data.place))}`;
   const error = code === 'node-ended' ? data.said : data.error;
   if (error === undefined) return null;
+  // Node.js also names a function by the way it was called, which differs between the worlds.
+  const called = String(data.frame ?? '').replace(/ \[as .*\]|\b(?:Object|Timeout|Immediate)\./g, '');
   // Compilers number closures in the order of the source, and bundlers put a hash into the names of files.
-  const frame = String(data.frame ?? '').replace(/(?<=\.func|\$)[\d.]+|-[A-Z\d]{8}(?=\.m?js)|\?\S*/g, '');
+  const frame = called.replace(/(?<=\.func|\$)[\d.]+|-[A-Z\d]{8}(?=\.m?js)|\?\S*/g, '');
   return maskValues(String(error)) + (frame && ` at ${frame}`);
 }
 

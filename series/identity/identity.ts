@@ -1,7 +1,7 @@
 /**
  * The identity of a failure: what stays the same when a bug recurs, as in "linearizability: never-written". It is made
- * from an anomaly's coded fields, and leaves out seeds, keys, times, line numbers and wording. Whatever excuses, bisects
- * or shrinks a failure compares identities. A trial's *symptoms* are the identities of its anomalies.
+ * from an anomaly's coded fields, and leaves out seeds, keys, times, line numbers and wording. Whatever excuses,
+ * bisects or shrinks a failure compares identities. A trial's *symptoms* are the identities of its anomalies.
  *
  * Corpus entries store identities, and the ids of nightly runs hash them, so they must not change.
  */
@@ -68,7 +68,7 @@ export const listSymptoms = (identified: readonly IdentifiedAnomaly[]): string[]
 
 const isLoss = (identity: string | undefined): boolean => identity === LOST_WRITE || identity === LOST_ELEMENT;
 
-/** One bug often gives several kinds of wrong answer. A crash, a sanitizer's report or a loss is a failure of its own. */
+/** One bug often gives several kinds of wrong answer. Crashes, sanitizers' reports and losses are kept apart. */
 export const standsAlone = (identity: string): boolean => identity.startsWith('crash') || isLoss(identity);
 
 export interface FailureSignature {

@@ -1,6 +1,6 @@
 /**
- * Gives a failure the id and the title under which nightly runs and lists show it. A violation's id hashes its store and
- * its identity (see ../identity/). Other outcomes hash their system and reason. The title is for readers only.
+ * Gives a failure the id and the title under which nightly runs and lists show it. A violation's id hashes its store
+ * and its identity (see ../identity/). Other outcomes hash their system and reason. The title is for readers only.
  */
 
 import { ANOMALY_KINDS, kindOf } from '../../checker/explain/kinds.ts';

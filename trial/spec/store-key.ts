@@ -1,4 +1,4 @@
-/** Names the store under test for the ids of its failures. The key is the same in every checkout and on every machine. */
+/** Names the store under test for the ids of its failures. The key is the same in every checkout. */
 
 import { namedSystem } from './definitions.ts';
 import type { CompleteSpec } from './schema.ts';

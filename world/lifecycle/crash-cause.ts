@@ -1,4 +1,4 @@
-/** Reads from a program's last output why it crashed. The result is stored with the reason, and identifies the crash. */
+/** Reads from a program's last output why it crashed. The result identifies the crash. */
 
 import { stripVTControlCharacters } from 'node:util';
 import type { Reason } from '../../history/reasons/reason.ts';
@@ -33,10 +33,12 @@ export function addCrashCause(reason: Reason, output: readonly string[]): Reason
 function findCrashCause(output: readonly string[], exit: string): CrashCause {
   const lines = output.map((line) => stripVTControlCharacters(line).trimEnd());
   const trace = parseFinalTrace(lines);
-  const last = (trace?.linesAfter ?? lines).filter((line) => !BOILERPLATE.test(line)).slice(-LAST_LINES);
+  const last = (trace?.linesAfter ?? lines).filter(isMeaningful).slice(-LAST_LINES);
   const located = last.flatMap((line) => LOCATED_ERRORS.map((pattern) => pattern.exec(line))).findLast(Boolean)?.groups;
   if (located !== undefined) return { error: String(located.error), frame: joinParts([located.file, located.name]) };
 
+  // On processes, the host of a node file repeats the message after the stack. The simulator's does not.
+  if (trace !== null && last.at(-1)?.startsWith(`crashed: ${trace.error.replace(/^.*?: /, '')}`)) last.pop();
   // The program may have survived an error and ended for another reason, so its last word counts too.
   const notable = last.filter((line) => !ROUTINE_LINE.test(line));
   const errorLine = notable.findLast(isErrorLine);
@@ -44,12 +46,17 @@ function findCrashCause(output: readonly string[], exit: string): CrashCause {
     return { error: joinParts([exit, errorLine, (errorLine === undefined ? last : notable).at(-1)]), frame: '' };
   const [frame] = trace.frames;
   const error = trace.error.replace(/^(?:Uncaught |Caused by: |Exception in thread ".*?" )/, '');
+  const continuation = error.endsWith(':')
+    ? lines.slice(lines.lastIndexOf(trace.error) + 1).find(isMeaningful)
+    : undefined;
   // Python's bare assertions differ only in their source.
   const assertion = error === 'AssertionError' ? lines.findLast((line) => /^ +assert\b/.test(line)) : undefined;
   return {
-    error: joinParts([error, assertion, errorLine, notable.at(-1)]),
+    error: joinParts([error, continuation, assertion, errorLine, notable.at(-1)]),
     frame: joinParts([frame?.file, frame?.name]),
   };
 }
+
+const isMeaningful = (line: string): boolean => !BOILERPLATE.test(line);
 
 const joinParts = (parts: readonly (string | undefined)[]): string => [...new Set(parts)].filter(Boolean).join(' | ');

@@ -154,7 +154,7 @@ export class KnownFailures {
     return symptoms.find((symptom) => !this.#expected.has(this.#findOwner(symptom, system)?.id ?? '')) ?? symptoms[0];
   }
 
-  /** Prefers a failure that is expected, then one that is not gone, and then the one that is named after the symptom. */
+  /** Prefers a failure that is expected, then one that is not gone, and then the one named after the symptom. */
   #findOwner(symptom: Fingerprint, system: string): TrackedFailure | undefined {
     const all = [...this.#failures.values()].filter(({ symptoms }) => includesSymptom(symptoms, symptom, system));
     const present = all.filter(({ state }) => state !== 'gone');

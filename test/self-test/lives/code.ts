@@ -28,7 +28,7 @@ export interface StoreSettings extends Code, Pick<Life, 'workload' | 'flaw' | 't
 export interface JournalEntry {
   /** A node is not told its seed, so a random draw stands for it. */
   readonly seedTag: number;
-  /** A flaw is recorded only where no checker could miss it: a crash, the loss of all data, or several invented values. */
+  /** A flaw is recorded only where no checker could miss it: a crash, a total loss, or several invented values. */
   readonly event: 'started' | FlawKind;
 }
 

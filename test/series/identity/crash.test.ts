@@ -6,11 +6,14 @@ import { addCrashCause } from '../../../world/lifecycle/crash-cause.ts';
 const OUTPUTS = {
   'Node.js': 'Error: WHAT\n    at open (node:fs:573:18)\n    at WHERE (DIR/a.mjs:NUM:28)\n\nNode.js v20.20.2',
   'Node.js, with a class of its own': 'Corrupt: WHAT\n    at WHERE (DIR/a.mjs:NUM:28) {\n  code: 3\n}\nNode.js v20.2.2',
+  'Node.js, in two lines': 'Error: cannot go on:\nWHAT\n    at WHERE (DIR/a.mjs:NUM:28)',
   Python: 'Traceback (most recent call last):\n  File "DIR/a.py", line NUM, in WHERE\nOSError: WHAT: DIR/log',
   'Python, by assert':
     'Traceback (most recent call last):\n  File "DIR/a.py", line NUM, in WHERE\n    assert WHAT\nAssertionError',
   Go: 'panic: WHAT\n\ngoroutine NUM [running]:\nmain.(*Log).WHERE.funcNUM({0xcNUM})\n\tDIR/a.go:NUM +0x25\nexit status 2',
   Rust: "thread 'main' (NUM) panicked at src/WHERE.rs:NUM:37:\nWHAT\nnote: run with `RUST_BACKTRACE=1`",
+  'Rust, with a full backtrace':
+    "thread 'main' panicked at WHERE.rs:NUM:3:\nWHAT\nstack backtrace:\n  9: start\n          at ./csu/start.c:360:3",
   'Rust before 1.73': "thread 'main' panicked at 'WHAT', src/WHERE.rs:NUM:37\nnote: run with `RUST_BACKTRACE=1`",
   Java: 'Exception in thread "t-NUM" java.lang.IllegalStateException: WHAT\n\tat A.lambda$WHERE$NUM(A.java:NUM)',
   C: "store: DIR/a.c:NUM: WHERE: Assertion `WHAT' failed.\nAborted (core dumped)",
@@ -36,4 +39,11 @@ describe.each(Object.entries(OUTPUTS))('a crash of %s', (_, template) => {
   it('differs from one with another error, or in another place', () => {
     expect(new Set([identify(), identify({ WHAT: 'no room' }), identify({ WHERE: 'save' })]).size).toBe(3);
   });
+});
+
+it('an exception of a node file has one identity in both worlds', () => {
+  const stack = ['Error: torn', '    at load (/app/a.mjs:2:28)'];
+  const exit = because('node-exited', { node: 'n1', name: 'exit code 19', cause: '' });
+  const simulated = addCrashCause(because('node-threw', { node: 'n1', cause: 'torn' }), stack);
+  expect(identifyCrash(addCrashCause(exit, [...stack, 'crashed: torn']))).toBe(identifyCrash(simulated));
 });
