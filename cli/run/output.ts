@@ -139,7 +139,7 @@ function listCaveats(data: TrialData): string[] {
   const { outcome, coverage } = verdict;
   const caveats = [
     ...reasonsOf(verdict).flatMap(({ code, text }) =>
-      code === 'totals-unjudged' || code === 'totals-assumed' || code === 'holds-unjudged' ? text : [],
+      ['totals-unjudged', 'totals-assumed', 'holds-unjudged', 'release-assumed'].includes(code) ? text : [],
     ),
     ...describeUndecidedKeys(verdict),
     describeCommonError(data),

@@ -29,6 +29,9 @@ export interface HoldOverlap {
 export const isGrant = ({ f, outcome, result }: Operation): boolean =>
   f === 'acquire' && outcome === 'ok' && result !== false;
 
+export const isRefusedRelease = ({ f, outcome, result }: Operation): boolean =>
+  f === 'release' && (outcome === 'fail' || (outcome === 'ok' && result === false));
+
 /**
  * The holds of one key, in the order of their beginnings. With a hold time of 0, none expires. A grant has no hold if
  * that may have ended before the grant arrived.
@@ -45,7 +48,8 @@ export function computeHolds(
   );
   const strayReleases = [...owners.values()].flatMap(findStrayReleases);
   const strayEndAfter = createEndFinder(strayReleases.sort((a, b) => a.invokedAt - b.invokedAt));
-  // A client whose renewal does not succeed may give up the lease, as with a release.
+  // A client whose renewal does not succeed may give up the lease, as with a release. The owner's refused release
+  // counts too, because a client library may have retried one that had worked.
   const endFinders = new Map(
     [...owners].map(([owner, ownerOperations]) => [
       owner,
@@ -79,7 +83,7 @@ function findStrayReleases(ownerOperations: readonly Operation[]): Operation[] {
   return [...namedAndUnnamed.values()]
     .filter((group) => group.every(({ f }) => f === 'release'))
     .flat()
-    .filter(({ outcome, result }) => outcome === 'info' || (outcome === 'ok' && result !== false));
+    .filter((release) => !isRefusedRelease(release));
 }
 
 /** A release that timed out may still reach the store. An acquire that arrives late can only prolong a hold. */

@@ -11,7 +11,14 @@ import { ModelError } from '../history-model.ts';
 import { ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import type { Finding } from '../user/user-model.ts';
 import { createPerKeyJudge, type KeyCheckResult, type WholeModel } from '../whole/whole-model.ts';
-import { computeHolds, findFirstOverlap, type HoldOverlap, isGrant, type LeaseHold } from './holds.ts';
+import {
+  computeHolds,
+  findFirstOverlap,
+  type HoldOverlap,
+  isGrant,
+  isRefusedRelease,
+  type LeaseHold,
+} from './holds.ts';
 import { hasContention } from './refusals.ts';
 import { checkTokens, isToken } from './tokens.ts';
 
@@ -44,15 +51,24 @@ export const leaseModel: WholeModel = {
     const grants = operations.filter(isGrant);
     const hasTokens = grants.some(({ result }) => isToken(result));
     let holdCount = 0;
+    let restsOnRefusal = false;
     const judgeKeys = createPerKeyJudge(['acquire', 'release'], (keyOperations) => {
       const holds = holdMs === undefined ? [] : computeHolds(keyOperations, holdMs, clockFaults);
       holdCount += holds.length;
+      if (holdMs !== undefined && keyOperations.some(isRefusedRelease)) {
+        const others = keyOperations.filter((operation) => !isRefusedRelease(operation));
+        restsOnRefusal ||= findFirstOverlap(computeHolds(others, holdMs, clockFaults)) !== null;
+      }
       return checkLease(keyOperations, holds, hasTokens, holdMs);
     });
     const verdict = judgeKeys(operations, options);
-    if (verdict.outcome !== 'pass' || holdMs === undefined || holdCount === grants.length) return verdict;
-    const note = because('holds-unjudged', { count: grants.length - holdCount, grants: grants.length });
-    return { ...verdict, ...buildVerdictReasons([note]) };
+    if (verdict.outcome !== 'pass' || holdMs === undefined) return verdict;
+    const count = grants.length - holdCount;
+    const notes = [
+      ...(restsOnRefusal ? [because('release-assumed')] : []),
+      ...(count > 0 ? [because('holds-unjudged', { count, grants: grants.length })] : []),
+    ];
+    return notes.length === 0 ? verdict : { ...verdict, ...buildVerdictReasons(notes) };
   },
 };
 

@@ -151,3 +151,10 @@ it('check judges a file by --hold-time, and says what it leaves out without one'
     out: expect.stringContaining('exclusion was not checked'),
   });
 });
+
+it('a pass says so if only a refused release keeps two holds apart', async () => {
+  const judgeWith = (...steps: Step[]) =>
+    judge(historyOf([...EXPIRED, ...steps, ['release', 'a', false, 70, 71]]), { model: 'lease', holdMs: 0 });
+  expect(await judgeWith()).toMatchObject({ outcome: 'pass', reasons: [expect.stringContaining('refused release')] });
+  expect((await judgeWith(['release', 'a', null, 60, 61, 'info'])).reasons ?? []).toEqual([]);
+});
