@@ -6,12 +6,15 @@ import type { JudgeOptions } from '../checker/judge-options.ts';
 import { lacksRealTimes, NEEDS_REAL_TIMES } from '../checker/models/lease/real-times.ts';
 import { createUserModel } from '../checker/models/registry.ts';
 import type { BasicModel, Judge, Model } from '../checker/models/user/user-model.ts';
+import { isUnconditionalUpdate } from '../checker/refusals.ts';
 import { markVacuousIfUntested } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import { reasonsOf } from '../history/reasons/reason.ts';
+import type { Operation } from '../history/operation.ts';
+import { because, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
+import { NonsenseError } from '../systems/define/client/call-outcome.ts';
 import { describeUnknownName } from '../trial/input-error.ts';
 import { collectProvenance } from '../trial/provenance.ts';
 import { parseExpectations } from '../trial/spec/expect.ts';
@@ -70,9 +73,12 @@ export async function check(
   const verdict = markVacuousIfUntested(await judgeSessions(sessions, options), operations, resolvedModel);
   if (verdict.outcome === 'pass') {
     // Few tests look at the verdict of a check that passed.
-    for (const { code, text } of reasonsOf(verdict)) if (code === 'not-judged') console.warn(`ordeal: ${text}`);
+    for (const { code, text } of reasonsOf(verdict))
+      if (code === 'not-judged' || code === 'release-assumed') console.warn(`ordeal: ${text}`);
     return verdict;
   }
+  if (verdict.outcome === 'violation' && typeof model === 'string' && [history].flat().some(isRecorded))
+    await rejectFalseUpdates(sessions, verdict, options);
   // The timestamp is YYYYMMDDhhmmss, followed by milliseconds.
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...collectProvenance() }, []);
@@ -90,6 +96,19 @@ export async function check(
     throw new OrdealError(`${sentence}\nNo report: ${(error as Error).message}`, verdict, verdict.outcome, null);
   }
   throw new OrdealError(sentence, verdict, verdict.outcome, reportPath);
+}
+
+/** Rejects if a violation rests on updates that returned false and were taken as done: that is the client's mistake. */
+async function rejectFalseUpdates(sessions: SessionHistory, verdict: Verdict, options: JudgeOptions): Promise<void> {
+  const isTakenAsDone = ({ code, data }: Reason) => code === 'refusal-assumed' && !Object(data).isTakenAsFailed;
+  const saysNo = (call: Operation): boolean => call.result === false && isUnconditionalUpdate(verdict.model, call);
+  const first = sessions.operations.find(saysNo);
+  if (first === undefined || !reasonsOf(verdict).some(isTakenAsDone)) return;
+  const operations = sessions.operations.map(
+    (call): Operation => (saysNo(call) ? { ...call, outcome: 'info', result: null } : call),
+  );
+  if ((await judgeSessions({ ...sessions, operations }, options)).outcome !== 'violation')
+    throw new NonsenseError(because('update-returned-false', { name: first.f }));
 }
 
 /**

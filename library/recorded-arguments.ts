@@ -1,6 +1,7 @@
 /** Turns the arguments of a recorded call into the operation's key and value. */
 
 import { isUtf8 } from 'node:buffer';
+import { encodeBigInt } from '../history/large-integers.ts';
 import type { Json } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 
@@ -53,7 +54,7 @@ export function throwUnrecordableKey(f: string): never {
 export function snapshotArgument(argument: unknown): RecordedArgument {
   const type = typeof argument;
   try {
-    return { type, json: JSON.parse(JSON.stringify(argument ?? null)) as Json };
+    return { type, json: JSON.parse(JSON.stringify(argument ?? null, encodeBigInt)) as Json };
   } catch {
     return { type };
   }

@@ -250,3 +250,15 @@ describe('the session of a recorded client', () => {
     );
   });
 });
+
+it('calls a write that returned false a mistake, unless the violation stands without it', async () => {
+  const outcomeAfterReading = async (found: number | null) => {
+    const store = record({ put: async (_key: string, _value: number) => false, get: async (_key: string) => found });
+    await store.put('a', 1);
+    await store.get('a');
+    return outcomeOf(store, 'kv');
+  };
+  expect(await outcomeAfterReading(null)).toContain('client.put returned false');
+  expect(await outcomeAfterReading(1)).toBe('pass');
+  expect(await outcomeAfterReading(7)).toBe('violation');
+});

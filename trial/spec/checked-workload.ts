@@ -10,6 +10,9 @@ import { messageOf, WrongResultError } from '../../runtime/user-code/user-result
 import type { Workload } from '../../workload/workload.ts';
 import { pickKnownFields } from './file-checks.ts';
 
+const BIGINT_ADVICE =
+  ': use a number, or from 2^53 on a text such as "9007199254740993N", which your model gets as a BigInt';
+
 export function wrapWorkload(userWorkload: Workload): Workload {
   const wrap =
     <Args extends unknown[], Result>(
@@ -57,8 +60,10 @@ function requireValidOperation(operation: unknown): void {
   if (typeof f !== 'string') throw new WrongResultError(operation, "an operation such as { f: 'read', key }");
   if (key !== null && typeof key !== 'string' && !Number.isFinite(key))
     throw new WrongResultError(operation, 'an operation whose key is a text');
-  if (describeNonJsonPart(value) !== null)
-    throw new WrongResultError(operation, 'an operation whose value is JSON data');
+  if (describeNonJsonPart(value) !== null) {
+    const isOnlyBigInt = describeNonJsonPart(value, (part) => typeof part === 'bigint') === null;
+    throw new WrongResultError(operation, `an operation whose value is JSON data${isOnlyBigInt ? BIGINT_ADVICE : ''}`);
+  }
   if (value === undefined && putsValue(f) && Object.keys(others).length > 0)
     throw new WrongResultError(operation, 'an operation with its argument in "value"');
 }

@@ -3,6 +3,7 @@
  * effect) or `info` (indeterminate). System files and the library's `record()` both use it.
  */
 
+import { encodeBigInt } from '../../../history/large-integers.ts';
 import type { Completion, Json } from '../../../history/operation.ts';
 import { putsValue, returnsFoundValue } from '../../../history/operation-names.ts';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
@@ -47,7 +48,7 @@ export async function outcomeOfDelete(answer: unknown): Promise<CallOutcome> {
   if (statusCode >= 400) return outcomeOfError(new Error(`HTTP ${statusCode}`));
   const isInstance = typeof answer === 'object' && answer?.constructor !== Object;
   if (isInstance || statusCode >= 200) return outcomeOfValue('delete', null);
-  const outcome = outcomeOfValue('delete', typeof answer === 'bigint' ? Number(answer) : answer);
+  const outcome = outcomeOfValue('delete', answer);
   return outcome.outcome === 'ok' || typeof answer === 'function' ? outcome : outcomeOfValue('delete', null);
 }
 
@@ -127,6 +128,8 @@ export function toStrictJson(value: unknown, source: string): Json {
     case 'string':
     case 'boolean':
       return value;
+    case 'bigint':
+      return encodeBigInt('', value) as Json;
     case 'number':
       if (Number.isFinite(value)) return value;
       break;
@@ -144,5 +147,5 @@ export function toStrictJson(value: unknown, source: string): Json {
 function describeValue(value: unknown): string {
   if (typeof value === 'object' && value !== null && !Array.isArray(value))
     return `an object of the class ${value.constructor?.name ?? 'Object'}`;
-  return typeof value === 'bigint' ? `the bigint ${value}` : typeof value === 'function' ? 'a function' : String(value);
+  return typeof value === 'function' ? 'a function' : String(value);
 }

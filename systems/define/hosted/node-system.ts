@@ -55,7 +55,7 @@ export function createNodeSystem(definition: NodeDefinition, file: string): Tria
         createNode: (host, nodeSettings) =>
           new DefinedNode(definition, host, nodeSettings.id, plan.nodes, nodeSettings, determinismGuard),
         createWatch: (simulator) => createInvariantWatch(definition, simulator, onMistake, () => hasMistake),
-        connect: (world) => new NodeCluster(world, definition, determinismGuard),
+        connect: (world) => new NodeCluster(world, definition, determinismGuard, onMistake),
         around: (simulate) => determinismGuard.runRestricted(simulate),
       };
       return startHosted(
@@ -99,9 +99,16 @@ class NodeCluster implements RunningSystem {
   readonly withRealClock: RunningSystem['withRealClock'];
   /** The id of each client's latest request. */
   readonly #lastRequests: number[] = [];
+  readonly #onMistake: (mistake: NodeMistake) => void;
   #requestId = 0;
 
-  constructor(world: HostedWorld<DefinedProtocol>, { operations }: NodeDefinition, determinismGuard: DeterminismGuard) {
+  constructor(
+    world: HostedWorld<DefinedProtocol>,
+    { operations }: NodeDefinition,
+    determinismGuard: DeterminismGuard,
+    onMistake: (mistake: NodeMistake) => void,
+  ) {
+    this.#onMistake = onMistake;
     this.world = world;
     this.withRealClock = traitsOf({ world: world.kind }).isDeterministic
       ? (work) => determinismGuard.runUnrestricted(work)
@@ -123,7 +130,7 @@ class NodeCluster implements RunningSystem {
     const { world } = this;
     return {
       open: (_timeoutNs, done) => void world.clock.after(0, () => done(true)),
-      invoke: ({ f, key, value }, timeoutNs, done) => {
+      invoke: ({ f, key, value, isUnconditional }, timeoutNs, done) => {
         const request = { kind: 'operation', id: ++this.#requestId, f, key, value };
         this.#lastRequests[client] = request.id;
         const complete = (answer: Omit<ClientAnswer, 'node'>): void => done({ ...answer, node: home });
@@ -137,6 +144,11 @@ class NodeCluster implements RunningSystem {
           const { response } = result;
           if (!response.ok)
             return complete({ outcome: response.definite ? 'fail' : 'info', result: null, error: response.message });
+          if (isUnconditional && response.result === false) {
+            const cause = `${f} was answered with false, but counts as done: use reply.notDone or reply.unknown if it failed, and otherwise pass nothing`;
+            this.#onMistake({ name: 'reply.ok', cause });
+            return complete({ outcome: 'info', result: null, error: cause });
+          }
           complete({ outcome: 'ok', result: cloneViaJson(response.result), error: null });
         });
       },

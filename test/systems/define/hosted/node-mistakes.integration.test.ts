@@ -114,6 +114,9 @@ describe('a wrong call of the host', () => {
     },
   );
 
+  it('may be a write that answers false, which is no lost write', () =>
+    expectBroken({ line: "if (f === 'write') return reply.ok(false); count--;" }, 'write was answered with false'));
+
   it('is told from calls that are only unusual', async () => {
     const line = `host.log(values); host.nodes.pop(); host.random('once'); host.after(-1, () => {});
       host.send('n1', { bytes: Buffer.of(1), reply, none: undefined });
