@@ -5,12 +5,16 @@ import { basename } from 'node:path';
 import { Command } from 'commander';
 import { isBundle } from '../history/bundle/bundle.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
+import { historySourceOf } from '../trial/imported/history-source.ts';
 import { importHistory } from '../trial/imported/import-history.ts';
 import { InputError } from '../trial/input-error.ts';
+import { parseStoredVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { addJudgeFlags, type JudgeFlags, resolveJudgeFlags } from './flags/checker.ts';
 import { createMapOption, resolveMapFlag } from './flags/map.ts';
 import { DEFAULT_RESULTS_FOLDER, parseColumnsFlag } from './flags/parsers.ts';
+import { listNotes } from './output/notes.ts';
 import { print, printStderr } from './output/print.ts';
 import { findOrImportTrial, openDatabaseFor } from './trial-argument.ts';
 
@@ -43,13 +47,16 @@ export function createImportCommand(setExitCode: (exitCode: number) => void): Co
         : null;
       const database = isHistory ? openResultsDatabase(flags.store, 'write') : openDatabaseFor(flags.store, bundle);
       try {
-        const { id, outcome } =
+        const trial =
           checkerSettings === null
             ? findOrImportTrial(database, bundle)
             : await importHistory(database, file, { ...checkerSettings.importOptions, ...source }, 'import');
+        const { id, outcome } = trial;
         const { reportPath: report } = writeReport(database, id);
         print(flags.json ? `${JSON.stringify({ trial: id, outcome, report })}\n` : `${id}\n`);
         if (!flags.json && outcome !== 'pass') printStderr(`its verdict is: ${outcome}\n`);
+        const notes = listNotes({ notes: historySourceOf(trial)?.notes, verdict: parseStoredVerdict(trial) });
+        for (const note of notes) printStderr(`note: ${escapeToOneLine(note)}\n`);
       } finally {
         database.close();
       }

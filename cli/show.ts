@@ -1,6 +1,7 @@
 /** `ordeal show`: list the trials in the results folder, or print one. */
 
 import { Command } from 'commander';
+import { formatExactJson } from '../history/formats/writers/json-number.ts';
 import { describeHistoryChange } from '../history/store/changed-history.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
@@ -17,6 +18,7 @@ import { parseIntegerFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { listedTitle, loadTrialData } from '../trial/trial-report.ts';
 import { buildStoreArgs, DEFAULT_RESULTS_FOLDER } from './flags/parsers.ts';
+import { listNotes } from './output/notes.ts';
 import { print, printJson, printStderr } from './output/print.ts';
 import { formatScriptLines } from './output/result.ts';
 
@@ -89,7 +91,7 @@ function formatTrialRow(database: ResultsDatabase, trial: TrialRow): string {
 
 function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: ShowFlags): void {
   if (flags.operations) {
-    for (const operation of database.readOperations(trial.id)) printJson(operation);
+    for (const operation of database.readOperations(trial.id)) print(`${formatExactJson({ ...operation })}\n`);
     return;
   }
   const change = describeHistoryChange(database, trial);
@@ -125,6 +127,7 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
 function printVerdict(data: TrialData): void {
   print(`  ${escapeToOneLine(appendTestedSystem(describeTrialVerdict(data), describeTrialSystem(data.trial)))}\n`);
   for (const line of formatScriptLines(formatScriptSteps(data))) print(`    ${line}\n`);
+  for (const note of listNotes(data)) print(`  note       ${escapeToOneLine(note)}\n`);
 }
 
 /** Leaves out the schedules, which are long, and the environment variables that the trial does not depend on. */

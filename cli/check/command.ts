@@ -30,6 +30,7 @@ import { addRenamedOption } from '../flags/deprecated.ts';
 import { createMapOption, resolveMapFlag } from '../flags/map.ts';
 import { parseColumnsFlag, parseJsonFlag, parsePositiveDurationFlag, parsePositiveFlag } from '../flags/parsers.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
+import { listNotes } from '../output/notes.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { explainFileReading } from './explain.ts';
 import { buildCheckedFileJson } from './json.ts';
@@ -228,7 +229,7 @@ function isLikelyOneRun(clientsByFile: readonly (readonly string[])[]): boolean 
 }
 
 function formatCheckedFile(checked: CheckedFile, flags: CheckFlags): string {
-  const { file, outcome, ops, ms, model, format, error, notes } = checked;
+  const { file, outcome, ops, ms, model, format, error } = checked;
   if (error !== null) return `${outcome.padEnd(10)} ${escapeToOneLine(error)}\n`;
   const trialData = buildTrialData(outcome === 'pass' ? { ...checked, operations: [] } : checked, flags, {});
   const sentence =
@@ -237,11 +238,9 @@ function formatCheckedFile(checked: CheckedFile, flags: CheckFlags): string {
   const levelsText =
     trialData === null || outcome === 'unknown' ? null : describeConsistencyLevels(trialData.verdict, trialData);
   const levels = levelsText === null ? '' : `\n           ${escapeToOneLine(capitalize(levelsText))}.`;
-  // Don't repeat reasons that the verdict sentence already includes.
-  const areReasonsInSentence =
-    outcome !== 'pass' && (outcome !== 'violation' || checked.verdict?.anomalies.length === 0);
-  const reasons = areReasonsInSentence ? [] : (checked.verdict?.reasons ?? []);
-  const noteLines = [...notes, ...reasons].map((note) => `\n           note: ${escapeToOneLine(note)}`).join('');
+  const noteLines = listNotes(checked)
+    .map((note) => `\n           note: ${escapeToOneLine(note)}`)
+    .join('');
   return `${outcome.padEnd(10)} ${escapeToOneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${noteLines}\n`;
 }
 

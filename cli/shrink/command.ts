@@ -37,7 +37,7 @@ import { buildStore } from '../build.ts';
 import { createExpectOption, resolveJudgeFlags } from '../flags/checker.ts';
 import { addRenamedOption } from '../flags/deprecated.ts';
 import { createMapOption, resolveMapFlag } from '../flags/map.ts';
-import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
+import { addOutputFlags, parseColumnsFlag, parseThreadsFlag } from '../flags/parsers.ts';
 import { addRerunFlags } from '../flags/project.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
@@ -95,6 +95,7 @@ export function createShrinkCommand(setExitCode: (exitCode: number) => void): Co
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
     .option('--threads <n>', 'the most reruns at once (default: as many as the machine can handle)', parseThreadsFlag)
     .addOption(createExpectOption())
+    .option('--columns <names>', 'field names in a table or in JSON, as for `ordeal check`', parseColumnsFlag)
     .addOption(createMapOption());
   const core = new Option('--core <file>', 'where to write a shrunk history (default: its name plus .core.ndjson)');
   return addOutputFlags(addRenamedOption(command, core, '--out'))
@@ -107,7 +108,8 @@ async function runShrink(reference: string, flags: ShrinkFlags): Promise<number>
   if (!isHistoryFile(reference)) await buildStore(flags);
   const input = await resolveInput(reference, flags);
   if (input.kind === 'history') return shrinkFile(input.file, flags);
-  if (flags.map !== undefined) throw new InputError(`--map is for a history file, which ${reference} is not`);
+  for (const flag of ['map', 'columns'] as const)
+    if (flags[flag] !== undefined) throw new InputError(`--${flag} is for a history file, which ${reference} is not`);
   if (input.kind === 'spec' && !traitsOf(input.spec).isDeterministic)
     throw new InputError(
       `${reference} is a spec of a trial on processes, which does not repeat exactly: ` +
@@ -155,7 +157,7 @@ function findOriginalTrial(database: ResultsDatabase, trial: TrialRow): TrialRow
 }
 
 async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
-  const { options } = await resolveJudgeFlags(flags);
+  const { options } = await resolveJudgeFlags(flags, flags.columns === undefined ? {} : { columns: flags.columns });
   const target = flags.core ?? `${basename(file)}.core.ndjson`;
   const result = await shrinkHistoryFile(file, target, { ...options, ...(await resolveMapFlag(flags.map)) });
   const text: Result = {

@@ -28,6 +28,7 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly budget?: number;
   readonly world?: WorldKind;
   readonly core?: string;
+  readonly columns?: string;
   readonly map?: string;
 }
 

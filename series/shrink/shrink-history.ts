@@ -106,7 +106,7 @@ export async function shrinkHistoryFile(
   writeAtomically(target, [...writeNdjson(core)].join(''), 'give --core another file');
   // The core alone might suggest another model. It is read back, so that the command for it is known to work.
   const model = typeof options.model === 'object' ? options.model : (verdict.judging?.model ?? verdict.model);
-  const { map: _, ...coreOptions } = options;
+  const { map: _, columns: __, ...coreOptions } = options;
   const { verdict: coreVerdict } = await checkFile(target, { ...coreOptions, model });
   if (coreVerdict?.outcome !== 'violation' || coreVerdict.judging === undefined)
     throw new InputError(

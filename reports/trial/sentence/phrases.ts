@@ -16,6 +16,7 @@ import {
   isRead,
   operationNounOf,
   truncate,
+  truncateMiddle,
 } from '../../wording.ts';
 import { describeServingNode } from '../nodes/timeline.ts';
 import { coreOperationsOf, type SentenceContext, witnessesOf } from './context.ts';
@@ -23,6 +24,7 @@ import { trimCommonPrefixes } from './long-values.ts';
 
 /** A long value is trimmed so that it differs visibly from those of this many core operations. */
 const COMPARED_MAX = 36;
+const REPLY_CHARACTERS_MAX = 240;
 
 export interface Phrases extends OperationPhrases {
   readonly operation: Operation;
@@ -80,7 +82,7 @@ function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation
   const { f, result, value: argument } = operation;
   // To a user's model, a name such as `cas` may mean anything.
   if (anomaly.shape === 'no-order' && !isBuiltInModel(data.verdict.model))
-    return operation.outcome === 'fail' ? 'was refused' : `returned ${formatValue(result)}`;
+    return operation.outcome === 'fail' ? 'was refused' : `returned ${formatWholeAnswer(result)}`;
   const { of: keyRead, found: valueRead, piece: relevantPart } = anomaly.facts;
   if (f === 'txn')
     return operation.index === anomaly.culprit && typeof keyRead === 'string'
@@ -97,6 +99,12 @@ function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation
   const needsAside = Array.isArray(answer) ? answer.length > 1 || aside?.isLacking : answer !== relevantPart;
   return `returned ${formatValue(answer)}${aside === undefined || !needsAside ? '' : `, ${aside.text}`}`;
 }
+
+/** Only the user's model knows which part of a reply is wrong, so far more of it is shown than of other values. */
+const formatWholeAnswer = (result: Operation['result']): string =>
+  typeof result === 'object' && result !== null
+    ? truncateMiddle(JSON.stringify(result), REPLY_CHARACTERS_MAX)
+    : formatValue(result);
 
 /** Says when an operation ran, e.g. "from 8.409 to 8.412 s". */
 function describeTimeRange(operation: Operation, scale: TimeScale): string {
