@@ -40,3 +40,7 @@ export function countLeading<Item>(list: ArrayLike<Item>, passes: (item: Item) =
 
 export const groupByKey = <Item extends { readonly key: string | null }>(items: Iterable<Item>) =>
   groupBy(items, ({ key }) => key);
+
+/** Lists the first names, with an ellipsis for the rest. */
+export const formatNames = (names: readonly string[], max = 8): string =>
+  names.slice(0, max).join(', ') + (names.length > max ? ', …' : '');

@@ -10,6 +10,7 @@ import type { JudgeOptions } from '../judge-options.ts';
 import { accountForMalformed } from '../malformed.ts';
 import { ModelError } from '../models/history-model.ts';
 import { lacksRealTimes, NEEDS_REAL_TIMES } from '../models/lease/real-times.ts';
+import { findMisplacedAnswer } from '../models/user/misplaced-answers.ts';
 import { applyKnownSynonyms } from '../models/user/synonyms.ts';
 import { addAuditReasons } from '../unjudged.ts';
 import { markVacuousIfUntested } from '../vacuous.ts';
@@ -17,6 +18,7 @@ import { tryAlternativeInterpretations } from './alternative-interpretations.ts'
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
 import { judgeExcerpt } from './excerpts.ts';
 import { applyExportedJudging } from './exported-judging.ts';
+import { unifyLargeNumbers } from './large-floats.ts';
 import { listPassCaveats } from './pass-caveats.ts';
 import { retractSessionGuarantees } from './unnamed-clients.ts';
 
@@ -53,9 +55,18 @@ export async function checkHistory(
     return { ...buildBrokenResult(file, error, performance.now() - startedMs), ...fileFields };
   };
   if (options.holdMs && lacksRealTimes(operations, notation)) return reportInvalid(new ModelError(NEEDS_REAL_TIMES));
+  const hasResultField = parseSummary === undefined || parseSummary.fields.result !== undefined;
+  const misplaced =
+    typeof options.model === 'object' && !hasResultField && findMisplacedAnswer(options.model, operations);
+  if (misplaced) {
+    const message = `the model expects an answer from ${misplaced.f}, which has a value but no result; if that value is the answer, return it as "result" from a --map`;
+    return reportInvalid(new ModelError(message, misplaced.index));
+  }
   const judged = judgeWellFormed(operations, { ...judgeOptions, everyAnswer });
   if (judged instanceof Error) return reportInvalid(judged);
   const { verdict: plainVerdict, wellFormed, malformed } = judged;
+  const unified = plainVerdict.outcome === 'violation' && unifyLargeNumbers(history.operations);
+  if (unified) return checkHistory(file, { ...history, operations: unified }, requested, startedMs);
   // An excerpt lacks the start of its history, so the store's initial state is unknown.
   const isExcerpt = notation?.traits?.excerpt && options.initial === undefined;
   const afterExcerpt =

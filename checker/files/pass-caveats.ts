@@ -4,6 +4,7 @@
  */
 
 import type { ReadHistory } from '../../history/formats/file-history.ts';
+import { formatNames } from '../../history/lists.ts';
 import { judge } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { EXCLUSION_UNCHECKED } from '../models/lease/lease.ts';
@@ -30,10 +31,7 @@ export async function listPassCaveats(
     const names = findClientsWithoutFinalRead(history.operations).map(
       (client) => `client ${history.notation?.clients?.[client] ?? client}`,
     );
-    const ellipsis = names.length > CLIENTS_SHOWN_MAX ? ', …' : '';
-    return names.length === 0
-      ? []
-      : [`there is no final read of ${names.slice(0, CLIENTS_SHOWN_MAX).join(', ')}${ellipsis}`];
+    return names.length === 0 ? [] : [`there is no final read of ${formatNames(names, CLIENTS_SHOWN_MAX)}`];
   }
   // If the test drained a queue, look for lost elements. A model with repeated final reads has done so already.
   if (!history.notation?.traits?.drained || finalReads === 'repeated') return [];

@@ -5,6 +5,7 @@
  */
 
 import { checkProcessesAreSequential } from '../formats/builder/sequential-processes.ts';
+import { formatNames } from '../lists.ts';
 import type { Notation } from '../notation.ts';
 import type { MutableOperation } from '../operation.ts';
 
@@ -76,6 +77,4 @@ function groupByClientName(files: readonly FileOfRun[]): Map<string, ProcessInFi
 }
 
 const formatNote = (names: readonly string[], text: string): string[] =>
-  names.length === 0
-    ? []
-    : [`${text}: ${names.slice(0, NAMES_IN_NOTE_MAX).join(', ')}${names.length > NAMES_IN_NOTE_MAX ? ', …' : ''}`];
+  names.length === 0 ? [] : [`${text}: ${formatNames(names, NAMES_IN_NOTE_MAX)}`];

@@ -86,14 +86,10 @@ export interface HistoryFormat {
   readonly initialUnknown?: true;
 }
 
+const shorten = (text: string): string => (text.length > 60 ? `${text.slice(0, 57)}…` : text);
+
 /** Shortens a line and makes it printable for an error message. */
-export function excerpt(text: string): string {
-  const short = text.length > 60 ? `${text.slice(0, 57)}…` : text;
-  return JSON.stringify(short);
-}
+export const excerpt = (text: string): string => JSON.stringify(shorten(text));
 
 /** A value for an error message, as JSON. */
-export function shortJson(value: unknown): string {
-  const text = JSON.stringify(value) ?? 'missing';
-  return text.length > 60 ? `${text.slice(0, 57)}…` : text;
-}
+export const shortJson = (value: unknown): string => shorten(JSON.stringify(value) ?? 'missing');

@@ -4,14 +4,14 @@ import type { Json, MutableOperation } from '../operation.ts';
 import { sameJson } from '../same-json.ts';
 import type { HistoryBuilder } from './builder/builder.ts';
 import type { CallReader } from './builder/call-reader.ts';
-import { readOutcome, readSuccessFlag } from './builder/outcomes.ts';
+import { NO_REASON_NOTE, readOutcome, readSuccessFlag } from './builder/outcomes.ts';
 import { formatColumnsOption } from './dialect/columns.ts';
 import { isEventDialect } from './dialect/dialect.ts';
 import { FIELD } from './dialect/field-names.ts';
 import { extractResult, hasKeys, isPair, PLAIN_SHAPE } from './dialect/shapes.ts';
-import { isBlank, isGenericStatus, parseOutcome, type ReportedOutcome } from './dialect/vocabulary.ts';
+import { isBlank, isGenericStatus, parseBoolean, parseOutcome, type ReportedOutcome } from './dialect/vocabulary.ts';
 import { formatMark, toMarkWord } from './doubts/marks.ts';
-import { type HistoryError, shortJson } from './format.ts';
+import { HistoryError, shortJson } from './format.ts';
 import type { FileReading } from './read-audit.ts';
 import type { ValueRules } from './value-rules.ts';
 
@@ -33,13 +33,13 @@ const FLAG_FIELDS = ['swapped', 'found', 'absent'] as const;
 const ANSWER_FIELDS = ['result', 'value', ...FLAG_FIELDS, 'outcome'] as const;
 type AnswerField = (typeof ANSWER_FIELDS)[number];
 
-const FALSE_FLAG_NOTE = 'operations that report no success and no reason, taken to have an unknown outcome';
 const MISSING_KEY_NOTE =
   'failures that say that the key is missing, not judged (to answer null: --columns absent=FIELD:WORD)';
 const FAILURE_WORD_NOTE =
   'answers that sound like failures, given to the model (for an unknown outcome: --columns info=FIELD:WORD)';
 const NO_RESULTS_NOTE =
   'the file has no result field, so every answer is null; --map can take answers from another field';
+const EMPTY_OBJECTS_HINT = "Go's json.Marshal drops lower-case fields: see docs/guides/porcupine.md#unexported-fields";
 
 class LiteralCalls implements CallReader {
   readonly #builder: HistoryBuilder;
@@ -106,7 +106,7 @@ class LiteralCalls implements CallReader {
     for (const field of FLAG_FIELDS) this.#keep(field, operation, record[FIELD[field]]);
     // Beside a status, a flag such as `ok` is the store's answer.
     if (status !== null) this.#keep('outcome', operation, readSuccessFlag(fields));
-    else if (error === null && readSuccessFlag(fields) === false) audit.assume(FALSE_FLAG_NOTE, line);
+    else if (error === null && readSuccessFlag(fields) === false) audit.assume(NO_REASON_NOTE, line);
     return reported;
   }
 
@@ -142,6 +142,7 @@ class LiteralCalls implements CallReader {
         field === 'value' && Boolean(fields.result ?? fields.swapped ?? fields.found ?? this.#answers.outcome);
       const names = this.#findFunctions(answers, (answer, { value }) => !mayBeEcho || !sameJson(answer, value));
       const dropped = [...names].filter((f) => answered.has(f));
+      if (field !== 'value' && dropped.length > 0) this.#requireNoDenial(field, `${fields[field]?.at(-1)}`, dropped);
       if (dropped.length > 0)
         notes.push(
           `not judged: "${fields[field]?.at(-1)}" beside the answers of ${dropped.join(', ')}; --map can return both`,
@@ -151,9 +152,33 @@ class LiteralCalls implements CallReader {
       for (const f of names) answered.add(f);
     }
     this.#pairExpectedValues();
+    const isAlwaysEmpty = (part: 'value' | 'result'): boolean =>
+      operations.every((call) => sameJson(call[part] ?? {}, {})) && operations.some((call) => call[part] !== null);
+    if (isAlwaysEmpty('result')) notes.push(`every answer is {}; ${EMPTY_OBJECTS_HINT}`);
+    else if (isAlwaysEmpty('value')) notes.push(`every argument is {}; ${EMPTY_OBJECTS_HINT}`);
     return answered.size === 0 && records === 'operations' && fields.value && !fields.result
       ? [NO_RESULTS_NOTE]
       : notes;
+  }
+
+  /** Throws if a flag says no beside an answer that does not. A flag that only other functions set is unused. */
+  #requireNoDenial(field: AnswerField, name: string, functions: readonly string[]): void {
+    const flags = this.#answers[field] ?? [];
+    const users = this.#findFunctions(flags, (flag) => parseBoolean(flag) === true);
+    const isAboutKey = field === 'found' || field === 'absent';
+    for (const { f, index, result } of this.#builder.operations) {
+      const saysNo = parseBoolean(flags[index]) === (field === 'absent') && (users.size === 0 || users.has(f));
+      if (!saysNo || !functions.includes(f) || (isAboutKey ? result === null : result === false)) continue;
+      if (field === 'outcome' && result === null) continue;
+      const what = `"${name}" of ${f} is ${flags[index]}, but your model would get only the answer ${shortJson(result)}`;
+      const error = new HistoryError(`${what}; --map can return both`, null);
+      // A mark would also turn calls that timed out into answers.
+      if (this.#builder.operations.some((call) => call.f === f && call.outcome !== 'ok')) throw error;
+      const meaning = isAboutKey ? 'absent' : 'refused';
+      const columns = formatMark({ meaning, field: name, word: toMarkWord(flags[index]), functions: [f] });
+      const advice = `; to give it ${isAboutKey ? null : false}, pass ${formatColumnsOption(columns)}`;
+      throw error.advising(advice, { columns });
+    }
   }
 
   /** A function that uses the field `expected` takes `[expected, value]`. A blank that every record has is unused. */

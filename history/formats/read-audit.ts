@@ -3,6 +3,7 @@
  * this into notes for the user, so that nothing is dropped silently.
  */
 
+import { formatNames } from '../lists.ts';
 import type { Dialect } from './dialect/dialect.ts';
 import { FIELDS, type FileColumn, type RecordField } from './dialect/field-names.ts';
 import type { RecordFields } from './dialect/fields.ts';
@@ -10,7 +11,6 @@ import { formatLocation } from './location.ts';
 
 export const OTHER_LINES = 'lines that are not events';
 export const INVOCATIONS_WITHOUT_PROCESS = 'invocations without a process';
-const NAMES_MAX = 8;
 
 /** Occurrences, keyed by their description. */
 type Counts = Map<string, { count: number; readonly firstLine: number }>;
@@ -103,7 +103,7 @@ export class ReadAudit {
 
 /** Empty if there are none. */
 export function describeIgnoredFields(names: readonly string[], isTable: boolean): string {
-  const list = names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ', …' : '');
+  const list = formatNames(names);
   return list && `${isTable ? 'columns' : 'fields'} were ignored: ${list}`;
 }
 

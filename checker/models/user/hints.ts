@@ -7,6 +7,7 @@ import { decodeBigInts } from '../../../history/large-integers.ts';
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
 import { inspectValue } from '../../porcupine-ts/src/guard-model.ts';
 import { ModelError } from '../history-model.ts';
+import { scanSource } from './scan-source.ts';
 import { createDefaultStateKey } from './state-key.ts';
 import { type BasicModel, OPTIONAL_FUNCTIONS, type OptionalFunction } from './user-model.ts';
 
@@ -80,10 +81,10 @@ function isCalledByModel(model: BasicModel, name: string): boolean {
   for (const caller of called) {
     const member: unknown = Reflect.get(model, caller);
     if (typeof member !== 'function') continue;
-    for (const [callee] of String(member).matchAll(/(?<=\bthis\.)\w+|\b\w+(?=\()/g)) called.add(callee);
+    for (const [callee] of scanSource(member).code.matchAll(/(?<=\bthis\.)\w+|\b\w+(?=\()/g)) called.add(callee);
   }
   // Only the source of a class shows its private methods.
-  return called.has(name) || String(model.constructor).includes(`this.${name}(`);
+  return called.has(name) || scanSource(model.constructor).code.includes(`this.${name}(`);
 }
 
 /**

@@ -4,22 +4,18 @@
  * which name gives a pass.
  */
 
-import { runInNewContext } from 'node:vm';
 import { standardFunctionName } from '../../../history/formats/dialect/vocabulary.ts';
-import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { changesState, collectFunctionNames, returnsFoundValue } from '../../../history/operation-names.ts';
 import { isSameState, THREW, tryStep } from '../../porcupine-ts/src/probes/try-step.ts';
 import type { HistoryModel } from '../history-model.ts';
 import { adaptUserModel } from './adapter.ts';
+import { runProbe, sampleOperations } from './probing.ts';
+import { scanSource } from './scan-source.ts';
 import type { UserModel } from './user-model.ts';
 
 const MADE_UP_NAME = 'no-such-function';
-const SAMPLES_PER_FUNCTION = 6;
-const SAMPLES_MAX = 100;
 const STATES_MAX = 24;
-/** Ends a loop in the model. */
-const PROBE_MS = 10_000;
 const TWIN_NAMES = [
   ['read', 'get'],
   ['write', 'put'],
@@ -46,27 +42,20 @@ export function applyKnownSynonyms(
 
 function findSynonyms(userModel: UserModel, operations: readonly Operation[]): [string, string][] {
   const { own } = userModel;
-  const source = String(typeof own === 'function' ? own : own.step);
-  const isQuoted = (name: string): boolean => [...'\'"`'].some((quote) => source.includes(quote + name + quote));
+  const { strings } = scanSource(typeof own === 'function' ? own : own.step);
   const names = [...collectFunctionNames(operations)];
   const candidates = names
-    .filter((f) => !isQuoted(f))
+    .filter((f) => !strings.has(f))
     .flatMap((f) => listStandardNames(f).map((synonym): [string, string] => [f, synonym]))
     .filter(([f, synonym]) => f !== synonym);
   if (candidates.length === 0) return [];
   // A judge cannot be asked about one call, so its source decides.
   if (typeof own === 'function')
-    return candidates.filter(([, synonym]) => isQuoted(synonym) && !names.includes(synonym));
-  const probe = () => {
+    return candidates.filter(([, synonym]) => strings.has(synonym) && !names.includes(synonym));
+  return runProbe(() => {
     const effectsOf = createEffectProbe(adaptUserModel(userModel, operations) as HistoryModel, operations);
     return candidates.filter(([f, synonym]) => knowsOnlySynonym(f, synonym, names, effectsOf));
-  };
-  try {
-    return runInNewContext('probe()', { probe }, { timeout: PROBE_MS });
-  } catch {
-    // The check itself reports what is wrong with the model.
-    return [];
-  }
+  });
 }
 
 /** What `step` does under one name, for each sampled state, argument and answer. A change shows the new state. */
@@ -98,9 +87,7 @@ function knowsOnlySynonym(
 
 function createEffectProbe(historyModel: HistoryModel, operations: readonly Operation[]): (name: string) => Effects {
   const model = historyModel.createStateMachine(null);
-  const samples = [...groupBy(operations, ({ f }) => f).values()]
-    .flatMap((group) => group.slice(0, SAMPLES_PER_FUNCTION))
-    .slice(0, SAMPLES_MAX);
+  const samples = sampleOperations(operations);
   const listNextStates = (state: unknown, sample: Operation, f: string): unknown[] => {
     const { input, output } = historyModel.translate({ ...sample, f });
     return [output, undefined]

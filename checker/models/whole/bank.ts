@@ -38,7 +38,10 @@ export const bankModel: WholeModel = {
 };
 
 const isBalances = (result: Json): boolean =>
-  isRecord(result) && Object.values(result).some((balance) => typeof balance === 'number');
+  isRecord(result) &&
+  Object.values(result).some(
+    (balance) => typeof balance === 'number' || (typeof balance === 'string' && /^-?\d+N$/.test(balance)),
+  );
 
 const hasOnlyAmounts = (result: Json): boolean =>
   typeof result === 'object' &&

@@ -5,6 +5,7 @@
  * read, this looks at which functions ever set each flag, and corrects outcomes and results in place.
  */
 
+import { NO_REASON_NOTE } from '../../formats/builder/outcomes.ts';
 import { isBlank } from '../../formats/dialect/vocabulary.ts';
 import type { FileReading } from '../../formats/read-audit.ts';
 import { formatFoundError, type MutableOperation, type Operation } from '../../operation.ts';
@@ -14,7 +15,6 @@ import type { ProvisionalCalls } from './provisional-calls.ts';
 import { findOkPositions, isConditional, isKnownFunction, SIGNAL } from './signals.ts';
 import { createWrittenValueSet } from './written-values.ts';
 
-const NO_REASON_NOTE = 'operations that report no success and no reason, taken to have an unknown outcome';
 const FLAG_UNUSED_NOTE = 'operations with a success flag that only other functions set, taken as successful';
 const FOUND_NOTHING_NOTE = 'reads that were answered but report no success, taken to have found nothing';
 const OMITTED_FALSE_NOTE = 'operations that leave out the true that others of their function return, taken as refused';

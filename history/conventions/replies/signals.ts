@@ -10,6 +10,7 @@ import { addColumnsAdvice } from '../../formats/dialect/columns.ts';
 import { FIELD } from '../../formats/dialect/field-names.ts';
 import type { RecordFields } from '../../formats/dialect/fields.ts';
 import { isBlank, parseBoolean } from '../../formats/dialect/vocabulary.ts';
+import { findPositions } from '../../formats/doubts/doubt.ts';
 import type { Json, MutableOperation } from '../../operation.ts';
 import { hasRole, returnsFoundValue } from '../../operation-names.ts';
 
@@ -130,10 +131,5 @@ export function findOkPositions(
   { operations }: { readonly operations: readonly MutableOperation[] },
   matches: (f: string) => boolean,
 ): number[] {
-  const positions: number[] = [];
-  for (let at = 0; at < operations.length; at++) {
-    const { f, outcome } = operations[at] as MutableOperation;
-    if (outcome === 'ok' && matches(f)) positions.push(at);
-  }
-  return positions;
+  return findPositions(operations, ({ f, outcome }) => outcome === 'ok' && matches(f));
 }

@@ -18,6 +18,8 @@ import {
 } from '../dialect/vocabulary.ts';
 import { canonicalJson } from '../syntax/map-keys.ts';
 
+export const NO_REASON_NOTE = 'operations that report no success and no reason, taken to have an unknown outcome';
+
 export const errorText = (error: Json = null): string | null =>
   error === null || typeof error === 'string' ? error : canonicalJson(error);
 

@@ -6,6 +6,7 @@
 import { cloneViaJson, describeNonJsonPart, hasToJson } from '../../../runtime/plain-data.ts';
 import { messageOf, WrongResultError } from '../../../runtime/user-code/user-results.ts';
 import { encodeBigInt } from '../../large-integers.ts';
+import { formatNames } from '../../lists.ts';
 import { isRecord, type Json } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 import { FIELD, FieldNames } from '../dialect/field-names.ts';
@@ -30,10 +31,6 @@ export const EXPECTED_OF_MAP =
   'an operation { process, f, key, value, result, start, end }, an event { process, type, f, key, value, time }, or null to skip the record';
 /** If one of these is missing throughout, another history is judged. A run without failures has no `error`. */
 const ESSENTIAL_FIELD = /^(?:process|key|value|result|time|end|completedAt)(?:_|$)/;
-const NAMES_MAX = 8;
-
-const formatNames = (names: readonly string[]): string =>
-  names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ', …' : '');
 
 export class RecordMapper implements RecordSink {
   readonly #map: RecordMap;

@@ -3,7 +3,7 @@
  * are one number, as in JSON, although Clojure's `=` distinguishes integers from floats. A value that a double can't
  * hold exactly becomes a string with its EDN suffix, so that distinct values stay distinct: 9007199254740993 becomes
  * "9007199254740993N", and 0.10000000000000000001M keeps its text. A float without M is a double in EDN too, and stays
- * one.
+ * one. Every integer from 2^53 on becomes a string: even a double that holds it exactly prints other digits.
  */
 
 /** The number of significant digits that a double always preserves. */
@@ -53,8 +53,7 @@ function formatDecimal(minus: string, whole: string, fraction: string, exponent:
 export function parseJsonNumber(token: string): number | string | null {
   if (!/^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/.test(token)) return null;
   const number = Number(token);
-  if (/^-?\d+$/.test(token))
-    return Number.isSafeInteger(number) || BigInt(number) === BigInt(token) ? number : parseEdnNumber(token);
+  if (/^-?\d+$/.test(token)) return Number.isSafeInteger(number) ? number : `${token}N`;
   return isExact(token, number) ? number : parseEdnNumber(`${token}M`);
 }
 

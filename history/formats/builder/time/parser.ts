@@ -5,6 +5,7 @@
 
 import type { FileClock } from '../../../notation.ts';
 import type { Json, MutableOperation } from '../../../operation.ts';
+import { HistoryError } from '../../format.ts';
 import { NS_PER_UNIT, parseDurationNs } from './units.ts';
 
 const DIGITS_SAFE = 15;
@@ -116,6 +117,9 @@ export class TimeParser {
     const base = BigInt(this.#base?.text ?? 0);
     const isUnitless = this.#unitNs === undefined && this.#zoneMinutes === undefined;
     if (operations.length === 0) return { notes: [] };
+    // Only the times beyond 2^53 were made relative, so those just below it would now seem the later ones.
+    if (base > 0n && base < 2n ** 54n && operations.some(({ invokedAt }) => invokedAt > 2 ** 52))
+      throw new HistoryError('some times are below 2^53 and others above; subtract the first time from all', null);
     const first = operations.reduce((least, { invokedAt }) => Math.min(least, invokedAt), Infinity);
     const last = operations.reduce(
       (most, { invokedAt, completedAt }) => Math.max(most, completedAt ?? invokedAt),

@@ -19,6 +19,7 @@ import { writeNdjson } from '../../../../history/formats/writers/ndjson.ts';
 import { encodeBigInt, stringifyExactly } from '../../../../history/large-integers.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import { parseListedOperations } from '../../../../library/listed-operations.ts';
+import { collectRecordedOperations, record } from '../../../../library/record.ts';
 import { renderReport } from '../../../../reports/trial/report.ts';
 import { trialOfHistory } from '../../../../reports/trial/trial-data.ts';
 import { operation, readText } from '../../../history/formats/text.ts';
@@ -120,7 +121,10 @@ const scalars = fc.oneof(
     2n ** 60n + 1n,
   ),
 );
+/** A double holds a multiple of 256 exactly at this size, but prints other digits. */
+const largeIntegers = fc.integer({ min: 0, max: 99 }).map((n) => 1767225600000000000n + 128n * BigInt(n));
 const values = fc.oneof(
+  largeIntegers,
   scalars,
   scalars,
   fc.array(scalars, { maxLength: 2 }),
@@ -149,13 +153,62 @@ it('every way in gives step the same arguments', async () => {
       expect(listArguments(await parseListedOperations(toList(calls), ANYTHING)), 'a list').toEqual(expected);
       for (const [way, write] of Object.entries(FILES)) {
         const [text, options] = write(calls);
-        expect(listArguments((await readText(text, { ...options, model: ANYTHING })).operations), way).toEqual(
-          expected,
-        );
+        const { operations } = await readText(text, { ...options, model: ANYTHING });
+        expect(listArguments(operations), way).toEqual(expected);
+        const printed = await readText(operations.map((one) => JSON.stringify(one)).join('\n'), { model: ANYTHING });
+        expect(listArguments(printed.operations), `${way}, printed`).toEqual(expected);
       }
+      // A client's cas must return a boolean.
+      if (calls.some(([f]) => f === 'cas')) return;
+      const results = calls.map(([, , result]) => result);
+      const answer = async (..._: unknown[]) => {
+        const result = results.shift();
+        if (result === undefined) throw new Error('timeout');
+        return result;
+      };
+      const client = record(Object.fromEntries(calls.map(([f]) => [f, answer])));
+      for (const [f, value] of calls) await client[f]?.('x', value).catch(() => {});
+      expect(listArguments(await collectRecordedOperations([client], true)), 'a client').toEqual(expected);
     }),
     { numRuns: RUNS },
   );
+});
+
+it('large integers stay exact as times, clients, keys and values, for built-in models too', () =>
+  fc.assert(
+    fc.asyncProperty(largeIntegers, fc.constantFrom<string | object>('kv', ANYTHING), async (n, model) => {
+      const rows = [n, n + 44n].map((m) => ({ process: m, f: 'put', key: m, value: m, start: m, end: m + 1n }));
+      const table = [Object.keys(rows[0] ?? {}), ...rows.map(Object.values)].join('\n');
+      const edn = toLines(rows).replace(/"(\w+)":/g, ':$1 ');
+      for (const text of [toLines(rows), table, edn]) {
+        const { operations } = await readText(text, { model });
+        expect(operations, text).toMatchObject(
+          rows.map(({ key }, at) => ({
+            key: expect.stringContaining(`${key}`),
+            value: `${key}N`,
+            invokedAt: 44 * at,
+            completedAt: 44 * at + 1,
+          })),
+        );
+        expect(operations[0]?.process).not.toBe(operations[1]?.process);
+      }
+    }),
+    { numRuns: RUNS },
+  ));
+
+it.each([
+  [0n, 'pass'],
+  [1n, 'violation'],
+])('the float 1e18, read as that integer plus %s, is a %s', async (offset, outcome) => {
+  const text = toLines(
+    toRows([
+      ['put', 'FLOAT', null],
+      ['get', null, 10n ** 18n + offset],
+    ]),
+  ).replace('"FLOAT"', '1e18');
+  expect(await checkRun('file', (flags) => readRawHistory(Readable.from([text]), flags), {})).toMatchObject({
+    outcome,
+  });
 });
 
 it('renaming the functions in both a model and its history changes no verdict', async () => {
@@ -221,6 +274,26 @@ describe('a model that knows only a synonym', () => {
     expect((await check(1)).outcome).toBe('violation');
   });
 
+  it('keeps its verdicts whatever its comments and messages say', () => {
+    const remarks = fc.constantFrom(
+      '// the log says "set"',
+      "/* it's `set` */",
+      `'no "set"';`,
+      "/'set'/;",
+      "`a 'set'`;",
+    );
+    return fc.assert(
+      fc.asyncProperty(fc.array(remarks, { maxLength: 3 }), fc.nat(1), async (lines, found) => {
+        // The compiler would drop the comments of a function in this file.
+        const body = "return f === 'put' ? value : f !== 'get' || (result ?? state) === state ? state : undefined";
+        const step = new Function('state, { f, value }, result', [...lines, body].join('\n')) as Model['step'];
+        const { outcome } = await checkCalls({ init: () => 0, step }, ['set', 1, null], ['get', null, found]);
+        expect(outcome).toBe(found === 1 ? 'pass' : 'violation');
+      }),
+      { numRuns: RUNS },
+    );
+  });
+
   it("keeps a violation if its last else is meant for the file's name", async () => {
     // A put overwrites, and a set only fills an empty register.
     const step: Model['step'] = (state, { f, value }, result) =>
@@ -281,6 +354,39 @@ describe('the literal reader', () => {
       { value: [null, 1], result: true },
       { value: [5, 2], result: false },
     ]);
+  });
+
+  it('refuses to drop a flag that says no, unless only other functions use it', async () => {
+    const rows = [{ f: 'look', result: 0, found: false }];
+    await expect(readRows(rows)).rejects.toThrow('absent=found:false@look');
+    expect(await readRows(rows, { columns: 'absent=found:false@look' })).toMatchObject([{ result: null }]);
+    expect(await readRows([...rows, { f: 'has', found: true }])).toMatchObject([{ result: 0 }, { result: true }]);
+    await expect(readRows([{ f: 'swap', result: 3, swapped: false }])).rejects.toThrow('--map');
+  });
+
+  it('refuses a file whose answers stand where the model does not look', async () => {
+    const text = 'client,op,value,start,end\na,look,9,0,1\na,store,1,2,3';
+    const createModel = (readsValue: boolean): Model => ({
+      init: () => null,
+      step: (state, { f, value }, result) =>
+        f === 'store' ? value : result === undefined || (readsValue ? value : result) === state ? state : undefined,
+    });
+    expect((await checkText(createModel(false), text)).error).toContain('expects an answer from look');
+    expect((await checkText(createModel(true), text)).outcome).toBe('violation');
+  });
+
+  it('points out answers that have lost their fields', async () => {
+    expect((await checkCalls(ANYTHING.own, ['add', 1, {}])).notes.join()).toContain('every answer is {}');
+  });
+
+  it('refuses times on both sides of 2^53, which it cannot order', async () => {
+    const rows = [-9n, 9n].map((offset, process) => ({
+      process,
+      f: 'a',
+      start: 2n ** 53n + offset,
+      end: 2n ** 53n + offset,
+    }));
+    await expect(readRows(rows)).rejects.toThrow('below 2^53');
   });
 
   it('asks what a missing key means', async () => {
