@@ -51,10 +51,14 @@ export function throwUnrecordableKey(f: string): never {
   );
 }
 
+/** A small BigInt is left for JSON to refuse: the model would get a number, which equals no BigInt. */
+const encodeLargeBigInt = (name: string, part: unknown): unknown =>
+  typeof part === 'bigint' && !Number.isSafeInteger(Number(part)) ? encodeBigInt(name, part) : part;
+
 export function snapshotArgument(argument: unknown): RecordedArgument {
   const type = typeof argument;
   try {
-    return { type, json: JSON.parse(JSON.stringify(argument ?? null, encodeBigInt)) as Json };
+    return { type, json: JSON.parse(JSON.stringify(argument ?? null, encodeLargeBigInt)) as Json };
   } catch {
     return { type };
   }
@@ -72,7 +76,10 @@ export function buildCallValue(f: string, args: readonly RecordedArgument[], isU
       `${f} was called with an extra ${extra.type}, which the model does not know: pass it inside the method that you record`,
     );
   const values = args.slice(0, count).map(({ type, json }) => {
-    if (json === undefined) throw new TypeError(`${f} was called with an argument (${type}) that is not a JSON value`);
+    if (json === undefined)
+      throw new TypeError(
+        `${f} was called with an argument (${type}) that is not a JSON value; for a BigInt below 2^53, pass Number(x)`,
+      );
     return json;
   });
   return values.length > 1 ? values : (values[0] ?? null);

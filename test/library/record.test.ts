@@ -262,3 +262,14 @@ it('calls a write that returned false a mistake, unless the violation stands wit
   expect(await outcomeAfterReading(1)).toBe('pass');
   expect(await outcomeAfterReading(7)).toBe('violation');
 });
+
+it('refuses a BigInt that the model would get as a number', async () => {
+  for (const [argument, answer] of [
+    [1n, null],
+    [null, 1n],
+  ]) {
+    const store = record({ take: async (..._: unknown[]) => answer });
+    await store.take('a', argument);
+    expect(await outcomeOf(store, { init: () => 0, step: () => 0 })).toContain('Number(x)');
+  }
+});

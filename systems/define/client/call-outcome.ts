@@ -3,7 +3,6 @@
  * effect) or `info` (indeterminate). System files and the library's `record()` both use it.
  */
 
-import { encodeBigInt } from '../../../history/large-integers.ts';
 import type { Completion, Json } from '../../../history/operation.ts';
 import { putsValue, returnsFoundValue } from '../../../history/operation-names.ts';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
@@ -48,7 +47,7 @@ export async function outcomeOfDelete(answer: unknown): Promise<CallOutcome> {
   if (statusCode >= 400) return outcomeOfError(new Error(`HTTP ${statusCode}`));
   const isInstance = typeof answer === 'object' && answer?.constructor !== Object;
   if (isInstance || statusCode >= 200) return outcomeOfValue('delete', null);
-  const outcome = outcomeOfValue('delete', answer);
+  const outcome = outcomeOfValue('delete', typeof answer === 'bigint' ? Number(answer) : answer);
   return outcome.outcome === 'ok' || typeof answer === 'function' ? outcome : outcomeOfValue('delete', null);
 }
 
@@ -129,7 +128,9 @@ export function toStrictJson(value: unknown, source: string): Json {
     case 'boolean':
       return value;
     case 'bigint':
-      return encodeBigInt('', value) as Json;
+      // A smaller one would reach the model as a number, which equals no BigInt.
+      if (!Number.isSafeInteger(Number(value))) return `${value}N`;
+      throw new NonsenseError(because('answer-small-bigint', { name: source, answer: describeValue(value) }));
     case 'number':
       if (Number.isFinite(value)) return value;
       break;
@@ -147,5 +148,5 @@ export function toStrictJson(value: unknown, source: string): Json {
 function describeValue(value: unknown): string {
   if (typeof value === 'object' && value !== null && !Array.isArray(value))
     return `an object of the class ${value.constructor?.name ?? 'Object'}`;
-  return typeof value === 'function' ? 'a function' : String(value);
+  return typeof value === 'bigint' ? `the bigint ${value}` : typeof value === 'function' ? 'a function' : String(value);
 }

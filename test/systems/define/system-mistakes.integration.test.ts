@@ -59,8 +59,8 @@ it.skipIf(lacks('linux')).each<[string, Partial<System>, RegExp]>([
   ['an invalid client', { client: () => undefined as never }, /client of .* failed: it returned undefined/],
   [
     'a result that is not JSON',
-    { client: () => ({ read: () => Number.NaN, write: () => Number.NaN }) },
-    /answered NaN, which is no/,
+    { client: () => ({ read: () => 5n, write: () => 5n }) },
+    /answered the bigint 5, which is no/,
   ],
 ])('%s', async (name, mistake, message) => {
   const system = addSystem(name, { ...SOUND, ...mistake }, folder);

@@ -67,6 +67,7 @@ describe("the return value of a user's client", () => {
   it.each([
     ['a Map', new Map()],
     ['NaN', Number.NaN],
+    ['a bigint', 5n],
     ['something of it inside a list', [new Date(0)]],
   ])('is refused by name if it is %s', async (_what, value) => {
     const { outcome, nonsense } = await write(() => value);
