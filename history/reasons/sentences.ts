@@ -142,8 +142,6 @@ export const SENTENCES = {
     `client.${name} returned false, but a call that returns counts as done: throw if it failed (NotDone if it surely had no effect), and otherwise return nothing`,
   'answer-not-json': ({ name, answer }: StringFields<'name' | 'answer'>) =>
     `${name} answered ${answer}, which is not a JSON value`,
-  'answer-small-bigint': ({ name, answer }: StringFields<'name' | 'answer'>) =>
-    `${name} answered ${answer}, which is not a JSON value: below 2^53, return Number(x)`,
   'workload-mistaken': ({ name, workload, cause }: StringFields<'name' | 'workload' | 'cause'>) =>
     `${name} of the workload "${workload}" failed: ${cause}`,
   'workload-unsupported': ({ name }: StringFields<'name'>) =>

@@ -130,7 +130,7 @@ export function toStrictJson(value: unknown, source: string): Json {
     case 'bigint':
       // A smaller one would reach the model as a number, which equals no BigInt.
       if (!Number.isSafeInteger(Number(value))) return `${value}N`;
-      throw new NonsenseError(because('answer-small-bigint', { name: source, answer: describeValue(value) }));
+      break;
     case 'number':
       if (Number.isFinite(value)) return value;
       break;
@@ -148,5 +148,6 @@ export function toStrictJson(value: unknown, source: string): Json {
 function describeValue(value: unknown): string {
   if (typeof value === 'object' && value !== null && !Array.isArray(value))
     return `an object of the class ${value.constructor?.name ?? 'Object'}`;
-  return typeof value === 'bigint' ? `the bigint ${value}` : typeof value === 'function' ? 'a function' : String(value);
+  if (typeof value === 'bigint') return `the bigint ${value} (below 2^53, return Number(x))`;
+  return typeof value === 'function' ? 'a function' : String(value);
 }

@@ -60,7 +60,7 @@ it.skipIf(lacks('linux')).each<[string, Partial<System>, RegExp]>([
   [
     'a result that is not JSON',
     { client: () => ({ read: () => 5n, write: () => 5n }) },
-    /answered the bigint 5, which is no/,
+    /answered the bigint 5 \(below/,
   ],
 ])('%s', async (name, mistake, message) => {
   const system = addSystem(name, { ...SOUND, ...mistake }, folder);
