@@ -109,6 +109,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
 
 async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
   await buildStore(flags);
+  const startedAt = performance.now();
   const { file, config, regressions, notes } = await loadNightlyInputs(flags);
   const exitCode = await reexecInPrivateNetwork(config.network, flags.queue);
   if (exitCode !== null) return exitCode;
@@ -125,6 +126,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   for (const item of plan.items) if (item.kind === 'trial') requireHostSupport(item.spec);
   prepareOutputDirectory(flags.out);
   onPrepared?.();
+  const planningMs = performance.now() - startedAt;
   if (flags.verbose && !flags.quiet) printStderr(describePlan(plan, shard));
   const progress = createNightlyProgress(flags);
   const notify = (problem: string): void => {
@@ -160,6 +162,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
     const nightlyRun = await executeNightlyRun(plan, {
       id: shard === null && plan.bugs.length === 0 ? runLog.claimId(plan.date) : runLog.freshId(plan.date),
       remote: queued,
+      planningMs,
       shard,
       config: file,
       targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),

@@ -40,7 +40,7 @@ export const isOptional = (item: PlanItem): boolean => item.kind === 'trial' && 
 const paceKeyOf = (item: TrialItem | HuntItem): string =>
   `${item.system} ${item.kind === 'trial' ? item.spec.world : item.world}`;
 
-/** The clock of one machine's part of a plan. It starts when it is created. */
+/** The clock of one machine's part of a plan. */
 export class Budget implements TimeLeft {
   readonly huntMs: number;
   readonly overtimeMs: number;
@@ -48,11 +48,12 @@ export class Budget implements TimeLeft {
   hasTested = false;
   readonly #items: readonly PlanItem[];
   readonly #budgetMs: number;
-  readonly #startedAt = performance.now();
+  readonly #startedAt: number;
   /** For each system and world, the factor by which its latest passing trial exceeded its estimate. */
   readonly #slowdowns = new Map<string, number>();
 
-  constructor(items: readonly PlanItem[], budgetMs: number) {
+  constructor(items: readonly PlanItem[], budgetMs: number, spentMs = 0) {
+    this.#startedAt = performance.now() - spentMs;
     this.#items = items;
     this.#budgetMs = budgetMs;
     this.huntMs = budgetMs * items.reduce((sum, item) => sum + (item.kind === 'hunt' ? item.share : 0), 0);

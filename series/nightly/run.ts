@@ -52,6 +52,8 @@ export interface NightlyRunOptions {
   readonly config: string | null;
   /** Overrides the systems named in the configuration. */
   readonly targetOverrides?: Pick<NightlyRun, 'system' | 'node' | 'workload'>;
+  /** The part of the budget that loading and planning have used. */
+  readonly planningMs?: number;
   readonly memory?: FailureMemory;
   readonly paths: OutputPaths;
   readonly signal: AbortSignal;
@@ -68,7 +70,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   const known = new KnownFailures(memory.histories, memory.expected);
   const failedReplays: NightlyItem[] = [];
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
-  const budget = new Budget(plan.items, budgetMs);
+  const budget = new Budget(plan.items, budgetMs, options.planningMs);
   const leftOut: string[] = [];
   const createWaitingItem = (item: PlanItem): NightlyItem => ({
     ...createPendingItem(item, shard),
