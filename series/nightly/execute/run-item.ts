@@ -24,9 +24,6 @@ import { runCorpusItem } from './corpus.ts';
 import { runHuntItem } from './hunt.ts';
 import { buildFindResult, SHRINK_MS } from './hunt-finds.ts';
 
-/** Time reserved for storing a shrunk trial and writing its report. */
-const STORING_MS = 3000;
-
 /** Never rejects. Trials run in the runner's threads and child processes, so none can crash the nightly run. */
 export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
   let database: ResultsDatabase | undefined;
@@ -68,7 +65,10 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
     hasTime,
     known?.createExcuseTest(item.system),
   );
-  const leftMs = Math.min(context.budgetMs, context.limitMs) - single.tally.effort.wallMs - STORING_MS;
+  const { wallMs } = single.tally.effort;
+  // To stop shrinking and store the result takes about as long as this trial took to start and end.
+  const overheadMs = Math.max(0, wallMs - spec.timeMs);
+  const leftMs = Math.min(context.budgetMs, context.limitMs) - wallMs - overheadMs;
   const shrinkMs = Math.min(runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick, leftMs);
   const find = { find: trial, trial: trial.stored, isReproduced: true };
   const shrinking = { ...context, tally: new Tally(), shrinkMs, signal: abortAfter(leftMs, signal) };
