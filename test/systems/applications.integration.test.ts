@@ -25,9 +25,9 @@ it.skipIf(lacks('redis-server', 'postgres'))('the cache of the shop serves stale
   const parameters = { delayNs: 12e7, jitterNs: 0, reorderPpm: 0, bytesPerSecond: 0 };
   const asked = { target: { target: 'one', order: ['web1'] }, parameters };
   const schedule = [{ kind: 'slow:web-cache', at: 0, durationNs: 3600e9, asked }];
-  const run = runner('shop', { timeMs: 2000, keys: 1, ratePerSecond: 200, readPercent: 70, schedule });
-  expect(await run('caching=aside', 1)).toMatch(/via web[12]/);
-  await run('caching=versioned', 0);
+  const runFor = (timeMs: number) => runner('shop', { timeMs, keys: 1, ratePerSecond: 200, readPercent: 70, schedule });
+  expect(await runFor(600_000)('caching=aside --fail-fast', 1)).toMatch(/via web[12]/);
+  await runFor(2000)('caching=versioned', 0);
 });
 
 it.skipIf(lacks('redis-server'))('a job is done twice if its worker is killed', async () => {

@@ -40,6 +40,7 @@ def answer(request, flaw):
         open(os.environ["NOTE"], "w")
         os._exit(3)
     if flaw == "hangs":
+        open(os.environ["NOTE"], "w")
         time.sleep(600)
     if flaw == "logs":
         say(f'connected\n{{"level":"info","msg":"sent"}}\n{json.dumps(request)}\nsending {reply}')
@@ -60,9 +61,9 @@ def answer(request, flaw):
 
 if FLAW is not None:
     subprocess.Popen(["sleep", "600"], start_new_session=True, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    had_exited = FLAW == "exits" and os.path.exists(os.environ["NOTE"])
+    was_restarted = FLAW in ("exits", "hangs") and os.path.exists(os.environ["NOTE"])
 say(json.dumps({"ready": ["read", "write", "status"]}))
 for count, line in enumerate(sys.stdin):
     last = {"long line": 40, "wrong fail": 120}.get(FLAW, count)
-    is_due = FLAW is not None and (40 <= count <= last or had_exited)
+    is_due = FLAW is not None and (40 <= count <= last or was_restarted)
     threading.Thread(target=answer, args=(json.loads(line), FLAW if is_due else None), daemon=True).start()
