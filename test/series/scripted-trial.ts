@@ -83,7 +83,7 @@ export async function storeScriptedTrial(
       world,
       workload,
       nodes: nodesOf(spec),
-      provenance: { ...collectProvenance(), files: storedFilesOf(spec), ...origin },
+      provenance: { ...collectProvenance(), projectCommit: null, files: storedFilesOf(spec), ...origin },
     }),
   );
   const operations = buildHistory(spec, result);
