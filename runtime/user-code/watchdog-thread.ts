@@ -36,7 +36,8 @@ async function connectInspector(): Promise<(expression: string) => Promise<strin
     return async (expression) => evaluatedValueOf(await session.post('Runtime.evaluate', { expression }));
   const sessionId = await new Promise<string>((resolve) => {
     session.on('NodeWorker.attachedToWorker', ({ params }) => {
-      if (params.workerInfo.workerId === String(threadId)) resolve(params.sessionId);
+      // Only the title has the thread's id. `workerId` counts the workers in the order of their attachment.
+      if (params.workerInfo.title.startsWith(`[worker ${threadId}]`)) resolve(params.sessionId);
     });
     void session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
   });

@@ -38,8 +38,8 @@ describe.concurrent('a node that loops forever', () => {
       'corpus run --directory regressions',
       'nightly --seed-of 2026-11-20',
     ];
-    for (const [at, { code, out }] of (await Promise.all(lines.map(ordeal))).entries()) {
-      expect({ code, out }, lines[at]).toEqual({ code: 1, out: expect.stringMatching(FINDING) });
+    for (const [at, { code, out, err }] of (await Promise.all(lines.map(ordeal))).entries()) {
+      expect({ code, out }, `${lines[at]}\n${err}`).toEqual({ code: 1, out: expect.stringMatching(FINDING) });
       expect(out).toMatch(/seed \d+: |[/-]s\d+(-\d+)?\n/);
     }
   });
