@@ -42,8 +42,8 @@ export abstract class HistoryBuilder {
   /** In the order of the file. */
   readonly operations: MutableOperation[] = [];
   /** The locations of each operation's invocation and completion, by position. */
-  readonly invocationLines = new NumberList(Float64Array);
-  readonly completionLines = new NumberList(Float64Array);
+  readonly invocationLines = new NumberList();
+  readonly completionLines = new NumberList();
   readonly calls: CallReader;
   /** The name of each function in `operations`, by its spelling in the file. */
   readonly functions = new Map<Json, string>();

@@ -5,21 +5,14 @@ type Block = Int32Array | Float64Array;
 
 /**
  * A growable list of numbers, which the garbage collector does not need to scan. It grows by blocks, so nothing is
- * copied.
+ * copied. A block holds 32-bit integers until it gets another number.
  */
 export class NumberList {
   readonly #blocks: Block[] = [];
-  readonly #Block: new (
-    length: number,
-  ) => Block;
   length = 0;
 
-  constructor(Block: new (length: number) => Block = Int32Array) {
-    this.#Block = Block;
-  }
-
   push(item: number): void {
-    if ((this.length & OFFSET_MASK) === 0) this.#blocks.push(new this.#Block(OFFSET_MASK + 1));
+    if ((this.length & OFFSET_MASK) === 0) this.#blocks.push(new Int32Array(OFFSET_MASK + 1));
     this.set(this.length++, item);
   }
 
@@ -28,6 +21,9 @@ export class NumberList {
   }
 
   set(position: number, item: number): void {
-    (this.#blocks[position >> BLOCK_BITS] as Block)[position & OFFSET_MASK] = item;
+    const index = position >> BLOCK_BITS;
+    if (item !== (item | 0) && this.#blocks[index] instanceof Int32Array)
+      this.#blocks[index] = Float64Array.from(this.#blocks[index]);
+    (this.#blocks[index] as Block)[position & OFFSET_MASK] = item;
   }
 }

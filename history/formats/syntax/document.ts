@@ -12,7 +12,7 @@ import { EXPECTED_EVENT, HistoryError, READ_LIMITS } from '../format.ts';
 import { type Location, locateRecord } from '../location.ts';
 import { OTHER_LINES, type ReadAudit } from '../read-audit.ts';
 import { describeInvalidUtf8, NEED_MORE } from './byte-reader.ts';
-import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, HASH, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, SPACE } from './bytes.ts';
+import { CLOSE_BRACKET, CLOSE_PAREN, COMMA, HASH, LF, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN, SPACE } from './bytes.ts';
 import { EVENT_TYPE_FIELD, LineParser, PYTHON_OR_GO_MAP } from './lines.ts';
 import { JSON_OBJECT, MapParser } from './maps.ts';
 import { type RecordLayout, type RecordSink, rowLayout } from './record.ts';
@@ -153,6 +153,7 @@ export class DocumentParser {
   #locateRecord(line: number): Location {
     if (line !== this.#sharedLine) {
       const reader = this.#reader;
+      if (reader.peek(0) === LF) return line;
       let ahead = 0;
       while (reader.peek(ahead) === COMMA || reader.peek(ahead) === SPACE) ahead++;
       if (reader.line !== line || !RECORD_OPENERS.includes(reader.peek(ahead))) return line;
