@@ -73,8 +73,7 @@ export async function check(
   const verdict = markVacuousIfUntested(await judgeSessions(sessions, options), operations, resolvedModel);
   if (verdict.outcome === 'pass') {
     // Few tests look at the verdict of a check that passed.
-    for (const { code, text } of reasonsOf(verdict))
-      if (code === 'not-judged' || code === 'release-assumed') console.warn(`ordeal: ${text}`);
+    for (const { code, text } of reasonsOf(verdict)) if (code === 'not-judged') console.warn(`ordeal: ${text}`);
     return verdict;
   }
   if (verdict.outcome === 'violation' && typeof model === 'string' && [history].flat().some(isRecorded))

@@ -250,8 +250,8 @@ export const SENTENCES = {
     `exclusion was not judged for ${count} of ${grants} grants: the hold may have expired or been released ` +
     'before its grant arrived, as after a release that timed out',
   'release-assumed': () =>
-    "two holds overlap unless an owner's refused release ended the first; that was assumed, because a client may retry " +
-    'a release that worked. If yours never retries, the store lost the lease early',
+    "two holds overlap unless an owner's refused release ended the first; that was assumed, because a release may " +
+    'work in part, or be retried. If yours does neither, the store lost the lease early',
   'totals-assumed': ({ totals }: { totals: string }) =>
     `what increments return was taken for the ${totals === 'previous' ? 'previous total, and their amount was added' : 'new total'}; ` +
     'if it is something else, leave it out',

@@ -48,8 +48,7 @@ export function computeHolds(
   );
   const strayReleases = [...owners.values()].flatMap(findStrayReleases);
   const strayEndAfter = createEndFinder(strayReleases.sort((a, b) => a.invokedAt - b.invokedAt));
-  // A client whose renewal does not succeed may give up the lease, as with a release. The owner's refused release
-  // counts too, because a client library may have retried one that had worked.
+  // A client whose renewal does not succeed may give up the lease, as with a release.
   const endFinders = new Map(
     [...owners].map(([owner, ownerOperations]) => [
       owner,

@@ -50,15 +50,17 @@ export const leaseModel: WholeModel = {
       throw new ModelError(`holdMs must be a number of milliseconds, not ${holdMs}`);
     const grants = operations.filter(isGrant);
     const hasTokens = grants.some(({ result }) => isToken(result));
+    const holdsOf = (calls: readonly Operation[]): LeaseHold[] =>
+      holdMs === undefined ? [] : computeHolds(calls, holdMs, clockFaults);
     let holdCount = 0;
     let restsOnRefusal = false;
     const judgeKeys = createPerKeyJudge(['acquire', 'release'], (keyOperations) => {
-      const holds = holdMs === undefined ? [] : computeHolds(keyOperations, holdMs, clockFaults);
+      const unrefused = keyOperations.filter((operation) => !isRefusedRelease(operation));
+      // A trial's client may return false from a release that worked in part, as Redlock's does without a quorum.
+      const effective = options.everyAnswer ? unrefused : keyOperations;
+      const holds = holdsOf(effective);
       holdCount += holds.length;
-      if (holdMs !== undefined && keyOperations.some(isRefusedRelease)) {
-        const others = keyOperations.filter((operation) => !isRefusedRelease(operation));
-        restsOnRefusal ||= findFirstOverlap(computeHolds(others, holdMs, clockFaults)) !== null;
-      }
+      restsOnRefusal ||= effective.length > unrefused.length && findFirstOverlap(holdsOf(unrefused)) !== null;
       return checkLease(keyOperations, holds, hasTokens, holdMs);
     });
     const verdict = judgeKeys(operations, options);
@@ -108,7 +110,7 @@ function reportOverlap({ earlier, later }: HoldOverlap, holdMs: number): Finding
       { text, operations: [first.index, second.index] },
       { text: `The first owner's hold ${lasts}.`, operations: [first.index] },
       {
-        text: `The second owner had its grant ${afterMs} ms after that acquire began, and neither had begun a release.`,
+        text: `The second owner had its grant ${afterMs} ms after that acquire began, and neither had begun a release that could have worked.`,
         operations: [second.index],
       },
     ],

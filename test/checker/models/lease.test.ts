@@ -152,7 +152,20 @@ it('check judges a file by --hold-time, and says what it leaves out without one'
   });
 });
 
-it('a pass says so if only a refused release keeps two holds apart', async () => {
+it.each([
+  ['a', 'ok'],
+  ['a', 'fail'],
+  ['b', 'ok'],
+  ['stranger', 'fail'],
+] as const)(
+  'in a history that no trial recorded, a refused release by %s (%s) ends no hold',
+  async (owner, outcome) => {
+    const history = historyOf([...EXPIRED, ['release', owner, false, 70, 71, outcome]]);
+    await expect(check(history, 'lease', { holdMs: 200 })).rejects.toThrow('Lease held twice');
+  },
+);
+
+it('the pass of a trial says so if only a refused release keeps two holds apart', async () => {
   const judgeWith = (...steps: Step[]) =>
     judge(historyOf([...EXPIRED, ...steps, ['release', 'a', false, 70, 71]]), { model: 'lease', holdMs: 0 });
   expect(await judgeWith()).toMatchObject({ outcome: 'pass', reasons: [expect.stringContaining('refused release')] });
