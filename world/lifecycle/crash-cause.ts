@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { parseFinalTrace } from '../../history/stack-trace.ts';
 import { isErrorLine } from '../processes/supervisor/exit-output.ts';
+import { findPanickedFunction } from './rust-source.ts';
 
 interface CrashCause {
   readonly error: string;
@@ -32,10 +33,11 @@ export function addCrashCause(reason: Reason, output: readonly string[]): Reason
 /** `exit` is the exit code or signal, which counts only if the cause is not recognised. */
 function findCrashCause(output: readonly string[], exit: string): CrashCause {
   const lines = output.map((line) => stripVTControlCharacters(line).trimEnd());
+  const formatFrame = (file?: string, name = findPanickedFunction(lines, file)): string => joinParts([file, name]);
   const trace = parseFinalTrace(lines);
   const last = (trace?.linesAfter ?? lines).filter(isMeaningful).slice(-LAST_LINES);
   const located = last.flatMap((line) => LOCATED_ERRORS.map((pattern) => pattern.exec(line))).findLast(Boolean)?.groups;
-  if (located !== undefined) return { error: String(located.error), frame: joinParts([located.file, located.name]) };
+  if (located !== undefined) return { error: String(located.error), frame: formatFrame(located.file, located.name) };
 
   // On processes, the host of a node file repeats the message after the stack. The simulator's does not.
   if (trace !== null && last.at(-1)?.startsWith(`crashed: ${trace.error.replace(/^.*?: /, '')}`)) last.pop();
@@ -53,7 +55,7 @@ function findCrashCause(output: readonly string[], exit: string): CrashCause {
   const assertion = error === 'AssertionError' ? lines.findLast((line) => /^ +assert\b/.test(line)) : undefined;
   return {
     error: joinParts([error, continuation, assertion, errorLine, notable.at(-1)]),
-    frame: joinParts([frame?.file, frame?.name]),
+    frame: formatFrame(frame?.file, frame?.name),
   };
 }
 

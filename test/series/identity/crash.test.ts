@@ -1,4 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { identifyCrash } from '../../../series/identity/crash.ts';
 import { addCrashCause } from '../../../world/lifecycle/crash-cause.ts';
@@ -46,4 +49,19 @@ it('an exception of a node file has one identity in both worlds', () => {
   const exit = because('node-exited', { node: 'n1', name: 'exit code 19', cause: '' });
   const simulated = addCrashCause(because('node-threw', { node: 'n1', cause: 'torn' }), stack);
   expect(identifyCrash(addCrashCause(exit, [...stack, 'crashed: torn']))).toBe(identifyCrash(simulated));
+});
+
+it('equal panics in one Rust file differ by their function, wherever that stands', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'ordeal-panic-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const file = join(folder, 'log.rs');
+  const source = 'fn load() {\n  a.unwrap();\n}\npub(crate) async fn save() {\n  // like fn load\n  a.unwrap();\n}';
+  function identify(line: number, linesAdded = 0): string | null {
+    writeFileSync(file, '\n'.repeat(linesAdded) + source);
+    const output = [`thread 'main' panicked at ${file}:${line + linesAdded}:5:`, 'no value'];
+    return identifyCrash(addCrashCause(because('node-exited', { node: 'n1', name: 'SIGABRT', cause: '' }), output));
+  }
+  expect(identify(2)).toBe('no value at log.rs | load');
+  expect(identify(2, 4)).toBe(identify(2));
+  expect(identify(6)).toBe('no value at log.rs | save');
 });
