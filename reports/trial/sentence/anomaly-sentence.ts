@@ -47,7 +47,8 @@ import {
   type SentenceContext,
 } from './context.ts';
 import { findFaultBeforeRestart } from './failed-restart.ts';
-import { buildPhrases, type Detail } from './phrases.ts';
+import { shortenDistinctly } from './long-values.ts';
+import { buildPhrases, type Detail, formatWholeAnswer } from './phrases.ts';
 import { chooseAnomalyScale } from './precision.ts';
 import { describePremises, describeValueFlipFlop, premisesOf, premisesOfLoss } from './premises.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer, staleAnswerOf } from './stale-answer.ts';
@@ -321,10 +322,12 @@ function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Det
   if (operation === undefined || !Array.isArray(facts.possibleStates)) return null;
   const { outcome, result } = operation;
   const hasResult = result !== null || isRead(operation);
-  const answer = outcome !== 'ok' ? 'was refused' : hasResult ? `returned ${formatValue(result)}` : 'was acknowledged';
+  const formatAnswer = detail === 'full' ? formatWholeAnswer : formatValue;
+  const answer = outcome !== 'ok' ? 'was refused' : hasResult ? `returned ${formatAnswer(result)}` : 'was acknowledged';
   const states = facts.possibleStates
     .slice(0, detail === 'full' ? STATES_MAX : 1)
-    .map((state) => truncate(String(state), STATE_CHARACTERS_MAX));
+    .map(String)
+    .map((state, _, shown) => shortenDistinctly(state, shown, STATE_CHARACTERS_MAX));
   const { call } = buildPhrases(context, scale, operation, detail);
   return `${call} ${answer}, the first answer that no order explains; possible states there include ${states.join(' and ')}`;
 }

@@ -101,7 +101,7 @@ function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation
 }
 
 /** Only the user's model knows which part of a reply is wrong, so far more of it is shown than of other values. */
-const formatWholeAnswer = (result: Operation['result']): string =>
+export const formatWholeAnswer = (result: Operation['result']): string =>
   typeof result === 'object' && result !== null
     ? truncateMiddle(JSON.stringify(result), REPLY_CHARACTERS_MAX)
     : formatValue(result);
