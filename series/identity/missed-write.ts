@@ -25,9 +25,11 @@ export function identifyMissedWrite(data: TrialData, anomaly: Anomaly): string |
   const { byIndex, byKey } = trialIndexesOf(data);
   const read = byIndex.get(Number(anomaly.facts.read));
   const write = byIndex.get(Number(anomaly.facts.overwrittenBy ?? anomaly.facts.write));
+  const { laggingNodes } = lostWritesOf(data).evidence;
   const reads = (byKey.get(anomaly.key) ?? []).filter(({ f, outcome }) => isRead(f) && outcome === 'ok');
   if (read !== undefined && write !== undefined) {
-    if (isSeenAfter(read, write, reads)) return STALE_READ;
+    const punctualReads = reads.filter(({ node }) => !laggingNodes.has(node));
+    if (laggingNodes.has(read.node) || isSeenAfter(read, write, punctualReads)) return STALE_READ;
     if (anomaly.shape === 'nil-after-write' && hasNodeForgotten(read, reads)) return LOST_WRITE;
   }
   // A lost write that is soon overwritten looks like a stale read. It belongs to the loss that the report opens with.

@@ -114,6 +114,7 @@ describe('deletes', () => {
     const evidence = {
       endsWithFinalReads: true,
       isAfterFaults: () => true,
+      laggingNodes: new Set<string>(),
       areFromLeaderOrMajority: () => true,
       isMissingAfterRestart: () => false,
     };

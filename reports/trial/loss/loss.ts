@@ -24,7 +24,7 @@ import {
   requestedStepsOf,
 } from './collections.ts';
 import { buildLossEvidence, type LossEvidence } from './evidence.ts';
-import { findLostRegisterWrites, findVanishedRegisterWrites } from './registers.ts';
+import { findLaggingNodes, findLostRegisterWrites, findVanishedRegisterWrites } from './registers.ts';
 
 export interface MissingWrite {
   /** The write that the anomaly is about, and the read that missed it. A drained queue has no single such read. */
@@ -159,16 +159,18 @@ interface LostWrites {
 }
 
 function findLostWrites(data: TrialData): LostWrites {
-  const evidence = buildLossEvidence(data);
+  const { byKey } = trialIndexesOf(data);
+  const failingKeys = new Set(data.verdict.keys.map(({ key }) => key));
+  const lagging = [...failingKeys].flatMap((key) => findLaggingNodes(byKey.get(key) ?? []));
+  const evidence = buildLossEvidence(data, new Set(lagging));
   let isExhaustive = evidence.endsWithFinalReads;
   const provesLoss: LossTest = (misses) => {
     const isProved = evidence.endsWithFinalReads && evidence.areFromLeaderOrMajority(misses);
     isExhaustive &&= isProved;
     return isProved;
   };
-  const failingKeys = new Set(data.verdict.keys.map(({ key }) => key));
   const registers: (readonly Operation[])[] = [];
-  const elements = [...trialIndexesOf(data).byKey].flatMap(([key, operations]) => {
+  const elements = [...byKey].flatMap(([key, operations]) => {
     const has = (f: string): boolean => operations.some((operation) => operation.f === f);
     if (has('txn'))
       return modelTraits(data.verdict.model).readBack === 'list' ? findLostAppends(operations, provesLoss) : [];

@@ -48,7 +48,7 @@ export function findLostRegisterWrites(operations: readonly Operation[], evidenc
  * first miss, no operation saw the write or anything as new, and one of these holds:
  *
  * 1. A compare-and-set succeeded on an older value.
- * 2. A leader or a majority missed it at least twice, and so does the last read.
+ * 2. A leader or a majority missed it at least twice, and so does every later read.
  * 3. A leader or a majority missed it after all nodes had restarted, or after the write's leader had stopped.
  */
 export function findVanishedRegisterWrites(
@@ -72,7 +72,6 @@ export function findVanishedRegisterWrites(
       (latest, { writeEndedAt }) => Math.max(latest, writeEndedAt),
       -Infinity,
     );
-    const lastObservation = observationsSinceMiss.at(-1) ?? miss;
     const hasCasOnOlderValue = observationsOfEarlierWrites.some(({ reader }) => reader.f === 'cas');
     const readers = observationsOfEarlierWrites.map(({ reader }) => reader);
     for (const write of missed) {
@@ -80,7 +79,9 @@ export function findVanishedRegisterWrites(
       // A later operation saw this write, or one that may be newer, so the miss was only a stale read.
       if (newestSeenWriteEnd >= write.invokedAt) continue;
       const isMissingAtEnd =
-        endsWithFinalReads && observationsOfEarlierWrites.length > 1 && missesWrite(lastObservation, write);
+        endsWithFinalReads &&
+        observationsOfEarlierWrites.length > 1 &&
+        observationsSinceMiss.every((later) => missesWrite(later, write));
       if (
         hasCasOnOlderValue ||
         ((isMissingAtEnd || isMissingAfterRestart(write, readers)) && areFromLeaderOrMajority(readers))
@@ -89,6 +90,23 @@ export function findVanishedRegisterWrites(
     }
   }
   return vanished;
+}
+
+/** The nodes that missed a write, and later served it. */
+export function findLaggingNodes(operations: readonly Operation[]): (string | null)[] {
+  const observations = collectObservations(operations);
+  return findMisses(observations, operations.filter(isAcknowledged))
+    .slice(0, MISSES_MAX)
+    .filter(({ reader: miss, writeEndedAt: olderEndedAt }) =>
+      observations.some(
+        ({ reader, writeBeganAt, writeEndedAt }) =>
+          reader.node === miss.node &&
+          reader.invokedAt > endTimeOf(miss) &&
+          writeBeganAt > olderEndedAt &&
+          writeEndedAt < miss.invokedAt,
+      ),
+    )
+    .map(({ reader }) => reader.node);
 }
 
 const isAcknowledged = ({ f, outcome }: Operation): boolean => outcome === 'ok' && WRITES.includes(f);

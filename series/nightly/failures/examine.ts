@@ -9,7 +9,7 @@ import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
 import { resolveModelOption } from '../../../trial/imported/import-options.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
-import { identifyAnomalies } from '../../identity/identity.ts';
+import { identifyAnomalies, standsAlone } from '../../identity/identity.ts';
 import { isMissedWrite, normalizeShape } from '../../identity/shape.ts';
 import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from '../fingerprint.ts';
 
@@ -28,8 +28,10 @@ export function examineTrial(tested: WithDefinitions, data: TrialData): Symptom[
   if (verdict.outcome !== 'violation') return [];
   const { anomalies, isComplete } = examineHistory(tested, verdict, operations);
   const hasStaleRead = verdict.anomalies.some(isMissedWrite);
-  const further = anomalies.filter((anomaly) => !(hasStaleRead && isExplainedByStaleRead(anomaly, operations)));
-  const identified = identifyAnomalies(data, further);
+  const identified = identifyAnomalies(data, anomalies).filter(
+    ({ anomaly, identity }, rank) =>
+      rank === 0 || standsAlone(identity) || !(hasStaleRead && isExplainedByStaleRead(anomaly, operations)),
+  );
   const context = buildFingerprintContext(data);
   const symptoms = symptomsOf(data, identified).map((fingerprint) => ({
     fingerprint,
@@ -48,7 +50,7 @@ export const listAllFingerprints = (tested: WithDefinitions, data: TrialData): F
 function isExplainedByStaleRead(anomaly: Anomaly, operations: readonly Operation[]): boolean {
   const core = anomaly.core.flatMap((index) => operations[index] ?? []);
   const reads = core.filter(({ f, outcome }) => isRead(f) && outcome === 'ok');
-  if (reads.length === 0) return false;
+  if (reads.length === 0 || anomaly.violation !== 'linearizability' || isMissedWrite(anomaly)) return false;
   // An update that contradicts a read is judged again without it.
   if (reads.every(({ index }) => index !== anomaly.culprit)) return true;
   const shape = normalizeShape(anomaly);

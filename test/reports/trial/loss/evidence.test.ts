@@ -94,6 +94,7 @@ it.each([
   const lost = findLostRegisterWrites([older, newer, ...later], {
     endsWithFinalReads: true,
     isAfterFaults: () => true,
+    laggingNodes: new Set<string>(),
     areFromLeaderOrMajority: () => true,
     isMissingAfterRestart: () => false,
     ...evidence,
