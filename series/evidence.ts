@@ -46,6 +46,9 @@ const WAIVERS: { readonly [code in ReasonCode]?: { readonly free?: Waiver; reado
   'kind-never-succeeded': { picked: succeededInAnotherPhase },
 };
 
+/** For a run with an ignored violation. Under faults, even a sound store may fail most calls. */
+const SUCCESS_SHARE_MIN = 0.2;
+
 /** What a clean rerun of a failure must have done to count. */
 export interface EvidenceRule {
   /**
@@ -54,12 +57,25 @@ export interface EvidenceRule {
   readonly methods?: readonly string[] | undefined;
   /** Lets a pass count although its faults hit other nodes than in the record. */
   readonly mayFaultsDiffer?: boolean;
+  /** Violations that cannot hide the failure. Such a run is clean if these faults took effect in it. */
+  readonly ignored?: { matches(trial: TrialSummary): boolean; readonly faults: readonly string[] };
 }
+
+export const withoutIgnored = (finds: Iterable<TrialSummary>, failure: EvidenceRule | null): TrialSummary[] =>
+  [...finds].filter((trial) => !failure?.ignored?.matches(trial));
 
 /** Null if the trial counts as evidence. `failure` is null unless the trial reruns one. */
 export function whyInconclusive(trial: TrialSummary, failure: EvidenceRule | null): string | null {
   const { outcome, reasons, summary } = trial;
-  if (outcome === 'violation') return null;
+  if (outcome === 'violation') {
+    if (!failure?.ignored?.matches(trial)) return null;
+    // A violation's verdict does not say whether the trial tested enough.
+    const covered = [...trial.tested, ...(trial.originallyIneffective ?? [])];
+    const missed = failure.ignored.faults.find((name) => !covered.includes(name));
+    if (missed !== undefined) return `the fault ${missed} had no effect`;
+    if (trial.ok <= trial.operations * SUCCESS_SHARE_MIN) return 'too few operations succeeded';
+    return whyInconclusive({ ...trial, outcome: 'pass', summary: trial.differences?.join('; ') ?? '' }, failure);
+  }
   if (failure === null) return outcome === 'pass' ? null : summary;
   const operationSource = trial.hasPickedOperations ? 'picked' : 'free';
   const isWaived = (reason: Reason) => WAIVERS[reason.code as ReasonCode]?.[operationSource]?.(trial, reason);

@@ -3,7 +3,7 @@
  * page can show recurring failures. A shrunk trial is not counted in addition to its original.
  */
 
-import type { Fingerprint } from '../history/store/nightly-run.ts';
+import type { Fingerprint, NightlyRun } from '../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialLine, TrialListing } from '../history/store/trial-listing.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
@@ -47,14 +47,22 @@ export async function addGroupMessages(
   return described;
 }
 
+/** A trial may have several symptoms. Maps it to the one under which a nightly run listed it first. */
+function indexListedSymptoms(runs: readonly NightlyRun[]): Map<string | null, Fingerprint | null> {
+  const items = runs.flatMap((run) => run.items).filter(({ fingerprint }) => fingerprint?.formerIds !== undefined);
+  return new Map(items.toReversed().map(({ trial, fingerprint }) => [trial, fingerprint]));
+}
+
 export class FailureIndex {
   readonly #database: ResultsDatabase;
   readonly #listing: TrialListing;
+  readonly #listRuns: () => readonly NightlyRun[];
   readonly #fingerprints = new Map<string, Fingerprint | null>();
   #cachedGroups: FailureGroups | null = null;
   #cachedAtMs = 0;
 
-  constructor(database: ResultsDatabase, listing: TrialListing) {
+  constructor(database: ResultsDatabase, listing: TrialListing, listRuns: () => readonly NightlyRun[] = () => []) {
+    this.#listRuns = listRuns;
     this.#database = database;
     this.#listing = listing;
   }
@@ -75,6 +83,7 @@ export class FailureIndex {
       .sort((a, b) => b.number - a.number)
       .slice(0, GROUPED_TRIALS_MAX);
     const byGroupKey = new Map<string, { readonly fingerprint: Fingerprint; readonly lines: TrialLine[] }>();
+    const listed = indexListedSymptoms(this.#listRuns());
     let budget = NEW_FINGERPRINTS_MAX;
     let complete = true;
     for (const line of lines) {
@@ -86,11 +95,11 @@ export class FailureIndex {
         }
         this.#fingerprints.set(key, fingerprintOfTrial(this.#database, this.#database.getTrial(line.id)));
       }
-      const fingerprint = this.#fingerprints.get(key) ?? null;
+      const own = this.#fingerprints.get(key) ?? null;
+      const fingerprint = line.outcome === 'violation' ? (listed.get(line.id) ?? own) : own;
       if (fingerprint === null) continue;
-      // Anomalies with different titles can share a fingerprint. Group by anomaly too, so that a group's title fits all
-      // its trials.
-      const groupKey = `${fingerprint.id} ${line.anomaly}`;
+      // An id of an earlier release may cover different anomalies, so its trials are grouped by title too.
+      const groupKey = fingerprint.formerIds ? fingerprint.id : `${fingerprint.id} ${line.anomaly}`;
       const group = byGroupKey.get(groupKey);
       if (group === undefined) byGroupKey.set(groupKey, { fingerprint, lines: [line] });
       else group.lines.push(line);

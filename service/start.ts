@@ -79,7 +79,7 @@ async function serve({ directory, readOnly, release }: ServedFolder, options: Se
   const jobs = new JobTable(serviceDatabase);
   const events = new EventLog(serviceDatabase);
   const background = new BackgroundTasks(directory);
-  const failures = new FailureIndex(database, listing);
+  const failures = new FailureIndex(database, listing, () => nightlyRuns.listRecent());
   const nightlyRuns = new NightlyRunCache(directory);
   const streams = new EventStreams(options.limits.streamsMax);
   const metrics = createMetrics({ directory, jobs, listing, streams: () => streams.count });

@@ -204,6 +204,8 @@ export const SENTENCES = {
     `only ${serving} of ${nodes} nodes served clients`,
   'kind-never-succeeded': ({ name, count, cause }: StringFields<'name' | 'cause'> & NumberFields<'count'>) =>
     `none of ${count} operations "${name}" succeeded${cause === '' ? '' : `; their error: ${cause}`}`,
+  'expected-before-faults': () =>
+    'the trials ended in an expected failure before any fault took effect: fix it, or avoid it with other options',
   'fault-never-happened': ({ name }: StringFields<'name'>) => `the fault ${name} was asked for, but never happened`,
   'fault-without-effect': ({ name, times, why }: StringFields<'name' | 'why'> & NumberFields<'times'>) =>
     `the fault ${name} happened ${times === 1 ? 'once, but showed no effect' : `${times} times, but none of them showed any effect`}${why}`,

@@ -90,6 +90,8 @@ export const nightlyItemSchema = z.strictObject({
   system: text.optional(),
   /** The name that a user-defined system declares in its file. */
   systemName: z.string().optional(),
+  /** For a trial or a hunt: tells apart the stores of projects that share a results folder. */
+  storeKey: text.optional(),
   /** The program, if the system is `maelstrom`. */
   node: z.string().optional(),
   /** A hash of what the item tests, without its seed. */

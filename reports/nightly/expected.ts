@@ -14,11 +14,18 @@ export function describeExpected({ reason, until, hasExpired }: ExpectedFailure)
  * Lists the entries that matched no failure in a finished, unsharded run. They deserve a warning: an entry for a fixed
  * bug would hide its return, and a mistyped one has no effect.
  */
-export function describeUnusedExpectations({ expected = [], items, endedAt, shard }: NightlyRun): string[] {
+export function describeUnusedExpectations({
+  expected = [],
+  items,
+  endedAt,
+  shard,
+  replays = [],
+}: NightlyRun): string[] {
   if (endedAt === null || shard !== null) return [];
   const seen = items.flatMap(({ fingerprint, symptoms = [] }) => [fingerprint, ...symptoms]);
   return expected
     .filter(({ failure }) => !seen.some((fingerprint) => fingerprint?.id === failure))
+    .filter(({ failure }) => !replays.some((replay) => replay.failure === failure && !replay.isGone))
     .map(
       ({ failure, reason }) =>
         `${failure} (${reason}) was not seen: check its id in "expectedFailures", or remove it if it is fixed`,

@@ -59,7 +59,8 @@ function describeUnshrunk(failures: NightlyPage['failures']): string[] {
   return ids.length === 0 ? [] : [`${subject} still at full size: run the command with “shrink” in place of “repro”`];
 }
 
-const nameEarlierFailure = ({ title, last }: EarlierFailure): string => `${truncate(title, 100)}, last seen on ${last}`;
+const nameEarlierFailure = ({ title, fingerprint, last }: EarlierFailure): string =>
+  `${truncate(title, 100)} [${fingerprint.id}], last seen on ${last}`;
 
 const describeEarlierFailure = ({ title, fingerprint, seenOn, last, replay }: EarlierFailure): string =>
   `${title} [${fingerprint.id}] was seen in ${pluralize(seenOn, 'nightly run')}, last on ${last}${replay ? `; ${replay}` : ''}`;
@@ -97,9 +98,12 @@ function buildNote(
 ): NightlyNote {
   let count = 1;
   while (count < entries.length && entries.slice(0, count + 1).join('; ').length <= charsMax) count++;
-  const line = keepFirst(entries, count)
-    .map((entry) => truncate(entry, LINE_CHARS_MAX))
-    .join('; ');
+  const rest = count < entries.length ? ` (+${entries.length - count} not shown)` : '';
+  const line =
+    entries
+      .slice(0, count)
+      .map((entry) => truncate(entry, LINE_CHARS_MAX))
+      .join('; ') + rest;
   return { label, line, details: line === details.join('; ') ? [] : keepFirst(details, DETAILS_MAX) };
 }
 

@@ -3,7 +3,7 @@
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { DEFAULT_LOOKBACK_RUNS } from './failure-history.ts';
 import { describeNightlyGaps } from './gaps.ts';
-import { selectComparableRuns } from './systems.ts';
+import { selectComparableRuns, selectRunsOfStores } from './systems.ts';
 import {
   computeTrends,
   type EarlierFailure,
@@ -35,12 +35,14 @@ export interface NightlyPage {
   readonly trends: readonly Trend[];
 }
 
-/** Pass `earlier` oldest first. A failure counts as new if it is not in the last `lookback` of them. */
+/** Pass `allEarlier` oldest first. A failure counts as new if it is not in the last `lookback` of them. */
 export function buildNightlyPage(
   run: NightlyRun,
-  earlier: readonly NightlyRun[],
+  allEarlier: readonly NightlyRun[],
   lookback = DEFAULT_LOOKBACK_RUNS,
 ): NightlyPage {
+  const storeKeys = run.items.map(({ storeKey }) => storeKey);
+  const earlier = selectRunsOfStores(storeKeys, allEarlier);
   const comparableRuns = selectComparableRuns(run, earlier)
     .filter(({ id }) => id !== run.id)
     .slice(-TREND_RUNS);

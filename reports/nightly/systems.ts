@@ -52,6 +52,18 @@ export function outcomeOfSystem(run: NightlyRun, system: string | null): TrialOu
   return worstOf(items.map(effectiveOutcomeOf));
 }
 
+/** Leaves out the runs that tested none of these stores. Records of earlier releases have no keys, and stay. */
+export function selectRunsOfStores(
+  storeKeys: readonly (string | undefined)[],
+  runs: readonly NightlyRun[],
+): readonly NightlyRun[] {
+  const wanted = new Set(storeKeys.filter(Boolean));
+  if (wanted.size === 0) return runs;
+  return runs.filter(
+    ({ items }) => items.every(({ storeKey }) => !storeKey) || items.some(({ storeKey }) => wanted.has(storeKey)),
+  );
+}
+
 /** Selects the runs that tested at least one of the same systems. */
 export function selectComparableRuns(run: NightlyRun, runs: readonly NightlyRun[]): readonly NightlyRun[] {
   const systems = systemsOf(run);

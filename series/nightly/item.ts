@@ -109,7 +109,7 @@ export function buildFailedResult(item: PlanItem, reason: Reason, interrupted: b
 
 /** A further result of the same trial, so that expected reports do not hide that it tested too little. */
 export function buildVacuousResult(
-  { id, title, trial, seed, report }: ItemResult,
+  { id, title, trial, seed, report }: Pick<ItemResult, 'id' | 'title' | 'trial' | 'seed' | 'report'>,
   fingerprint: Fingerprint,
 ): ItemResult {
   return {

@@ -5,8 +5,9 @@
 
 import type { NightlyItemKind } from '../../history/store/nightly-run.ts';
 import type { CanaryConfig } from '../../trial/project/config.ts';
-import type { SpecNames } from '../../trial/spec/definitions.ts';
+import type { SpecNames, WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { storeKeyOf } from '../../trial/spec/store-key.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { CorpusEntry, UnloadableEntry } from '../corpus/corpus.ts';
 import type { HuntTarget } from '../hunt/target.ts';
@@ -94,3 +95,9 @@ export interface HuntItem extends PlanItemBase {
 
 export const itemTargetOf = (item: PlanItem): SpecNames =>
   'spec' in item ? item.spec : 'hunted' in item ? item.hunted : item.regression.spec;
+
+/** Only trials and hunts have one: a canary may test another system, and a regression's system may not load. */
+export const storeKeyOfItem = (item: PlanItem, { definitions }: WithDefinitions): string | undefined =>
+  item.kind === 'trial' || item.kind === 'hunt'
+    ? storeKeyOf({ ...itemTargetOf(item), system: item.system, definitions })
+    : undefined;

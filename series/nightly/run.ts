@@ -28,10 +28,11 @@ import { Budget, HUNG_AFTER_MS, isOptional } from './budget.ts';
 import { runPlanItem } from './execute/run-item.ts';
 import { KnownFailures } from './failures/known-failures.ts';
 import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
+import { buildMissedFaultItems } from './failures/missed-faults.ts';
 import { type FailureReplayResult, replayFailure } from './failures/replay.ts';
 import { buildVacuousResult, type ItemContext, type ItemOptions, type ItemResult, type OutputPaths } from './item.ts';
 import { createPendingItem, type NightlyPlan, type Shard } from './plan.ts';
-import type { PlanItem } from './plan-item.ts';
+import { type PlanItem, storeKeyOfItem } from './plan-item.ts';
 import { listFaultsBySystem } from './possible-faults.ts';
 import { withoutFurtherTries } from './regression-items.ts';
 
@@ -75,6 +76,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   const createWaitingItem = (item: PlanItem): NightlyItem => ({
     ...createPendingItem(item, shard),
     systemName: plan.definitions.systems.get(item.system)?.name,
+    storeKey: storeKeyOfItem(item, plan),
   });
   const items = new Map<string, NightlyItem>(plan.items.map((item) => [item.id, createWaitingItem(item)]));
   let record: NightlyRun = {
@@ -188,6 +190,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   await (options.remote
     ? runRemotely(plan, tracker, signal, options.remote)
     : withRunner({}, (runner) => runLocally(plan, tracker, signal, runner)));
+  for (const item of buildMissedFaultItems(plan.items, [...items.values()])) items.set(item.id, item);
   publish({ endedAt: Date.now(), interrupted: signal.aborted });
   return record;
 }

@@ -15,7 +15,7 @@ import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeFailure } from '../describe-failure.ts';
-import { whyInconclusive } from '../evidence.ts';
+import { whyInconclusive, withoutIgnored } from '../evidence.ts';
 import { isSameFailure } from '../identity/identity.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -65,11 +65,16 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
   const { stages, recorded, cleanTries, isEnough } = await runStages(failure, { ...options, parent: tally });
   tally.interrupted = options.signal?.aborted ?? false;
   const runs = [...stages.values()].flatMap(({ trials }) => trials);
+  const violations = withoutIgnored(tally.finds.keys(), failure);
   // Only one run is reported, so an expected failure must not take the place of another.
-  const unexcused = [...tally.finds.keys()].filter((run) => !options.isExcused?.(run));
-  const finds = unexcused.length > 0 ? unexcused : [...tally.finds.keys()];
+  const unexcused = violations.filter((run) => !options.isExcused?.(run));
+  const finds = unexcused.length > 0 ? unexcused : violations;
   const recurring = finds.findLast((run) => isSameFailure(run, failure));
-  const failed = recurring ?? finds[0] ?? tally.brokenOrUnknown.find(({ outcome }) => outcome === tally.outcome);
+  const failed =
+    recurring ??
+    finds[0] ??
+    tally.brokenOrUnknown.find(({ outcome }) => outcome === tally.outcome) ??
+    tally.brokenOrUnknown[0];
   const isClean = isEnough && failed === undefined && !tally.interrupted;
   const run = isClean ? undefined : (failed ?? runs.findLast((one) => whyInconclusive(one, failure) !== null));
   const [stage = 'the recorded trial'] = [...stages].find(([, { trials }]) => run && trials.includes(run)) ?? [];
@@ -112,7 +117,7 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
     signal?.aborted ||
     isOutOfTime ||
     tally.brokenOrUnknown.length > 0 ||
-    tally.finds.size >= limitsOf(spec).triesMin ||
+    withoutIgnored(tally.finds.keys(), failure).length >= limitsOf(spec).triesMin ||
     [...tally.finds.keys()].some((run) => isSameFailure(run, failure));
   /** Returns how many runs were conclusive. */
   const runStage = async (

@@ -8,7 +8,7 @@ import { discardTrials } from '../../history/store/results-folder.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { recordAgain } from '../confirm/record-again.ts';
-import { type EvidenceRule, whyInconclusive } from '../evidence.ts';
+import { type EvidenceRule, whyInconclusive, withoutIgnored } from '../evidence.ts';
 import { type FailureSignature, isSameFailure, needsFinalReads } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
@@ -74,7 +74,11 @@ export async function rerun(
   } = options;
   const deadline = performance.now() + (budgetMs ?? Infinity);
   const isRepeat = typeof specs !== 'function';
-  const specAt = isRepeat ? () => specs : specs;
+  const specAt = (n: number): CompleteSpec => {
+    const spec = isRepeat ? specs : specs(n);
+    // An ignored wrong answer must not end the run before the failure can show.
+    return spec.stopsEarly && failure?.ignored ? { ...spec, stopsEarly: false } : spec;
+  };
   const first = specAt(0);
   const { isDeterministic, isTraced } = trialTraits(first);
   const { runsPerTry, triesMin } = limitsOf(first);
@@ -93,7 +97,9 @@ export async function rerun(
     const runsMax = isDeterministic && isRepeat ? needed : runsPerTry * needed;
     const isHopeless = () => tally.trials >= runsPerTry * (tally.counted + Math.max(HOPELESS_TRIES, sampleSize));
     for (let n = 0; n < runsMax && !isHopeless(); n++) {
-      const isSettled = options.isEnough?.(count()) ?? (recurrences > 0 || tally.finds.size >= triesMin);
+      const isSettled =
+        options.isEnough?.(count()) ??
+        (recurrences > 0 || withoutIgnored(tally.finds.keys(), failure).length >= triesMin);
       if ((isSettled || tally.brokenOrUnknown.length > 0) && n >= sampleSize) return;
       if (n > 0 && performance.now() >= deadline) return;
       yield specAt(n);

@@ -1,11 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest';
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { indexTrials, TrialListing } from '../../history/store/trial-listing.ts';
 import { addGroupMessages, FailureIndex } from '../../service/failures.ts';
 import { scratchDirectory } from '../history/scratch.ts';
+import { buildItem, buildNightlyRun } from '../series/nightly/records.ts';
 import { addTrial } from './stored-trials.ts';
 
-function openFailures() {
+function openFailures(runs: NightlyRun[] = []) {
   const store = openResultsDatabase(scratchDirectory(), 'write');
   const db = openConnection(store.file, 'write');
   indexTrials(db);
@@ -13,7 +15,7 @@ function openFailures() {
     db.close();
     store.close();
   });
-  return { store, failures: new FailureIndex(store, new TrialListing(db)) };
+  return { store, failures: new FailureIndex(store, new TrialListing(db), () => runs) };
 }
 
 it('the most recent group of failures comes first, whatever its outcome', () => {
@@ -50,4 +52,16 @@ it('trials with one fingerprint but different titles are not grouped', () => {
   const { store, failures } = openFailures();
   for (const title of ['Lost write', 'Stale read']) store.saveAnomaly(addTrial(store, 'broken'), title);
   expect(failures.listGroups().groups).toHaveLength(2);
+});
+
+it('trials that a nightly run listed as one failure are one group with its id', () => {
+  const runs: NightlyRun[] = [];
+  const { store, failures } = openFailures(runs);
+  const fingerprint = { id: '1'.repeat(12), outcome: 'violation' as const, title: 'Lost write', formerIds: [] };
+  for (const title of ['Lost write', 'Stale read']) {
+    const trial = addTrial(store, 'violation');
+    store.saveAnomaly(trial, title);
+    runs.push(buildNightlyRun(1, [buildItem({ trial, fingerprint })]));
+  }
+  expect(failures.listGroups().groups).toMatchObject([{ fingerprint, count: 2 }]);
 });

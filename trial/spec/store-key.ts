@@ -1,13 +1,12 @@
 /** Names the store under test for the ids of its failures. The key is the same in every checkout. */
 
-import { namedSystem } from './definitions.ts';
-import type { CompleteSpec } from './schema.ts';
+import { namedSystem, type SpecNames } from './definitions.ts';
 
 /** The default name, and that of the starter. Many stores have them. */
 const PLACEHOLDER_NAMES = ['my-system', 'my-store'];
 
 /** A path alone would not do: many stores are `./ordeal.yaml`, and all Maelstrom programs are `maelstrom`. */
-export function storeKeyOf(spec: Pick<CompleteSpec, 'system' | 'options' | 'definitions'>): string {
+export function storeKeyOf(spec: SpecNames): string {
   const { name, program } = namedSystem(spec);
   const node = spec.system === 'maelstrom' ? spec.options?.node : undefined;
   const parts = [spec.system, name, PLACEHOLDER_NAMES.includes(name) ? program : node];

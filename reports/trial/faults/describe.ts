@@ -131,6 +131,7 @@ export function listActiveFaults(periods: readonly FaultRecord[]): string {
     const name = group.length === 1 ? faultNameOf(first) : describeFaultRecord({ ...first, targets });
     return `the ${name}${showsNoEffect(first) ? ' (which shows no effect)' : ''}`;
   });
-  if (groups.length > NAMED_MAX) names.push(pluralize(groups.length - NAMED_MAX, 'other fault'));
-  return joinWithAnd(names);
+  const distinct = [...new Set(names)];
+  const others = groups.length - distinct.length;
+  return joinWithAnd(others > 0 ? [...distinct, pluralize(others, 'other fault')] : distinct);
 }

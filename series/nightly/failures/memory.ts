@@ -5,6 +5,7 @@
 
 import type { ExpectedFailure, NightlyItem, NightlyRun } from '../../../history/store/nightly-run.ts';
 import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
+import { selectRunsOfStores } from '../../../reports/nightly/systems.ts';
 import type { Config } from '../../../trial/project/config.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { hashTarget, withoutDefaults } from '../../hunt/next-seed.ts';
@@ -12,6 +13,7 @@ import type { HuntTarget } from '../../hunt/target.ts';
 import { resolveMatrices } from '../defaults.ts';
 import { expandMatrix } from '../matrix.ts';
 import type { NightlyPlan, Shard } from '../plan.ts';
+import { storeKeyOfItem } from '../plan-item.ts';
 
 export interface FailureMemory {
   readonly histories: readonly FailureHistory[];
@@ -45,7 +47,8 @@ interface RecallOptions {
  */
 export function recallFailures(plan: NightlyPlan, { config, earlier, shard, today }: RecallOptions): FailureMemory {
   if (plan.bugs.length > 0) return NO_MEMORY;
-  const histories = buildFailureHistories(earlier, config.memory.nights).filter(
+  const storeKeys = plan.items.map((item) => storeKeyOfItem(item, plan));
+  const histories = buildFailureHistories(selectRunsOfStores(storeKeys, earlier), config.memory.nights).filter(
     ({ system, fingerprint }) =>
       fingerprint.outcome === 'violation' && plan.items.some((item) => item.system === system),
   );

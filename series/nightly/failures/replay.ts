@@ -17,6 +17,7 @@ import { abortAfter } from '../../../runtime/abort-after.ts';
 import { type LoadedTrial, loadTrial } from '../../../trial/project/recorded.ts';
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { storeKeyOf } from '../../../trial/spec/store-key.ts';
 import { describeOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { planTries } from '../../repro/certainty.ts';
@@ -25,6 +26,7 @@ import { readRecordedFailure } from '../../repro/recorded-failure.ts';
 import { decideRecurrence, NO_TIME } from '../../repro/recurrence.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import { isCodeUnchanged } from '../../repro/unchanged-code.ts';
+import type { TrialSummary } from '../../summary.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
 import { exportTrialResult } from '../trial-result.ts';
 import type { FailureMemory } from './memory.ts';
@@ -80,11 +82,25 @@ async function findExample(
     if (finder.trial === null || !stored.has(finder.trial)) continue;
     const { trial, changes } = await loadTrial(database, database.getTrial(finder.trial), { config, definitions });
     const spec = buildRerunSpec(database, trial);
+    const { storeKey } = trial.provenance;
+    if (storeKey !== undefined && storeKey !== storeKeyOf(spec)) return `it is a failure of another store, ${storeKey}`;
     if (context.isStillTested(finder, spec)) return { finder, trial, changes, spec };
     problem = 'the configuration no longer has its options, workload, consistency model or faults';
   }
   return problem;
 }
+
+/** Unlike a crash, wrong answers after the preflight let a trial run to its end. */
+const hasOnlyWrongAnswers = ({
+  symptoms = [],
+  reasons,
+  mainOperations = 0,
+  onlyPreflightFailed,
+}: TrialSummary): boolean =>
+  mainOperations > 0 &&
+  !onlyPreflightFailed &&
+  reasons.every(({ code }) => code !== 'also-broken' && code !== 'ended-early') &&
+  symptoms.every((symptom) => symptom.startsWith('linearizability'));
 
 async function replayExample(
   history: FailureHistory,
@@ -97,23 +113,32 @@ async function replayExample(
   // Clean runs of the commit that failed show that the failure is rarer than it seemed.
   const rate = knownRate && { ...knownRate, tries: knownRate.tries + history.cleanRuns.unchanged };
   const isOriginalTested = context.isStillTested(finder, buildOriginalSpec(spec) ?? spec);
-  const failure = { ...recordedFailure, rate, spec: isOriginalTested ? spec : { ...spec, original: undefined } };
+  const isExcused = context.known?.createExcuseTest(spec.system);
+  // A wrong answer may hide another wrong answer or a loss, but not a crash.
+  const isCrash = recordedFailure.symptoms?.[0]?.startsWith('crash') ?? false;
+  const matches = (run: TrialSummary): boolean => hasOnlyWrongAnswers(run) && isExcused?.(run) === true;
+  const failure = {
+    ...recordedFailure,
+    rate,
+    ...(isCrash && isExcused && { ignored: { matches, faults: spec.faults } }),
+    spec: isOriginalTested ? spec : { ...spec, original: undefined },
+  };
   const plan = { ...planTries(failure, 'high'), cleanBefore: history.cleanRuns.changed };
   const isUnchanged = isCodeUnchanged({ trial, changes }, { failed: history.last.run.commit, current: commit });
-  const { answer, isClean, why, decisiveRun, recorded, cleanTries } = await decideRecurrence(failure, {
+  const { answer, outcome, isClean, why, decisiveRun, recorded, cleanTries } = await decideRecurrence(failure, {
     ...plan,
     runner,
     budgetMs,
     database: () => database,
     repeatOf: trial.id,
-    isExcused: context.known?.createExcuseTest(spec.system),
+    isExcused,
     atOnce: CONCURRENCY_MAX,
     signal: abortAfter(context.limitMs, context.signal),
     isCodeUnchanged: isUnchanged,
     onProgress: (text) => context.onProgress(text),
   });
 
-  if (decisiveRun?.outcome === 'violation' && decisiveRun.stored !== undefined) {
+  if (outcome === 'violation' && decisiveRun?.stored !== undefined) {
     const isSame = answer === 'recurs';
     // The next nightly run replays this new trial, and `repro` gets its bundle, so it inherits the failure rate.
     const updatedRate = traitsOf(spec).isDeterministic

@@ -104,3 +104,24 @@ it('an expected failure is listed even behind another one in the same trial', ()
     { fingerprint: excused.fingerprint, isExpected: true },
   ]);
 });
+
+it('an expected failure that is still open has its id, and is not called mistyped', () => {
+  const run = buildNightlyRun(2, [buildItem()], { expected, ...buildReplays(excused, false) });
+  const text = inTerminal(buildNightlyPage(run, [buildNightlyRun(1, [excused])]));
+  expect(text).toMatch(/open .*333333333333/);
+  expect(text).not.toContain('check its id');
+});
+
+it.each([
+  ['mine', 1],
+  [undefined, 1],
+  ['theirs', 0],
+])('a failure of the store %s leaves %i open', (storeKey, count) => {
+  const run = buildNightlyRun(2, [buildItem({ storeKey: 'mine' })]);
+  expect(buildNightlyPage(run, [buildNightlyRun(1, [{ ...lost, storeKey }])]).untested).toHaveLength(count);
+});
+
+it('a full line counts the entries that it leaves out', () => {
+  const run = buildNightlyRun(1, [lost], { unplanned, noHunt: 'no-time' });
+  expect(inTerminal(buildNightlyPage(run, []))).toContain('(+1 not shown)');
+});

@@ -62,6 +62,27 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
     },
   );
 
+  it.each([
+    ['gone', {}],
+    ['undecided', { tested: [] }],
+    ['undecided', { ok: 1 }],
+  ])('is %s after ignored violations with %j', async (answer, change) => {
+    const runner = createScriptedRunner(() => ({
+      ...RESULTS.other,
+      operations: 9,
+      ok: 9,
+      tested: ['kill'],
+      ...change,
+    }));
+    const failure = {
+      spec: withItsOriginal,
+      oracle,
+      symptoms: ['crash'],
+      ignored: { matches: () => true, faults: ['kill'] },
+    };
+    expect(await decideRecurrence(failure, { runner, tries: 6, nearbyTries: 2 })).toMatchObject({ answer });
+  });
+
   it('announces every try', async () => {
     const lines = new Set<string>();
     const { runs } = await decide(() => 'clean', { onProgress: (text) => lines.add(text) });

@@ -167,6 +167,8 @@ describe('fault descriptions', () => {
 
   test('treat a fault as active through its last instant, then as just ended, then omit it', () => {
     const faults = [fault(0, 'kill', ['n1'], 1000, 2000, 'n1 killed', null)];
+    const twice = [...faults, ...faults.map((fault) => ({ ...fault, index: 9 }))];
+    expect(buildFaultClause(twice, 2000e6)).toBe(', during the kill of n1 and 1 other fault');
     expect(buildFaultClause(faults, 999e6)).toBe('');
     expect(buildFaultClause(faults, 2000e6)).toBe(', during the kill of n1');
     expect(buildFaultClause(faults, 2300e6)).toBe(', 300 ms after the kill of n1 ended');
