@@ -1,6 +1,6 @@
 /**
- * A panic in Rust names a line but no function, and every failed `unwrap` has the same message. The function is looked up
- * in the source, so that two panics in one file can be told apart.
+ * A panic in Rust names a line but no function, and every failed `unwrap` has the same message. The function is looked
+ * up in the source, so that two panics in one file can be told apart.
  */
 
 import { execFileSync } from 'node:child_process';
