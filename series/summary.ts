@@ -83,7 +83,7 @@ export interface TrialSummary {
   readonly virtualNs: number;
   /** Null on processes. */
   readonly traceHash: string | null;
-  /** Set for a simulated trial that failed or is stored. See confirm/same-trial.ts. */
+  /** Set for a simulated trial that failed or is stored. See trial/determinism.ts. */
   readonly answersDigest?: string | undefined;
   /** How often each rare state was reached. */
   readonly marks: { readonly [name: string]: number };

@@ -6,11 +6,11 @@
 import { because } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
+import { describeTrialDifference, isSameTrial, type TrialIdentity } from '../../trial/determinism.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { Runner, RunnerTrialOptions } from '../runner.ts';
 import type { RecordedTrial } from '../summary.ts';
 import { addReason } from './revise.ts';
-import { describeTrialDifference, isSameTrial, type TrialIdentity } from './same-trial.ts';
 
 export interface RecordingResult {
   /** Null if this run did not fail. What the clients saw in the first one still stands. */

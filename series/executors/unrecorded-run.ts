@@ -3,9 +3,9 @@
  * details of the execution, which shrinking and the determinism check need.
  */
 
+import { digestAnswers } from '../../trial/determinism.ts';
 import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { digestAnswers } from '../confirm/same-trial.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';

@@ -15,11 +15,11 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { WorldKind } from '../../world/traits.ts';
+import type { CalibrationOptions } from '../confirm/calibration.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
-import type { DeterminismCheckOptions } from './programs/determinism-check.ts';
 import { planProgramHunt } from './programs/plan.ts';
 import { defaultProgramTimeMs } from './programs/scenario.ts';
 import { planServerHunt } from './servers/plan.ts';
@@ -98,7 +98,7 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
 async function addSimulatedServers(
   onProcesses: Hunt & { readonly kind: 'processes' },
   runner: Runner,
-  options: DeterminismCheckOptions,
+  options: CalibrationOptions,
 ): Promise<HuntParts> {
   const { hunted: target, bugs } = onProcesses;
   const possible = listPossibleFaults({ ...target, world: 'simulator' }, target.faults);

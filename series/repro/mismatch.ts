@@ -7,13 +7,13 @@
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { isSameTrial } from '../../trial/determinism.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
-import { isSameTrial } from '../confirm/same-trial.ts';
 import type { TrialSummary } from '../summary.ts';
 import { describeVersionChange } from './differences.ts';
 import type { RerunResult } from './rerun.ts';

@@ -13,7 +13,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
-import { DeterminismCheck } from '../hunt/programs/determinism-check.ts';
+import { Calibration } from '../confirm/calibration.ts';
 import { isSameFailure } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
 import { rankSuspectFaults } from '../shrink/processes/suspects.ts';
@@ -70,7 +70,7 @@ export async function searchInSimulator(
   }
   const spec = buildRerunSpec(database, trial);
   const signal = abortAfter(budgetMs, options.signal);
-  const check = new DeterminismCheck(runner, { tally, signal, limitMs: Infinity, timeMs: null });
+  const check = new Calibration(runner, { tally, signal, limitMs: Infinity, timeMs: null });
   const problem = await whyServersNotSimulatable(spec, check);
   if (problem !== null) {
     check.finish(true);

@@ -11,8 +11,8 @@ import { pluralize } from '../../reports/wording.ts';
 import { draws } from '../../seed/draw.ts';
 import { type CompleteSpec, SPEC_VERSION } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';
+import { type Calibration, CannotSimulateError } from '../confirm/calibration.ts';
 import { buildFaultFreeSpec } from '../confirm/fault-free-spec.ts';
-import { CannotSimulateError, type DeterminismCheck } from '../hunt/programs/determinism-check.ts';
 import { trimToFaults } from '../shrink/processes/candidates.ts';
 
 /**
@@ -54,10 +54,7 @@ export function buildServerCandidate(recorded: CompleteSpec, suspects: readonly 
 }
 
 /** Starts the servers twice, without faults. Resolves to why they cannot be simulated, or to null. */
-export async function whyServersNotSimulatable(
-  recorded: CompleteSpec,
-  check: DeterminismCheck,
-): Promise<string | null> {
+export async function whyServersNotSimulatable(recorded: CompleteSpec, check: Calibration): Promise<string | null> {
   const briefSpec = buildFaultFreeSpec(recorded, { world: 'simulator', timeMs: 100, overtimeMs: 0, ratePerSecond: 30 });
   try {
     const trial = await check.requireDeterminism(briefSpec);

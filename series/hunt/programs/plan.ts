@@ -8,10 +8,10 @@ import { z } from 'zod';
 import { MS } from '../../../history/time-units.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
+import { Calibration, type CalibrationOptions, CannotSimulateError } from '../../confirm/calibration.ts';
 import type { Runner } from '../../runner.ts';
 import { OPT_IN_FAULT_REASON, planHunt, planSchema } from '../processes/plan.ts';
 import type { HuntTarget } from '../target.ts';
-import { CannotSimulateError, DeterminismCheck, type DeterminismCheckOptions } from './determinism-check.ts';
 
 export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true }).extend({
   workload: z.string().max(1000),
@@ -40,7 +40,7 @@ const MORE_ELECTIONS = 4;
 export async function planProgramHunt(
   target: HuntTarget,
   runner: Runner,
-  options: DeterminismCheckOptions,
+  options: CalibrationOptions,
 ): Promise<ProgramPlanResult> {
   const { startMs, recoveryMs } = options;
   const processPlan = await planHunt({ ...target, faults: undefined }, runner, options);
@@ -72,7 +72,7 @@ export async function planProgramHunt(
   const impossible = faults.find((name) => !possible.includes(name));
   if (impossible !== undefined) return { plan, refusal: `the fault "${impossible}" needs real processes` };
 
-  const check = new DeterminismCheck(runner, options);
+  const check = new Calibration(runner, options);
   try {
     const electionMs = await checkAndMeasureElectionMs(probeFields, check);
     check.finish(false);
@@ -87,7 +87,7 @@ export async function planProgramHunt(
 /** Resolves to the nodes' election timeout in milliseconds, if they show one. Throws CannotSimulateError. */
 async function checkAndMeasureElectionMs(
   probeFields: HuntTarget & { readonly nodes: number },
-  check: DeterminismCheck,
+  check: Calibration,
 ): Promise<number | null> {
   for (const timeMs of PROBE_LENGTHS_MS) {
     const spec = buildProbeSpec(probeFields, timeMs);
@@ -114,11 +114,7 @@ export function buildProbeSpec(probeFields: HuntTarget & { readonly nodes: numbe
  * Forces several more elections. Timeouts are randomised, so a single one may be twice the shortest, which would make
  * every trial twice as long.
  */
-async function measureShortestTimeoutNs(
-  probeFields: HuntTarget,
-  check: DeterminismCheck,
-  firstNs: number,
-): Promise<number> {
+async function measureShortestTimeoutNs(probeFields: HuntTarget, check: Calibration, firstNs: number): Promise<number> {
   // Every three timeouts, the leader is paused for two.
   const pauseTimesNs = Array.from({ length: MORE_ELECTIONS }, (_, at) => 3 * (at + 1) * firstNs);
   const timeMs = Math.ceil((3 * (MORE_ELECTIONS + 1) * firstNs) / MS);

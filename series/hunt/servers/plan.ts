@@ -9,15 +9,15 @@ import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import {
+  Calibration,
+  type CalibrationOptions,
+  CannotSimulateError,
+  hasFailedPreflight,
+} from '../../confirm/calibration.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { type ProcessPlan, planHunt } from '../processes/plan.ts';
-import {
-  CannotSimulateError,
-  DeterminismCheck,
-  type DeterminismCheckOptions,
-  hasFailedPreflight,
-} from '../programs/determinism-check.ts';
 import type { HuntTarget } from '../target.ts';
 
 /**
@@ -34,12 +34,12 @@ const REAL_START_MS = 30_000;
 export async function planServerHunt(
   target: HuntTarget,
   runner: Runner,
-  options: DeterminismCheckOptions,
+  options: CalibrationOptions,
 ): Promise<{ readonly plan: ProcessPlan; readonly refusal: string | null }> {
   const plan = await planHunt(target, runner, options, 'simulator');
   const { workloads, sizes, startMs, recoveryMs } = plan;
   const spec = parseSpec({ ...target, ...BRIEF_TRIAL, workload: workloads[0], nodes: sizes[0], startMs, recoveryMs });
-  const check = new DeterminismCheck(runner, options);
+  const check = new Calibration(runner, options);
   try {
     const trial = await check.requireDeterminism(spec);
     // Only a broken trial is compared with real processes. Any other has shown that the servers work, even if followers
@@ -64,11 +64,7 @@ const mayAddLossy = ({ faults = ['all'] }: HuntTarget, spec: CompleteSpec, plan:
   listPossibleFaults(spec, [lossy.name]).includes(lossy.name);
 
 /** Nodes that used UDP in the brief trial, but not with each other, get a longer one. */
-async function sendsDatagrams(
-  spec: CompleteSpec,
-  brief: TrialSummary | null,
-  check: DeterminismCheck,
-): Promise<boolean> {
+async function sendsDatagrams(spec: CompleteSpec, brief: TrialSummary | null, check: Calibration): Promise<boolean> {
   const trial = brief?.peerDatagrams === 0 ? await check.runExtraTrial(parseSpec({ ...spec, ...GOSSIP_TRIAL })) : brief;
   return (trial?.peerDatagrams ?? 0) > 0;
 }

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
+import { Calibration, CannotSimulateError } from '../../../series/confirm/calibration.ts';
 import { WorldComparison } from '../../../series/confirm/compare-worlds.ts';
 import { FURTHER_SEEDS } from '../../../series/confirm/further-seeds.ts';
 import { applyWorldComparison } from '../../../series/confirm/revise.ts';
-import { CannotSimulateError, DeterminismCheck } from '../../../series/hunt/programs/determinism-check.ts';
 import type { RunnerTrialOptions } from '../../../series/runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -139,7 +139,7 @@ it.each([
       return trial;
     };
     const tally = new Tally();
-    const probe = new DeterminismCheck({ run }, { tally, limitMs: Infinity });
+    const probe = new Calibration({ run }, { tally, limitMs: Infinity });
     const error = await probe
       .requireDeterminism(spec)
       .then((trial) => probe.requireService(spec, trial as TrialSummary))

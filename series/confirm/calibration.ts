@@ -5,18 +5,18 @@
  * otherwise. The caller ends with `finish`.
  */
 
-import type { Reason } from '../../../history/reasons/reason.ts';
-import { formatPercent } from '../../../reports/wording.ts';
-import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { explainNondeterminism } from '../../../world/simulator/programs/nondeterminism.ts';
-import { buildFaultFreeSpec } from '../../confirm/fault-free-spec.ts';
-import { whyNotOnProcesses } from '../../confirm/udp-limits.ts';
-import { SIMULATOR_REFUSALS } from '../../purposes.ts';
-import type { Runner } from '../../runner.ts';
-import type { TrialSummary } from '../../summary.ts';
-import type { HuntPlanOptions } from '../processes/plan.ts';
+import type { Reason } from '../../history/reasons/reason.ts';
+import { formatPercent } from '../../reports/wording.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { explainNondeterminism } from '../../world/simulator/programs/nondeterminism.ts';
+import type { HuntPlanOptions } from '../hunt/processes/plan.ts';
+import { SIMULATOR_REFUSALS } from '../purposes.ts';
+import type { Runner } from '../runner.ts';
+import type { TrialSummary } from '../summary.ts';
+import { buildFaultFreeSpec } from './fault-free-spec.ts';
+import { whyNotOnProcesses } from './udp-limits.ts';
 
-export interface DeterminismCheckOptions extends HuntPlanOptions {
+export interface CalibrationOptions extends HuntPlanOptions {
   /** The real time for all simulated trials of the probe. */
   readonly limitMs: number;
 }
@@ -39,14 +39,14 @@ const WITHDRAWALS = ['worlds-disagree', 'failed-after-refusal'];
 
 type ProbeRunner = Pick<Runner, 'run'> & Partial<Pick<Runner, 'preflightError' | 'notePreflightError'>>;
 
-export class DeterminismCheck {
+export class Calibration {
   readonly #runner: ProbeRunner;
-  readonly #options: DeterminismCheckOptions;
+  readonly #options: CalibrationOptions;
   readonly #trials: TrialSummary[] = [];
   readonly #ended = new AbortController();
   #leftMs: number;
 
-  constructor(runner: ProbeRunner, options: DeterminismCheckOptions) {
+  constructor(runner: ProbeRunner, options: CalibrationOptions) {
     this.#runner = runner;
     this.#options = options;
     this.#leftMs = options.limitMs;

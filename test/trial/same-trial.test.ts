@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { Json, Operation } from '../../../history/operation.ts';
-import { digestAnswers, isSameTrial } from '../../../series/confirm/same-trial.ts';
+import type { Json, Operation } from '../../history/operation.ts';
+import { digestAnswers, isSameTrial } from '../../trial/determinism.ts';
 
 const answering = (result: Json) => ({
   traceHash: 'same',

@@ -5,10 +5,12 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Operation } from '../../history/operation.ts';
-import type { TrialSummary } from '../summary.ts';
+import type { Operation } from '../history/operation.ts';
 
-export type TrialIdentity = Pick<TrialSummary, 'traceHash' | 'answersDigest'>;
+export interface TrialIdentity {
+  readonly traceHash: string | null;
+  readonly answersDigest?: string | undefined;
+}
 
 /** Leaves out errors: the trace has those of the nodes, and Ordeal may reword its own. */
 export function digestAnswers(operations: Iterable<Operation>): string {
