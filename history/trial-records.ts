@@ -4,11 +4,14 @@
 
 import type { z } from 'zod';
 import type { Json } from './operation.ts';
+import type { faultParamsSchema } from './schemas/faults.ts';
 import type { faultSchema, logLineSchema, messageSchema, nodeEventSchema } from './schemas/records.ts';
 
 /** The five outcomes of a trial (docs/reference/outcomes.md), in the order of their exit codes. */
 export const OUTCOMES = ['pass', 'violation', 'unknown', 'vacuous', 'broken'] as const;
 export type TrialOutcome = (typeof OUTCOMES)[number];
+
+export type FaultParams = Readonly<z.output<typeof faultParamsSchema>>;
 
 /** A fault's requested parameters, together with evidence of its actual effect. */
 export type FaultRecord = Readonly<z.output<typeof faultSchema>>;

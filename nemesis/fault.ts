@@ -6,6 +6,7 @@
 
 import type { z } from 'zod';
 import type { Json } from '../history/operation.ts';
+import type { FaultParams } from '../history/trial-records.ts';
 import type { Draw } from '../seed/draw.ts';
 import type { Capability, HostRequirement } from '../world/capabilities.ts';
 import type { ClientLinks, CustomFaultRunner } from '../world/system-faults.ts';
@@ -13,6 +14,7 @@ import type { DirectedLink, EffectEvidence, FaultHook, NodeId } from '../world/w
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
 import type { ClusterView } from './targets/targets.ts';
+import type { FaultTraits } from './traits.ts';
 
 /** Everything a fault may use. */
 export interface NemesisContext extends ClusterView {
@@ -65,6 +67,9 @@ export interface Fault {
   /** Set if the name includes a role, as "kill:cache" does: the kind of fault, "kill". */
   readonly kind?: string;
   readonly summary: string;
+  readonly traits: FaultTraits;
+  /** Another implementation, which takes its place in a world that offers all that the variant `needs`. */
+  readonly variant?: Fault | undefined;
   /** The capabilities that the system under test must have, such as 'kill' or 'links'. */
   readonly needs: readonly Capability[];
   /** The user's hook that injects it into an external cluster. */
@@ -86,8 +91,14 @@ export interface Fault {
    * only they are given long durations.
    */
   readonly leaderParams?: { readonly [parameter: string]: string };
-  /** It finds its nodes while it runs, from the cluster's state. A rerun cannot choose them beforehand. */
-  readonly followsCluster?: boolean;
+  /** If it uses hooks: the parameters whose effect is easiest to see on an external cluster. */
+  readonly hookRetryParams?: FaultParams;
   /** `done` receives null if there is no target (for example, every node is already down). */
   begin(context: NemesisContext, params: Json, done: (active: ActiveFault | null) => void): void;
+}
+
+/** The implementation of a fault for a world with these capabilities. */
+export function selectVariant(fault: Fault, capabilities: ReadonlySet<Capability> | undefined): Fault {
+  const { name, traits, variant } = fault;
+  return variant?.needs.every((need) => capabilities?.has(need)) ? { ...variant, name, traits } : fault;
 }

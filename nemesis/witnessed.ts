@@ -5,11 +5,11 @@
 
 import type { Evidence, FaultHook, FaultWitness } from '../world/world.ts';
 import { type ActiveFault, type Fault, toFaultEffect } from './fault.ts';
-import { chase } from './faults/chase/chase.ts';
+import { strikesRepeatedly } from './lookup.ts';
 
 export function wrapWithWitness(fault: Fault, witness: FaultWitness | undefined): Fault['begin'] {
   // The chase fault asks the witness about each of its attacks itself.
-  if (witness === undefined || fault === chase) return fault.begin;
+  if (witness === undefined || strikesRepeatedly(fault)) return fault.begin;
   return fault.hook === undefined ? wrapOtherFault(fault, witness) : wrapHookFault(fault, fault.hook, witness);
 }
 

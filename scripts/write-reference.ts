@@ -8,7 +8,7 @@ import { writeFileSync } from 'node:fs';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
 import { nameOfModel } from '../checker/models/user/user-model.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
-import { BUILT_IN_FAULTS, FAULT_VARIANTS } from '../nemesis/registry.ts';
+import { BUILT_IN_FAULTS } from '../nemesis/registry.ts';
 import { SYSTEMS } from '../systems/registry.ts';
 import type { TrialSystem } from '../systems/running-system.ts';
 import { listSupportedFaults, listSupportedWorkloads } from '../trial/spec/supported.ts';
@@ -37,12 +37,9 @@ export function formatCatalogue(): string {
     String(nodes),
     Object.keys(worlds).join(', '),
   ]);
-  const faults = [...BUILT_IN_FAULTS.values()].map(({ name, summary }) => [
+  const faults = [...BUILT_IN_FAULTS.values()].map(({ name, summary, variant }) => [
     code(name),
-    [
-      summary,
-      ...FAULT_VARIANTS.flatMap((other) => (other.name === name && other.summary !== summary ? other.summary : [])),
-    ].join('. Other programs: '),
+    [summary, ...(variant && variant.summary !== summary ? [variant.summary] : [])].join('. Other programs: '),
     describeSupportingSystems(name, (system) => listSupportedFaults(system)) +
       (name === 'lossy' ? ', and your own simulated servers if they use UDP' : ''),
   ]);

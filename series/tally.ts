@@ -9,7 +9,7 @@
 
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
-import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
+import { DEFAULT_FAULTS } from '../nemesis/lists.ts';
 import { isAlsoVacuous } from '../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../world/traits.ts';
 import { CoverageGaps } from './coverage-gaps.ts';

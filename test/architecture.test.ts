@@ -35,7 +35,7 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
       'seed',
     ],
   ],
-  ['reports', ['world/traits.ts', 'history', 'checker', 'seed', 'runtime']],
+  ['reports', ['nemesis', 'world/traits.ts', 'history', 'checker', 'seed', 'runtime']],
   ['trial', ['history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'seed', 'runtime']],
   ['series', ['trial', 'history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'seed', 'runtime']],
   ['service', ['world/traits.ts', 'series', 'trial', 'reports', 'history', 'checker', 'seed', 'runtime']],

@@ -12,7 +12,10 @@ import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { between, type Draw, draws, shuffle } from '../../seed/draw.ts';
 import type { CrashPoints, NodeId } from '../../world/world.ts';
-import { crashPointOf, type PlannedCrashPoint, reachedSiteOf, withCrashPoint } from '../crash-point.ts';
+import { crashPointOf, reachedSiteOf, withCrashPoint } from '../crash-point.ts';
+import type { PlannedCrashPoint } from '../faults/at-crash-point.ts';
+import { dropsUnsynced, type NamedFault } from '../lookup.ts';
+import { paramsOf } from '../scheduling/params.ts';
 import type { ScheduledFault } from '../scheduling/schedule.ts';
 import {
   addCrashCounts,
@@ -96,7 +99,7 @@ export class CrashSiteChooser {
     const { sites: [chosen] = [], when } = (planned && crashPointOf(planned)) ?? {};
     if (chosen === undefined) return;
     const reached = reachedSiteOf(record);
-    const counter = reached === undefined ? 'missed' : `${record.kind} ${when}`;
+    const counter = reached === undefined ? 'missed' : `${crashKindOf(record)} ${when}`;
     this.#counts = addCrashCounts(this.#counts, { [reached ?? chosen]: { [counter]: 1 } });
     this.#hasJustMissed = reached === undefined;
   }
@@ -114,8 +117,8 @@ export class CrashSiteChooser {
   #choosePoint(index: number, planned: ScheduledFault, point: PlannedCrashPoint): Partial<PlannedCrashPoint> {
     const { choose, limitNs } = point;
     const counts = addCrashCounts(this.#earlierCounts, this.#counts);
-    const kind = planned.kind.startsWith('power') ? 'power' : 'kill';
-    const nodes: readonly NodeId[] = Object(planned.asked).order;
+    const kind = crashKindOf(planned);
+    const { order: nodes = [] } = paramsOf(planned);
     const isInPhase = (site: string): boolean => isRecoverySite(site) === (choose === 'recovery');
     const [best] = [...this.#seen]
       .filter(([site, seen]) => isInPhase(site) && nodes.some((node) => seen.nodes.has(node)))
@@ -140,6 +143,9 @@ export class CrashSiteChooser {
     };
   }
 }
+
+/** Crashes are counted under these two names, whichever fault caused them. */
+const crashKindOf = (fault: NamedFault): 'kill' | 'power' => (dropsUnsynced(fault) ? 'power' : 'kill');
 
 /** A sync changes nothing that a kill could show, and a write nothing that a power cut must keep. */
 const isTelling = (site: string, kind: 'kill' | 'power'): boolean =>

@@ -9,6 +9,7 @@ import { between, type Draw, pick } from '../../seed/draw.ts';
 import { type Evidence, type NodeId, requireControl, type World } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
+import { wallClock } from './machine/wall-clock.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { isJump: 2, sign: 3, jumpLimit: 4, jump: 5, rate: 6 } as const;
@@ -25,6 +26,8 @@ const RATES_PPM = [-500_000, -100_000, -10_000, 10_000, 100_000, 1_000_000] as c
 export const clock: Fault = {
   name: 'clock',
   summary: 'clocks jump by up to 5 s either way, or run at half to double speed',
+  traits: wallClock.traits,
+  variant: wallClock,
   needs: ['clock'],
   paramsSchema: schema,
   draw: (draw: Draw, occurrence, nodes) => {

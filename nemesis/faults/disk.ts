@@ -8,6 +8,7 @@ import { between, chance, type Draw } from '../../seed/draw.ts';
 import { type Evidence, type HostDiskFault, requireControl } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
+import { badDisk } from './machine/bad-disk.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { full: 2, syncDelay: 3 } as const;
@@ -19,6 +20,8 @@ const POLL_INTERVAL_NS = 20_000_000;
 export const disk: Fault = {
   name: 'disk',
   summary: 'disk syncs take 5 to 300 ms longer, or a full disk stops the node',
+  traits: badDisk.traits,
+  variant: badDisk,
   needs: ['disk'],
   paramsSchema: schema,
   draw: (draw: Draw, occurrence, nodes) => ({

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { requireControl } from '../../world/world.ts';
+import { damagedFile } from './machine/damaged-file.ts';
 import { defineNodeLossFault } from './node-loss.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
@@ -16,6 +17,8 @@ const uint32Schema = z.number().int().min(0).max(0xffff_ffff);
 export const flip = defineNodeLossFault({
   name: 'flip',
   summary: "one bit in a stopped node's files is corrupted; the node must detect the damage, and is then replaced",
+  traits: damagedFile.traits,
+  variant: damagedFile,
   needs: 'flip',
   draw: (draw, occurrence) => ({ file: draw(occurrence, DRAW_KEY.file), bit: draw(occurrence, DRAW_KEY.bit) }),
   parameters: z.object({ file: uint32Schema, bit: uint32Schema }),

@@ -8,9 +8,10 @@ import { z } from 'zod';
 import { MS } from '../../history/time-units.ts';
 import { between, chance, type Draw } from '../../seed/draw.ts';
 import { type Evidence, type HostDiskFault, type NodeId, requireControl, type World } from '../../world/world.ts';
-import { crashPointSchema, waitForCrashPoint } from '../crash-point.ts';
 import type { Fault } from '../fault.ts';
 import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
+import { NO_TRAITS } from '../traits.ts';
+import { crashPointSchema, waitForCrashPoint } from './at-crash-point.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { hasHold: 2, hold: 3 } as const;
@@ -28,9 +29,16 @@ const STALLED_SYNC_DELAY_NS = 60_000 * MS;
 export const kill: Fault = {
   name: 'kill',
   summary: 'one, several or all nodes are killed and restart; only raft and defineNode nodes lose their unsynced data',
+  traits: {
+    ...NO_TRAITS,
+    processes: 'crashed',
+    targeting: 'any-nodes',
+    words: { noun: 'kill', begin: 'kill', end: 'restart', happened: 'was killed', label: 'killed' },
+  },
   needs: ['kill'],
   hook: 'kill',
   paramsSchema: schema,
+  hookRetryParams: { target: 'one' },
   leaderParams: { target: 'leader' },
   draw: (draw: Draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes),

@@ -12,9 +12,7 @@ import type { Fault } from '../fault.ts';
 import type { LinkSums } from '../links.ts';
 import { drawTarget, resolveTargets, targetSchema } from '../targets/targets.ts';
 
-interface LinkFaultDefinition {
-  readonly name: string;
-  readonly summary: string;
+interface LinkFaultDefinition extends Pick<Fault, 'name' | 'summary' | 'traits'> {
   /** The capabilities that the fault needs. Defaults to 'links'. */
   readonly needs?: readonly Capability[];
   /**
@@ -37,6 +35,7 @@ export function defineLinkFault(definition: LinkFaultDefinition): Fault {
   return {
     name: definition.name,
     summary: definition.summary,
+    traits: definition.traits,
     needs: definition.needs ?? ['links'],
     paramsSchema: schema,
     draw: (draw, occurrence, nodes) => ({

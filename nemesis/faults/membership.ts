@@ -7,6 +7,7 @@ import { type AdminResult, watchAdminChange } from '../admin.ts';
 import type { Fault, FaultEffect, NemesisContext } from '../fault.ts';
 import { currentLeader, currentMembers, currentVoters } from '../targets/targets.ts';
 import { changeVoters, formatNodeSet } from '../targets/voters.ts';
+import { NO_TRAITS } from '../traits.ts';
 
 /** Selects one of the seeded random numbers of an occurrence. */
 const DRAW_KEY = { size: 0 } as const;
@@ -24,9 +25,9 @@ const RESTORE_TRIES = 3;
 export const membership: Fault = {
   name: 'membership',
   summary: 'members are removed, added or replaced by joint consensus; the membership is restored afterwards',
+  traits: { ...NO_TRAITS, members: 'resized', targeting: 'follows-cluster' },
   needs: ['membership'],
   paramsSchema: schema,
-  followsCluster: true,
   draw: (draw: Draw, occurrence, nodes) => ({
     size:
       nodes.length <= 3

@@ -13,6 +13,7 @@ import type { FilterCounts, FirstMatch, RemoveFilter } from '../../world/message
 import { requireControl } from '../../world/world.ts';
 import { type ActiveFault, type Fault, type FaultEffect, type NemesisContext, toFaultEffect } from '../fault.ts';
 import { waitForElection } from '../scheduling/election-wait.ts';
+import { NO_TRAITS } from '../traits.ts';
 
 /** Each key selects an independent seeded random number. */
 const DRAW_KEY = { action: 0, nth: 1, nthMax: 2, afterElection: 3 } as const;
@@ -38,9 +39,9 @@ type Params = z.infer<typeof schema>;
 export const messageType: Fault = {
   name: 'message-type',
   summary: 'every message of one type is lost or held back, sometimes right after an election',
+  traits: { ...NO_TRAITS, messages: 'filtered', targeting: 'follows-cluster' },
   needs: ['links', 'message-types'],
   paramsSchema: schema,
-  followsCluster: true,
   draw: (draw, occurrence) => ({
     action: pick(draw(occurrence, DRAW_KEY.action), ['lose', 'hold']),
     nth: between(draw(occurrence, DRAW_KEY.nth), 1, pick(draw(occurrence, DRAW_KEY.nthMax), NTH_MAXIMA)),

@@ -14,9 +14,8 @@ import type { Fault, NemesisContext } from '../fault.ts';
 import { currentVoters, drawTarget, resolveTargets, targetSchema } from '../targets/targets.ts';
 import { changeVoters, formatNodeSet } from '../targets/voters.ts';
 
-interface NodeLossDefinition<DamageParams extends { readonly [name: string]: Json }> {
-  readonly name: string;
-  readonly summary: string;
+interface NodeLossDefinition<DamageParams extends { readonly [name: string]: Json }>
+  extends Pick<Fault, 'name' | 'summary' | 'traits' | 'variant'> {
   readonly needs: Capability;
   /** Draws the parameters of the damage. In `draw(occurrence, key)`, keys 0 and 1 are reserved for the target. */
   draw(draw: Draw, occurrence: number): DamageParams;
@@ -38,6 +37,8 @@ export function defineNodeLossFault<DamageParams extends { readonly [name: strin
   return {
     name: definition.name,
     summary: definition.summary,
+    traits: definition.traits,
+    variant: definition.variant,
     needs: ['kill', 'membership', definition.needs],
     paramsSchema: schema,
     draw: (draw, occurrence, nodes) => ({

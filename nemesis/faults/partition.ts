@@ -6,6 +6,7 @@ import { allLinks, type DirectedLink, type NodeId } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import { currentMembers, likelyLeader, narrowToGroup } from '../targets/targets.ts';
 import { formatNodeSet } from '../targets/voters.ts';
+import { NO_TRAITS } from '../traits.ts';
 
 /** Each key selects an independent seeded random number. */
 const DRAW_KEY = { shape: 0, mode: 1 } as const;
@@ -35,9 +36,11 @@ export const partition: Fault = {
   name: 'partition',
   summary:
     'one node, a minority or the leader is cut off; or the cluster is split into halves, a ring or a bridge; or links work in one direction only',
+  traits: { ...NO_TRAITS, messages: 'blocked', targeting: 'one-node' },
   needs: ['links'],
   hook: 'cut',
   paramsSchema: schema,
+  hookRetryParams: { shape: 'one', mode: 'drop' },
   leaderParams: { shape: 'leader' },
   draw: (draw: Draw, occurrence, nodes) => ({
     shape: drawShape(draw(occurrence, DRAW_KEY.shape), nodes.length),

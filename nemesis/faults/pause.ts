@@ -3,13 +3,21 @@
 import { type Evidence, requireControl } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
+import { NO_TRAITS } from '../traits.ts';
 
 export const pause: Fault = {
   name: 'pause',
   summary: 'one, several or all nodes freeze and later resume',
+  traits: {
+    ...NO_TRAITS,
+    processes: 'frozen',
+    targeting: 'any-nodes',
+    words: { noun: 'pause', begin: 'pause', end: 'resume', happened: 'was paused', label: 'paused' },
+  },
   needs: ['pause'],
   hook: 'pause',
   paramsSchema: targetSchema,
+  hookRetryParams: { target: 'one' },
   leaderParams: { target: 'leader' },
   draw: (draw, occurrence, nodes) => drawTarget(draw, occurrence, nodes),
   begin(context, params, done) {

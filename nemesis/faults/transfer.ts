@@ -5,6 +5,7 @@ import { type Draw, shuffle } from '../../seed/draw.ts';
 import { askNode, watchAdminChange } from '../admin.ts';
 import type { Fault } from '../fault.ts';
 import { currentLeader, currentMembers } from '../targets/targets.ts';
+import { NO_TRAITS } from '../traits.ts';
 
 /** `order` is a permutation of all nodes, which are tried as successors in that order. */
 const schema = z.object({ order: z.array(z.string()) });
@@ -15,9 +16,9 @@ const RETRY_INTERVAL_NS = 50_000_000;
 export const transfer: Fault = {
   name: 'transfer',
   summary: 'leadership is handed over on request',
+  traits: { ...NO_TRAITS, handsOver: true, targeting: 'follows-cluster' },
   needs: ['transfer'],
   paramsSchema: schema,
-  followsCluster: true,
   draw: (draw: Draw, occurrence, nodes) => ({ order: shuffle(draw, occurrence, nodes) }),
   begin(context, params, done) {
     const { order } = schema.parse(params);

@@ -8,6 +8,7 @@ import { namesOfFault } from '../../history/fault-names.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { Fault, NemesisContext } from '../fault.ts';
+import { blocksLinks, stopsNodes, strikesRepeatedly } from '../lookup.ts';
 import { type Nemesis, startNemesis } from '../nemesis.ts';
 import { currentLeader } from '../targets/targets.ts';
 import type { ScheduledFault } from './schedule.ts';
@@ -21,25 +22,7 @@ const POLL_INTERVAL_NS = 100 * MS;
 const SERVICE_WAIT_NS = 15_000 * MS;
 
 /** These take nodes or their traffic away, and may leave another fault nothing to act on. */
-const MASKING_KINDS = ['kill', 'pause', 'power', 'partition', 'chase'];
-
-/** One step of the chase fault: kill the leader as soon as there is one. */
-const KILL_LEADER_HOP = {
-  moment: 'elected',
-  patienceNs: 500 * MS,
-  order: 'none',
-  lagNs: 0,
-  strike: 'kill',
-  company: 0,
-  turn: 0,
-};
-/** The faults that use hooks, each with the parameters whose effect is easiest to see. */
-const HOOK_RETRY_PARAMS = new Map<string, object>([
-  ['kill', { target: 'one' }],
-  ['pause', { target: 'one' }],
-  ['partition', { shape: 'one', mode: 'drop' }],
-  ['chase', { lookNs: 10 * MS, hops: [KILL_LEADER_HOP] }],
-]);
+const mayMask = (fault: FaultRecord): boolean => stopsNodes(fault) || blocksLinks(fault) || strikesRepeatedly(fault);
 
 interface FaultPhase {
   /** The current nemesis, whose faults are healed if the trial ends now. */
@@ -91,14 +74,14 @@ export class FaultRetries {
 
   /** Only the world of an external cluster has a `witness`, which observes what the user's hooks do. */
   #usesHook(kind: string): boolean {
-    return this.#context.world.witness !== undefined && HOOK_RETRY_PARAMS.has(kind);
+    return this.#context.world.witness !== undefined && this.#faults.get(kind)?.hookRetryParams !== undefined;
   }
 
   #wasMasked(index: number): boolean {
     const { startedAt = 0, endedAt = null } = this.#records.get(index) ?? {};
     if (endedAt === null) return false;
     return [...this.#records.values()]
-      .filter((other) => other.index !== index && MASKING_KINDS.includes(other.kind))
+      .filter((other) => other.index !== index && mayMask(other))
       .some((other) => other.startedAt < endedAt && startedAt < (other.endedAt ?? Infinity));
   }
 
@@ -115,7 +98,7 @@ export class FaultRetries {
     else {
       const order = [node, ...nodes.filter((other) => other !== node)];
       this.#retry(
-        { kind, at: 0, durationNs: HOOK_DURATION_NS, asked: { ...HOOK_RETRY_PARAMS.get(kind), order } },
+        { kind, at: 0, durationNs: HOOK_DURATION_NS, asked: { ...this.#faults.get(kind)?.hookRetryParams, order } },
         done,
       );
     }

@@ -171,7 +171,7 @@ export function addFailoverFaults(
 ): ScheduledFault[] {
   // A partition comes first: it alone leaves the old leader serving its clients.
   const failoverKinds = kinds.filter(({ leaderParams }) => leaderParams !== undefined);
-  failoverKinds.sort((a, b) => Number(b.name === 'partition') - Number(a.name === 'partition'));
+  failoverKinds.sort((a, b) => Number(b.traits.messages === 'blocked') - Number(a.traits.messages === 'blocked'));
   const held: ScheduledFault[] = [];
   const firstAt = Math.min(FIRST_HOLD_NS, Math.floor(windowNs / 25), schedule[0]?.at ?? 0);
   for (let at = firstAt; at === firstAt || at + everyNs / 2 < windowNs; at += everyNs) {

@@ -7,6 +7,7 @@ import type { Json } from '../../history/operation.ts';
 import { draws } from '../../seed/draw.ts';
 import type { DirectedLink } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
+import { followsCluster } from '../lookup.ts';
 import type { ScheduledFault } from '../scheduling/schedule.ts';
 import { isNetworkFault } from './roles/aims.ts';
 
@@ -19,7 +20,7 @@ export const canRetarget = ({ world }: NemesisContext, fault: Fault, { movable, 
   movable === true &&
   recorded === undefined &&
   isNetworkFault(fault) &&
-  !fault.followsCluster &&
+  !followsCluster(fault) &&
   world.links?.counts !== undefined;
 
 /**

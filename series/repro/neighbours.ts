@@ -9,7 +9,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
-import { isCrashFault } from '../../nemesis/crash-point.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
@@ -129,6 +129,6 @@ export function restoreLoad(spec: CompleteSpec): CompleteSpec {
   const { script, ...rest } = spec;
   if (script === undefined || spec.original === undefined) return { ...spec, operations: null };
   // A script puts its write just before a crash. Drawn operations need a rush for that.
-  const schedule = spec.schedule.map((fault) => (isCrashFault(fault.kind) ? { ...fault, rushNs: RUSH_NS } : fault));
+  const schedule = spec.schedule.map((fault) => (crashesNodes(fault.kind) ? { ...fault, rushNs: RUSH_NS } : fault));
   return { ...rest, schedule, timeMs: spec.timeMs + TAIL_MS };
 }

@@ -9,8 +9,8 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { followsCluster } from '../../nemesis/lookup.ts';
 import { readRecordedTargets } from '../../nemesis/records.ts';
-import { FAULTS } from '../../nemesis/registry.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { fieldOf } from '../../reports/json-field.ts';
@@ -52,7 +52,7 @@ export function withRecordedFaults(
       const targets = record && readRecordedTargets(record);
       if (!record || !targets) return showsEffects ? { ...planned, recorded: { nodes: [], idle: true } } : planned;
       const recorded = {
-        nodes: FAULTS.get(record.kind)?.followsCluster ? [] : targets.nodes,
+        nodes: followsCluster(record) ? [] : targets.nodes,
         ...(hasLeaders && { leaders: targets.leaders }),
         ...(showsEffects && !record.bit && record.endedAt !== null && { idle: true }),
         ...(record.startedAt > failedAtNs && { afterFailure: true }),

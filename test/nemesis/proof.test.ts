@@ -4,7 +4,7 @@ import type { Fault, NemesisContext } from '../../nemesis/fault.ts';
 import { power } from '../../nemesis/faults/machine/power.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
-import { FAULT_VARIANTS, FAULTS } from '../../nemesis/registry.ts';
+import { FAULTS } from '../../nemesis/registry.ts';
 import { draws } from '../../seed/draw.ts';
 import { ADMIN_ABILITIES, type NodeStatus, type Operator } from '../../world/operator.ts';
 import { allLinks, type Done, type Evidence, type LinkCounts, type World } from '../../world/world.ts';
@@ -109,7 +109,7 @@ function claims(
 
 describe('what a fault claims', () => {
   // Nothing is awaited, so this also shows that each fault runs on the trial's clock alone.
-  it.each([...FAULTS.values(), ...FAULT_VARIANTS, power])(
+  it.each([...FAULTS.values(), power].flatMap((fault) => (fault.variant ? [fault, fault.variant] : fault)))(
     '$name claims no effect if all its actions are ignored',
     (fault) => {
       for (let which = 0; which < 8; which++) expect([which, claims(fault, which)]).not.toEqual([which, true]);

@@ -10,7 +10,7 @@
 import { rmSync } from 'node:fs';
 import { endTimeOf } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
-import { isCrashFault } from '../../nemesis/crash-point.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
 import { truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
@@ -80,7 +80,7 @@ function buildControlSpec(spec: CompleteSpec, { drive, recording, faults }: Simu
     }));
   const asked = { target: 'all', order: nodesOf(spec) };
   const kill = { kind: 'kill', at: script.length * stepNs + 2 * REST_NS, durationNs: STEP_MIN_NS, asked };
-  const schedule = faults.some(({ kind }) => isCrashFault(kind) || kind === 'chase') ? [kill] : [];
+  const schedule = faults.some(({ kind }) => crashesNodes(kind) || kind === 'chase') ? [kill] : [];
   if (faults.some(({ kind }) => kind === 'power'))
     schedule.push({ ...kill, kind: 'power', at: kill.at + WRITEBACK_NS });
   const plan = { script, schedule, faults: schedule.map(({ kind }) => kind), timeMs: REST_NS / MS };

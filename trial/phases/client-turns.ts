@@ -8,7 +8,7 @@
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { isCrashFault } from '../../nemesis/crash-point.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
@@ -64,7 +64,7 @@ export class ClientTurns {
   onFault(fault: FaultRecord): void {
     this.#readers.onFault(fault);
     if (isAbrupt(fault)) this.#writeOnce?.onFault(fault.targets);
-    if (fault.endedAt === null && isCrashFault(fault.kind))
+    if (fault.endedAt === null && crashesNodes(fault.kind))
       this.#lastWrites?.onCrash(this.#trial.system.world.clock.now());
   }
 

@@ -1,5 +1,7 @@
 /** The workloads and faults that a nightly run tests if the configuration names none. */
 
+import { CONVERGENCE_FAULT_SETS, DEFAULT_FAULT_SETS, MEMBER_AND_DISK_FAULT_SETS } from '../../nemesis/lists.ts';
+import { dropsUnsynced } from '../../nemesis/lookup.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS, systemOf, workloadOf } from '../spec/definitions.ts';
 import { listPossibleFaults } from '../spec/possible-faults.ts';
@@ -8,16 +10,6 @@ import { listSupportedWorkloads } from '../spec/supported.ts';
 import type { TestTarget } from './project.ts';
 
 const DEFAULT_WORKLOADS = ['register', 'kv'];
-const DEFAULT_FAULT_SETS = [
-  ['partition'],
-  ['kill'],
-  ['pause'],
-  ['clock'],
-  ['slow', 'lossy'],
-  ['kill', 'compact'],
-  ['partition', 'transfer'],
-  ['partition', 'kill', 'pause', 'clock'],
-];
 
 export function listDefaultWorkloads({
   system = DEFAULT_SYSTEM,
@@ -48,10 +40,10 @@ export function listExtraMatrices({ system = DEFAULT_SYSTEM, workload, model, ex
     {
       name: 'members-and-disks',
       workloads: ['register'],
-      faults: [['membership'], ['disk'], ['power'], ['wipe'], ['flip']],
+      faults: MEMBER_AND_DISK_FAULT_SETS,
     },
     // Their one key grows throughout a trial, so the rate is low.
-    { name: 'converging', world: 'simulator', workloads: converging, faults: [['partition', 'kill']], rate: 30 },
+    { name: 'converging', world: 'simulator', workloads: converging, faults: CONVERGENCE_FAULT_SETS, rate: 30 },
   ];
 }
 
@@ -60,7 +52,7 @@ export function listDefaultFaultSets(spec: CompleteSpec, isAllowed = (_fault: st
   const tolerated = systemOf(spec).faults?.(spec.workload);
   const possible = listPossibleFaults(spec).filter((name) => isAllowed(name) && (tolerated?.includes(name) ?? true));
   // A power cut tests nothing in a store that keeps no files.
-  const powerCuts = systemOf(spec).syncsWithFsync ? ['power'] : [];
+  const powerCuts = systemOf(spec).syncsWithFsync ? possible.filter(dropsUnsynced) : [];
   const sets = [...DEFAULT_FAULT_SETS, powerCuts, tolerated ?? []].map((set) =>
     set.filter((name) => possible.includes(name)),
   );

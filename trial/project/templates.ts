@@ -1,6 +1,8 @@
 /** The files that `ordeal init` writes: a configuration for the project's system, and a workflow. */
 
 import { parseDocument, stringify } from 'yaml';
+import { MACHINE_FAULTS } from '../../nemesis/lists.ts';
+import { blocksLinks, crashesOnly, findBuiltInFault } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { CLIENTS } from '../../world/roles.ts';
@@ -100,7 +102,7 @@ function listNamespaceFaultSets(spec: CompleteSpec): string[][] {
 /** Lines for the faults of a program's machine and the system's own, with a comment for each that is not possible. */
 function formatExtraFaults(spec: CompleteSpec): string[] {
   const { worlds, ownFaults = {}, faults } = systemOf(spec);
-  const machineFaults = worlds.processes?.has('power') && faults === undefined ? ['power', 'disk', 'clock'] : [];
+  const machineFaults = worlds.processes?.has('power') && faults === undefined ? MACHINE_FAULTS : [];
   const exclusionReasons = explainExcludedFaults(spec);
   const alreadyListed = listDefaultFaultSets(spec).flat();
   return [...chooseDefaultFaults(spec).unavailableHere.keys(), ...machineFaults, ...Object.keys(ownFaults)]
@@ -115,8 +117,8 @@ function formatExtraFaults(spec: CompleteSpec): string[] {
 function formatRoleHint(spec: CompleteSpec): string {
   const system = systemOf(spec);
   const examples = [
-    listRoleFaultNames(system, 'kill')[0],
-    listRoleFaultNames(system, 'partition').findLast((name) => !name.includes(CLIENTS)),
+    listRoleFaultNames(system, findBuiltInFault(crashesOnly).name)[0],
+    listRoleFaultNames(system, findBuiltInFault(blocksLinks).name).findLast((name) => !name.includes(CLIENTS)),
   ];
   return system.roles === undefined
     ? ''

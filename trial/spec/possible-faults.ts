@@ -4,24 +4,24 @@
  */
 
 import type { Fault } from '../../nemesis/fault.ts';
-import { messageType } from '../../nemesis/faults/message-type.ts';
+import { ALL_FAULTS, DEFAULT_FAULTS, HUNT_FAULTS } from '../../nemesis/lists.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability, HostRequirement } from '../../world/capabilities.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { type SpecNames, systemOf } from './definitions.ts';
-import { type CompleteSpec, DEFAULT_FAULTS, type Spec } from './schema.ts';
+import type { CompleteSpec, Spec } from './schema.ts';
 import { faultsOf, whyNotOnMachine, whyNotOnSystem, whyOptIn } from './system-faults.ts';
 
 type SpecInWorld = SpecNames & Pick<Spec, 'world'> & { readonly nodes?: number | undefined };
 
-/**
- * The possible faults that `--faults all` still leaves out of a single trial, with the reason. One more kind would
- * change the schedule of every seed that users have kept.
- */
-export const LEFT_OUT_OF_ALL: ReadonlyMap<string, string> = new Map([
-  [messageType.name, 'must be named, so that the seeds of "all" keep their trials; hunts include it'],
-]);
+/** The possible faults that `--faults all` still leaves out of a single trial, with the reason. */
+export const LEFT_OUT_OF_ALL: ReadonlyMap<string, string> = new Map(
+  HUNT_FAULTS.filter((name) => !ALL_FAULTS.includes(name)).map((name) => [
+    name,
+    'must be named, so that the seeds of "all" keep their trials; hunts include it',
+  ]),
+);
 
 export const expandAllFaults = (spec: SpecInWorld): string[] =>
   listPossibleFaults(spec).filter((name) => !LEFT_OUT_OF_ALL.has(name));
@@ -32,18 +32,24 @@ export const expandAllFaults = (spec: SpecInWorld): string[] =>
  */
 export function listPossibleFaults(spec: SpecInWorld, named: readonly string[] = []): string[] {
   const leftOut = explainExcludedFaults(spec, named);
-  const faults = [...faultsOf(systemOf(spec), spec.world).values()];
-  // Only a fault that aims at a role, such as "kill:cache", has a `kind`.
-  const wanted = faults.filter(({ name, kind }) => kind === undefined || named.includes(name));
-  return wanted.map(({ name }) => name).filter((name) => !leftOut.has(name));
+  return listCandidates(spec, named)
+    .map(({ name }) => name)
+    .filter((name) => !leftOut.has(name));
+}
+
+/** The faults that hunts choose from, the system's own, and those that the user has `named`. */
+function listCandidates(spec: SpecInWorld, named: readonly string[]): Fault[] {
+  const system = systemOf(spec);
+  const names = [...HUNT_FAULTS, ...Object.keys(system.ownFaults ?? {}), ...named];
+  return [...faultsOf(system, spec.world).values()].filter(({ name }) => names.includes(name));
 }
 
 /** The faults that "all" leaves out. Each reason continues the sentence "the fault X …". */
 export function explainExcludedFaults(spec: SpecInWorld, named: readonly string[] = []): Map<string, string> {
   const system = systemOf(spec);
   const reasons = new Map<string, string>();
-  for (const [name, fault] of faultsOf(system, spec.world)) {
-    if (fault.kind !== undefined && !named.includes(name)) continue;
+  for (const fault of listCandidates(spec, named)) {
+    const { name } = fault;
     const optInReason = named.includes(name) ? null : whyOptIn(fault, system, spec.nodes, spec.world);
     const reason = whyUnsupported(fault, system, spec) ?? optInReason ?? whyNotOnMachine(fault, system, spec.world);
     if (reason !== null) reasons.set(name, reason);

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { crashCountsSchema } from '../../nemesis/crash-sites/counts.ts';
+import { DEFAULT_FAULTS } from '../../nemesis/lists.ts';
 import { scheduledFaultSchema } from '../../nemesis/scheduling/schedule.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { holdTimeSchema } from '../../systems/define/schema.ts';
@@ -15,8 +16,6 @@ import { WORLD_KINDS } from '../../world/traits.ts';
 import { environmentSchema } from '../environment/schema.ts';
 import type { Definitions, WithDefinitions } from './definitions.ts';
 import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.ts';
-
-export const DEFAULT_FAULTS = ['partition', 'kill', 'pause', 'clock'];
 
 export const DEFAULT_RATE = 400;
 

@@ -5,17 +5,11 @@
  */
 
 import type { Fault } from '../../nemesis/fault.ts';
-import { flip } from '../../nemesis/faults/flip.ts';
-import { lossy } from '../../nemesis/faults/lossy-links.ts';
+import { selectVariant } from '../../nemesis/fault.ts';
 import { createClientVariant } from '../../nemesis/faults/machine/client-variant.ts';
 import { createCustomFault } from '../../nemesis/faults/machine/custom-fault.ts';
-import { damagedFile } from '../../nemesis/faults/machine/damaged-file.ts';
-import { hostedPower } from '../../nemesis/faults/machine/power.ts';
-import { wallClock } from '../../nemesis/faults/machine/wall-clock.ts';
-import { partition } from '../../nemesis/faults/partition.ts';
-import { slow } from '../../nemesis/faults/slow-links.ts';
-import { wipe } from '../../nemesis/faults/wipe.ts';
-import { BUILT_IN_FAULTS, FAULT_VARIANTS } from '../../nemesis/registry.ts';
+import { blocksLinks, delaysMessages, dropsUnsynced, losesMessages } from '../../nemesis/lookup.ts';
+import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { createRoleVariants } from '../../nemesis/targets/roles/aimed-faults.ts';
 import { listAims } from '../../nemesis/targets/roles/aims.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
@@ -46,18 +40,20 @@ export function faultNames({ systems } = BUILT_IN_DEFINITIONS): string[] {
 
 /** What each name means for this system, including faults that it does not support, and those that aim at its roles. */
 export function faultsOf({ worlds, ownFaults = {}, roles }: TrialSystem, world: WorldKind): ReadonlyMap<string, Fault> {
-  const variants = FAULT_VARIANTS.filter(({ needs }) => needs.every((need) => worlds[world]?.has(need)));
+  const builtIn = [...BUILT_IN_FAULTS.values()].map((fault) => selectVariant(fault, worlds[world]));
   const userDefined = Object.entries(ownFaults).map(([name, declared]) => ({
     ...createCustomFault(name, declared.summary, declared.targets),
     role: declared.role,
   }));
   const byName = (faults: readonly Fault[]) => new Map(faults.map((fault) => [fault.name, fault]));
-  const plain = byName([...BUILT_IN_FAULTS.values(), ...variants, ...userDefined]);
+  const plain = byName([...builtIn, ...userDefined]);
   const withRoleVariants = [...plain.values()].flatMap((fault) =>
     roles === undefined ? fault : createRoleVariants(fault, roles),
   );
   const clientFaults = worlds[world]?.has('clients')
-    ? [partition, slow].map((fault) => createClientVariant(fault, roles))
+    ? builtIn
+        .filter((fault) => blocksLinks(fault) || delaysMessages(fault))
+        .map((fault) => createClientVariant(fault, roles))
     : [];
   return byName([...withRoleVariants, ...clientFaults]);
 }
@@ -99,7 +95,7 @@ export function whyNotOnSystem(
  * A system may exclude the clock fault because its processes ignore the faked time. Simulated servers always see it.
  */
 const isSimulatedClock = ({ uses }: Fault, { runsServers = false }: TrialSystem, world: WorldKind): boolean =>
-  uses === wallClock.uses && runsServers && !traitsOf({ world }).hasRealTime;
+  uses === 'faketime' && runsServers && !traitsOf({ world }).hasRealTime;
 
 /** Like `whyNotOnSystem`, for what this machine lacks. */
 export function whyNotOnMachine({ uses, needs }: Fault, system: TrialSystem, world: WorldKind): string | null {
@@ -118,20 +114,22 @@ export function whyOptIn(
   nodes = system.size.usual,
   world: WorldKind = 'processes',
 ): string | null {
-  if (fault === hostedPower) return 'is what "kill" already does to this system';
-  if (fault.name === lossy.name && system.runsServers)
+  const { traits, needs } = fault;
+  if (dropsUnsynced(fault) && needs.includes('disk')) return 'is what "kill" already does to this system';
+  if (losesMessages(fault) && system.runsServers)
     return 'must be named, because it acts only on UDP; a hunt takes it if the nodes send each other datagrams';
   if (isSimulatedClock(fault, system, world)) {
     // The system may instead have excluded the fault because it relies on correct clocks.
-    if (system.unsupportedFaults?.clock) return 'must be named, because the system has it in "unsupportedFaults"';
+    if (system.unsupportedFaults?.[fault.name])
+      return 'must be named, because the system has it in "unsupportedFaults"';
     if (!system.hasTime)
       return 'must be named, because a store may never read the time of day; "all" takes it once the system has "time"';
   }
-  if (fault.uses === wallClock.uses && !system.hasTime)
+  if (fault.uses === 'faketime' && !system.hasTime)
     return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has "time"';
-  if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';
+  if (traits.members === 'replaced' && needs.includes('membership') && nodes < 3) return 'needs at least 3 nodes';
   // Several nodes may share one database. A node's files are known to be redundant only if any member can be replaced.
-  if (fault.name === damagedFile.name && fault.needs.includes('files') && !system.worlds.processes?.has('membership'))
+  if (traits.files === 'corrupted' && needs.includes('files') && !system.worlds.processes?.has('membership'))
     return 'must be named, because it may destroy the only copy of the data';
   return null;
 }

@@ -12,7 +12,8 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { crashPointOf, isCrashFault, reachedSiteOf } from '../../nemesis/crash-point.ts';
+import { crashPointOf, reachedSiteOf } from '../../nemesis/crash-point.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
 import { fieldOf } from '../../reports/json-field.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -49,10 +50,7 @@ export function classifyGaps(
   const hasTestedDurability = (): boolean => {
     const marked = markIneffectiveCuts(markBypassedFaults(faults, coverage), spec.nodes);
     // Write-once keys are written and read around every fault, so with them a failover tests as much as a crash.
-    return hasSurvivingWrites(
-      operations,
-      spec.writeOnceKeys ? marked : marked.filter(({ kind }) => isCrashFault(kind)),
-    );
+    return hasSurvivingWrites(operations, spec.writeOnceKeys ? marked : marked.filter(crashesNodes));
   };
   const vacuous = findNodesOutsideCluster(spec, coverage);
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);

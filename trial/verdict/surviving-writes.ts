@@ -7,7 +7,7 @@ import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
 import { returnsFoundValue } from '../../history/operation-names.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { isCrashFault } from '../../nemesis/crash-point.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
 import { fieldOf, numberFieldOf } from '../../reports/json-field.ts';
 import { isReadOnlyOperation, microOpsOf } from '../../workload/operation-kinds.ts';
 
@@ -36,7 +36,7 @@ export function hasSurvivingWrites(operations: readonly Operation[], faults: rea
 
 /** The moments that a write may fail to survive: a crash, or either end of another fault. */
 function listHazardTimes({ kind, asked, startedAt, endedAt }: FaultRecord): number[] {
-  if (!isCrashFault(kind)) return [startedAt, endedAt ?? startedAt];
+  if (!crashesNodes(kind)) return [startedAt, endedAt ?? startedAt];
   // A crash may first wait for its crash point, or stall syncs.
   return [numberFieldOf(asked, 'struckAt') ?? startedAt + (numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs') ?? 0)];
 }

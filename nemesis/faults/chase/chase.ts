@@ -23,6 +23,7 @@ import type { Fault, NemesisContext } from '../../fault.ts';
 import { subtractCounts } from '../../links.ts';
 import { currentLeader, mapConcurrently } from '../../targets/targets.ts';
 import { changeVoters } from '../../targets/voters.ts';
+import { NO_TRAITS } from '../../traits.ts';
 import { provesKill } from '../kill.ts';
 import { provesPause } from '../pause.ts';
 import { CHASE_DRAW_KEY, drawHops, type Hop, hopSchema } from './hops.ts';
@@ -51,9 +52,13 @@ const NO_STATUS: NodeStatus = { role: 'running', term: 0, voters: [], firstIndex
 export const chase: Fault = {
   name: 'chase',
   summary: 'the current leader is cut off, killed or paused at a critical moment; the previous leader recovers',
+  traits: { ...NO_TRAITS, strikesRepeatedly: true, targeting: 'follows-cluster' },
   needs: ['links', 'kill', 'pause'],
   paramsSchema: schema,
-  followsCluster: true,
+  hookRetryParams: {
+    lookNs: 10 * MS,
+    hops: [{ moment: 'elected', patienceNs: 500 * MS, order: 'none', lagNs: 0, strike: 'kill', company: 0, turn: 0 }],
+  },
   draw: (draw: Draw, occurrence, nodes) => ({
     order: shuffle(draw, occurrence, nodes),
     lookNs: pick(draw(occurrence, CHASE_DRAW_KEY, 0), [MS / 5, MS / 5, MS]),

@@ -8,6 +8,7 @@ import { below, between } from '../../../seed/draw.ts';
 import { type DiskCounts, type Done, type FileSystemFault, requireControl } from '../../../world/world.ts';
 import { type Fault, type FaultEffect, toFaultEffect } from '../../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';
+import { NO_TRAITS } from '../../traits.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { kindOffset: 2, delay: 3 } as const;
@@ -24,6 +25,7 @@ const schema = targetSchema.extend({ kind: z.enum(KINDS), delayMs: z.number().in
 export const badDisk: Fault = {
   name: 'disk',
   summary: 'syncs take 5 to 300 ms longer, writes or syncs fail with EIO, or the disk is full',
+  traits: { ...NO_TRAITS, files: 'failing', targeting: 'one-node' },
   needs: ['files', 'kill'],
   uses: 'mount',
   paramsSchema: schema,

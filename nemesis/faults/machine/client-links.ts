@@ -9,6 +9,7 @@ import type { ClientLinkFault } from '../../../world/system-faults.ts';
 import type { NodeId } from '../../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../../fault.ts';
 import { drawTarget, type FaultTarget, resolveTargets, targetSchema } from '../../targets/targets.ts';
+import { NO_TRAITS } from '../../traits.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { share: 2, delay: 3 } as const;
@@ -23,6 +24,7 @@ const targetKindsFor = (occurrence: number): FaultTarget['target'][] =>
 export const lateRequest: Fault = {
   name: 'late-request',
   summary: 'some requests reach their node up to 2.5 s late, even after the client has given up',
+  traits: NO_TRAITS,
   needs: ['clients'],
   uses: 'client-proxy',
   paramsSchema: lateSchema,
@@ -41,6 +43,7 @@ export const lateRequest: Fault = {
 export const lostReply: Fault = {
   name: 'lost-reply',
   summary: 'some connections break after the node has acted, before its reply reaches the client',
+  traits: NO_TRAITS,
   needs: ['clients'],
   uses: 'client-proxy',
   paramsSchema: schema,

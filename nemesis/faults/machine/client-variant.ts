@@ -14,6 +14,7 @@ export function createClientVariant(fault: Fault, roles: readonly NodeRole[] | u
     name: `${fault.name}:${CLIENTS}`,
     kind: fault.name,
     summary: `like ${fault.name}, but between the clients and some nodes`,
+    traits: fault.traits,
     needs: ['clients'],
     uses: 'client-proxy',
     paramsSchema: fault.paramsSchema,

@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { type Fault, toFaultEffect } from '../../fault.ts';
 import { drawTarget, type FaultTarget, resolveTargets, targetSchema } from '../../targets/targets.ts';
+import { NO_TRAITS } from '../../traits.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { seed: 2 } as const;
@@ -20,6 +21,7 @@ export function createCustomFault(
   return {
     name,
     summary,
+    traits: NO_TRAITS,
     needs: [],
     paramsSchema: schema,
     draw: (draw, occurrence, nodes) => ({

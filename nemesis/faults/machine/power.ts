@@ -7,7 +7,6 @@ import { z } from 'zod';
 import { MS } from '../../../history/time-units.ts';
 import { between, chance } from '../../../seed/draw.ts';
 import { type Done, type Evidence, type NodeId, requireControl } from '../../../world/world.ts';
-import { crashPointSchema, waitForCrashPoint } from '../../crash-point.ts';
 import { type Fault, toFaultEffect } from '../../fault.ts';
 import {
   actualTargetKind,
@@ -17,6 +16,8 @@ import {
   TARGET_KINDS,
   targetSchema,
 } from '../../targets/targets.ts';
+import { NO_TRAITS } from '../../traits.ts';
+import { crashPointSchema, waitForCrashPoint } from '../at-crash-point.ts';
 import { kill } from '../kill.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
@@ -41,9 +42,16 @@ const schema = targetSchema.extend({
   point: crashPointSchema.optional(),
 });
 
-export const power: Fault = {
+const machinePower: Fault = {
   name: 'power',
   summary: 'one, several or all nodes lose power, and with it whatever they had not synced',
+  traits: {
+    ...NO_TRAITS,
+    processes: 'crashed',
+    files: 'unsynced-lost',
+    targeting: 'any-nodes',
+    words: { noun: 'power cut', begin: 'cut the power of', end: 'restart', happened: 'lost power', label: 'power cut' },
+  },
   needs: ['power'],
   uses: 'mount',
   paramsSchema: schema,
@@ -100,8 +108,11 @@ function whyNoEffect(cuts: readonly Evidence[]): string | null {
 /** A node that writes through Ordeal's own disk interface loses its unsynced data in any kill. */
 export const hostedPower: Fault = {
   ...kill,
-  name: power.name,
-  summary: power.summary,
+  name: machinePower.name,
+  summary: machinePower.summary,
+  traits: machinePower.traits,
   needs: ['kill', 'disk'],
-  draw: power.draw,
+  draw: machinePower.draw,
 };
+
+export const power: Fault = { ...machinePower, variant: hostedPower };

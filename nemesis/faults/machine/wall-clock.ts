@@ -8,6 +8,7 @@ import { between, pick } from '../../../seed/draw.ts';
 import { requireControl } from '../../../world/world.ts';
 import { type Fault, toFaultEffect } from '../../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';
+import { NO_TRAITS } from '../../traits.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { limit: 2, pattern: 3, offset: 4, sign: 5 } as const;
@@ -34,6 +35,7 @@ const schema = targetSchema.extend({
 export const wallClock: Fault = {
   name: 'clock',
   summary: 'wall clocks jump, strobe or drift by up to 5 minutes either way',
+  traits: { ...NO_TRAITS, shiftsClocks: true, targeting: 'one-node' },
   needs: ['wall-clock'],
   uses: 'faketime',
   paramsSchema: schema,

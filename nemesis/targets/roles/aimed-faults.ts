@@ -10,11 +10,10 @@ import type { Json } from '../../../history/operation.ts';
 import { chance, type Draw, shuffle } from '../../../seed/draw.ts';
 import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { Fault } from '../../fault.ts';
+import { blocksLinks, crashesNodes } from '../../lookup.ts';
 import { type FaultAim, isNetworkFault, listAims } from './aims.ts';
 import { beginBetweenRoles } from './between-roles.ts';
 
-/** These may also hit all nodes of all roles at once. */
-const WHOLE_SYSTEM_KINDS = ['kill', 'power'];
 /** The key of the seeded draws that choose the aim. No fault uses it for its own parameters. */
 const AIM_DRAW_KEY = 1_000_000;
 
@@ -37,10 +36,9 @@ export function createRoleVariants(fault: Fault, roles: readonly NodeRole[]): Fa
     paramsSchema,
     draw(draw, occurrence, nodes) {
       const unaimed = fault.draw(draw, occurrence, nodes) as Parameters;
+      // A crash may also hit all nodes of all roles at once.
       const isTotal =
-        WHOLE_SYSTEM_KINDS.includes(fault.name) &&
-        unaimed.target === 'all' &&
-        chance(draw(occurrence, AIM_DRAW_KEY), 500_000);
+        crashesNodes(fault) && unaimed.target === 'all' && chance(draw(occurrence, AIM_DRAW_KEY), 500_000);
       const aim = shuffle(draw, AIM_DRAW_KEY, defaultAims)[occurrence % defaultAims.length];
       return aim === undefined || isTotal ? unaimed : drawFor(aim, draw, occurrence);
     },
@@ -67,7 +65,7 @@ function createAimedBegin(fault: Fault, { name, nodes, others }: FaultAim): Faul
     const context = { ...fullContext, scope: nodes };
     const doneWithAim: typeof done = (active) => done(active && { ...active, facts: { ...active.facts, aim: name } });
     // Within a role, a delay covers the links among its nodes.
-    const otherEnds = others ?? (fault.name !== 'partition' && isNetworkFault(fault) ? nodes : undefined);
+    const otherEnds = others ?? (!blocksLinks(fault) && isNetworkFault(fault) ? nodes : undefined);
     if (otherEnds === undefined) fault.begin(context, params, doneWithAim);
     else beginBetweenRoles(fault, otherEnds, context, params, doneWithAim);
   };

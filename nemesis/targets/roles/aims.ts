@@ -6,6 +6,7 @@
 import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { NodeId } from '../../../world/world.ts';
 import type { Fault } from '../../fault.ts';
+import { strikesRepeatedly } from '../../lookup.ts';
 
 export interface FaultAim {
   /** What follows the colon in a fault's name: "cache" in "kill:cache", or "web-db" in "partition:web-db". */
@@ -23,8 +24,8 @@ export const isNetworkFault = ({ needs }: Fault): boolean => needs.includes('lin
 
 export function listAims(fault: Fault, roles: readonly NodeRole[]): FaultAim[] {
   if (isNetworkFault(fault)) return roles.flatMap((role) => listLinkAims(role, roles));
-  const nodesMin = fault.name === 'chase' ? 2 : (fault.nodesMin ?? 1);
-  const needsData = fault.uses === 'mount' || fault.name === 'flip' || fault.name === 'chase';
+  const nodesMin = strikesRepeatedly(fault) ? 2 : (fault.nodesMin ?? 1);
+  const needsData = fault.uses === 'mount' || fault.traits.files === 'corrupted' || strikesRepeatedly(fault);
   const needsClients = fault.uses === 'client-proxy';
   const canTarget = ({ name, nodes, keepsData, takesClients }: NodeRole): boolean =>
     nodes.length >= nodesMin &&

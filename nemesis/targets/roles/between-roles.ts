@@ -9,7 +9,8 @@ import { CLIENTS } from '../../../world/roles.ts';
 import type { DirectedLink, NodeId } from '../../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../../fault.ts';
 import { injectClientFault } from '../../faults/machine/client-links.ts';
-import { blockLinks, partition } from '../../faults/partition.ts';
+import { blockLinks } from '../../faults/partition.ts';
+import { blocksLinks } from '../../lookup.ts';
 import { type FaultTarget, resolveTargets, targetSchema } from '../targets.ts';
 import { formatNodeSet } from '../voters.ts';
 import type { FaultAim } from './aims.ts';
@@ -35,7 +36,7 @@ export function beginBetweenRoles(
   params: Json,
   done: (active: ActiveFault | null) => void,
 ): void {
-  const partitionParams = fault === partition ? partitionSchema.parse(params) : null;
+  const partitionParams = blocksLinks(fault) ? partitionSchema.parse(params) : null;
   const target = partitionParams
     ? { target: TARGET_OF_SHAPE[partitionParams.shape] ?? 'all', order: partitionParams.order }
     : delaySchema.parse(params).target;

@@ -5,9 +5,10 @@
 
 import { isRecoverySite } from '../../../history/crash-sites.ts';
 import { MS } from '../../../history/time-units.ts';
-import { isCrashFault, withCrashPoint } from '../../../nemesis/crash-point.ts';
+import { withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { type CrashCounts, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
+import { crashesNodes } from '../../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -41,7 +42,7 @@ export function drawCrashSchedule(
   const limitNs = 2 * waitNs;
   // Each wait for service includes the previous crash's wait for its site.
   const awaitServiceNs = spec.recoveryMs * MS + limitNs;
-  const kinds = faults.filter(({ name }) => isCrashFault(name));
+  const kinds = faults.filter(crashesNodes);
   const compaction = compacts ? faults.find(({ name, kind = name }) => kind === 'compact') : undefined;
   const schedule: ScheduledFault[] = [];
   const addCompaction = (at: number): void => {

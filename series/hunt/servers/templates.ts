@@ -4,7 +4,7 @@
  * tenth of a second of idle time, so clients are few and slow, and faults may be long.
  */
 
-import { isCrashFault } from '../../../nemesis/crash-point.ts';
+import { crashesNodes } from '../../../nemesis/lookup.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { drawStragglerDelays, drawUnevenDelays } from '../processes/schedule.ts';
 import type { ScenarioTemplate } from '../processes/templates.ts';
@@ -25,7 +25,7 @@ const hasPeers = ({ sizes }: ProcessPlan): boolean => sizes[0] !== 1;
 /** The fault may hit all nodes ("kill") or one role ("kill:cache"). */
 const allowsFault = ({ faults }: ProcessPlan, kind: string): boolean =>
   faults.some((name) => name.split(':')[0] === kind);
-const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(isCrashFault);
+const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(crashesNodes);
 /** A `--time` leaves no room to wait for rare sites. */
 const mayWaitForSites = (plan: ProcessPlan): boolean => allowsCrashes(plan) && plan.timeMs === null;
 

@@ -1,7 +1,8 @@
 /** Builds the spec of a script from some of a frozen run's calls and faults. */
 
 import { MS } from '../../../history/time-units.ts';
-import { crashPointOf, isRecoveryPoint, withCrashPoint } from '../../../nemesis/crash-point.ts';
+import { crashPointOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
+import { isRecoveryPoint } from '../../../nemesis/faults/at-crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';

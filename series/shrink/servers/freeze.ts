@@ -7,8 +7,8 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { crashPointOf, reachedSiteOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
+import { followsCluster } from '../../../nemesis/lookup.ts';
 import { readRecordedTargets } from '../../../nemesis/records.ts';
-import { FAULTS } from '../../../nemesis/registry.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { fieldOf, numberFieldOf } from '../../../reports/json-field.ts';
 import type { DriveResult } from '../../../trial/phases/driver.ts';
@@ -118,7 +118,7 @@ function freezeFault(record: FaultRecord, { schedule }: CompleteSpec, drive: Dri
     durationNs: Math.round(healAt - startedAt),
     asked: drawn as ScheduledFault['asked'],
     recorded: {
-      nodes: FAULTS.get(record.kind)?.followsCluster ? [] : targets.nodes,
+      nodes: followsCluster(record) ? [] : targets.nodes,
       ...(targets.leaders?.length && { leaders: targets.leaders }),
     },
   };

@@ -1,0 +1,44 @@
+/** Finds the traits of a fault by its name, and a fault by its traits. */
+
+import type { Fault } from './fault.ts';
+import { HUNT_FAULTS } from './lists.ts';
+import { BUILT_IN_FAULTS } from './registry.ts';
+import { type FaultTraits, NO_TRAITS } from './traits.ts';
+
+/** A fault, its name (perhaps with a role, as in "kill:cache"), an entry of a schedule, or a record. */
+export type NamedFault = string | Fault | { readonly kind: string };
+
+/** A custom fault has no traits, and neither has a stored one that this version does not know. */
+export function faultTraits(fault: NamedFault): FaultTraits {
+  if (typeof fault === 'string') return BUILT_IN_FAULTS.get(fault.replace(/:.*/, ''))?.traits ?? NO_TRAITS;
+  return 'traits' in fault ? fault.traits : faultTraits(fault.kind);
+}
+
+export const crashesNodes = (fault: NamedFault): boolean => faultTraits(fault).processes === 'crashed';
+export const freezesNodes = (fault: NamedFault): boolean => faultTraits(fault).processes === 'frozen';
+export const stopsNodes = (fault: NamedFault): boolean => faultTraits(fault).processes !== null;
+export const dropsUnsynced = (fault: NamedFault): boolean => faultTraits(fault).files === 'unsynced-lost';
+export const compactsLogs = (fault: NamedFault): boolean => faultTraits(fault).files === 'compacted';
+export const blocksLinks = (fault: NamedFault): boolean => faultTraits(fault).messages === 'blocked';
+export const delaysMessages = (fault: NamedFault): boolean => faultTraits(fault).messages === 'delayed';
+export const losesMessages = (fault: NamedFault): boolean => faultTraits(fault).messages === 'lost';
+export const filtersMessages = (fault: NamedFault): boolean => faultTraits(fault).messages === 'filtered';
+export const changesMembers = (fault: NamedFault): boolean => faultTraits(fault).members !== null;
+export const shiftsClocks = (fault: NamedFault): boolean => faultTraits(fault).shiftsClocks;
+export const strikesRepeatedly = (fault: NamedFault): boolean => faultTraits(fault).strikesRepeatedly;
+export const followsCluster = (fault: NamedFault): boolean => faultTraits(fault).targeting === 'follows-cluster';
+/** The processes end, but their machines keep running. */
+export const crashesOnly = (fault: NamedFault): boolean => crashesNodes(fault) && !dropsUnsynced(fault);
+
+/** The usual fault that does something, for when the user has named none that does. */
+export function findBuiltInFault(does: (fault: Fault) => boolean): Fault {
+  const found = [...BUILT_IN_FAULTS.values()].find((fault) => HUNT_FAULTS.includes(fault.name) && does(fault));
+  if (found === undefined) throw new Error(`no built-in fault satisfies ${does}`);
+  return found;
+}
+
+/** The plain fault that a strike of a chase amounts to. */
+export function faultOfStrike(strike: string): Fault {
+  if (strike === 'kill') return findBuiltInFault(crashesOnly);
+  return findBuiltInFault(strike === 'pause' ? freezesNodes : blocksLinks);
+}

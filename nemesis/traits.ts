@@ -1,0 +1,53 @@
+/**
+ * What a fault does. Trials, hunts and reports decide by these traits and never by a fault's name, so a new fault needs
+ * no change outside this folder. lookup.ts finds the traits of a scheduled or recorded fault.
+ */
+
+export interface FaultTraits {
+  /** The state of its targets for as long as it lasts. */
+  readonly processes: 'crashed' | 'frozen' | null;
+  /** What happens on its links. All messages are 'blocked', random ones 'lost', and those of one type 'filtered'. */
+  readonly messages: 'blocked' | 'delayed' | 'lost' | 'filtered' | null;
+  /** What happens to its targets' files. With 'failing', calls on them are slow or return errors. */
+  readonly files: 'unsynced-lost' | 'failing' | 'corrupted' | 'erased' | 'compacted' | null;
+  /** The cluster is 'resized' for a while, or a member may be lost for good and 'replaced'. */
+  readonly members: 'resized' | 'replaced' | null;
+  readonly shiftsClocks: boolean;
+  /** It asks the leader to hand over to another node. */
+  readonly handsOver: boolean;
+  /** It is a series of other faults, which its record lists (history/strikes.ts). */
+  readonly strikesRepeatedly: boolean;
+  /**
+   * Whom a hunt may aim it at: any set of nodes, one node, or only the targets that it draws. With 'follows-cluster' it
+   * finds its nodes while it runs, so not even a rerun can choose them.
+   */
+  readonly targeting: 'any-nodes' | 'one-node' | 'drawn' | 'follows-cluster';
+  /** Needed if `processes` is set. Reports describe other faults by their name and summary. */
+  readonly words: StopWords | null;
+}
+
+/** How reports speak of a fault that stops nodes. */
+export interface StopWords {
+  /** As in "the power cut of n1". */
+  readonly noun: string;
+  /** The steps of a script, as in "cut the power of n1" and "restart n1". */
+  readonly begin: string;
+  readonly end: string;
+  /** As in "n1 lost power". */
+  readonly happened: string;
+  /** Marks the node in a picture. */
+  readonly label: string;
+}
+
+/** The base of each fault's traits, and all that is known of a user's custom fault. */
+export const NO_TRAITS: FaultTraits = {
+  processes: null,
+  messages: null,
+  files: null,
+  members: null,
+  shiftsClocks: false,
+  handsOver: false,
+  strikesRepeatedly: false,
+  targeting: 'drawn',
+  words: null,
+};
