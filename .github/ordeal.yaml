@@ -1,4 +1,4 @@
-# The night of this repository, for workflows/nightly.yml. At the top of the repository, this file would also configure
+# This repository's nightly run, for workflows/nightly.yml. At the top of the repository, this file would also configure
 # `npm start`. The defaults cover every workload and fault of the built-in cluster.
 budget: 2h
 corpus: ../test/corpus

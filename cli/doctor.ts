@@ -207,7 +207,7 @@ async function checkSimulator(): Promise<FeatureStatus> {
     return { limited: true, found: `servers and Maelstrom programs run on real processes only: ${whyUnavailable}` };
   const found = 'cc and ptrace work: servers and Maelstrom programs can be simulated';
   if (await hasRandomAddresses())
-    return { limited: true, found: `${found}, but some will not repeat: ${RANDOM_ADDRESSES_HINT}` };
+    return { limited: true, found: `${found}, but some will not reproduce: ${RANDOM_ADDRESSES_HINT}` };
   const kind = findUnhiddenKind();
   return { found: kind === null ? found : `${found}, unless they use ${UNHIDDEN_INSTRUCTION_HINTS[kind]}` };
 }

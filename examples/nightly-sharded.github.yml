@@ -1,4 +1,4 @@
-# One night on four machines. Ordeal is one of the project's devDependencies, as in the workflow that `ordeal init` writes.
+# One nightly run on four machines. Ordeal is one of the project's devDependencies, as in the workflow that `ordeal init` writes.
 name: Ordeal, sharded
 on:
   schedule: [{ cron: '17 2 * * *' }]

@@ -32,7 +32,7 @@ export class NightlyRunCache {
   getWithEarlier(id: string): { readonly run: NightlyRun; readonly earlier: readonly NightlyRun[] } {
     const runs = this.#log.list(RUNS_MAX, id);
     const run = runs.at(-1);
-    if (run?.id !== id) throw new Problem(404, 'no-such-night', `there is no night "${id.slice(0, 40)}"`);
+    if (run?.id !== id) throw new Problem(404, 'no-such-night', `there is no nightly run "${id.slice(0, 40)}"`);
     return { run, earlier: runs.slice(0, -1) };
   }
 

@@ -31,13 +31,13 @@ jobs:
           node-version: 24
           cache: npm
       - run: npm ci
-      # The store tells new failures from those of earlier nights.
+      # The store tells new failures from those of earlier runs.
       - uses: actions/cache/restore@v6
         with:
           path: ordeal-data/ordeal.sqlite*
           key: ordeal-data-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: ordeal-data-
-      - name: Night
+      - name: Nightly run
         # exec replaces the shell, so that Ordeal receives the signal when the run is cancelled.
         run: >-
           exec node bin/ordeal.mjs nightly --config .github/ordeal.yaml --out ordeal-nightly --store ordeal-data

@@ -23,7 +23,7 @@ export function retractSessionGuarantees(verdict: Verdict, notation: Notation = 
   const retracted = { ...verdict, ...(consistencyResults && { promises: { ...consistencyResults, holds: [] } }) };
   if (expected !== undefined && (outcome === 'pass' || outcome === 'vacuous')) {
     const { isolation: _, ...undecided } = retracted;
-    const why = `${expected} is a promise about each client's session, but ${whyUnnamed}`;
+    const why = `${expected} is a guarantee about each client's session, but ${whyUnnamed}`;
     return {
       ...undecided,
       outcome: 'unknown',

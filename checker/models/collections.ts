@@ -133,12 +133,12 @@ export function readResultsOf(operations: readonly Operation[]): Json[] {
 
 const IN_ANY_ORDER: AlternativeInterpretation = {
   options: { model: 'unordered-queue' },
-  note: 'a violation only if the queue promises an order; without one it passes: --model unordered-queue',
+  note: 'a violation only if the queue guarantees an order; without one it passes: --model unordered-queue',
 };
 
 const AT_LEAST_ONCE: AlternativeInterpretation = {
   options: { model: 'total-queue' },
-  note: 'no element was lost; if that is the whole promise, it passes: --model total-queue',
+  note: 'no element was lost; if the queue guarantees only that, it passes: --model total-queue',
 };
 
 export const queueModel: HistoryModel = {

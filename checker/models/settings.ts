@@ -30,7 +30,7 @@ export function whyOptionsUnsupported(model: NamedModel, options: JudgeOptions):
       ? 'linearizable, sequential-across-keys, sequential, read-your-writes and monotonic-reads'
       : model.acceptedOptions?.includes('jobs')
         ? 'at-least-once and exactly-once'
-        : `only ${'judge' in model ? 'its own promise' : 'linearizability'}`;
+        : `only ${'judge' in model ? 'its own rules' : 'linearizability'}`;
   return `${level} cannot be decided with the model ${model.name}, which checks ${supported}`;
 }
 

@@ -18,7 +18,7 @@ export interface Result {
   readonly table?: readonly string[];
   /** The failures of a series, each in the same shape. */
   readonly failures?: readonly Result[];
-  /** What the reader must know to trust the verdict, or to mend a test that proved nothing. */
+  /** What the reader must know to trust the verdict, or to fix a test that proved nothing. */
   readonly notes?: readonly Row[];
   /** What was not tested, in short phrases. Whatever qualifies a pass belongs here, and never among the details. */
   readonly gaps?: readonly string[];

@@ -239,7 +239,7 @@ export function formatReproSummary(summary: ReproSummary): string {
       next: [
         ['again', worse && formatReproCommand(worse, summary)],
         ['instead', suggestProcessesCommand(summary)],
-        ['hint', simulatorCommand && `a rare failure may repeat exactly in the simulator: ${simulatorCommand}`],
+        ['hint', simulatorCommand && `a rare failure may reproduce exactly in the simulator: ${simulatorCommand}`],
         ['logs', formatLogsCommand(summary)],
       ],
     },

@@ -112,7 +112,7 @@ async function runShrink(reference: string, flags: ShrinkFlags): Promise<number>
     if (flags[flag] !== undefined) throw new InputError(`--${flag} is for a history file, which ${reference} is not`);
   if (input.kind === 'spec' && !traitsOf(input.spec).isDeterministic)
     throw new InputError(
-      `${reference} is a spec of a trial on processes, which does not repeat exactly: ` +
+      `${reference} is a spec of a trial on processes, which does not reproduce exactly: ` +
         `run it (${ordealCommand('run', '--spec', reference)}), then shrink that trial`,
     );
   const database = openDatabaseFor(flags.store, input);

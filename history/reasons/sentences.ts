@@ -87,7 +87,7 @@ export const SENTENCES = {
     `node ${node} wrote to ${file}, which outlasts a trial and may change the next one; keep its data in its "directory"`,
   'program-ran-away': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
   'program-unrepeatable': ({ difference, suspect }: StringFields<'difference'> & Partial<StringFields<'suspect'>>) =>
-    `the program did not repeat itself with the same seed (${difference}): ${suspect ? `${suspect}. Or ` : ''}` +
+    `the program ran differently with the same seed (${difference}): ${suspect ? `${suspect}. Or ` : ''}` +
     "it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory",
   'worlds-disagree': ({ failure }: StringFields<'name' | 'failure'>) =>
     'the worlds disagree, so the simulator may be at fault: without faults, every simulated seed that was tried failed, ' +

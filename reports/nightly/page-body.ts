@@ -173,7 +173,7 @@ function renderAbout(run: NightlyRun): Markup | null {
     renderParagraph(instructions),
     renderCopyableCommand(buildNightlyCommand(run), 'repeat this nightly run'),
     renderParagraph(
-      'Simulated trials repeat exactly. Trials on real processes get the same faults at the same times but can end differently.',
+      'Simulated trials reproduce exactly. Trials on real processes get the same faults at the same times but can end differently.',
       'note',
     ),
   ]);

@@ -30,7 +30,7 @@ import { buildSeedSpec } from './hunt.ts';
 import { type HuntParts, huntPartOf, NotRepeatable } from './worlds.ts';
 
 export const NOT_REPRODUCED_MESSAGE =
-  'it did not repeat exactly: the program reads something that the simulator does not control';
+  'it did not reproduce exactly: the program reads something that the simulator does not control';
 
 /** A failing seed, its stored trial, and the shrunk version. */
 export interface KeptFind {
@@ -154,7 +154,7 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const trial = await options.runner.record(spec, { purpose: 'recording', tally, store: database, earlier: find });
   const difference = describeTrialDifference(trial, find);
   if (difference === null) return trial.stored;
-  const mismatch = `seed ${seed} did not repeat: ${difference}`;
+  const mismatch = `seed ${seed} did not reproduce: ${difference}`;
   if (trialTraits(spec).isTraced) {
     if (trial.outcome === 'violation') return trial.stored;
     // The violation still counts without a record, but a trial that passed must not be stored in its place.

@@ -109,6 +109,6 @@ export function chooseClaimedWorkloads(baseSpec: CompleteSpec, operations: Reado
   // Dropping one is a guess, which is accepted only in favour of a register. Otherwise the user must choose.
   if (selected.length === supported.length || selected.some(isRegister)) return selected;
   throw new InputError(
-    `the workloads ${supported.join(', ')} fit, but promise different things: choose one with --workload`,
+    `the workloads ${supported.join(', ')} fit, but check different guarantees: choose one with --workload`,
   );
 }

@@ -142,4 +142,4 @@ export const huntPartOf = ({ main, onProcesses }: HuntParts, { world }: { readon
 
 export const HARDLY_SERVED_MESSAGE = 'the program served in hardly any simulated seed; try --world processes';
 
-export const describeNotSimulated = (why: string): string => `not simulated, so a failure may not repeat: ${why}`;
+export const describeNotSimulated = (why: string): string => `not simulated, so a failure may not reproduce: ${why}`;

@@ -72,7 +72,7 @@ function requireSameRun(shards: readonly ShardResult[], count: number | null): v
   if (first === undefined) return;
   const seen = new Map<number, string>();
   for (const { directory, run } of shards) {
-    if (run.shard === null) throw new InputError(`${directory} holds a whole night, not a shard of one`);
+    if (run.shard === null) throw new InputError(`${directory} holds a whole nightly run, not a shard of one`);
     const duplicate = seen.get(run.shard.index);
     if (duplicate !== undefined)
       throw new InputError(`${duplicate} and ${directory} both hold shard ${run.shard.index} of ${run.shard.count}`);
@@ -80,7 +80,7 @@ function requireSameRun(shards: readonly ShardResult[], count: number | null): v
     for (const field of ['plan', 'date', 'commit'] as const)
       if (run[field] !== first.run[field])
         throw new InputError(
-          `${first.directory} and ${directory} are from different nights: their ${field} is ${first.run[field]} and ${run[field]}`,
+          `${first.directory} and ${directory} are from different nightly runs: their ${field} is ${first.run[field]} and ${run[field]}`,
         );
     if (run.shard.count !== first.run.shard?.count)
       throw new InputError(
@@ -254,7 +254,7 @@ export function readNightlyRun(directory: string): NightlyRun | string | null {
     throw new InputError(`${directory} is not a directory: give the --out directories of \`ordeal nightly --shard\``);
   const file = join(directory, RESULT_FILE);
   if (existsSync(file) && statSync(file).size > RESULT_BYTES_MAX)
-    return `${file} is larger than ${RESULT_BYTES_MAX} bytes: is it a night's result?`;
+    return `${file} is larger than ${RESULT_BYTES_MAX} bytes: is it the result of a nightly run?`;
   const text = readResult(directory);
   if (text === null) return null;
   let parsed: unknown;
@@ -266,6 +266,6 @@ export function readNightlyRun(directory: string): NightlyRun | string | null {
   const result = z.object({ night: nightlyRunSchema }).safeParse(parsed);
   if (result.success) return result.data.night;
   const [issue] = result.error.issues;
-  const problem = `${file} is no result of a night: ${issue?.path.join('.')}: ${issue?.message}`;
+  const problem = `${file} is not the result of a nightly run: ${issue?.path.join('.')}: ${issue?.message}`;
   return problem.slice(0, PROBLEM_CHARS_MAX);
 }

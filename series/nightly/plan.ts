@@ -82,7 +82,7 @@ export function planNightlyRun(
     unplanned: [...trials.unplanned, ...corpus.deferred],
     combinations: cells.length,
     definitions: config.definitions ?? BUILT_IN_DEFINITIONS,
-    hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
+    hash: hashOf([date, budgetMs, bugs, items.map(toHashedForm)]),
   };
 }
 
@@ -95,12 +95,10 @@ export function whyRegressionTooLong(config: Config, entry: Regression['entry'])
   const demand = estimateDemand(entry);
   const runCount = packTurns([demand], regressionBudgetMs - demand.fixedMs).length;
   if (runCount === 1 || (demand.tries === 0 && demand.fixedMs <= regressionBudgetMs)) return null;
-  const budgetText = `a night has ${Math.floor(regressionBudgetMs / 1000)} s for regressions`;
+  const budgetText = `a nightly run has ${Math.floor(regressionBudgetMs / 1000)} s for regressions`;
   const result =
-    runCount === 0
-      ? 'a night runs at most its recorded trial'
-      : `its tries are spread over at least ${runCount} nights`;
-  return `${budgetText} and a try needs ${Math.ceil(demand.runMs / 100) / 10} s, so ${result}: raise the night's budget`;
+    runCount === 0 ? 'at most its recorded trial runs' : `its tries are spread over at least ${runCount} nightly runs`;
+  return `${budgetText} and a try needs ${Math.ceil(demand.runMs / 100) / 10} s, so ${result}: raise the budget`;
 }
 
 /**
@@ -152,8 +150,10 @@ export function createPendingItem(item: PlanItem, shard: Shard | null): NightlyI
   };
 }
 
-/** Drops paths, so that the hash does not depend on the repository's location. */
-function withoutPaths(item: PlanItem): object {
+/** Drops paths and keeps a regression's original title, so that neither a move nor a rewording changes the hash. */
+function toHashedForm(item: PlanItem): object {
   if (item.kind !== 'corpus') return item;
-  return { ...item, directory: undefined, regression: { ...item.regression, problem: undefined } };
+  const isPlanted = !('problem' in item.regression) && item.regression.spec.bugs.length > 0;
+  const title = `${isPlanted ? 'is still found' : 'stays mended'}: ${item.entry}`;
+  return { ...item, title, directory: undefined, regression: { ...item.regression, problem: undefined } };
 }

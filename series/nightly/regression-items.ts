@@ -174,7 +174,7 @@ function buildCorpusItem(
     id,
     kind: 'corpus',
     check: hashOf(name),
-    title: `stays mended: ${name}`,
+    title: `regression: ${name}`,
     directory,
     position,
     entry: name,
@@ -188,7 +188,7 @@ function buildCorpusItem(
   const limitOf = (run: CompleteSpec): number => (runsSlowly(run) ? longestRealMs(run) : estimateTrialMs(run));
   return {
     ...common,
-    ...(spec.bugs.length > 0 && { title: `is still found: ${name}` }),
+    ...(spec.bugs.length > 0 && { title: `planted bug: ${name}` }),
     ...(furtherTries < tries && { part }),
     system: spec.system,
     seed: spec.seed,

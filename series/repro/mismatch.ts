@@ -49,7 +49,7 @@ export const mayHaveChanged = ({ trial, changes, oracle }: TrialToReproduce): bo
   trial.provenance.simulated === 'servers';
 
 const NONDETERMINISM_MESSAGE =
-  'the same code produced a different trial from the same spec: the simulator is not repeatable here';
+  'the same code produced a different trial from the same spec: the simulator is not deterministic here';
 
 /** Why the record or the rerun cannot be trusted; null if both can. The first rule that applies decides. */
 export function findMismatch(database: ResultsDatabase, rerun: RerunResult, context: MismatchContext): string | null {

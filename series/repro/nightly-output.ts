@@ -30,7 +30,7 @@ export function listViolationBundles(folder: string): string[] | null {
   const bundles = runOrError.items.flatMap(({ outcome, fingerprint, bundle }) =>
     outcome === 'violation' && bundle !== null ? [[fingerprint?.id, path.join(folder, bundle)] as const] : [],
   );
-  if (bundles.length === 0) throw new InputError(`the night in ${folder} has no violation`);
+  if (bundles.length === 0) throw new InputError(`the nightly run in ${folder} has no violation`);
   // The last one wins, because the hunt runs last and shrinks what it finds.
   return [...new Map(bundles).values()];
 }

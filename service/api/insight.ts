@@ -118,7 +118,7 @@ export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
       path: '/trends',
       id: 'showTrends',
       tag,
-      summary: 'Metrics for each night, oldest first.',
+      summary: 'Metrics for each nightly run, oldest first.',
       query: systemQuerySchema,
       responses: {
         200: {
@@ -147,7 +147,8 @@ export function createInsightRoutes(trialService: TrialService): AnyRoute[] {
       path: '/standing',
       id: 'showStanding',
       tag,
-      summary: "Outcome of each system's latest finished night, or else of its latest trial without a planted bug.",
+      summary:
+        "Outcome of each system's latest finished nightly run, or else of its latest trial without a planted bug.",
       query: systemQuerySchema,
       responses: {
         200: {

@@ -57,10 +57,10 @@ export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: Tria
       path: '/nights',
       id: 'listNights',
       tag,
-      summary: 'The recent nights, newest first, filtered by the given fields.',
+      summary: 'The recent nightly runs, newest first, filtered by the given fields.',
       query: z.strictObject(nightlyRunFilterFields),
       responses: {
-        200: { description: 'The nights.', json: z.strictObject({ nights: z.array(nightlyRunLineSchema) }) },
+        200: { description: 'The nightly runs.', json: z.strictObject({ nights: z.array(nightlyRunLineSchema) }) },
       },
       handle: ({ query }) => ({
         status: 200,
@@ -72,9 +72,9 @@ export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: Tria
       path: '/nights/{night}',
       id: 'showNight',
       tag,
-      summary: 'One night: its failures by fingerprint, and everything that it ran.',
+      summary: 'One nightly run: its failures by fingerprint, and everything that it ran.',
       params: nightlyRunParams,
-      responses: { 200: { description: 'The night.', json: nightlyRunSchema } },
+      responses: { 200: { description: 'The nightly run.', json: nightlyRunSchema } },
       handle({ params }) {
         const { run, earlier } = nightlyRuns.getWithEarlier(params.night);
         const groups = groupFailures(run, earlier).map(({ fingerprint, memory: recurrence, items }) => ({

@@ -23,7 +23,7 @@ export const trialParams = z.strictObject({
     .meta({ description: 'Full name of a trial.' }),
 });
 export const nightlyRunParams = z.strictObject({
-  night: z.string().max(40).meta({ description: 'The date of a night; a second night of that date ends in "-2".' }),
+  night: z.string().max(40).meta({ description: 'The date of a nightly run; a second run of that date ends in "-2".' }),
 });
 export const jobParams = z.strictObject({
   job: z.coerce.number().int().min(1).meta({ description: 'Job number.' }),

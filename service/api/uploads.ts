@@ -55,7 +55,7 @@ const historyQueryFields = {
     // In a query, an unescaped plus arrives as a space, and PL-2 is a weaker level than PL-2+.
     .overwrite((levels) => levels.replace(/(?<=pl-2) (?=,|$)/gi, '+'))
     .optional()
-    .meta({ description: 'The promise required to pass, as for `ordeal check --expect`.' }),
+    .meta({ description: 'The consistency model required to pass, as for `ordeal check --expect`.' }),
   format: z.enum(FORMAT_NAMES).default('auto').meta({ description: 'The file format.' }),
   initial: z
     .string()

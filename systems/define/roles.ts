@@ -64,7 +64,7 @@ export function whyInvalidRoles(system: SystemOutline): string | null {
     return `they have ${nodes.length} nodes; at most ${NODES_OF_ROLES_MAX} are possible`;
   if (!layout.some(({ takesClients }) => takesClients)) return 'no role takes clients: give one "clients: true"';
   const waiting = findDeadlockedRoles(layout);
-  return waiting.length === 0 ? null : `${waiting.join(' and ')} could never start, because "after" goes in a circle`;
+  return waiting.length === 0 ? null : `${waiting.join(' and ')} could never start, because "after" forms a cycle`;
 }
 
 /** Repeatedly removes the roles that wait for no remaining role. Those left are in a cycle, or wait for one. */

@@ -45,7 +45,8 @@ export async function formCluster(nodes: readonly RedisNode[]): Promise<void> {
 }
 
 export async function fetchStatus(node: RedisNode): Promise<NodeReport> {
-  if (node.ports.sentinel === undefined) throw new Error('only a local node has a Sentinel of its own');
+  if (node.ports.sentinel === undefined)
+    throw new Error('this node has no Sentinel port, because Ordeal did not start it');
   const master = await sendOnce(node.host, node.ports.sentinel, ['SENTINEL', 'MASTER', MASTER_NAME]);
   const { ip, port, 'config-epoch': epoch } = parseFieldList(master);
   // A partitioned master is still the leader according to its own Sentinel, at an older epoch.

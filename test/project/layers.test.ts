@@ -190,7 +190,7 @@ describe('a spec', () => {
     write('ordeal.yaml', { expect: 'sequential' });
     write('corpus/one.json', entryWith(spec));
     expect((await loadCorpus('corpus', {})).entries.map((one) => one.spec.expect)).toEqual([undefined]);
-    expect(told).toContain('sets aside the promise sequential');
+    expect(told).toContain('sets aside the consistency model sequential');
     const again = resolveRequest(spec, [{ system: 'raft', expect: 'sequential' }], undefined, 'record');
     expect(again.spec).not.toHaveProperty('expect');
   });
@@ -214,7 +214,7 @@ describe('a history', () => {
   it('is judged by a built-in --model alone, with a note', async () => {
     write('ordeal.yaml', { expect: 'sequential' });
     expect((await resolveJudgeFlags({ model: 'register' })).options).toEqual({ model: 'register' });
-    expect(told).toContain('sets aside the promise sequential');
+    expect(told).toContain('sets aside the consistency model sequential');
   });
 });
 

@@ -263,7 +263,7 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
     seed: 581173,
   },
   // test/series/hunt/processes
-  'a hunt too short for the classic scenarios': {
+  'a hunt too short for the standard scenarios': {
     description: 'javascript',
     command: 'hunt',
     faults: null,

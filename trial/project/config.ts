@@ -152,7 +152,7 @@ export const canarySchema = canaryFieldsSchema
   .meta({ oneOf: [{ required: ['bug'] }, { anyOf: ['system', 'node', 'set'].map((key) => ({ required: [key] })) }] })
   .transform(({ expect: _violation, ...canary }) => canary);
 
-const FAILURE_ID_ADVICE = 'give the twelve characters that a night shows with the failure, in quotes';
+const FAILURE_ID_ADVICE = 'give the twelve characters that a nightly run shows with the failure, in quotes';
 
 const expectedFailureSchema = z.strictObject({
   failure: z

@@ -156,7 +156,7 @@ function findChangedSettings(before: TestTarget, after: TestTarget): { name: str
   const model = isSameName('model', before.model, after.model) ? before.model : after.model;
   const settings = [
     { name: `the model ${before.model}`, was: before.model, is: model },
-    { name: `the promise ${before.expect}`, was: before.expect, is: after.expect },
+    { name: `the consistency model ${before.expect}`, was: before.expect, is: after.expect },
     ...Object.entries(before.set ?? {}).map(([name, was]) => ({
       name: `the option ${name}`,
       was,

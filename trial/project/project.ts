@@ -48,7 +48,7 @@ export function openProject(configPath?: string): Project {
   const file = configPath ?? (findConfigFiles(root).length > 0 ? defaultFile : null);
   const { config, isEmpty } =
     file === null ? { config: parseConfig('', 'the defaults'), isEmpty: false } : readConfig(file);
-  if (isEmpty) printNotes([`${file} is empty, so it sets no system, model or promise`]);
+  if (isEmpty) printNotes([`${file} is empty, so it sets no system, model or consistency model`]);
   const matrices = config.matrices.map((matrix) => ({
     ...normalizeFileNames(matrix, root),
     workloads: matrix.workloads?.map((name) => nameInProject('workload', name, root)),

@@ -104,7 +104,7 @@ export async function loadTrial(
     ...(flags.expect !== undefined && { expect: parseExpectations(flags.expect) }),
   };
   if (flags.expect !== undefined && flags.expect !== String(recorded.expect))
-    changes.push({ of: 'model', text: `the promise ${flags.expect} replaces the recorded one` });
+    changes.push({ of: 'model', text: `the consistency model ${flags.expect} replaces the recorded one` });
   const { system = trial.system, workload = trial.workload } = spec;
   const renamed = isImported ? {} : { system, workload, spec: spec as Json };
   return { trial: { ...trial, ...renamed, definitions, replaced }, changes };

@@ -46,7 +46,7 @@ ${Object.keys(targetFields).length === 0 ? '# system: ./my-store.js\n' : stringi
 ${formatBuildKey(build)}
 # The rest configures \`ordeal nightly\`.
 
-# Wall time of the whole night; with shards, the total across all shards.
+# Wall time of the whole nightly run; with shards, the total across all shards.
 budget: 30m
 
 # Trials: every combination of workloads, faults and nodes runs in turn, with seeds derived from the date, until the
@@ -61,7 +61,7 @@ ${formatExtraFaults(spec).join('')}${formatRoleHint(spec)}    clients: ${spec.cl
     # workloads: [${listDefaultWorkloads(target).join(', ')}]
 ${systemOf(spec).roles === undefined ? `    # nodes: [${spec.nodes}]\n` : ''}    # time: ${spec.timeMs / 1000}s    # without it, a trial lasts as long as the system's failovers need
 ${extraMatrices.join('')}
-# Trials that must fail, to show that the checkers work. If one passes, the night is reported as broken.
+# Trials that must fail, to show that the checkers work. If one passes, the run is reported as broken.
 ${canaries === undefined ? '# canaries:\n#   - { set: { OPTION: UNSAFE-VALUE }, faults: [partition] }' : `canaries:\n${canaries.join('\n')}`}
 
 # Hunting with random trials: at least this share of the budget.
@@ -69,7 +69,7 @@ ${worldsNote}hunt:
   ${systemOf(spec).selfTest === undefined ? 'share: 0.25' : '# share: 0.6'}
   finds: 3
 
-# How many past nights to compare with, and how many nights to keep passing trials.
+# How many past nightly runs to compare with, and for how many of them to keep passing trials.
 memory:
   nights: 14
   keepTrials: 14
@@ -177,13 +177,13 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
       # Ordeal is one of the project's devDependencies. Add anything else that your system needs to start.
       # The nightly run itself builds the store, with the command under "build" in ordeal.yaml.
 ${install.map((command) => `      - run: ${formatRunValue(command)}`).join('\n')}
-      # Restore the latest database to compare with earlier nights. The first night starts without one.
+      # Restore the latest database to compare with earlier nightly runs. The first one starts without one.
       - uses: actions/cache/restore@v6
         with:
           path: ${database}
           key: ordeal-data-\${{ github.run_id }}-\${{ github.run_attempt }}
           restore-keys: ordeal-data-
-      - name: Night
+      - name: Nightly run
         env:
           BUDGET: \${{ inputs.budget }}
           SEED_OF: \${{ inputs.seed_of }}

@@ -110,7 +110,7 @@ function runNightly(folder: string, { date, budget }: Day, yesterday: Day | unde
   }
   const args = [COMMAND, 'nightly', '--seed-of', date, '--budget', budget, '--json', '--quiet'];
   const { stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
-  if (!stdout.includes('"failures"')) throw new Error(`the night of ${date} has no result: ${stderr}`);
+  if (!stdout.includes('"failures"')) throw new Error(`the nightly run of ${date} has no result: ${stderr}`);
   return JSON.parse(stdout);
 }
 

@@ -37,7 +37,7 @@ export const SESSION_KINDS = {
   'no-write-fits': defineKind({
     title: 'No write fits',
     meaning:
-      'A value that was written several times may come from any of these writes. Here, every choice breaks the promise.',
+      'A value that was written several times may come from any of these writes. Here, every choice violates the consistency model.',
     roles: ['read'],
     sentence: describeNoOrder,
   }),

@@ -17,7 +17,7 @@ const SHORTEST_HOLD_MS = 20;
 export const lockOrLeaseModel: HistoryModel = {
   ...fencedLockModel,
   name: 'lock-or-lease',
-  summary: `like fenced-lock, but unknown if a lease of ${SHORTEST_HOLD_MS} ms or more could explain the violation`,
+  summary: `like fenced-lock, but the verdict is "unknown" if an expiry after ${SHORTEST_HOLD_MS} ms or more could explain the violation`,
   acceptedOptions: ['clockFaults'],
   recognises: () => false,
   expectedForm: leaseModel.expectedForm,

@@ -15,7 +15,7 @@ import type { ProvisionalCalls } from './provisional-calls.ts';
 import { findOkPositions, isConditional, isKnownFunction, SIGNAL } from './signals.ts';
 import { createWrittenValueSet } from './written-values.ts';
 
-const FLAG_UNUSED_NOTE = 'operations with a success flag that only other functions set, taken as successful';
+const FLAG_UNUSED_NOTE = 'operations taken as successful, because their function never sets the success flag';
 const FOUND_NOTHING_NOTE = 'reads that were answered but report no success, taken to have found nothing';
 const OMITTED_FALSE_NOTE = 'operations that leave out the true that others of their function return, taken as refused';
 const FLAG_MISSING_NOTE =

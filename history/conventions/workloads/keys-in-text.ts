@@ -34,6 +34,6 @@ export function requireNoKeysInText(history: RawHistory): void {
   throw createErrorAt(
     read.index,
     history,
-    `no read finds a written value, but this one finds ${shortJson(read.result)} where ${text} was written; if that text holds the key too, split it with --map`,
+    `writes seem to hold the key and the value in one text, such as ${text}, and this read finds only ${shortJson(read.result)}; split them with --map`,
   );
 }

@@ -29,7 +29,7 @@ export function buildBrokenHeadline(data: TrialData): VerdictText {
     lead: `${capitalize(truncate(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
     details: [
       others.length === 0 ? '' : `${joinWithAnd(others)} failed too.`,
-      `${capitalize(explainBrokenOutcome(verdict))}. Mend the cause, and run it again.`,
+      `${capitalize(explainBrokenOutcome(verdict))}. Fix the cause, and run it again.`,
       operations === 0
         ? ''
         : `It had recorded ${pluralize(operations, 'operation')}${verdict.valid === true ? ', without a violation' : ''}.`,

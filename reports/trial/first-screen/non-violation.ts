@@ -51,7 +51,7 @@ const VACUOUS_FILE_ADVICE =
 function describeWhatHolds({ verdict: { model, isolation, statistics } }: TrialData): string {
   // Weaker consistency models and whole-history checks search for no order, and so measure no concurrency.
   if (isolation === undefined && statistics.concurrencyMax === 0)
-    return `No result broke the promise that was checked (model ${model}).`;
+    return `No result violated the guarantee that was checked (model ${model}).`;
   if (isolation === undefined)
     return `A single order of all operations explains every result. The order was replayed to confirm it (model ${model}).`;
   // `proved` is the isolation level for which the checker found and replayed an order, if any.

@@ -22,7 +22,7 @@ import { buildHeadline } from '../sentence/verdict.ts';
 const WIDE_PIXELS = 1038;
 const NARROW_PIXELS = 364;
 
-/** The pictures, and the clues that neither they nor the headline show. */
+/** Renders the proof's pictures, and below them the evidence that the headline omits. */
 export function renderProofSection(context: SentenceContext): Markup {
   const { data, anomaly } = context;
   const loss = lossOf(data, anomaly);
@@ -65,7 +65,7 @@ function renderCycleFigure(graph: TransactionGraph): Markup | null {
   const isCycle = graph.arrows.length > 1;
   const aside =
     isCycle && graph.boxes.length > graph.arrows.length ? ' Those without arrows show the order of the writes.' : '';
-  const caption = `Each box is a transaction.${isCycle ? ' Each must have run before the one that its arrow points to, which is impossible in a circle.' : ''}${aside}`;
+  const caption = `Each box is a transaction.${isCycle ? ' Each must have run before the one that its arrow points to, which is impossible in a cycle.' : ''}${aside}`;
   return renderFigure(renderResponsive(renderCyclePicture(graph, 'row'), renderCyclePicture(graph, 'column')), caption);
 }
 

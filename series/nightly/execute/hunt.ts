@@ -157,7 +157,7 @@ function listHuntOmissions({ main, unsimulated }: HuntParts, tally: Tally): stri
   const scenarios = missed.length + inconclusive.length;
   return [
     tally.peersConnected === false && 'traffic between the nodes (none connected to another)',
-    scenarios > 0 && `${pluralize(scenarios, 'classic scenario')} of the hunt`,
+    scenarios > 0 && `${pluralize(scenarios, 'standard scenario')} of the hunt`,
     computeSiteCoverage(main, tally)?.onlyAppends === true && 'checkpoints (the store only appended to its files)',
     tally.hardlyServed && 'most simulated seeds (the program hardly served)',
     unsimulated !== undefined && 'a hunt in the simulator',

@@ -88,8 +88,8 @@ export class KnownFailures {
    * failure, and failed the same check. The first rule that applies chooses the failure:
    *
    * 1. An unknown crash or loss beside a tracked anomaly is a new failure.
-   * 2. A replay belongs to the replayed failure, unless that is expected, or all that the replay shows is. A
-   *    symptom that stands alone is matched only by its id.
+   * 2. A replay belongs to the replayed failure, unless that failure is expected, or the replay shows only
+   *    expected symptoms. A symptom that stands alone is matched only by its id.
    * 3. The failure that owns the primary symptom takes the result.
    * 4. Otherwise a new failure is created.
    */

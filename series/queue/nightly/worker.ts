@@ -59,7 +59,7 @@ export async function acceptNightlyRun(
     defaultPlan?.hash === hash ? defaultPlan : await buildPlan({ system, node, workload });
   if (localPlan.hash !== hash)
     throw new Error(
-      `the worker plans another night (${localPlan.hash}) than the sender (${hash}): its ${configName()}, its corpus, its flags or the faults that its machine allows differ`,
+      `the worker plans a different nightly run (${localPlan.hash}) from the sender's (${hash}): its ${configName()}, its corpus, its flags or the faults that its machine allows differ`,
     );
   for (const item of items) if (item.kind === 'trial') requireHostSupport(item.spec);
   const canaries = new Map<string, SentResult>();
@@ -72,7 +72,7 @@ export async function acceptNightlyRun(
   const runner = new Runner({ max: threads });
   let huntWorld: WorldKind | null = null;
   return {
-    title: `the night of ${date}`,
+    title: `the nightly run of ${date}`,
     // The trials of a matrix have the machine to themselves, because their latencies are compared from one nightly run
     // to the next.
     capacity: () => (huntWorld === null ? 1 : runner.capacity(huntWorld)),
@@ -83,7 +83,7 @@ export async function acceptNightlyRun(
       if ('from' in job && item?.kind === 'hunt')
         return runBatch({ ...job.scenarios, hunted: item.hunted, bugs, examines: job.examines }, job, runner, stop);
       if (item === undefined || item.kind === 'hunt' || 'from' in job)
-        throw new Error('the job is not in the plan of this night');
+        throw new Error('the job is not in the plan of this nightly run');
       return canaries.get(item.id) ?? runItem(item, definitions, stop);
     },
     close: () => runner.close(),

@@ -28,7 +28,7 @@ interface DebugOptions {
 export function requireDebuggable(spec: CompleteSpec): void {
   const { isDeterministic, isTraced, simulatesServers } = trialTraits(spec);
   if (!isDeterministic)
-    throw new InputError('--debug: only a simulated trial repeats exactly; find one with `repro --world simulator`');
+    throw new InputError('--debug: only a simulated trial reproduces exactly; find one with `repro --world simulator`');
   if (isTraced && !simulatesServers)
     throw new InputError('--debug: a Maelstrom node has no numbered events to stop at; add prints, and read `logs`');
 }

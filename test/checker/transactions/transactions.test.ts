@@ -130,7 +130,7 @@ test("Elle's names for levels are accepted", () => {
 test('a level that implies no other passes with a stronger one, and fails only on a value that nobody wrote', async () => {
   const outcomeOf = async (file: string): Promise<string> => (await told(file, { expect: ['pram'] })).outcome;
   expect(await outcomeOf('elle/huge-scc.edn.gz')).toBe('pass');
-  // It is a promise about sessions, and this file names no clients.
+  // It is a guarantee about sessions, and this file names no clients.
   expect(await outcomeOf('elle/paper-example.edn')).toBe('unknown');
   expect(await outcomeOf('elle-cli/elle--rw-register.edn')).toBe('violation');
 });

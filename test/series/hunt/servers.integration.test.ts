@@ -32,7 +32,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
       });
       expect(await planHuntParts(hunted, runner, planning)).toMatchObject({
         main: { world: 'processes' },
-        unsimulated: expect.stringContaining('did not repeat itself'),
+        unsimulated: expect.stringContaining('ran differently'),
       });
     });
     expect(planning.tally.brokenOrUnknown).toEqual([]);

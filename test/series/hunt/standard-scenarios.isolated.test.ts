@@ -15,7 +15,7 @@ const namesOf = (seed: number) => buildStandardTrial(seed, hunt.hunted, plan)?.n
 describe('a hunt on processes', () => {
   useVirtualTime();
 
-  it('begins with the classics, from any seed', async () => {
+  it('begins with the standard scenarios, from any seed', async () => {
     for (let from = 1000; from < 1000 + STANDARD_SEED_PERIOD; from += 5) {
       const { seeds, tally } = await huntFor(25_000, null, { from });
       expect(seeds.slice(0, 3).flatMap(namesOf)).toEqual(POSSIBLE);
@@ -43,12 +43,12 @@ describe('a hunt on processes', () => {
     const { seeds, tally } = await huntFor(40_000, null, { idleFault: 'kill', atOnce: 1 });
     expect(seeds.slice(0, 4)).toEqual([4, 1, 2, 2 + STANDARD_SEED_PERIOD]);
     expect(describeStandardCoverage(hunt, tally, String)).toEqual([
-      'classic scenarios that proved nothing: restart of all nodes',
+      'standard scenarios that proved nothing: restart of all nodes',
     ]);
   });
 });
 
-describe('the classics', () => {
+describe('the standard scenarios', () => {
   const specOf = (seed: number, changes: object = {}) =>
     buildStandardTrial(seed, hunt.hunted, { ...plan, ...changes })?.spec;
 

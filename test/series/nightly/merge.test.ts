@@ -79,7 +79,7 @@ describe('merging shards', () => {
       /their plan is 0123456789ab and ba9876543210/,
     );
     expect(refused(shard(at, 2, [hunt], { commit: null }))).toMatch(/their commit/);
-    expect(refused(shard(at, 2, [hunt], { shard: null }))).toMatch(/a whole night/);
+    expect(refused(shard(at, 2, [hunt], { shard: null }))).toMatch(/a whole nightly run/);
     expect(() => readShards([join(at, 'nothing')])).toThrow(/no result\.json/);
     expect(() => readShards([first], 3)).toThrow(/--shards says 3, but .* is one of 2/);
   });
@@ -91,7 +91,7 @@ describe('merging shards', () => {
     mkdirSync(broken);
     for (const [text, says] of [
       ['{', 'is no JSON'],
-      ['{"night": 5}', 'is no result of a night'],
+      ['{"night": 5}', 'is not the result of a nightly run'],
       [
         JSON.stringify({
           night: buildNightlyRun(20, [buildItem({ report: '../../etc/passwd' })], { shard: { index: 2, count: 2 } }),

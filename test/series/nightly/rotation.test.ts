@@ -73,6 +73,6 @@ it('every regression runs on every date, but further tries wait rather than take
 it('warns of an entry that needs several nights, or fits none', () => {
   const warning = (runMs: number) => whyRegressionTooLong({ ...config, budget: 75_000 }, { ...ENTRY, tries: 4, runMs });
   expect(warning(1000)).toBeNull();
-  expect(warning(10_000)).toContain('at least 3 nights');
+  expect(warning(10_000)).toContain('at least 3 nightly runs');
   expect(warning(60_000)).toContain('at most its recorded trial');
 });

@@ -35,7 +35,7 @@ describe('a trial on processes, replayed in the simulator', () => {
     plan = await failingPlan();
   });
 
-  it('fails the same oracle there, and repeats exactly', async () => {
+  it('fails the same oracle there, and reproduces exactly', async () => {
     const { found } = await searchReplay(plan, runner, { tally: new Tally(), budgetMs: 300_000 });
     expect(found).not.toBeNull();
     const { spec } = found as ReplayCandidate;

@@ -55,11 +55,11 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     const here = inProcessShellIn(projectWith({ ...FILES, 'store.py': countsRuns + FILES['store.py'] }));
     await here(RUN, 1);
     expect(await here('shrink latest --budget 1h --world simulator --threads 1', 1)).toMatch(
-      /simulator was not used: .*did not repeat/,
+      /simulator was not used: .*ran differently/,
     );
     skipTrialsAfterViolation();
     const shrunk = JSON.parse(await here('shrink latest --budget 1h --threads 1 --json --quiet', 1));
     expect(shrunk).toMatchObject({ simulated: null, processes: { problem: null, trial: expect.any(String) } });
-    expect(await here(`${RUN} --world simulator`, 1)).toMatch(/^VIOLATION.*note .*did not repeat/ms);
+    expect(await here(`${RUN} --world simulator`, 1)).toMatch(/^VIOLATION.*note .*ran differently/ms);
   });
 });

@@ -18,7 +18,7 @@ const USUAL = { seed: 1, world: 'simulator', clients: 4, ratePerSecond: 50, stop
 const simulate = (flaw: string) =>
   simulateTrial(ownSpec({ ...USUAL, system, schedule, timeMs: 11_000, writeOnceKeys: true, options: { flaw } }));
 
-it('a trial stops after the first loss, still reads every key, and repeats exactly', async () => {
+it('a trial stops after the first loss, still reads every key, and reproduces exactly', async () => {
   const { verdict, faults, drive, traceHash } = await simulate('forgets');
   expect({ outcome: verdict.outcome, faults: faults.length }).toEqual({ outcome: 'violation', faults: 1 });
   expect(drive?.finalReads?.keysRead).toBeGreaterThan(4);

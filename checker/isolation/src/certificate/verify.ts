@@ -48,7 +48,7 @@ export const whyCertificateInvalid = (
         if (isCommit && level === 'snapshot-isolation' && writtenAt[key]! > snapshotAt[transaction]!)
           return `transaction ${transaction} wrote ${keys[key]} over a write that it did not see`;
         if (isCommit && isList && !agreesWithReads(key, current, values[value]!))
-          return `transaction ${transaction} appended to ${keys[key]} what nobody found there`;
+          return `transaction ${transaction} appended to ${keys[key]} an element that no read found there`;
         localState[key] = isList ? current + 1 : value;
         localStateAt[key] = at;
       } else if (!isCommit && kind !== UNKNOWN_READ) {

@@ -50,7 +50,7 @@ export class WriteIndex {
       const writeText = `${JSON.stringify(history.values[value])} to ${JSON.stringify(history.keys[key])}`;
       const writersText = first === second ? `transaction ${first} twice` : `transactions ${first} and ${second}`;
       throw new HistoryRefused(
-        `${writeText} was written by ${writersText}; each value may be written once to a key, else nobody can tell whose write was read`,
+        `${writeText} was written by ${writersText}; each value may be written once to a key, or the writer of a read value is ambiguous`,
         [first, second],
       );
     }

@@ -89,7 +89,7 @@ export function describeStandardCoverage(hunt: Hunt, tally: Tally, formatRemedy:
   return [
     ...(budgetMs === null
       ? []
-      : [`no time for the classic scenarios (${missed.join(', ')}): ${formatRemedy(`${budgetMs / 1000}s`)}`]),
-    ...(inconclusive.length === 0 ? [] : [`classic scenarios that proved nothing: ${inconclusive.join(', ')}`]),
+      : [`no time for the standard scenarios (${missed.join(', ')}): ${formatRemedy(`${budgetMs / 1000}s`)}`]),
+    ...(inconclusive.length === 0 ? [] : [`standard scenarios that proved nothing: ${inconclusive.join(', ')}`]),
   ];
 }

@@ -106,7 +106,7 @@ describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
     const { world, unsimulated } = await hunt(node, '--seeds', '1', '--time', '1s', '--faults', 'none', '--nodes', '3');
     expect({ world, unsimulated }).toEqual({
       world: 'processes',
-      unsimulated: expect.stringContaining('did not repeat itself'),
+      unsimulated: expect.stringContaining('ran differently'),
     });
   });
 });
