@@ -22,9 +22,9 @@ import { isConstraining } from './models/registry.ts';
 import { describeIgnoredAnswers } from './models/user/ignored-answers.ts';
 import { checkPartitions } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
+import { withRejectionCheck } from './porcupine-ts/src/model-checks/rejects-nothing.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
 import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
-import { withRejectionProbe } from './porcupine-ts/src/probes/rejects-nothing.ts';
 import { countHistory, type HistoryCounts } from './statistics.ts';
 import { markUnrejectableVacuous } from './vacuous.ts';
 import type { Verdict } from './verdict.ts';
@@ -48,7 +48,7 @@ export function judgeLinearizable(
         );
   const judgeAll = (): Verdict => judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
   if (typeof options.model !== 'object') return judgeAll();
-  const verdict = withRejectionProbe(
+  const verdict = withRejectionCheck(
     model.createStateMachine(initial),
     () => translateOperations(operations, model),
     judgeAll,

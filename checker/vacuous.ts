@@ -12,7 +12,7 @@ import type { FaultRecord } from '../history/trial-records.ts';
 import { type HistoryModel, moveValueToResult } from './models/history-model.ts';
 import { resolveModel } from './models/registry.ts';
 import type { UserModel } from './models/user/user-model.ts';
-import { isAcknowledgement } from './porcupine-ts/src/probes/rejects-nothing.ts';
+import { isAcknowledgement } from './porcupine-ts/src/model-checks/rejects-nothing.ts';
 import type { CheckStatistics, Verdict } from './verdict.ts';
 
 /** A trial needs this many successful operations to say anything about a cluster. */
@@ -106,7 +106,7 @@ export function markVacuousIfUntested(
     : { ...verdict, outcome: 'vacuous', ...buildVerdictReasons([...reasons, ...reasonsOf(verdict)]) };
 }
 
-/** For a pass from a user's state machine that rejected no answer and no order when it was probed. */
+/** For a pass from a user's state machine that rejected no answer and no order in the model checks. */
 export function markUnrejectableVacuous(verdict: Verdict, operations: readonly Operation[]): Verdict {
   const ok = operations.filter(({ outcome }) => outcome === 'ok');
   // A trial and a file each have a better reason for this.

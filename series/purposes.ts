@@ -40,8 +40,8 @@ const EFFECTS: Record<Purpose, Record<ResultClass, SeriesEffect>> = {
   /** Shows which workloads suit a client. */
   planning: { clean: 'none', violation: 'find', outage: 'find', unfit: 'none', spoiled: 'spoils' },
   /**
-   * Checks that a simulation is deterministic. It may pause a node, although the system need not stay available through
-   * that.
+   * A calibration trial, which checks that a simulation is deterministic or measures the election timeout. It may pause
+   * a node, although the system need not stay available through that. JSON output has this name.
    */
   probe: { clean: 'none', violation: 'find', outage: 'none', unfit: 'none', spoiled: 'spoils' },
   /** The first run of a spec, with which later ones are compared. */
@@ -60,7 +60,7 @@ const EFFECTS: Record<Purpose, Record<ResultClass, SeriesEffect>> = {
 
 /** Reasons why the simulator cannot run a program. It may still work on real processes. */
 export const SIMULATOR_REFUSALS = ['simulator-unavailable', 'program-unfit', 'program-unrepeatable'];
-/** A probe may end before the first election, and then no message of Raft is recognised. */
+/** A calibration trial may end before the first election, and then no message of Raft is recognised. */
 const UNFIT_REASONS = [
   'preflight-failed',
   'method-missing',
@@ -86,5 +86,8 @@ export const compareCountedFirst = (a: TrialSummary, b: TrialSummary): number =>
   Number(isCounted(b)) - Number(isCounted(a)) || a.seed - b.seed;
 
 /** "seed 7", or "planning trial". */
-export const formatTrialName = (trial: TrialSummary): string =>
-  purposeOf(trial) === 'seed' ? `seed ${trial.seed}` : `${purposeOf(trial)} trial`;
+export function formatTrialName(trial: TrialSummary): string {
+  const purpose = purposeOf(trial);
+  if (purpose === 'seed') return `seed ${trial.seed}`;
+  return `${purpose === 'probe' ? 'calibration' : purpose} trial`;
+}

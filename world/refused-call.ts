@@ -13,7 +13,7 @@ export interface RefusedCall {
   readonly atNs: number;
   /** The node's first start met the same refusal, and the node became ready all the same. */
   readonly wasTolerated?: boolean;
-  /** A tolerated probe of the kind that runtimes make at every start, and no failed start has followed it. */
+  /** A tolerated optional call, which runtimes make at every start, and no failed start has followed it. */
   readonly isRoutine?: boolean;
   /** It kept the program from reaching a host, which may act like a partition that never heals. */
   readonly isUnreachable?: boolean;

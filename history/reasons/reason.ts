@@ -57,6 +57,6 @@ export function hasReason(verdict: VerdictReasons, ...codes: readonly ReasonCode
   return reasonsOf(verdict).some(({ code }) => codes.includes(code as ReasonCode));
 }
 
-/** Whether the reason names a call that the simulator has refused, other than a routine probe. */
+/** Whether the reason names a call that the simulator has refused, other than an optional call. */
 export const namesRefusedCall = ({ code }: Reason): boolean =>
   code === 'call-refused' || code === 'call-tolerated' || code === 'datagram-dropped';

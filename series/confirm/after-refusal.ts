@@ -24,13 +24,13 @@ import { whyNotOnProcesses } from './udp-limits.ts';
 /** A contradiction among answers has no `doubt`, and only a suspect call puts it in question. */
 export const followsRefusal = (trial: TrialSummary): boolean =>
   followsSuspectCall(trial) ||
-  (trial.doubt !== undefined && (trial.reasons.some(namesRefusedCall) || followsOnlyProbes(trial)));
+  (trial.doubt !== undefined && (trial.reasons.some(namesRefusedCall) || followsOnlyOptionalCalls(trial)));
 
 /** Processes may not check an invariant at all, so a clean trial there says nothing about it. */
 export const followsSuspectCall = ({ oracle, reasons }: TrialSummary): boolean =>
   oracle?.violation !== 'invariant' && reasons.some(({ code }) => code === 'call-refused');
 
-export const followsOnlyProbes = ({ reasons }: TrialSummary): boolean =>
+export const followsOnlyOptionalCalls = ({ reasons }: TrialSummary): boolean =>
   reasons.some(({ code }) => code === 'call-probed');
 
 export async function compareWithFaults(
@@ -55,8 +55,8 @@ export async function compareWithFaults(
     throw error;
   }
   const isCommon = () => failsInFurtherSeeds(buildAuxiliarySpec(spec, realFaults), failed, run);
-  // Every Go or Node program probes, so there the cheaper condition comes first.
-  const isRoutine = followsOnlyProbes(failed);
+  // Every Go or Node program makes optional calls, so there the cheaper condition comes first.
+  const isRoutine = followsOnlyOptionalCalls(failed);
   if (isRoutine && !(await isCommon())) return buildUndecided('they were not tried');
   const real = await run(realSpec);
   if (real === null) return buildUndecided('the comparison was stopped');

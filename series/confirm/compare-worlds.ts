@@ -20,7 +20,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { whyInconclusive } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
-import { compareWithFaults, followsOnlyProbes, followsRefusal, followsSuspectCall } from './after-refusal.ts';
+import { compareWithFaults, followsOnlyOptionalCalls, followsRefusal, followsSuspectCall } from './after-refusal.ts';
 import { buildFaultFreeSpec, isFaultFree } from './fault-free-spec.ts';
 import { FURTHER_SEEDS, failsInFurtherSeeds, failsSameCheck, type RunAuxiliaryTrial } from './further-seeds.ts';
 import { whyNotOnProcesses } from './udp-limits.ts';
@@ -45,7 +45,7 @@ export class WorldComparison {
   #queueTail: Promise<unknown> = Promise.resolve();
 
   /**
-   * Resolves to undefined if nothing was compared, or only routine probes were ruled out. Comparisons run one at a
+   * Resolves to undefined if nothing was compared, or only optional calls were ruled out. Comparisons run one at a
    * time, so that each can use the cached results of earlier ones.
    */
   compare(spec: CompleteSpec, failed: TrialSummary, run: RunAuxiliaryTrial): Promise<CrossWorldResult | undefined> {
@@ -67,7 +67,7 @@ export class WorldComparison {
     // Another seed's faults may yet show a real bug on processes, so a withdrawal holds only for this trial.
     if (worlds.withdrawn) return worlds;
     this.#resultsByKind.set(kind, worlds);
-    return followsOnlyProbes(failed) ? undefined : worlds;
+    return followsOnlyOptionalCalls(failed) ? undefined : worlds;
   }
 
   async #compareWithoutFaults(

@@ -14,7 +14,7 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { buildProbeSpec, PROBE_LENGTHS_MS } from '../hunt/programs/plan.ts';
+import { buildCalibrationSpec, CALIBRATION_LENGTHS_MS } from '../hunt/programs/plan.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
 import { scaleAllTimes, stretchSchedule } from './scaled-spec.ts';
@@ -32,9 +32,9 @@ const TAIL_MS = 1500;
 const SCALE_FACTOR_MAX = 20;
 /** How often the chase fault polls the nodes per election timeout, as set in hunt/programs/scenario.ts. */
 const POLLS_PER_ELECTION = 400;
-/** Election timeouts are random, often up to twice their minimum, so one probe says little. */
-const PROBES = 8;
-const ELECTIONS_PER_PROBE = 8;
+/** Election timeouts are random, often up to twice their minimum, so one trial says little. */
+const CALIBRATION_TRIALS = 8;
+const ELECTIONS_PER_TRIAL = 8;
 /** A smaller relative change of the measured failover time may be noise, and is ignored. */
 const NOISE_SHARE = 0.1;
 /**
@@ -43,21 +43,21 @@ const NOISE_SHARE = 0.1;
  */
 const STRETCH_FACTORS = [1.75, 1, 1.5, 1.25, 2, 0.75];
 
-/** On processes no timer can be probed, and a shorter fault might have no effect. */
+/** On processes no timer can be measured, and a shorter fault might have no effect. */
 const PROCESS_STRETCH_FACTORS = [2, 1.5];
 
-/** Only for simulated Maelstrom programs can short probe trials measure the election timeout. */
+/** Only for simulated Maelstrom programs can short calibration trials measure the election timeout. */
 const canMeasureFailover = (spec: CompleteSpec): boolean =>
   traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms === true;
 
-/** The time that the system needs to replace a leader: probed for simulated programs, and otherwise as it states. */
+/** The time that the system needs to replace a leader: measured for simulated programs, and otherwise as it states. */
 export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
   if (!canMeasureFailover(spec)) return systemOf(spec).failoverMs || undefined;
   const { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs } = spec;
   const tested = { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs };
-  const runProbe = async (seed: number, timeMs: number) => {
+  const runCalibration = async (seed: number, timeMs: number) => {
     const seeded = { ...tested, seed, world: spec.world, environment: spec.environment };
-    const trial = await runner.run(buildProbeSpec(seeded, timeMs), {
+    const trial = await runner.run(buildCalibrationSpec(seeded, timeMs), {
       purpose: 'probe',
       tally,
       signal,
@@ -65,18 +65,18 @@ export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { ta
     });
     return { ok: trial?.ok, elections: trial?.execution?.elections };
   };
-  for (const timeMs of PROBE_LENGTHS_MS) {
-    const { ok, elections } = await runProbe(0, timeMs);
+  for (const timeMs of CALIBRATION_LENGTHS_MS) {
+    const { ok, elections } = await runCalibration(0, timeMs);
     // The nodes serve requests but were not recognised as Raft, so there is no election timeout to measure.
     if (elections === undefined && ok !== 0) break;
     if (!elections?.timeoutNs) continue;
     const timeoutsNs = [elections.timeoutNs];
     const enoughMs = Math.max(
-      Math.min(...PROBE_LENGTHS_MS),
-      Math.ceil((ELECTIONS_PER_PROBE * elections.timeoutNs) / MS),
+      Math.min(...CALIBRATION_LENGTHS_MS),
+      Math.ceil((ELECTIONS_PER_TRIAL * elections.timeoutNs) / MS),
     );
-    for (let seed = 1; seed < PROBES; seed++) {
-      const timeoutNs = (await runProbe(seed, enoughMs)).elections?.timeoutNs;
+    for (let seed = 1; seed < CALIBRATION_TRIALS; seed++) {
+      const timeoutNs = (await runCalibration(seed, enoughMs)).elections?.timeoutNs;
       if (timeoutNs) timeoutsNs.push(timeoutNs);
     }
     return Math.ceil(timeoutsNs.reduce((sum, ns) => sum + ns) / timeoutsNs.length / MS);
@@ -106,7 +106,7 @@ export function fitSpecToFailover(entry: TimedScenario, failoverMs = systemOf(en
   return { ...stretchSchedule(spec, factor), recoveryMs: Math.max(spec.recoveryMs, defaultRecoveryMs(systemOf(spec))) };
 }
 
-/** Probes the current failover time, if the recorded one is known. Returns a function that scales a spec to it. */
+/** Measures the current failover time, if the recorded one is known. Returns a function that scales a spec to it. */
 export async function measureTimeScale(recorded: TimedScenario, runner: Runner, options: SeriesOptions) {
   const failoverMs = findRecordedFailoverMs(recorded);
   const currentMs = failoverMs && (await measureFailoverMs(recorded.spec, runner, options));

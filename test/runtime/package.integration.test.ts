@@ -47,7 +47,7 @@ it('the package contains the regression corpus and the sources in C, but no test
   const namesIn = (folder: string): string[] =>
     files.filter((file) => path.dirname(file) === folder).map((file) => path.basename(file));
   const tracer = 'world/simulator/tracer';
-  expect(namesIn('world/processes/machine/clock')).toEqual(['probe.c', 'shift.c']);
+  expect(namesIn('world/processes/machine/clock')).toEqual(['self-test.c', 'shift.c']);
   const sources = readdirSync(path.join(root, tracer), { recursive: true, encoding: 'utf8' }).filter(path.extname);
   expect(sources.filter((name) => !files.includes(`${tracer}/${name}`))).toEqual([]);
 });

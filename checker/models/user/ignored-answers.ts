@@ -7,14 +7,14 @@ import { isRecord, type Operation } from '../../../history/operation.ts';
 import { isReadOnly, returnsFoundValue } from '../../../history/operation-names.ts';
 import type { Reason } from '../../../history/reasons/reason.ts';
 import { sameJson } from '../../../history/same-json.ts';
-import { spoilAnswer } from '../../porcupine-ts/src/probes/made-up-answers.ts';
-import { isAcknowledgement } from '../../porcupine-ts/src/probes/rejects-nothing.ts';
-import { isSameState, THREW, tryStep } from '../../porcupine-ts/src/probes/try-step.ts';
+import { spoilAnswer } from '../../porcupine-ts/src/model-checks/made-up-answers.ts';
+import { isAcknowledgement } from '../../porcupine-ts/src/model-checks/rejects-nothing.ts';
+import { isSameState, THREW, tryStep } from '../../porcupine-ts/src/model-checks/try-step.ts';
 import { listUnjudged } from '../../unjudged.ts';
 import type { HistoryModel } from '../history-model.ts';
 
 /** After this many answers of one function, only every SAMPLE_INTERVAL-th is tried. */
-const PROBES_PER_FUNCTION = 64;
+const TRIES_PER_FUNCTION = 64;
 const SAMPLE_INTERVAL = 61;
 
 const findsValue = (f: string): boolean => isReadOnly(f) || returnsFoundValue(f);
@@ -54,7 +54,7 @@ function listIgnored(historyModel: HistoryModel, operations: readonly Operation[
     const suspect = suspects.get(f);
     if (suspect === undefined || outcome !== 'ok' || !isState(reached)) continue;
     const count = suspect.acceptedCount++;
-    if (isState(next) && count >= PROBES_PER_FUNCTION && count % SAMPLE_INTERVAL !== 0) continue;
+    if (isState(next) && count >= TRIES_PER_FUNCTION && count % SAMPLE_INTERVAL !== 0) continue;
     const makesDifference = (answer: unknown): boolean => {
       const other = tryStep(model, state, input, answer);
       return !isState(other) || !isSameState(model, next, other);

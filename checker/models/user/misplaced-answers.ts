@@ -4,10 +4,10 @@
  */
 
 import type { Json, Operation } from '../../../history/operation.ts';
-import { THREW, tryStep } from '../../porcupine-ts/src/probes/try-step.ts';
+import { THREW, tryStep } from '../../porcupine-ts/src/model-checks/try-step.ts';
 import type { HistoryModel } from '../history-model.ts';
 import { adaptUserModel } from './adapter.ts';
-import { runProbe, sampleOperations } from './probing.ts';
+import { runModelCheck, sampleOperations } from './model-check.ts';
 import type { UserModel } from './user-model.ts';
 
 const MADE_UP_VALUE = 'no-such-value';
@@ -16,7 +16,7 @@ const MADE_UP_VALUE = 'no-such-value';
 export function findMisplacedAnswer(userModel: UserModel, operations: readonly Operation[]): Operation | undefined {
   if (typeof userModel.own === 'function' || operations.some(({ result }) => result !== null)) return undefined;
   const samples = sampleOperations(operations.filter(({ outcome, value }) => outcome === 'ok' && value !== null));
-  return runProbe(() => {
+  return runModelCheck(() => {
     const historyModel = adaptUserModel(userModel, operations) as HistoryModel;
     const model = historyModel.createStateMachine(null);
     const step = (state: unknown, operation: Operation): unknown => {

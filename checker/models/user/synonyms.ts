@@ -7,10 +7,10 @@
 import { standardFunctionName } from '../../../history/formats/dialect/vocabulary.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { changesState, collectFunctionNames, returnsFoundValue } from '../../../history/operation-names.ts';
-import { isSameState, THREW, tryStep } from '../../porcupine-ts/src/probes/try-step.ts';
+import { isSameState, THREW, tryStep } from '../../porcupine-ts/src/model-checks/try-step.ts';
 import type { HistoryModel } from '../history-model.ts';
 import { adaptUserModel } from './adapter.ts';
-import { runProbe, sampleOperations } from './probing.ts';
+import { runModelCheck, sampleOperations } from './model-check.ts';
 import { scanSource } from './scan-source.ts';
 import type { UserModel } from './user-model.ts';
 
@@ -52,8 +52,8 @@ function findSynonyms(userModel: UserModel, operations: readonly Operation[]): [
   // A judge cannot be asked about one call, so its source decides.
   if (typeof own === 'function')
     return candidates.filter(([, synonym]) => strings.has(synonym) && !names.includes(synonym));
-  return runProbe(() => {
-    const effectsOf = createEffectProbe(adaptUserModel(userModel, operations) as HistoryModel, operations);
+  return runModelCheck(() => {
+    const effectsOf = createEffectFinder(adaptUserModel(userModel, operations) as HistoryModel, operations);
     return candidates.filter(([f, synonym]) => knowsOnlySynonym(f, synonym, names, effectsOf));
   });
 }
@@ -85,7 +85,7 @@ function knowsOnlySynonym(
   return !names.includes(synonym) && names.some(ownsElse);
 }
 
-function createEffectProbe(historyModel: HistoryModel, operations: readonly Operation[]): (name: string) => Effects {
+function createEffectFinder(historyModel: HistoryModel, operations: readonly Operation[]): (name: string) => Effects {
   const model = historyModel.createStateMachine(null);
   const samples = sampleOperations(operations);
   const listNextStates = (state: unknown, sample: Operation, f: string): unknown[] => {

@@ -11,6 +11,7 @@ import { toImportOnlyPath } from './import-only.ts';
 import { ignoreLateReplies } from './late-replies.ts';
 import { DEFAULT_MEMORY_BYTES, EXPLAIN_MAX } from './limits.ts';
 import type { Partition } from './model.ts';
+import { withRejectionCheck } from './model-checks/rejects-nothing.ts';
 import { type CheckOperation, validateOperations } from './operation.ts';
 import {
   type CheckOptions,
@@ -19,7 +20,6 @@ import {
   type UnknownReason,
   validateLimits,
 } from './outcome.ts';
-import { withRejectionProbe } from './probes/rejects-nothing.ts';
 import { buildUndecidedResult } from './undecided.ts';
 import { importModel, type ModelReference, type WorkerTask } from './worker.ts';
 
@@ -158,5 +158,5 @@ export const checkInWorkers = async (
   });
   const summarise = () =>
     summariseResults(model.name, partitionResults, operations.length, performance.now() - started);
-  return withRejectionProbe(model, () => operations, summarise);
+  return withRejectionCheck(model, () => operations, summarise);
 };

@@ -4,6 +4,9 @@ import { buildRejection, explainViolation, type Rejection } from './explain/viol
 import { guardModel } from './guard-model.ts';
 import { EXPLAIN_MAX, Limits } from './limits.ts';
 import { type GivenModel, type Model, type NondeterministicModel, type Partition, USER_DEFINED } from './model.ts';
+import { TimeoutCheck } from './model-checks/forgotten-timeouts.ts';
+import { requireMergedStatesAlike } from './model-checks/merged-states.ts';
+import { withRejectionCheck } from './model-checks/rejects-nothing.ts';
 import { type CheckOperation, requireObjects, validateOperations } from './operation.ts';
 import {
   type CheckOptions,
@@ -13,9 +16,6 @@ import {
   type UnknownReason,
   validateLimits,
 } from './outcome.ts';
-import { TimeoutProbe } from './probes/forgotten-timeouts.ts';
-import { requireMergedStatesAlike } from './probes/merged-states.ts';
-import { withRejectionProbe } from './probes/rejects-nothing.ts';
 import { REGISTER_METHOD } from './register/search.ts';
 import { createGeneralSearch } from './search/general.ts';
 import type { Search, SearchStatus } from './search/search.ts';
@@ -64,7 +64,7 @@ export function check<I, O>(
   options: CheckOptions = {},
 ): CheckResult {
   const model = guardModel(given);
-  return withRejectionProbe(
+  return withRejectionCheck(
     model,
     () => operations,
     () => checkPartitions(model, operations, options).result,
@@ -89,7 +89,7 @@ type ConfirmViolation<I, O> = (part: PartitionState<I, O>, parts: readonly Parti
 
 /**
  * Like `check`, but also returns each partition's operations and rejection, for callers that verify and explain the
- * results themselves. They must also apply `withRejectionProbe` to the whole history.
+ * results themselves. They must also apply `withRejectionCheck` to the whole history.
  */
 export const checkPartitions = <S, I, O>(
   given: GivenModel<S, I, O>,
@@ -182,9 +182,9 @@ const runTurn = <S, I, O>(
   const stepsBefore = effort.steps;
   const began = performance.now() - effort.ms;
   const timeline = buildTimeline(operations);
-  const needsProbe = model[USER_DEFINED] === true && operations.some(({ output }) => output === undefined);
-  const timeoutProbe = needsProbe ? new TimeoutProbe(model) : null;
-  const search = createSearch(timeoutProbe?.sampling ?? model, timeline, limits.memoryMax - tableBytes);
+  const needsTimeoutCheck = model[USER_DEFINED] === true && operations.some(({ output }) => output === undefined);
+  const timeoutCheck = needsTimeoutCheck ? new TimeoutCheck(model) : null;
+  const search = createSearch(timeoutCheck?.sampling ?? model, timeline, limits.memoryMax - tableBytes);
   const tryShortcuts = createShortcuts(model, timeline, search, limits);
   let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
@@ -215,7 +215,7 @@ const runTurn = <S, I, O>(
   if (status === 'pass') return;
   part.rejection = buildRejection(search, timeline);
   if (model[USER_DEFINED] === true) requireMergedStatesAlike(model, timeline.operations, limits.interrupted);
-  timeoutProbe?.requireTimeoutsHandled(part.rejection, limits.interrupted);
+  timeoutCheck?.requireTimeoutsHandled(part.rejection, limits.interrupted);
 };
 
 /**

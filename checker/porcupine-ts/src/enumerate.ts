@@ -2,9 +2,9 @@
 
 import { guardModel } from './guard-model.ts';
 import type { GivenModel } from './model.ts';
+import { withRejectionCheck } from './model-checks/rejects-nothing.ts';
 import type { CheckOperation } from './operation.ts';
 import type { Outcome } from './outcome.ts';
-import { withRejectionProbe } from './probes/rejects-nothing.ts';
 
 export const ENUMERATION_MAX = 8;
 
@@ -28,7 +28,7 @@ export const enumerate = <S, I, O>(
 ): Enumeration<S> => {
   const model = guardModel(given);
   if (model !== given)
-    return withRejectionProbe(
+    return withRejectionCheck(
       model,
       () => operations,
       () => enumerate(model, operations, interrupted),

@@ -1,7 +1,7 @@
 /**
  * Wraps a user's model so that its functions throw on invalid return values. Not everyone checks types, and a step
  * that returns null or false for "impossible" may do so in one rare branch only. Mistakes that show in the behaviour
- * of the whole model are left to `probes/`.
+ * of the whole model are left to `model-checks/`.
  */
 
 import {

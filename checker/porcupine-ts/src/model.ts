@@ -16,7 +16,7 @@ export const VETTED: unique symbol = Symbol('vetted');
 /** Holds the nondeterministic model that a model over sets of states was made from. */
 export const BRANCHING: unique symbol = Symbol('branching');
 
-/** Marks a model that was wrapped, and so is not built in. It gets `probes/` and `search/user-models/`. */
+/** Marks a model that was wrapped, and so is not built in. It gets `model-checks/` and `search/user-models/`. */
 export const USER_DEFINED: unique symbol = Symbol('user-defined');
 
 /** A user's model does not behave as `Model` requires. */

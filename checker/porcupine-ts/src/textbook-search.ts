@@ -9,8 +9,8 @@
 import { guardModel } from './guard-model.ts';
 import { Limits } from './limits.ts';
 import type { GivenModel, Model } from './model.ts';
+import { withRejectionCheck } from './model-checks/rejects-nothing.ts';
 import type { CheckOperation } from './operation.ts';
-import { withRejectionProbe } from './probes/rejects-nothing.ts';
 
 type Cache = Map<number, { readonly linearized: Int32Array; readonly keys: Set<string | number> }[]>;
 
@@ -57,8 +57,8 @@ export const textbookSearch = <S, I, O>(
   const isOver = (steps: number, bytes: number): boolean => steps > stepsMax || bytes >= memoryBytes || interrupted();
   const model = guardModel(given);
   const search = (): TextbookResult => resumableTextbookSearch(model, operations, isOver).next().value;
-  // A model that is already guarded comes from a check, which probes it on the whole history.
-  return model === given ? search() : withRejectionProbe(model, () => operations, search);
+  // A model that is already guarded comes from a check, which tests it on the whole history.
+  return model === given ? search() : withRejectionCheck(model, () => operations, search);
 };
 
 /** Yields `unknown` whenever `mustPause` returns true for the steps and bytes used so far. */

@@ -2,8 +2,8 @@
 
 import { guardModel } from './guard-model.ts';
 import type { GivenModel, Model } from './model.ts';
+import { withRejectionCheck } from './model-checks/rejects-nothing.ts';
 import type { CheckOperation } from './operation.ts';
-import { withRejectionProbe } from './probes/rejects-nothing.ts';
 
 /**
  * Returns why the order is invalid, or null if it is valid. A valid order has each completed operation once and each
@@ -33,7 +33,7 @@ export const verify = <S, I, O>(
   const missing = operations.find((operation, at) => isPlaced[at] === 0 && operation.return !== null);
   if (missing !== undefined) return `operation ${missing.id} returned, but is not in the order`;
   if (model !== given)
-    withRejectionProbe(
+    withRejectionCheck(
       model,
       () => operations,
       () => ({ outcome: 'pass' }),

@@ -1,7 +1,7 @@
 /**
- * Plans a simulated hunt (a search through many seeds) of Maelstrom node programs. A few short probe trials check that
- * the simulator can run them deterministically, and measure their election timeout by pausing the leader. scenario.ts
- * scales all times by that timeout.
+ * Plans a simulated hunt (a search through many seeds) of Maelstrom node programs. A few short calibration trials check
+ * that the simulator can run them deterministically, and measure their election timeout by pausing the leader.
+ * scenario.ts scales all times by that timeout.
  */
 
 import { z } from 'zod';
@@ -19,7 +19,7 @@ export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true
   electionMs: z.number().int().min(1).nullable(),
 });
 
-/** The probe is simulated, too, so the plan is the same whenever the hunt is repeated. */
+/** The calibration is simulated, too, so the plan is the same whenever the hunt is repeated. */
 export type ProgramHuntPlan = z.output<typeof programPlanSchema>;
 
 export interface ProgramPlanResult {
@@ -29,11 +29,11 @@ export interface ProgramPlanResult {
 }
 
 /**
- * The lengths of probe trials, tried in order. The short one is enough for most programs, but Maelstrom's own Raft
- * waits 2 to 4 s for its leader.
+ * The lengths of calibration trials, tried in order. The short one is enough for most programs, but Maelstrom's own
+ * Raft waits 2 to 4 s for its leader.
  */
-export const PROBE_LENGTHS_MS = [1500, 15_000];
-const PROBE_OPERATIONS = 30;
+export const CALIBRATION_LENGTHS_MS = [1500, 15_000];
+const CALIBRATION_OPERATIONS = 30;
 const MORE_ELECTIONS = 4;
 
 /** Throws InputError. */
@@ -45,7 +45,7 @@ export async function planProgramHunt(
   const { startMs, recoveryMs } = options;
   const processPlan = await planHunt({ ...target, faults: undefined }, runner, options);
   const [workload = 'register'] = processPlan.workloads;
-  const probeFields = {
+  const fields = {
     ...target,
     workload,
     startMs,
@@ -54,7 +54,7 @@ export async function planProgramHunt(
     world: 'simulator',
     nodes: processPlan.sizes[0] ?? 3,
   } as const;
-  const possible = listPossibleFaults(probeFields);
+  const possible = listPossibleFaults(fields);
   const faults = [...(target.faults ?? processPlan.faults)];
   const optInFaults =
     target.faults === undefined ? possible.filter((name) => !faults.includes(name) && name !== 'chase') : [];
@@ -74,7 +74,7 @@ export async function planProgramHunt(
 
   const check = new Calibration(runner, options);
   try {
-    const electionMs = await checkAndMeasureElectionMs(probeFields, check);
+    const electionMs = await checkAndMeasureElectionMs(fields, check);
     check.finish(false);
     return { plan: { ...plan, electionMs }, refusal: null };
   } catch (error) {
@@ -86,55 +86,50 @@ export async function planProgramHunt(
 
 /** Resolves to the nodes' election timeout in milliseconds, if they show one. Throws CannotSimulateError. */
 async function checkAndMeasureElectionMs(
-  probeFields: HuntTarget & { readonly nodes: number },
+  fields: HuntTarget & { readonly nodes: number },
   check: Calibration,
 ): Promise<number | null> {
-  for (const timeMs of PROBE_LENGTHS_MS) {
-    const spec = buildProbeSpec(probeFields, timeMs);
+  for (const timeMs of CALIBRATION_LENGTHS_MS) {
+    const spec = buildCalibrationSpec(fields, timeMs);
     const trial = await check.requireDeterminism(spec);
     if (trial === null) break;
     const { elections } = trial.execution ?? {};
-    // A longer probe may help if Raft was recognised but no timeout was seen, or if it was not and nothing succeeded.
+    // A longer trial may help if Raft was recognised but no timeout was seen, or if it was not and nothing succeeded.
     const mayElectLater = elections === undefined ? trial.ok === 0 : !elections.timeoutNs;
-    if (mayElectLater && trial.outcome !== 'broken' && timeMs !== PROBE_LENGTHS_MS.at(-1)) continue;
+    if (mayElectLater && trial.outcome !== 'broken' && timeMs !== CALIBRATION_LENGTHS_MS.at(-1)) continue;
     await check.requireService(spec, trial);
     return elections?.timeoutNs
-      ? Math.ceil((await measureShortestTimeoutNs(probeFields, check, elections.timeoutNs)) / MS)
+      ? Math.ceil((await measureShortestTimeoutNs(fields, check, elections.timeoutNs)) / MS)
       : null;
   }
   return null;
 }
 
 /** Pauses the leader for the second half, so that its followers show how long they wait for it. */
-export function buildProbeSpec(probeFields: HuntTarget & { readonly nodes: number }, timeMs: number) {
-  return buildLeaderPauseSpec(probeFields, timeMs, [(timeMs * MS) / 2], (timeMs * MS) / 2);
+export function buildCalibrationSpec(fields: HuntTarget & { readonly nodes: number }, timeMs: number) {
+  return buildLeaderPauseSpec(fields, timeMs, [(timeMs * MS) / 2], (timeMs * MS) / 2);
 }
 
 /**
  * Forces several more elections. Timeouts are randomised, so a single one may be twice the shortest, which would make
  * every trial twice as long.
  */
-async function measureShortestTimeoutNs(probeFields: HuntTarget, check: Calibration, firstNs: number): Promise<number> {
+async function measureShortestTimeoutNs(fields: HuntTarget, check: Calibration, firstNs: number): Promise<number> {
   // Every three timeouts, the leader is paused for two.
   const pauseTimesNs = Array.from({ length: MORE_ELECTIONS }, (_, at) => 3 * (at + 1) * firstNs);
   const timeMs = Math.ceil((3 * (MORE_ELECTIONS + 1) * firstNs) / MS);
-  const trial = await check.runExtraTrial(buildLeaderPauseSpec(probeFields, timeMs, pauseTimesNs, 2 * firstNs));
+  const trial = await check.runExtraTrial(buildLeaderPauseSpec(fields, timeMs, pauseTimesNs, 2 * firstNs));
   const seenNs = trial?.execution?.elections?.timeoutNs ?? firstNs;
   // A much shorter one comes from a timer that ran out during a pause.
   return seenNs < firstNs / 2 ? firstNs : Math.min(firstNs, seenNs);
 }
 
-function buildLeaderPauseSpec(
-  probeFields: HuntTarget,
-  timeMs: number,
-  pauseTimesNs: readonly number[],
-  durationNs: number,
-) {
+function buildLeaderPauseSpec(fields: HuntTarget, timeMs: number, pauseTimesNs: readonly number[], durationNs: number) {
   const faultFree = parseSpec({
-    ...probeFields,
+    ...fields,
     timeMs,
     faults: [],
-    ratePerSecond: Math.ceil((1000 * PROBE_OPERATIONS) / timeMs),
+    ratePerSecond: Math.ceil((1000 * CALIBRATION_OPERATIONS) / timeMs),
   });
   const parameters = { target: 'leader', order: nodesOf(faultFree) };
   const schedule = pauseTimesNs.map((at) => ({ kind: 'pause', at, durationNs, asked: parameters }));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { Calibration, CannotSimulateError } from '../../../series/confirm/calibration.ts';
-import { buildProbeSpec } from '../../../series/hunt/programs/plan.ts';
+import { buildCalibrationSpec } from '../../../series/hunt/programs/plan.ts';
 import { buildProgramSpec } from '../../../series/hunt/programs/scenario.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -43,7 +43,7 @@ it.each(['partition', 'kill', 'pause', 'lossy'])(
 );
 
 describe('the probe', () => {
-  const spec = buildProbeSpec({ ...hunted, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
+  const spec = buildCalibrationSpec({ ...hunted, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
   const probeWith = (trials: TrialSummary[], tally = new Tally()) =>
     new Calibration(
       scriptRunner(() => trials.shift() ?? expect.unreachable('one trial too many')),

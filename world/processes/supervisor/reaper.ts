@@ -16,7 +16,7 @@ import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { readOrEmpty } from './process-tree.ts';
 
 const SCRIPT = 'world/processes/supervisor/reaper.pl';
-const PROBE_TIMEOUT_MS = 20_000;
+const SELF_TEST_TIMEOUT_MS = 20_000;
 const SYSTEM_CALLS: { readonly [architecture: string]: readonly [prctl: number, setsid: number] } = {
   x64: [157, 112],
   arm64: [167, 157],
@@ -50,7 +50,7 @@ function tryReaper(): boolean {
   const { output } = spawnSync(command[0] as string, command.slice(1), {
     env,
     stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
-    timeout: PROBE_TIMEOUT_MS,
+    timeout: SELF_TEST_TIMEOUT_MS,
   });
   return String(output?.[3]).endsWith('ended 0\n');
 }

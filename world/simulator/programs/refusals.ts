@@ -1,6 +1,6 @@
 /**
  * The log of all calls that the simulator has refused in one trial, whether in the tracer (tracer/refusals.c) or in the
- * network model. It sets apart what a node has shown that it can do without, because runtimes probe for features at
+ * network model. It sets apart what a node has shown that it can do without, because runtimes test for features at
  * every start. trial/verdict/refusals.ts decides what the rest means for a verdict.
  */
 
@@ -18,7 +18,7 @@ interface Entry {
   readonly errno: number;
   readonly variant: string;
   /** Runtimes commonly make this call only to learn what the machine offers. */
-  readonly isProbe: boolean;
+  readonly isOptional: boolean;
   atNs: number;
   triesSinceStart: number;
   /** How many tries the node had made when it first became ready. */
@@ -40,8 +40,8 @@ export class RefusalLog {
     this.#listNetworkCalls = listNetworkCalls;
   }
 
-  onRecord(node: NodeId | null, { values: [number, errno, probe], data, atNs }: EmittedRecord): void {
-    const call = { node, number, errno, variant: data.toString(), isProbe: probe !== 0 };
+  onRecord(node: NodeId | null, { values: [number, errno, optional], data, atNs }: EmittedRecord): void {
+    const call = { node, number, errno, variant: data.toString(), isOptional: optional !== 0 };
     const key = JSON.stringify(call);
     const entry = this.#entries.get(key) ?? {
       ...call,
@@ -72,10 +72,10 @@ export class RefusalLog {
     }
   }
 
-  /** The latest comes first. A common probe is listed only for a node that has been ready. */
+  /** The latest comes first. An optional call is listed only for a node that has been ready. */
   list(): RefusedCall[] {
     const systemCalls = [...this.#entries.values()]
-      .filter(({ node, isProbe }) => !isProbe || this.#hasBeenReady(node))
+      .filter(({ node, isOptional }) => !isOptional || this.#hasBeenReady(node))
       .map((entry) => ({ ...toRefusedCall(entry), isRoutine: this.#isRoutine(entry) }));
     const networkCalls = this.#listNetworkCalls().map((call) => ({
       ...call,
@@ -93,14 +93,14 @@ export class RefusalLog {
       const how = `${failure.text.replace(`node ${node} `, '')}; before that it ${latest.how}`;
       return because('program-unfit', { node, name: latest.name, how });
     }
-    const probes = this.#entriesOf(node).map(({ number }) => findSyscallName(number));
-    if (probes.length === 0) return failure;
-    const hint = `the simulator had refused ${probes.join(' and ')}, which most programs can do without`;
+    const calls = this.#entriesOf(node).map(({ number }) => findSyscallName(number));
+    if (calls.length === 0) return failure;
+    const hint = `the simulator had refused ${calls.join(' and ')}, which most programs can do without`;
     return { ...failure, text: `${failure.text}; ${hint}` };
   }
 
-  #isRoutine({ node, isProbe, wasTolerated, triesSinceStart }: Entry): boolean {
-    return isProbe && wasTolerated && !(this.#starting.has(node) && triesSinceStart > 0);
+  #isRoutine({ node, isOptional, wasTolerated, triesSinceStart }: Entry): boolean {
+    return isOptional && wasTolerated && !(this.#starting.has(node) && triesSinceStart > 0);
   }
 
   #hasBeenReady(node: NodeId | null): boolean {

@@ -11,7 +11,7 @@ const NONE = -1;
 /** If a guessed hash is the same for many states, only this many of the most recently used are compared. */
 const COMPARISONS_MAX = 1000;
 /** Each of the first states is compared with all before it, to test the guessed hash. */
-const FULLY_PROBED_STATES = 32;
+const FULLY_COMPARED_STATES = 32;
 
 export class StateNumbers<S> {
   private readonly model: Pick<ModelByEquality<S, unknown, unknown>, 'equal' | 'hash'>;
@@ -27,7 +27,7 @@ export class StateNumbers<S> {
 
   numberOf(state: S): number {
     const hash = this.model.hash?.(state) ?? this.guess.hash(state);
-    const known = this.findByHash(state, hash) ?? this.findByProbing(state);
+    const known = this.findByHash(state, hash) ?? this.findByComparing(state);
     if (known !== undefined) return known;
     const number = this.states.push(state) - 1;
     this.prepend(number, hash);
@@ -59,11 +59,11 @@ export class StateNumbers<S> {
    * Compares a state that seems new with the latest others, and corrects the guessed hash if one is equal. Every second
    * state looks twice as far back, every fourth four times, and so on: n states take O(n log n) comparisons.
    */
-  private findByProbing(state: S): number | undefined {
+  private findByComparing(state: S): number | undefined {
     const { model, states, guess } = this;
     if (model.hash !== undefined) return undefined;
     const count = states.length;
-    const oldest = count < FULLY_PROBED_STATES ? 0 : count - (count & -count);
+    const oldest = count < FULLY_COMPARED_STATES ? 0 : count - (count & -count);
     for (let number = count - 1; number >= oldest; number--) {
       if (!model.equal(states[number]!, state)) continue;
       if (guess.hash(states[number]) === guess.hash(state)) return undefined;

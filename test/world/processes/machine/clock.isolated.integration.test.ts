@@ -32,7 +32,7 @@ function compile(name: string, ...options: string[]): string {
 
 // Skipped only without a compiler: a refusal for any other reason is a failure.
 describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
-  it('passes its probe', () => expect(whyNoFakeClock()).toBeNull());
+  it('passes its self-test', () => expect(whyNoFakeClock()).toBeNull());
 
   it('counts as read only once a program reads it', () => {
     const clock = shifted(0);
@@ -49,7 +49,7 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
     expect(clock.takeWasRead()).toBe(false);
   });
 
-  it('keeps the length of the waits that the probe does not try', () => {
+  it('keeps the length of the waits that the self-test does not try', () => {
     const program = compile('waits.c');
     for (const offsetMs of [HOUR_MS, -HOUR_MS])
       expect(
@@ -83,7 +83,7 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
     expect(Math.round(Number(seconds) / 3600 - Date.now() / HOUR_MS)).toBe(1);
   });
 
-  it('is refused, and not cached, if the probe finds a wait that goes wrong', () => {
+  it('is refused, and not cached, if the self-test finds a wait that goes wrong', () => {
     const folder = scratch();
     const cc = execFileSync('sh', ['-c', 'command -v cc'], { encoding: 'utf8' }).trim();
     // This compiler renames the library's timerfd_settime, so that deadlines reach the kernel unchanged.

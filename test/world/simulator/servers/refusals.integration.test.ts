@@ -3,7 +3,7 @@ import { lacks, lacksPtrace } from '../../../needs.ts';
 import { simulatedShells } from './shell-nodes.ts';
 
 const python = (code: string): string => `python3 -S -c 'import fcntl, mmap, os, _socket; ${code}'`;
-const PROBE = python('os.pidfd_open(os.getpid())');
+const OPTIONAL_CALL = python('os.pidfd_open(os.getpid())');
 const GET_ATTRIBUTE = python('os.getxattr(".", "user.a")');
 const SERVE = 'echo ready; sleep 99';
 
@@ -16,9 +16,19 @@ async function start(script: string) {
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('the log of refused calls', () => {
   it.each([
-    ['marks a probe at every start as routine', PROBE, 'true', [{ isRoutine: true }]],
-    ['has a probe before a failed restart', PROBE, 'exit 1', [{ wasTolerated: true, isRoutine: false }]],
-    ['has a probe that a restart adds', PROBE, PROBE, [{ name: 'pidfd_open', wasTolerated: false }]],
+    ['marks an optional call at every start as routine', OPTIONAL_CALL, 'true', [{ isRoutine: true }]],
+    [
+      'has an optional call before a failed restart',
+      OPTIONAL_CALL,
+      'exit 1',
+      [{ wasTolerated: true, isRoutine: false }],
+    ],
+    [
+      'has an optional call that a restart adds',
+      OPTIONAL_CALL,
+      OPTIONAL_CALL,
+      [{ name: 'pidfd_open', wasTolerated: false }],
+    ],
     ['marks what every start tolerates', GET_ATTRIBUTE, 'true', [{ name: 'getxattr', wasTolerated: true }]],
     ['has a clone of a file', 'true', python('fcntl.ioctl(1, 0x40049409, 0)'), [{ name: 'ioctl' }]],
     ['has a hole in a mapping', 'true', python('mmap.mmap(-1, 1).madvise(mmap.MADV_REMOVE)'), [{ name: 'madvise' }]],
@@ -32,7 +42,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('the log of refused c
 
   it.each([
     ['program-unfit', /before that it made the system call getxattr/, GET_ATTRIBUTE],
-    ['program-exited', /had refused pidfd_open/, PROBE],
+    ['program-exited', /had refused pidfd_open/, OPTIONAL_CALL],
   ])('explains a failed first start as %s', async (code, text, script) => {
     const { world } = await start(script);
     expect(world.lastFailure('n1')).toMatchObject({ code, text: expect.stringMatching(text) });

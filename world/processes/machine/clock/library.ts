@@ -1,6 +1,6 @@
 /**
  * Builds the LD_PRELOAD library that shifts a node's wall clock. It compiles shift.c at its first use on a machine, and
- * caches the library only if the test program probe.c finds that it works there.
+ * caches the library only if the program self-test.c finds that it works there.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -11,8 +11,8 @@ import { ordealDirectory } from '../../../../runtime/compiled.ts';
 import { requirePlatformFeature } from '../../../../runtime/platform.ts';
 import { FakeClock } from './fake-clock.ts';
 
-const PROBE_TIMEOUT_MS = 20_000;
-const PROBE_OFFSETS_MS = [-3_600_500, 3_600_500];
+const SELF_TEST_TIMEOUT_MS = 20_000;
+const SELF_TEST_OFFSETS_MS = [-3_600_500, 3_600_500];
 
 let cachedReason: string | null | undefined;
 
@@ -32,7 +32,7 @@ export function ensureClockLibrary(): string {
   requirePlatformFeature('faketime');
   const library = path.join(
     ensureCacheFolder('clock'),
-    `shift-${digestOfSources(['shift.c', 'probe.c'].map(sourcePath))}.so`,
+    `shift-${digestOfSources(['shift.c', 'self-test.c'].map(sourcePath))}.so`,
   );
   if (!fs.existsSync(library)) build(library);
   return library;
@@ -45,11 +45,11 @@ function build(library: string): void {
   const folder = fs.mkdtempSync(`${library}-`);
   try {
     const draft = path.join(folder, 'shift.so');
-    const probe = path.join(folder, 'probe');
+    const program = path.join(folder, 'self-test');
     compile('shift.c', draft, '-shared', '-fPIC');
-    compile('probe.c', probe);
+    compile('self-test.c', program);
     const clock = new FakeClock(path.join(folder, 'clock'), draft);
-    for (const offsetMs of PROBE_OFFSETS_MS) runProbe(probe, clock, offsetMs);
+    for (const offsetMs of SELF_TEST_OFFSETS_MS) runSelfTest(program, clock, offsetMs);
     fs.chmodSync(draft, 0o755);
     fs.renameSync(draft, library);
   } finally {
@@ -61,12 +61,12 @@ function compile(name: string, output: string, ...options: readonly string[]): v
   runCompiler(name, ['-pthread', ...options, '-o', output, sourcePath(name)]);
 }
 
-function runProbe(probe: string, clock: FakeClock, offsetMs: number): void {
+function runSelfTest(program: string, clock: FakeClock, offsetMs: number): void {
   clock.shift(offsetMs);
   const seconds = [process.hrtime()[0], Math.round((Date.now() + offsetMs) / 1000)];
-  const { status, error, stdout } = spawnSync(probe, seconds.map(String), {
+  const { status, error, stdout } = spawnSync(program, seconds.map(String), {
     encoding: 'utf8',
-    timeout: PROBE_TIMEOUT_MS,
+    timeout: SELF_TEST_TIMEOUT_MS,
     env: clock.environment(),
   });
   if (status === 0) return;

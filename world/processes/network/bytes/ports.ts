@@ -19,9 +19,9 @@ export async function reservePort(server: net.Server): Promise<number> {
     // Ports come in pairs: the even one holds the reservation, and the odd one is for the program.
     const port = FIRST_PORT + 2 * randomInt(PORT_PAIRS);
     if (!(await tryListen(server, port))) continue;
-    const probe = net.createServer();
-    if (await tryListen(probe, port + 1)) {
-      await new Promise((resolve) => probe.close(resolve));
+    const listener = net.createServer();
+    if (await tryListen(listener, port + 1)) {
+      await new Promise((resolve) => listener.close(resolve));
       return port + 1;
     }
     await new Promise((resolve) => server.close(resolve));

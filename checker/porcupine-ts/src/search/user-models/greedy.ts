@@ -17,7 +17,7 @@ import { findCallPositions } from '../decide.ts';
 import { type Attempt, type AttemptStatus, listTrail, type Trail } from './attempt.ts';
 
 /** This many steps show whether the model returns copies of unchanged states, which only their keys can reveal. */
-const PROBED_STEPS = 20;
+const COPY_CHECKS = 20;
 const CHANGE_ANSWERS_MAX = 4;
 /** A change adds doubt, and more for each likelier one that it overtakes. Doubt fades, and a read removes it. */
 const DOUBT_PER_CHANGE = 1;
@@ -73,7 +73,7 @@ export class GreedySearch<S, I, O> implements Attempt {
   private readonly visits = new Map<string, (readonly number[])[]>();
   private longest = -1;
   private stepsAtProgress = 0;
-  private probesLeft = PROBED_STEPS;
+  private copyChecksLeft = COPY_CHECKS;
   private found: Trail | null = null;
 
   constructor(model: Model<S, I, O>, timeline: Timeline<I, O>) {
@@ -170,7 +170,7 @@ export class GreedySearch<S, I, O> implements Attempt {
       const operation = operations[index]!;
       const next = model.step(state, operation.input, operation.output);
       if (next !== undefined) {
-        const isSame = Object.is(next, state) || (this.probesLeft > 0 && this.isCopy(next, state));
+        const isSame = Object.is(next, state) || (this.copyChecksLeft > 0 && this.isCopy(next, state));
         if (!isSame && changeAnswers.size < CHANGE_ANSWERS_MAX) changeAnswers.add(operation.output);
         if (isSame && operation.return !== null && !changeAnswers.has(operation.output)) {
           earlier = { index, earlier };
@@ -214,7 +214,7 @@ export class GreedySearch<S, I, O> implements Attempt {
 
   private isCopy(next: S, state: S): boolean {
     const isCopy = this.model.key(next) === this.model.key(state);
-    this.probesLeft = isCopy ? PROBED_STEPS : this.probesLeft - 1;
+    this.copyChecksLeft = isCopy ? COPY_CHECKS : this.copyChecksLeft - 1;
     return isCopy;
   }
 

@@ -1,6 +1,6 @@
 /**
  * Keeps a user's model that forgets timeouts from accusing the system. With an unknown answer, `step` must allow
- * whatever it allows with some answer. The probe samples the steps of a search. If the search then finds a violation,
+ * whatever it allows with some answer. This check samples the steps of a search. If the search then finds a violation,
  * it tries likely answers for the timed-out calls that the model rejected or skipped.
  *
  * To reject a timed-out call that would change nothing is harmless, because the call need not take effect at all.
@@ -28,7 +28,7 @@ interface Step<S, I> {
   readonly next: S | undefined;
 }
 
-export class TimeoutProbe<S, I, O> {
+export class TimeoutCheck<S, I, O> {
   /** The model to search with. */
   readonly sampling: Model<S, I, O>;
   readonly #model: Model<S, I, O>;

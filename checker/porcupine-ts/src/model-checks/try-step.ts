@@ -1,4 +1,4 @@
-/** What the probes share. They call a user's `step` with answers that were never recorded, to see how it behaves. */
+/** What the model checks share. They call a user's `step` with answers that were never recorded. */
 
 import type { Model, ModelByEquality } from '../model.ts';
 

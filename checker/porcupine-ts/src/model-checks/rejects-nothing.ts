@@ -1,5 +1,5 @@
 /**
- * Refuses a pass from a user's model that can reject nothing. The probe replays the history in call order, and tries
+ * Refuses a pass from a user's model that can reject nothing. This check replays the history in call order, and tries
  * wrong answers and other states on the way. It ends at the first rejection, usually within a few steps.
  *
  * A correct model rejects nothing either if the history has only writes. So a model is refused only with evidence that
@@ -15,7 +15,7 @@ import { spoilAnswer } from './made-up-answers.ts';
 import { isSameState, kindOf, THREW, tryStep } from './try-step.ts';
 
 /** After this many operations of one kind, only every SAMPLE_INTERVAL-th is tried with wrong answers. */
-const PROBES_PER_KIND = 32;
+const TRIES_PER_KIND = 32;
 const SAMPLE_INTERVAL = 61;
 /** Each group of calls that is tried first costs one replay of the history. */
 const GROUPS_MAX = 8;
@@ -30,13 +30,13 @@ interface Evidence {
 }
 
 /**
- * Runs a check, and probes the model if it passes. An exception is probed too: a marker that is taken for a state often
+ * Runs a check, and tests the model if it passes. An exception is tested too: a marker that is taken for a state often
  * makes the next step throw, and then the marker is the better message.
  * @param listOperations called only for a user's model
  * @param reviseUntested revises a pass if the model rejected nothing, but may be correct
  * @throws ModelContractError
  */
-export const withRejectionProbe = <S, I, O, Result extends { readonly outcome: string }>(
+export const withRejectionCheck = <S, I, O, Result extends { readonly outcome: string }>(
   model: Model<S, I, O>,
   listOperations: () => Operations<I, O>,
   runCheck: () => Result,
@@ -55,7 +55,7 @@ export const withRejectionProbe = <S, I, O, Result extends { readonly outcome: s
     try {
       marker = collectEvidence(model, listOperations())?.marker;
     } catch {
-      // The history or the model is too broken to probe, and the first error says why.
+      // The history or the model is too broken to test, and the first error says why.
     }
     throw marker === undefined ? error : createError(marker);
   }
@@ -117,7 +117,7 @@ const collectEvidence = <S, I, O>(model: Model<S, I, O>, operations: Operations<
       const kind = kindOf(input) ?? `${next === state} ${output === null || typeof output}`;
       const count = counts.get(kind) ?? 0;
       counts.set(kind, count + 1);
-      if (count >= PROBES_PER_KIND && count % SAMPLE_INTERVAL !== 0) continue;
+      if (count >= TRIES_PER_KIND && count % SAMPLE_INTERVAL !== 0) continue;
 
       const wrongAnswers = spoilAnswer(output);
       for (const from of new Set([state, reached, initial]))

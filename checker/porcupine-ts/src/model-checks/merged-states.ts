@@ -36,7 +36,7 @@ export const requireMergedStatesAlike = <S, I, O>(
     key(state) {
       const text = serializer.serialize(state);
       charactersLeft -= text.length;
-      if (charactersLeft < 0) throw new RangeError('the states are too large to probe');
+      if (charactersLeft < 0) throw new RangeError('the states are too large to compare');
       const key = model.key(state);
       const first = firstByKey.get(key);
       if (first === undefined) firstByKey.set(key, { state, text });
@@ -54,9 +54,9 @@ export const requireMergedStatesAlike = <S, I, O>(
     },
   };
   try {
-    const probed = isNondeterministic ? (determinize(exact) as Model<unknown, I, O>) : exact;
-    const scope = { required: operations, optional: [], states: [probed.init()], unlimited: false };
-    const outcome = searchScope(probed, scope, () => proof !== undefined || isOver(), SEARCH_STEPS_MAX);
+    const tested = isNondeterministic ? (determinize(exact) as Model<unknown, I, O>) : exact;
+    const scope = { required: operations, optional: [], states: [tested.init()], unlimited: false };
+    const outcome = searchScope(tested, scope, () => proof !== undefined || isOver(), SEARCH_STEPS_MAX);
     if (outcome === 'pass' && hasMerged) proof ??= 'the operations pass if states are compared by their contents';
   } catch {
     // The states are too large, or the model cannot cope with an order that the first search never tried.

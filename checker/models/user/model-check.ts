@@ -7,16 +7,16 @@ import type { Operation } from '../../../history/operation.ts';
 const SAMPLES_PER_FUNCTION = 6;
 const SAMPLES_MAX = 100;
 /** Ends a loop in the model. */
-const PROBE_MS = 10_000;
+const TIMEOUT_MS = 10_000;
 
 export const sampleOperations = (operations: readonly Operation[]): Operation[] =>
   [...groupBy(operations, ({ f }) => f).values()]
     .flatMap((group) => group.slice(0, SAMPLES_PER_FUNCTION))
     .slice(0, SAMPLES_MAX);
 
-export function runProbe<Found>(probe: () => Found[]): Found[] {
+export function runModelCheck<Found>(check: () => Found[]): Found[] {
   try {
-    return runInNewContext('probe()', { probe }, { timeout: PROBE_MS });
+    return runInNewContext('check()', { check }, { timeout: TIMEOUT_MS });
   } catch {
     // The check itself reports what is wrong with the model.
     return [];

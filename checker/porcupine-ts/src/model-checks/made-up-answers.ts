@@ -1,4 +1,4 @@
-/** Makes up answers for the probes: wrong ones near a recorded answer, and likely ones for a call that has none. */
+/** Makes up answers for model checks: wrong ones near a recorded answer, and likely ones for a call that has none. */
 
 import { isPlainObject } from '../value.ts';
 
