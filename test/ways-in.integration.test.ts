@@ -38,9 +38,9 @@ const FINE = inTurn(['write', 1], ['write', 2], ['read', null, 2]);
 const STALE = inTurn(['write', 1], ['write', 2], ['read', null, 1]);
 /** The stale read finds what its own client wrote. */
 const OWN_WRITE = STALE.map((one) => ({ ...one, process: one.index % 2 }));
-const appended = (element: number): Call => ['txn', [['append', 'x', element]], [['append', 'x', element]]];
-const listed = (...list: number[]): Call => ['txn', [['r', 'x', null]], [['r', 'x', list]]];
-const STALE_LIST = inTurn(appended(1), appended(2), listed(1), listed(1, 2));
+const appendCall = (element: number): Call => ['txn', [['append', 'x', element]], [['append', 'x', element]]];
+const readCall = (...list: number[]): Call => ['txn', [['r', 'x', null]], [['r', 'x', list]]];
+const STALE_LIST = inTurn(appendCall(1), appendCall(2), readCall(1), readCall(1, 2));
 
 /** A register that keeps its first value, so it accepts STALE and rejects FINE. */
 const FIRST_WINS: Model<Json> = {
@@ -116,7 +116,7 @@ async function ordeal(...words: string[]): Promise<{ outcome: string; out: strin
 }
 
 /** Pastes the `check` command in a text into a project that would judge otherwise. */
-async function pasted(text: string): Promise<string> {
+async function runPastedCommand(text: string): Promise<string> {
   const [, words = ''] = /npx ordeal (check [^<\n"]*)/.exec(/data-copy="(.*?)"/.exec(text)?.[1] ?? text) ?? [];
   configure({ model: 'cas-register', expect: 'monotonic-reads' });
   return (await ordeal(...words.split(' '))).outcome;
@@ -177,7 +177,7 @@ it.each(TABLE)('%s gets one outcome', async (name, history, given, project, outc
   if (outcome === 'broken') return;
   const commands = [readFileSync('pages/h.ndjson.html', 'utf8'), checkCommandOf(JSON.parse(imported.out).trial)];
   for (const text of outcome === 'violation' ? [...commands, shrunk.out] : commands)
-    expect(await pasted(text)).toBe(outcome);
+    expect(await runPastedCommand(text)).toBe(outcome);
 });
 
 it('a malformed line is broken for `check` and `repro` alike', async () => {
@@ -194,7 +194,7 @@ it('--config names another project, and printed commands keep it', async () => {
   const { outcome } = await ordeal('check', '--config', 'other/ordeal.yaml', '--report', 'pages', 'h.ndjson');
   // The flag chooses the project for the whole process.
   delete process.env.ORDEAL_PROJECT;
-  const again = await pasted(readFileSync('pages/h.ndjson.html', 'utf8'));
+  const again = await runPastedCommand(readFileSync('pages/h.ndjson.html', 'utf8'));
   delete process.env.ORDEAL_PROJECT;
   expect({ outcome, again }).toEqual({ outcome: 'violation', again: 'violation' });
 });
@@ -217,7 +217,7 @@ describe('a stored trial', () => {
     const { outcome, trial } = await run(flag, value);
     writeFileSync('history.ndjson', (await ordeal('export', trial)).out);
     expect(checkCommandOf(trial)).toContain(`${flag} ${value}`);
-    expect(await pasted(checkCommandOf(trial))).toBe(outcome);
+    expect(await runPastedCommand(checkCommandOf(trial))).toBe(outcome);
   });
 
   it('has its whole verdict served by the API', async () => {

@@ -64,7 +64,8 @@ export function generateSet(count: number): Operation[] {
   let next = 0;
   const history = generateBusyHistory(
     historyShape(count),
-    (dice) => (dice.roll(2) === 0 ? { f: 'add', value: next++ } : { f: 'contains', value: dice.roll(next + CLIENTS) }),
+    (random) =>
+      random.nextInt(2) === 0 ? { f: 'add', value: next++ } : { f: 'contains', value: random.nextInt(next + CLIENTS) },
     ({ f, value }) => {
       if (f === 'contains') return members.has(value);
       members.add(value);
@@ -80,9 +81,9 @@ export function generateRegisterTransactions(count: number): Operation[] {
   const step = (isRead: boolean, key: number) => [isRead ? 'r' : 'w', key, isRead ? null : next++] as const;
   const history = generateBusyHistory(
     historyShape(count),
-    (dice) => ({
+    (random) => ({
       f: 'txn',
-      value: Array.from({ length: STEPS_PER_TRANSACTION }, () => step(dice.roll(2) === 0, dice.roll(KEYS))),
+      value: Array.from({ length: STEPS_PER_TRANSACTION }, () => step(random.nextInt(2) === 0, random.nextInt(KEYS))),
     }),
     ({ value: steps }) =>
       steps.map(([f, key, value]) => {

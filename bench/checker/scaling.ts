@@ -23,11 +23,11 @@ const CLIENTS = 5;
 const PERMITS = 2;
 
 /**
- * A correct sequential implementation of a model. `call` draws the n-th request, using `roll` for random integers, and
- * `answer` executes a request. `finalRequests` run after all others, such as final reads.
+ * A correct sequential implementation of a model. `call` draws the n-th request, using `nextInt` for random integers,
+ * and `answer` executes a request. `finalRequests` run after all others, such as final reads.
  */
 interface ReferenceObject {
-  call(n: number, roll: (below: number) => number): ObjectCall;
+  call(n: number, nextInt: (below: number) => number): ObjectCall;
   answer(call: ObjectCall): Json;
   finalRequests?(): readonly ObjectCall[];
 }
@@ -40,15 +40,15 @@ function createTestObject(model: string, call?: ReferenceObject['call']): Refere
   if (kind === undefined) throw new Error(`the tests have no ${model}`);
   const execute = kind.object();
   return {
-    call: call ?? ((n, roll) => kind.call(roll(10), roll(100), n, 0)),
+    call: call ?? ((n, nextInt) => kind.call(nextInt(10), nextInt(100), n, 0)),
     answer: (item) => execute(item, 0, null),
   };
 }
 
 /** Takes outnumber puts in the first 100 requests, so that the container is sometimes empty. After that it grows. */
 const createContainer = (model: string, put: string, take: string): ReferenceObject =>
-  createTestObject(model, (n, roll) =>
-    roll(100) < (n < 100 ? 30 : 55) ? request(put, roll(1000) * 1e7 + n) : request(take),
+  createTestObject(model, (n, nextInt) =>
+    nextInt(100) < (n < 100 ? 30 : 55) ? request(put, nextInt(1000) * 1e7 + n) : request(take),
   );
 
 const createDrainedQueue = (size: number): ReferenceObject => ({
@@ -59,9 +59,9 @@ const createDrainedQueue = (size: number): ReferenceObject => ({
 function createRegister(functions: readonly string[]): ReferenceObject {
   let state: Json = null;
   return {
-    call(_, roll) {
-      const f = functions[roll(functions.length)] ?? '';
-      return request(f, f === 'read' ? null : f === 'write' ? roll(5) : [roll(5), roll(5)]);
+    call(_, nextInt) {
+      const f = functions[nextInt(functions.length)] ?? '';
+      return request(f, f === 'read' ? null : f === 'write' ? nextInt(5) : [nextInt(5), nextInt(5)]);
     },
     answer({ f, value }) {
       if (f === 'read') return state;
@@ -90,7 +90,7 @@ function createLock(hasTokens: boolean): ReferenceObject {
   const { answer } = createTestObject('mutex');
   let token = 0;
   return {
-    call: (_, roll) => request(roll(2) === 0 ? 'acquire' : 'release', `owner ${roll(3)}`),
+    call: (_, nextInt) => request(nextInt(2) === 0 ? 'acquire' : 'release', `owner ${nextInt(3)}`),
     answer: (call) => answer(call) && (call.f === 'acquire' && hasTokens ? ++token : true),
   };
 }
@@ -102,14 +102,14 @@ function createLock(hasTokens: boolean): ReferenceObject {
 function createTransactionStore(write: 'w' | 'append', isWriteOnce = false): ReferenceObject {
   const state = new Map<Json, Json>();
   return {
-    call(n, roll) {
-      const pair = 2 * Math.max(0, (n >> 2) - roll(3));
+    call(n, nextInt) {
+      const pair = 2 * Math.max(0, (n >> 2) - nextInt(3));
       if (isWriteOnce)
         return request('txn', n % 2 === 0 ? [[write, n / 2, 1]] : [pair, pair + 1].map((key) => ['r', key, null]));
       return request(
         'txn',
         [0, 1, 2]
-          .map((at) => [3 * ((n >> 5) + roll(3)) + at, roll(2)] as const)
+          .map((at) => [3 * ((n >> 5) + nextInt(3)) + at, nextInt(2)] as const)
           .map(([key, reads]) => (reads ? ['r', key, null] : [write, key, n])),
       );
     },
@@ -124,8 +124,8 @@ function createTransactionStore(write: 'w' | 'append', isWriteOnce = false): Ref
 function createBank(): ReferenceObject {
   const balances = [1e6, 1e6, 1e6, 1e6, 1e6];
   return {
-    call: (_, roll) =>
-      roll(2) === 0 ? request('read') : request('transfer', { from: roll(5), to: roll(5), amount: 1 }),
+    call: (_, nextInt) =>
+      nextInt(2) === 0 ? request('read') : request('transfer', { from: nextInt(5), to: nextInt(5), amount: 1 }),
     answer({ f, value }) {
       if (f === 'read') return [...balances];
       const { from, to } = value as { from: number; to: number };
@@ -139,7 +139,7 @@ function createLog(): ReferenceObject {
   const state: Json[] = [];
   const poll = (): ObjectCall => request('poll', Math.max(0, state.length - 10));
   return {
-    call: (n, roll) => (roll(2) === 0 ? request('append', n) : poll()),
+    call: (n, nextInt) => (nextInt(2) === 0 ? request('append', n) : poll()),
     answer: ({ f, value }) =>
       f === 'append' ? state.push(value) - 1 : state.slice(Number(value)).map((item, at) => [Number(value) + at, item]),
     finalRequests: () => [request('poll', 0)],
@@ -174,7 +174,7 @@ const REFERENCE_OBJECTS: { readonly [model: string]: (size: number) => Reference
   'g-set': (size) => createGrowOnlySet('add', size),
   broadcast: (size) => createGrowOnlySet('broadcast', size),
   'pn-counter': () => ({
-    ...createTestObject('counter', (_, roll) => request('add', roll(9) - 4)),
+    ...createTestObject('counter', (_, nextInt) => request('add', nextInt(9) - 4)),
     finalRequests: () => [request('read')],
   }),
   'set-full': (size) => createGrowOnlySet('add', size),
@@ -192,7 +192,7 @@ function generateRecords(model: string, operations: number): readonly object[] {
   let n = 0;
   const concurrent = generateBusyHistory(
     { operations, clients: CLIENTS },
-    ({ roll }) => object.call(n++, roll),
+    ({ nextInt }) => object.call(n++, nextInt),
     object.answer,
   );
   const finalRequests = (object.finalRequests?.() ?? []).flatMap((input) =>

@@ -21,7 +21,7 @@ type Draw = (limit: number) => number;
 type History = readonly Operation[];
 const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? seriesLength({ suite: 150, nightly: 1000 }));
 
-const inARow = (parts: readonly Partial<Operation>[]): History =>
+const buildSequentialHistory = (parts: readonly Partial<Operation>[]): History =>
   parts.map((part, index) => ({
     index,
     process: index,
@@ -38,7 +38,7 @@ const inARow = (parts: readonly Partial<Operation>[]): History =>
   }));
 const some = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));
 const outcomeOf = (draw: Draw): Operation['outcome'] => (['info', 'fail'] as const)[draw(7)] ?? 'ok';
-const named = (history: History, f: string): History => history.filter((one) => one.f === f);
+const filterByFunction = (history: History, f: string): History => history.filter((one) => one.f === f);
 
 /** Every set of operations that may have taken effect. */
 const choices = (history: History): History[] =>
@@ -92,7 +92,7 @@ function registerHistory(draw: Draw, keys: number): History {
     written: isUnique ? at : ([null, 0, 0, 1, 1, 2][draw(6)] ?? null),
   }));
   const clients = 2 + draw(2);
-  return inARow(
+  return buildSequentialHistory(
     parts.map(({ f, key, written }) => {
       const values = [null, ...parts.flatMap((one) => (one.f === 'read' || one.key !== key ? [] : [one.written]))];
       const process = draw(clients);
@@ -155,7 +155,7 @@ function keeps(promise: WeakConsistency, history: History): boolean {
 
 /** Few random histories break the promise across keys without breaking that of a key. */
 function keptOnEachKey(draw: Draw): History {
-  const history = inARow(
+  const history = buildSequentialHistory(
     some(7, (at) => {
       const process = at % 2;
       const key = String(draw(2));
@@ -199,7 +199,7 @@ it('a register is linearizable if some order explains it, and the weaker levels 
 it.each(['list-append', 'rw-register'] as const)('%s gets the levels that some order keeps', async (model) => {
   for (let seed = 0; seed < SEEDS; seed++) {
     const transactions = drawHistory(model, createRandom(seed), 4).sort((a, b) => a.invokedAt - b.invokedAt);
-    const history = inARow(
+    const history = buildSequentialHistory(
       transactions.map((one) => ({ ...one, f: 'txn', result: one.outcome === 'ok' ? (one.result ?? null) : null })),
     );
     if (history.every(({ outcome }) => outcome !== 'ok')) continue;
@@ -209,9 +209,9 @@ it.each(['list-append', 'rw-register'] as const)('%s gets the levels that some o
   }
 });
 
-const added = (draw: Draw, f: string) => some(3, (value) => ({ f, value, outcome: outcomeOf(draw) }));
+const drawAdds = (draw: Draw, f: string) => some(3, (value) => ({ f, value, outcome: outcomeOf(draw) }));
 const setHistory = (f: string) => (draw: Draw) =>
-  inARow([...added(draw, f), ...some(2, () => ({ result: [0, 1, 2].filter(() => draw(8) > 0) }))]);
+  buildSequentialHistory([...drawAdds(draw, f), ...some(2, () => ({ result: [0, 1, 2].filter(() => draw(8) > 0) }))]);
 const mayHold = (adds: History, elements: Json): boolean =>
   choices(adds).some((done) => String(done.map(({ value }) => value)) === String(elements));
 
@@ -220,25 +220,29 @@ it.each([
   ['broadcast', 'broadcast'],
 ])('%s holds if some choice of adds gives each final read', (model, f) =>
   agree({ model }, setHistory(f), (history) =>
-    named(history, 'read').every(({ result }) => mayHold(named(history, f), result)),
+    filterByFunction(history, 'read').every(({ result }) => mayHold(filterByFunction(history, f), result)),
   ),
 );
 
 it('set-full holds if some choice of adds gives the last read, and that has all that was seen', () =>
   agree({ model: 'set-full' }, setHistory('add'), (history) => {
-    const [first = [], last = []] = named(history, 'read').map(({ result }) => result as Json[]);
-    return mayHold(named(history, 'add'), last) && first.every((element) => last.includes(element));
+    const [first = [], last = []] = filterByFunction(history, 'read').map(({ result }) => result as Json[]);
+    return mayHold(filterByFunction(history, 'add'), last) && first.every((element) => last.includes(element));
   }));
 
 it('total-queue holds if some choice of enqueues is what came out', () =>
   agree(
     { model: 'total-queue' },
     (draw) =>
-      inARow([...added(draw, 'enqueue'), ...some(4, () => ({ f: 'dequeue', result: draw(3) })), { f: 'dequeue' }]),
+      buildSequentialHistory([
+        ...drawAdds(draw, 'enqueue'),
+        ...some(4, () => ({ f: 'dequeue', result: draw(3) })),
+        { f: 'dequeue' },
+      ]),
     (history) =>
       mayHold(
-        named(history, 'enqueue'),
-        [...new Set(named(history, 'dequeue').flatMap(({ result }) => result ?? []))].sort(),
+        filterByFunction(history, 'enqueue'),
+        [...new Set(filterByFunction(history, 'dequeue').flatMap(({ result }) => result ?? []))].sort(),
       ),
   ));
 
@@ -246,7 +250,7 @@ it('long-fork holds if two reads see prefixes of some order of the writes', () =
   agree(
     { model: 'long-fork' },
     (draw) =>
-      inARow(
+      buildSequentialHistory(
         [...some(3, (key) => [['w', key, 1]]), ...some(2, () => some(3, (key) => ['r', key, draw(2) || null]))].map(
           (value) => ({ f: 'txn', value }),
         ),
@@ -265,8 +269,8 @@ const sumOf = (adds: History): number => adds.reduce((sum, { value }) => sum + M
 it('pn-counter holds if some choice of adds gives the final read', () =>
   agree(
     { model: 'pn-counter' },
-    (draw) => inARow([...some(7, () => tenths(draw)), { result: draw(12) / 10 }]),
-    (history) => choices(named(history, 'add')).some((done) => sumOf(done) === history.at(-1)?.result),
+    (draw) => buildSequentialHistory([...some(7, () => tenths(draw)), { result: draw(12) / 10 }]),
+    (history) => choices(filterByFunction(history, 'add')).some((done) => sumOf(done) === history.at(-1)?.result),
   ));
 
 const counts = (left: History, done: History = []): boolean =>
@@ -282,7 +286,7 @@ it('a counter with timeouts is linearizable if some order explains its reads', (
   agree(
     { model: 'counter' },
     (draw) =>
-      inARow(
+      buildSequentialHistory(
         some(8, (at) => ({
           ...(at % 2 === 1 && at > 1 ? { result: draw(at) / 10 } : tenths(draw)),
           completedAt: 2 * at + draw(6),
@@ -298,7 +302,7 @@ it('a counter with many timeouts is blamed for the one add that it lost', async 
     { result: at < 150 ? 2 * at + 2 : 2 * at },
   ]);
   const { anomalies } = await judge(
-    inARow([...some(200, () => ({ f: 'add', value: 1, outcome: 'info' }) as const), ...rounds.flat()]),
+    buildSequentialHistory([...some(200, () => ({ f: 'add', value: 1, outcome: 'info' }) as const), ...rounds.flat()]),
   );
   expect(anomalies).toMatchObject([{ shape: 'lost-increment', culprit: 652, facts: { least: 301 } }]);
 });

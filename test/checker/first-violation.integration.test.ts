@@ -34,7 +34,7 @@ function notes(key: string, count: number, overlap: boolean, isRight: boolean): 
   ];
 }
 
-const judged = (keys: readonly Omit<Operation, 'index'>[][], onlyPass = false) =>
+const judgeKeys = (keys: readonly Omit<Operation, 'index'>[][], onlyPass = false) =>
   judge(
     keys
       .flat()
@@ -46,7 +46,12 @@ const judged = (keys: readonly Omit<Operation, 'index'>[][], onlyPass = false) =
 const hard = (key: string) => notes(key, 14, true, false);
 
 it('hard keys get a short search after a violation, and the verdict counts them', async () => {
-  const verdict = await judged([hard('a'), hard('b'), notes('wrong', 20, false, false), notes('ok', 5, false, true)]);
+  const verdict = await judgeKeys([
+    hard('a'),
+    hard('b'),
+    notes('wrong', 20, false, false),
+    notes('ok', 5, false, true),
+  ]);
   expect(verdict).toMatchObject({ outcome: 'violation', anomalies: [{ key: 'wrong' }] });
   expect(verdict.codedReasons).toMatchObject([{ code: 'keys-undecided', data: { count: 2 } }]);
   expect(verdict.statistics.steps).toBeLessThan(STEPS_MAX / 5);
@@ -54,17 +59,21 @@ it('hard keys get a short search after a violation, and the verdict counts them'
 
 it('a long but easy key is decided before many short and hard ones have used up the limit', async () => {
   const many = Array.from({ length: 30 }, (_, at) => hard(`k${at}`));
-  expect((await judged([...many, notes('wrong', 20, false, false)])).outcome).toBe('violation');
+  expect((await judgeKeys([...many, notes('wrong', 20, false, false)])).outcome).toBe('violation');
 });
 
 it('easy keys are still decided after a violation', async () => {
-  const verdict = await judged([notes('a', 2, false, false), notes('b', 4, true, false), notes('c', 9, false, true)]);
+  const verdict = await judgeKeys([
+    notes('a', 2, false, false),
+    notes('b', 4, true, false),
+    notes('c', 9, false, true),
+  ]);
   expect(verdict.anomalies.map(({ key }) => key).sort()).toEqual(['a', 'b']);
   expect(verdict.reasons).toEqual([]);
 });
 
 it('a check that asks only for a pass ends at the first rejection', async () => {
-  const verdict = await judged([hard('a'), notes('wrong', 2, false, false)], true);
+  const verdict = await judgeKeys([hard('a'), notes('wrong', 2, false, false)], true);
   expect(verdict.outcome).toBe('unknown');
   expect(verdict.statistics.steps).toBeLessThan(100);
 });

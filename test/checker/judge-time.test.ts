@@ -28,7 +28,7 @@ function row(key: string, length: number): Operation[] {
   });
 }
 
-function numbered(...keys: readonly Operation[][]): Operation[] {
+function numberOperations(...keys: readonly Operation[][]): Operation[] {
   return keys
     .flat()
     .sort((a, b) => a.invokedAt - b.invokedAt)
@@ -36,7 +36,7 @@ function numbered(...keys: readonly Operation[][]): Operation[] {
 }
 
 /** Measures a check on a fake clock that advances with the work done. */
-async function timed(operations: readonly Operation[], timeMs: number, lookMs = LOOK_MS) {
+async function judgeWithin(operations: readonly Operation[], timeMs: number, lookMs = LOOK_MS) {
   let looks = 0;
   const clock = (): number => lookMs * looks;
   const watch = vi.spyOn(performance, 'now').mockImplementation(() => {
@@ -52,7 +52,7 @@ async function timed(operations: readonly Operation[], timeMs: number, lookMs = 
 
 test('the time limit also covers explanations that find no small core', async () => {
   for (const timeMs of [400, 2000]) {
-    const { verdict, ms } = await timed(numbered(row('k', 1200)), timeMs);
+    const { verdict, ms } = await judgeWithin(numberOperations(row('k', 1200)), timeMs);
     expect(verdict.outcome).toBe('violation');
     expect(ms).toBeLessThan(1.2 * timeMs);
   }
@@ -60,7 +60,7 @@ test('the time limit also covers explanations that find no small core', async ()
 
 test('failing keys share the remaining time', async () => {
   const easy: Operation[] = row('easy', 2);
-  const { verdict, ms } = await timed(numbered(row('a', 600), row('b', 600), easy), 1500);
+  const { verdict, ms } = await judgeWithin(numberOperations(row('a', 600), row('b', 600), easy), 1500);
   expect(verdict.outcome).toBe('violation');
   expect(verdict.keys.find(({ key }) => key === 'easy')?.valid).toBe(false);
   expect(ms).toBeLessThan(1.2 * 1500);
@@ -68,13 +68,13 @@ test('failing keys share the remaining time', async () => {
 
 test('a timeout message quotes the original limit', async () => {
   // The time is up at the second clock read, before anything is decided.
-  const { verdict } = await timed(numbered(row('k', 200)), 1.2 * SLOW_LOOK_MS, SLOW_LOOK_MS);
+  const { verdict } = await judgeWithin(numberOperations(row('k', 200)), 1.2 * SLOW_LOOK_MS, SLOW_LOOK_MS);
   expect(verdict.reasons[0]).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms; at peak concurrency`);
   expect(verdict.keys[0]?.reason).toContain(`out of time after ${1.2 * SLOW_LOOK_MS} ms`);
 });
 
 test('a stale read among repeated values is identified within the time limit', async () => {
   const operations = row('x', 20_000).map((one) => ({ ...one, f: one.f === 'enqueue' ? 'write' : 'read' }));
-  const { verdict } = await timed(numbered(operations), 2000);
+  const { verdict } = await judgeWithin(numberOperations(operations), 2000);
   expect(verdict.anomalies).toMatchObject([{ shape: 'stale-read', culprit: 19_999 }]);
 });

@@ -31,14 +31,19 @@ function garbageFor({ f, result }: Operation): readonly Json[] {
   return [...anywhere, 7, [null], steps.slice(0, -1), steps.map((step) => step.with(1, 'corrupt'))];
 }
 
-function garbled(history: readonly Operation[], victims: readonly (Operation | undefined)[], form = 0): Operation[] {
+function garbleAnswers(
+  history: readonly Operation[],
+  victims: readonly (Operation | undefined)[],
+  form = 0,
+): Operation[] {
   return history.map((one) => {
     const garbage = garbageFor(one);
     return victims.includes(one) ? { ...one, result: garbage[form % garbage.length] ?? null } : one;
   });
 }
 
-const picked = (all: readonly Operation[], numbers: readonly number[]) => numbers.map((one) => all[one % all.length]);
+const pickOperations = (all: readonly Operation[], numbers: readonly number[]) =>
+  numbers.map((one) => all[one % all.length]);
 
 describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
   const subject = SUBJECTS[name] as ModelSubject;
@@ -55,8 +60,8 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
       const history = playMoves(subject, moves);
       expect((await judged(history)).outcome).toBe('pass');
       const all = history.filter(canGarble);
-      const victims = [...picked(all, numbers), ...(atEnd || !hasForms ? all.slice(-4) : [])];
-      const verdict = await judged(garbled(history, victims, form));
+      const victims = [...pickOperations(all, numbers), ...(atEnd || !hasForms ? all.slice(-4) : [])];
+      const verdict = await judged(garbleAnswers(history, victims, form));
       if (hasForms) {
         expect(verdict.outcome).toBe('broken');
         expect(hasReason(verdict, 'answer-malformed')).toBe(true);
@@ -90,7 +95,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
             !anomaly.core.includes(one.index),
         );
       fc.pre(outside.length > 0);
-      const recorded = garbled(history, picked(outside, numbers), form);
+      const recorded = garbleAnswers(history, pickOperations(outside, numbers), form);
       const verdict = await judged(recorded);
       expect({ outcome: verdict.outcome, ok: verdict.statistics.ok }).toEqual({
         outcome: 'violation',
@@ -107,7 +112,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
   if (hasForms)
     it('a client that always answers in the wrong form is broken, which does not clear the store', async () => {
       const history = playMoves(subject, ['change', 'look', 'forget', 'change']);
-      const recorded = garbled(history, history.filter(canGarble));
+      const recorded = garbleAnswers(history, history.filter(canGarble));
       const sentence = describeTrialVerdict(trialOfHistory('', recorded, await judged(recorded), {}, []));
       expect(sentence).toMatch(/^Broken: .*store or its client/);
     });
@@ -115,12 +120,12 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
 
 it('a malformed final poll does not make an earlier, empty one the end of the log', async () => {
   const history = playMoves(SUBJECTS.log as ModelSubject, ['stale']);
-  expect((await judge(garbled(history, history.slice(2)), { model: 'log' })).outcome).toBe('broken');
+  expect((await judge(garbleAnswers(history, history.slice(2)), { model: 'log' })).outcome).toBe('broken');
 });
 
 describe.each(['set', 'counter'])('a %s with a loss and a malformed answer', (model) => {
   const history = playMoves(SUBJECTS[model] as ModelSubject, ['look', 'change', 'forget']);
-  const recorded = garbled(history, [history[1]]);
+  const recorded = garbleAnswers(history, [history[1]]);
 
   it('is recognised in a file, and is a violation', async () => {
     const read = await readHistory(Readable.from(writeNdjson(recorded)));

@@ -52,12 +52,12 @@ export function runOnRegister(drawn: readonly DrawnOperation[], initial: Json = 
   return drawn
     .map((operation, i) => ({ operation, i }))
     .sort((x, y) => x.operation.start - y.operation.start || x.i - y.i)
-    .map(({ operation, i }, index) => recorded(operation, index, answers.get(i) ?? null));
+    .map(({ operation, i }, index) => toOperation(operation, index, answers.get(i) ?? null));
 }
 
 const valueNumbered = (n: number): Json => (n === 0 ? null : n);
 
-function recorded({ kind, a, b, start, length, fate }: DrawnOperation, index: number, answer: Json): Operation {
+function toOperation({ kind, a, b, start, length, fate }: DrawnOperation, index: number, answer: Json): Operation {
   const value = kind === 'read' ? null : kind === 'write' ? valueNumbered(a) : [valueNumbered(a), valueNumbered(b)];
   // A cas that did not match is a definite failure that was observed.
   const mismatch = kind === 'cas' && fate === 'ok' && answer !== true;

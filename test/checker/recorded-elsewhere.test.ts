@@ -88,7 +88,7 @@ it.each([
 
 const table = (rows: string): string => `client,op,value,result,start,end,node\n${rows.replaceAll(' ', '\n')}`;
 const transactions = (...steps: string[]): string => steps.map((value) => `{:type :ok, :value [${value}]}`).join('\n');
-const unnamed = (rows: string): string => table(rows).replace('client,', '');
+const tableWithoutClients = (rows: string): string => table(rows).replace('client,', '');
 const OWN_WRITES = 'a,write,1,,0,1, a,read,,1,2,3, a,write,2,,4,5,';
 const OWN_WRITE_MISSED = table(`${OWN_WRITES} a,read,,1,6,7,`);
 const tinyAdd = (sum: string, amount = '0.000000000000000001'): string =>
@@ -156,7 +156,7 @@ it.each([
   ],
   [
     'files that name no clients',
-    [unnamed('read,,2,6,7,'), unnamed('write,1,,0,1, write,2,,2,3, read,,1,4,5,')],
+    [tableWithoutClients('read,,2,6,7,'), tableWithoutClients('write,1,,0,1, write,2,,2,3, read,,1,4,5,')],
     '--join --expect sequential',
     /^violation.*client 1's read/,
   ],

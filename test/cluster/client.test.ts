@@ -5,7 +5,7 @@ import type { ReplicaRequestResult, ReplicaWorld } from '../../cluster/replica-w
 import type { Clock } from '../../world/world.ts';
 
 /** A world of two nodes that answer from a script, on a clock that jumps from event to event. */
-function scripted(answers: (node: string, request: ClientRequest, call: number) => ReplicaRequestResult) {
+function createScriptedClient(answers: (node: string, request: ClientRequest, call: number) => ReplicaRequestResult) {
   const queue: { at: number; fire: () => void }[] = [];
   let now = 0;
   let calls = 0;
@@ -55,8 +55,11 @@ const error = (code: ErrorCode, definite: boolean, leader: string | null = null)
 const silence: ReplicaRequestResult = { kind: 'no-answer', reason: 'timeout' };
 const put = { f: 'put', key: 'k', value: 1 } as const;
 
-function outcomeOf(answers: Parameters<typeof scripted>[0], command: Parameters<KvClient['execute']>[0] = put) {
-  const { client, run, asked } = scripted(answers);
+function outcomeOf(
+  answers: Parameters<typeof createScriptedClient>[0],
+  command: Parameters<KvClient['execute']>[0] = put,
+) {
+  const { client, run, asked } = createScriptedClient(answers);
   const outcomes: CommandOutcome[] = [];
   client.execute(command, 200_000_000, (outcome) => outcomes.push(outcome));
   run();
@@ -76,7 +79,7 @@ describe('a client of the cluster', () => {
 
   it('reads at its own node, and writes at the last leader until that one refuses', () => {
     let leader = 'n2';
-    const { client, run, asked } = scripted((node, request) =>
+    const { client, run, asked } = createScriptedClient((node, request) =>
       request.kind === 'read' || node === leader ? ok(9) : error('not-leader', true, leader),
     );
     const nodesAsked = (command: Parameters<KvClient['execute']>[0]): string[] => {

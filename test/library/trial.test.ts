@@ -11,7 +11,7 @@ const SMALL = { world: 'simulator', nodes: 3, time: '1s', rate: 200, faults: 'no
 const run = (options: TrialOptions = {}) => trial({ ...SMALL, store: scratchDirectory(), ...options });
 
 /** The trial as the store has it, whatever its outcome. */
-async function stored(options: object) {
+async function runStoredTrial(options: object) {
   const directory = scratchDirectory();
   await run({ ...options, store: directory }).catch((error) => expect(error).toBeInstanceOf(OrdealError));
   const store = openResultsDatabase(directory, 'read');
@@ -38,7 +38,7 @@ it('the seed decides what happens', async () => {
 
 it('a seed that is undefined is drawn anew', async () => {
   const brief = { seed: undefined, time: 100 };
-  expect((await stored(brief)).seed).not.toBe((await stored(brief)).seed);
+  expect((await runStoredTrial(brief)).seed).not.toBe((await runStoredTrial(brief)).seed);
 });
 
 it.each([
@@ -53,7 +53,7 @@ it.each([
   [{ faults: 'kill' }, { faults: ['kill'] }],
   [{ faults: 'all' }, { faults: expect.arrayContaining(['partition', 'kill', 'disk']) }],
 ])('the options %j reach the stored spec', async (options, spec) => {
-  expect((await stored(options)).spec).toMatchObject(spec);
+  expect((await runStoredTrial(options)).spec).toMatchObject(spec);
 });
 
 describe("a user's objects", () => {
@@ -76,7 +76,7 @@ describe("a user's objects", () => {
       next: ({ unique }) => ({ f: 'write', key: 'a', value: unique('a') }),
       judge: (history) => [{ text: 'nobody reads', operations: history.slice(-1) }],
     };
-    expect(await stored({ workload })).toMatchObject({ workload: 'your register', outcome: 'violation' });
+    expect(await runStoredTrial({ workload })).toMatchObject({ workload: 'your register', outcome: 'violation' });
     await expect(run({ workload })).rejects.toThrow('nobody reads');
   });
 });

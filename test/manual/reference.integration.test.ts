@@ -41,9 +41,9 @@ const rows = all(
     })),
   ),
 );
-const described = (subject: string): string[] =>
+const listDescribedFields = (subject: string): string[] =>
   rows.filter((row) => row.kind !== 'output:' && row.subject.split(' ').includes(subject)).map(({ name }) => name);
-const sorted = (names: Iterable<string>): string[] => [...new Set(names)].sort();
+const sortUnique = (names: Iterable<string>): string[] => [...new Set(names)].sort();
 
 describe('the tables', () => {
   it.each([...pages])('of %s are up to date (else: npx tsx scripts/manual/write.ts)', (_, page) => {
@@ -51,7 +51,7 @@ describe('the tables', () => {
   });
 
   it('name every export', () => {
-    expect(sorted(described('exports'))).toEqual(sorted(declarations.exports()));
+    expect(sortUnique(listDescribedFields('exports'))).toEqual(sortUnique(declarations.exports()));
   });
 
   /** These types have the fields of others, and no table of their own for them. */
@@ -75,13 +75,15 @@ describe('the tables', () => {
     Finding: ['found', 'confirmedBy'],
   };
   const subjects = rows.flatMap(({ subject }) => (/^[A-Z]/.test(subject) ? subject.split(' ') : []));
-  it.each(sorted([...declarations.exports().filter((name) => /^[A-Z]/.test(name)), ...subjects]))(
+  it.each(sortUnique([...declarations.exports().filter((name) => /^[A-Z]/.test(name)), ...subjects]))(
     'describe exactly the fields of %s',
     (type) => {
       const fields = declarations.fieldsOf(type).flatMap(({ name }) => (INTERNAL[type]?.includes(name) ? [] : name));
       // An error's name is that of its class.
       const own = type.endsWith('Error') || type === 'NotDone' ? fields.filter((name) => name !== 'name') : fields;
-      expect(sorted([...described(type), ...described(SHARES[type] ?? type)])).toEqual(sorted(own));
+      expect(sortUnique([...listDescribedFields(type), ...listDescribedFields(SHARES[type] ?? type)])).toEqual(
+        sortUnique(own),
+      );
     },
   );
 
@@ -89,7 +91,7 @@ describe('the tables', () => {
     const paths = rows.map(({ subject, name }) => `${subject}.${name}`).filter((one) => one.startsWith(`${schema}.`));
     // The page explains ranges in a sentence.
     const wanted = fields.filter(({ name }) => !/Ns\.(min|max)$/.test(name));
-    expect(sorted(paths)).toEqual(sorted(wanted.map(({ name }) => `${schema}.${name}`)));
+    expect(sortUnique(paths)).toEqual(sortUnique(wanted.map(({ name }) => `${schema}.${name}`)));
   });
 });
 
@@ -204,7 +206,7 @@ function expectDescribed(table: string, lines: string): void {
     const here = fields.filter(({ name }) => name.startsWith(prefix) && !name.includes('.', prefix.length));
     const wanted = here.filter(({ name, isOptional }) => !isOptional || name.slice(prefix.length) in object);
     const printed = Object.keys(object).map((name) => prefix + name);
-    expect(sorted(wanted.map(({ name }) => name)), table).toEqual(sorted(printed));
+    expect(sortUnique(wanted.map(({ name }) => name)), table).toEqual(sortUnique(printed));
     for (const [name, value] of Object.entries(object))
       if (fields.some((field) => field.name.startsWith(`${prefix}${name}[].`)))
         for (const entry of value as (typeof object)[]) compare(entry, `${prefix}${name}[].`);

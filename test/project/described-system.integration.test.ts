@@ -10,12 +10,12 @@ import { saveProcessState } from '../process-state.ts';
 import { inProcessShellIn, projectWith, read } from './projects.ts';
 
 const CLIENT = 'client: { command: [python3, ./client.py] }';
-const described = (...lines: string[]): string =>
+const buildSystemYaml = (...lines: string[]): string =>
   `system:\n${[...lines, CLIENT].map((line) => `  ${line}\n`).join('')}`;
 
 it('each placeholder stays inside its argument, whatever its value', () => {
   const words = '[./store, {port}, "--to={options.to}", "{peers}", "{{port}}", "$'.concat('{HOME}", 1.5, \'{"a":1}\']');
-  const root = projectWith({ 'a.yaml': described('options: { to: x }', `command: ${words}`) });
+  const root = projectWith({ 'a.yaml': buildSystemYaml('options: { to: x }', `command: ${words}`) });
   const system = readYamlSystem(path.join(root, 'a.yaml')).exported.default as AnySystem;
   const node = { port: 7, ports: {}, peers: ['a:1', 'b:2'], options: { to: 'x; rm {port} $&' } } as unknown as Node;
   expect(system.command?.(node)).toMatchObject({
@@ -39,7 +39,7 @@ it.each([
   ],
   ['roles: { web: { command: [./web], cont: 2 } }', /unknown key "cont" \(did you mean "count"/],
 ])('names the mistake in %s', (line, message) =>
-  expect(() => parseConfig(described(line), 'ordeal.yaml')).toThrow(message),
+  expect(() => parseConfig(buildSystemYaml(line), 'ordeal.yaml')).toThrow(message),
 );
 
 for (const [language, program] of [

@@ -47,7 +47,7 @@ const write = (file: string, value: object): void => writeFileSync(file, JSON.st
 const asSpec = (target: TestTarget) => ({ seed: 1, faults: [], ...specFieldsOf(target) });
 const run = (flags: object) => buildRunSpec({ store: 'unused', ...flags });
 
-async function itemsOfNight(flags: TestTarget = {}) {
+async function planNightlyItems(flags: TestTarget = {}) {
   const { config, regressions } = await loadNightlyInputs(flags);
   return planNightlyRun(config, { date: '2026-11-20', bugs: [], regressions }).items;
 }
@@ -110,7 +110,7 @@ it('stating a default, or moving a setting between the project, a spec and flags
     if (subject.kind !== 'spec') throw new Error('the spec was not recognised');
     const hunt = await applyProject(flags);
     const compared = await applyProjectToAll([{ system: stated.system }], flags);
-    const items = await itemsOfNight(flags);
+    const items = await planNightlyItems(flags);
     const offer = { system: hunt.system ?? 'raft', ...specFieldsOf(layers.project) };
     const request = resolveRequest(asSpec({ ...flags, model: flags.model && hunt.model }), [offer]);
     const found = {
@@ -224,7 +224,7 @@ describe('a night', () => {
     ['a matrix', { workload: 'kv', matrices: [{ workloads: ['register'], model: './model.mjs', seeds: 1 }] }],
   ])('does not hunt one workload with the model that %s has for another', async (_, config) => {
     write('ordeal.yaml', { ...NIGHT, ...config });
-    const hunt = (await itemsOfNight()).find((item) => item.kind === 'hunt');
+    const hunt = (await planNightlyItems()).find((item) => item.kind === 'hunt');
     expect({ workload: hunt?.hunted.workload, model: hunt?.hunted.model }).toEqual({
       workload: 'kv',
       model: undefined,
@@ -235,7 +235,7 @@ describe('a night', () => {
     write('corpus/one.json', entryWith(parseSpec({ seed: 1, system: 'etcd', faults: [] })));
     write('ordeal.yaml', { ...NIGHT, corpus: 'corpus' });
     const plan = async (flags: TestTarget) =>
-      (await itemsOfNight(flags)).map((item) => (item.kind === 'hunt' ? item.hunted.faults : item.id));
+      (await planNightlyItems(flags)).map((item) => (item.kind === 'hunt' ? item.hunted.faults : item.id));
     expect(await plan({ system: 'raft' })).toEqual(await plan({}));
   });
 });

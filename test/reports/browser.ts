@@ -29,7 +29,7 @@ export async function launchBrowser(): Promise<Browser> {
   // Whatever its profile, Chromium keeps crash reports and certificates in these folders.
   const own = join(tmpdir(), `ordeal-browser-${USER}`);
   return chromium.launch({
-    executablePath: installedChromium() ?? (await unpacked()),
+    executablePath: installedChromium() ?? (await unpackChromium()),
     args: ARGUMENTS,
     env: { ...process.env, XDG_CONFIG_HOME: own, XDG_DATA_HOME: own },
     timeout: BROWSER_TIMEOUT_MS,
@@ -40,7 +40,7 @@ export async function launchBrowser(): Promise<Browser> {
  * Unpacks the packaged browser into a directory for its version. By default the package uses one shared location, and
  * assumes that anything there is complete, even while another process is writing it.
  */
-async function unpacked(): Promise<string> {
+async function unpackChromium(): Promise<string> {
   const entry = createRequire(import.meta.url).resolve('@sparticuz/chromium');
   const { version } = JSON.parse(readFileSync(join(dirname(entry), '../../package.json'), 'utf8')) as {
     version: string;

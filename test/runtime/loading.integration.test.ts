@@ -18,7 +18,7 @@ const SHORT = '--nodes 1 --keys 1 --faults none --time 1500ms --op-timeout 30s -
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-loading-'));
 
 /** Runs Node, and returns the dependencies that it and its children loaded, apart from those that are compiled in. */
-function loadedBy(words: readonly string[], cwd = folder): string[] {
+function listLoadedPackages(words: readonly string[], cwd = folder): string[] {
   const list = join(folder, 'loaded');
   writeFileSync(list, '');
   const env = { ...process.env, LOADED_FILES: list, NODE_OPTIONS: `${process.env.NODE_OPTIONS} --require ${PRELOAD}` };
@@ -44,15 +44,15 @@ it.each([
   [`run ${SHORT} --store other`, [SQLITE]],
   ['hunt --seeds 1 --faults none --time 500ms --threads 1 --store other', [SQLITE, THREADS]],
 ])('ordeal %s loads only %j', (line, expected) => {
-  expect(loadedBy([COMMAND, ...line.split(' ')])).toEqual(expected);
+  expect(listLoadedPackages([COMMAND, ...line.split(' ')])).toEqual(expected);
 });
 
 it.each(['index.mjs', 'checker.mjs'])('importing the library %s loads none', (file) => {
-  expect(loadedBy(['--import', pathToFileURL(compiledPath(file)).href, '--eval', '0'])).toEqual([]);
+  expect(listLoadedPackages(['--import', pathToFileURL(compiledPath(file)).href, '--eval', '0'])).toEqual([]);
 });
 
 it('the list would show the queue, the service and each driver', () => {
   const heavy = ['bullmq', 'express', 'ioredis', 'mysql2', 'pg', 'prom-client', 'undici'];
   const imports = heavy.flatMap((name) => ['--import', name]);
-  expect(loadedBy([...imports, '--eval', '0'], ordealDirectory())).toEqual(heavy);
+  expect(listLoadedPackages([...imports, '--eval', '0'], ordealDirectory())).toEqual(heavy);
 });

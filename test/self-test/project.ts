@@ -28,7 +28,7 @@ export function writeProject(folder: string, attempt: Attempt): void {
   const files = {
     'package.json': '{}',
     [SPEC_FILE]: JSON.stringify(specOf(attempt)),
-    ...(attempt.model !== null && { 'model.mjs': compiled('model', attempt) }),
+    ...(attempt.model !== null && { 'model.mjs': compileDescription('model', attempt) }),
     ...descriptionOf(attempt),
     ...configFilesOf(attempt),
   };
@@ -41,13 +41,13 @@ function descriptionOf(one: Case): Files {
   const file = fileOf(one);
   switch (one.description) {
     case 'defineNode':
-      return { [file]: compiled('defined-node', one) };
+      return { [file]: compileDescription('defined-node', one) };
     case 'hooks':
-      return { [file]: compiled('running-cluster', one) };
+      return { [file]: compileDescription('running-cluster', one) };
     case 'maelstrom':
-      return { [file]: compiled('maelstrom-node', one), [LAUNCHER]: 'exec 3<&0\n"$@" <&3 &\nwait $!\n' };
+      return { [file]: compileDescription('maelstrom-node', one), [LAUNCHER]: 'exec 3<&0\n"$@" <&3 &\nwait $!\n' };
     case 'javascript':
-      return { [file]: compiled('system-file', one), 'server.mjs': compiled('server', one) };
+      return { [file]: compileDescription('system-file', one), 'server.mjs': compileDescription('server', one) };
     case 'yaml': {
       const command = [
         ...programOf(one, './server.mjs'),
@@ -72,8 +72,8 @@ function descriptionOf(one: Case): Files {
             ...clusterFields(one),
           },
         }),
-        'server.mjs': compiled('server', one),
-        'client.mjs': compiled('client-program', one),
+        'server.mjs': compileDescription('server', one),
+        'client.mjs': compileDescription('client-program', one),
       };
     }
   }
@@ -90,7 +90,7 @@ function configFilesOf(attempt: Attempt): Files {
 }
 
 /** A file of descriptions/ as plain JavaScript. The spelling stays out, so that both spellings test the same code. */
-function compiled(name: string, { spelling: _, otherSpelling: __, ...one }: Case): string {
+function compileDescription(name: string, { spelling: _, otherSpelling: __, ...one }: Case): string {
   return `const THIS_CASE = ${JSON.stringify(one)};\n${bundleFile(`descriptions/${name}.ts`)}`;
 }
 

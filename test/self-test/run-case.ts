@@ -68,9 +68,9 @@ const earlierVersionOf = (attempt: Attempt): Attempt => ({
 
 async function runOnce(ordeal: string, folder: string, attempt: Attempt): Promise<Run> {
   writeProject(folder, attempt);
-  const before = storedIn(folder).map(({ id }) => id);
+  const before = listStoredTrials(folder).map(({ id }) => id);
   const ended = await execute(ordeal, folder, wordsOf(attempt), { timeout: hangMsOf(attempt) });
-  const stored = storedIn(folder).filter(({ id }) => !before.includes(id));
+  const stored = listStoredTrials(folder).filter(({ id }) => !before.includes(id));
   return { ...ended, attempt, folder, stored, truth: readTruth(folder), roundTripLoss: findRoundTripLoss(folder) };
 }
 
@@ -87,7 +87,7 @@ export function execute(
   });
 }
 
-function storedIn(folder: string): StoredTrial[] {
+function listStoredTrials(folder: string): StoredTrial[] {
   const directory = join(folder, 'ordeal-data');
   if (!existsSync(join(directory, 'ordeal.sqlite'))) return [];
   const readReport = ({ reportPath }: TrialRow): string =>

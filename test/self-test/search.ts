@@ -34,9 +34,9 @@ export const GROWING_PATIENCE = [1, 2, 3, 4, 5];
 const MUST_PASS: keyof typeof PROPERTIES = 'a sound description of a correct store passes';
 const SEED_STEP = 101;
 
-const drawing = (seed: number) => ({ seed, numRuns: 1, unbiased: true });
+const buildDrawOptions = (seed: number) => ({ seed, numRuns: 1, unbiased: true });
 
-export const caseOfSeed = (seed: number): Case => fc.sample(cases, drawing(seed))[0] as Case;
+export const caseOfSeed = (seed: number): Case => fc.sample(cases, buildDrawOptions(seed))[0] as Case;
 
 /**
  * `ordeal` is the path of the command. `patiences` has an entry for each try that is allowed. Every try is checked
@@ -103,7 +103,7 @@ export async function shrink(ordeal: string, seed: number, failed: Tried, budget
     holds.set(JSON.stringify(one), !isSame);
     return !isSame;
   });
-  await fc.check(property, drawing(seed));
+  await fc.check(property, buildDrawOptions(seed));
   return smallest;
 }
 

@@ -14,9 +14,9 @@ import { withFile } from '../../trial/spec/user-files.ts';
 import { COMMAND } from '../cli/command.ts';
 import { inProcessShellIn } from '../project/projects.ts';
 import { until } from '../until.ts';
-import { COMMAND_LINES, listTrialsIn, useMoodyProject } from './moody-project.ts';
+import { COMMAND_LINES, listTrialsIn, useFailingProject } from './failing-project.ts';
 
-const copyProject = useMoodyProject();
+const copyProject = useFailingProject();
 
 it.each(['hunt', 'repro', 'corpus', 'nightly'] as const)('%s passes once the store is mended', async (name) => {
   await inProcessShellIn(copyProject('fine'))(COMMAND_LINES[name], 0);

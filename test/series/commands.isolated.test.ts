@@ -12,7 +12,7 @@ import { type LoadSample, watchLoad } from '../../series/machine-load.ts';
 import { summarizeWithoutVerdict } from '../../series/summary.ts';
 import { inProcessShellIn } from '../project/projects.ts';
 import { until } from '../until.ts';
-import { COMMAND_LINES, listTrialsIn, useMoodyProject } from './moody-project.ts';
+import { COMMAND_LINES, listTrialsIn, useFailingProject } from './failing-project.ts';
 import { type ScriptedResult, storeScriptedTrial } from './scripted-trial.ts';
 
 vi.mock('../../series/executors/stored-run.ts', async (original) => ({
@@ -57,7 +57,7 @@ vi.spyOn(TrialProcessPool.prototype, 'run').mockImplementation(async (spec, limi
   });
 });
 
-const copyProject = useMoodyProject();
+const copyProject = useFailingProject();
 
 describe.each<{ trials: string; results: typeof script; exitCode: number }>([
   { trials: 'pass', results: ['pass'], exitCode: 0 },

@@ -20,7 +20,7 @@ export function readEvents(
       let text = '';
       answer.setEncoding('utf8').on('data', (chunk: string) => {
         text += chunk;
-        const events = parsed(text);
+        const events = parseEvents(text);
         if (!enough(events)) return;
         asked.destroy();
         resolve(events);
@@ -32,7 +32,7 @@ export function readEvents(
   });
 }
 
-function parsed(text: string): Event[] {
+function parseEvents(text: string): Event[] {
   const blocks = text.split('\n\n').slice(0, -1);
   return blocks.flatMap((block) => {
     const field = (name: string): string | null => new RegExp(`^${name}: (.*)$`, 'm').exec(block)?.[1] ?? null;

@@ -59,7 +59,7 @@ export function anyRequest(document: Document, ids: readonly string[]): fc.Arbit
     ([method, path]): FuzzRequest => ({
       id: null,
       method,
-      path: `/${encoded(path)}`,
+      path: `/${encodeForUrl(path)}`,
       headers: {},
       body: Buffer.alloc(0),
     }),
@@ -70,7 +70,7 @@ export function anyRequest(document: Document, ids: readonly string[]): fc.Arbit
       return {
         id: null,
         method: 'GET',
-        path: `${path}?${encoded(name)}=${encoded(value)}`,
+        path: `${path}?${encodeForUrl(name)}=${encodeForUrl(value)}`,
         headers: {},
         body: Buffer.alloc(0),
       };
@@ -97,7 +97,7 @@ function requestTo({ method, path, operation }: ApiOperation, ids: readonly stri
       let filled = path;
       const query = new URLSearchParams();
       for (const [{ in: where, name }, value] of values)
-        if (where === 'path') filled = filled.replace(`{${name}}`, encoded(value ?? ''));
+        if (where === 'path') filled = filled.replace(`{${name}}`, encodeForUrl(value ?? ''));
         else if (value !== null) query.append(name, wellFormed(value));
       const contentType = usual ? (media[0] ?? 'application/json') : type.replace(/[^\x20-\x7e]/g, '');
       const missed = values.some(([{ in: where }, value]) => where === 'path' && value === '');
@@ -132,7 +132,7 @@ const anyBody: fc.Arbitrary<Buffer> = fc.oneof(
   fc.constant(Buffer.from(`{"spec":${'['.repeat(20_000)}`)),
 );
 
-function encoded(text: string): string {
+function encodeForUrl(text: string): string {
   return encodeURIComponent(wellFormed(text));
 }
 

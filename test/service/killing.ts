@@ -114,10 +114,10 @@ export async function killRepeatedly(
         `${round + 1}/${rounds}: ${victim} ${struck === null ? '(there was none)' : 'killed'} after ${afterMs} ms, ${finished.size} finished trials`,
       );
     }
-    await drained(service);
+    await waitUntilDrained(service);
     remember(await queueOf(service), finished);
     await startInterruptedAgain(service);
-    await drained(service);
+    await waitUntilDrained(service);
     const pid = service.process.pid ?? 0;
     const ended = new Promise<number | null>((resolve) => service.process.once('exit', resolve));
     service.process.kill('SIGTERM');
@@ -214,7 +214,7 @@ async function startInterruptedAgain(service: ServiceProcess): Promise<void> {
   }
 }
 
-async function drained(service: ServiceProcess): Promise<void> {
+async function waitUntilDrained(service: ServiceProcess): Promise<void> {
   await until(async () => {
     const { running, waiting } = await queueOf(service);
     const [next] = [...running, ...waiting];

@@ -19,17 +19,17 @@ const examplesIn = (guide: string): string[] =>
 const [system = ''] = examplesIn('your-store.md');
 const workload = examplesIn('workloads.md').find((code) => code.includes("name: 'orders'")) ?? '';
 
-function written(name: string, text: string): string {
+function writeProjectFile(name: string, text: string): string {
   writeFileSync(path.join(folder, name), text);
   return path.join(folder, name);
 }
 
 it('the system file is valid', async () => {
-  expect(await addFile('system', written('python-store.js', system))).toMatchObject({ role: 'system' });
+  expect(await addFile('system', writeProjectFile('python-store.js', system))).toMatchObject({ role: 'system' });
 });
 
 it('the workload reports its own findings', async () => {
-  const name = written('orders.js', workload);
+  const name = writeProjectFile('orders.js', workload);
   await addFile('workload', name);
   const shipped = (index: number, value: number): Operation => {
     const times = { invokedAt: index * 10, completedAt: index * 10 + 5 };

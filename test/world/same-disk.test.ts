@@ -33,7 +33,7 @@ function simulatedDisk(): Disk {
   });
 }
 
-const synced = (disk: Disk, name: string) => new Promise<void>((done) => disk.sync(name, done));
+const syncFile = (disk: Disk, name: string) => new Promise<void>((done) => disk.sync(name, done));
 const contentOf = (disk: Disk) =>
   Object.fromEntries(disk.list().map((name) => [name, Buffer.from(disk.read(name) ?? []).toString()]));
 
@@ -45,7 +45,7 @@ describe.each([
     const disk = open();
     disk.truncate('a', 0);
     disk.remove('b');
-    await synced(disk, 'c');
+    await syncFile(disk, 'c');
     expect(disk.list()).toEqual([]);
     expect(disk.read('a')).toBe(null);
   });
@@ -53,7 +53,7 @@ describe.each([
   it('truncating shortens a file, and never lengthens it', async () => {
     const disk = open();
     disk.append('a', Buffer.from('one two'));
-    await synced(disk, 'a');
+    await syncFile(disk, 'a');
     disk.truncate('a', 3);
     disk.truncate('a', 100);
     expect(contentOf(disk)).toEqual({ a: 'one' });
@@ -65,7 +65,7 @@ describe.each([
     disk.append('a', buffer);
     disk.replace('b', buffer, () => {});
     buffer.fill('x');
-    await synced(disk, 'a');
+    await syncFile(disk, 'a');
     disk.read('b')?.fill(0);
     expect(contentOf(disk)).toEqual({ a: 'kept', b: 'kept' });
   });

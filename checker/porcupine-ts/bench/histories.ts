@@ -4,7 +4,7 @@ import type { KvInput, KvOutput } from '../src/models/kv.ts';
 import type { QueueInput, QueueOutput } from '../src/models/queues.ts';
 import type { RegisterInput, RegisterOutput } from '../src/models/register.ts';
 import type { CheckOperation } from '../src/operation.ts';
-import { createDice, type Dice } from '../test/histories.ts';
+import { createRandom, type Random } from '../test/histories.ts';
 
 export interface BusyShape {
   readonly operations: number;
@@ -33,22 +33,22 @@ interface Running<I, O> {
 /** Keeps all clients busy most of the time. Each event is a randomly chosen call, effect or return. */
 export const generateBusyHistory = <I, O>(
   shape: BusyShape,
-  draw: (dice: Dice) => I,
+  draw: (random: Random) => I,
   apply: (input: I) => O,
 ): CheckOperation<I, O>[] => {
-  const dice = createDice(shape.seed ?? 1);
+  const random = createRandom(shape.seed ?? 1);
   const idle = Array.from({ length: shape.clients }, (_, client) => client);
   const running: Running<I, O>[] = [];
   const operations: Running<I, O>[] = [];
   let nextProcess = shape.clients;
   for (let time = 0; operations.length < shape.operations || running.length > 0; time++) {
     const mayCall = operations.length < shape.operations && idle.length > 0;
-    if (mayCall && (running.length === 0 || dice.roll(2) === 0)) {
-      const process = idle.splice(dice.roll(idle.length), 1)[0]!;
+    if (mayCall && (running.length === 0 || random.nextInt(2) === 0)) {
+      const process = idle.splice(random.nextInt(idle.length), 1)[0]!;
       const operation: Running<I, O> = {
         id: operations.length,
         process,
-        input: draw(dice),
+        input: draw(random),
         call: time,
         output: undefined,
         return: null,
@@ -58,10 +58,10 @@ export const generateBusyHistory = <I, O>(
       running.push(operation);
       continue;
     }
-    const at = dice.roll(running.length);
+    const at = random.nextInt(running.length);
     const operation = running[at]!;
-    const timesOut = operation.output === undefined && dice.roll(100) < (shape.openPercent ?? 0);
-    if (!operation.tookEffect && !(timesOut && dice.roll(2) === 0)) {
+    const timesOut = operation.output === undefined && random.nextInt(100) < (shape.openPercent ?? 0);
+    if (!operation.tookEffect && !(timesOut && random.nextInt(2) === 0)) {
       operation.tookEffect = true;
       operation.output = apply(operation.input);
       if (!timesOut) continue;
@@ -91,13 +91,13 @@ export const generateRegisterHistory = (shape: GeneratedShape): CheckOperation<R
   let writes = 0;
   return generateBusyHistory<RegisterInput, RegisterOutput>(
     shape,
-    (dice) => {
+    (random) => {
       if (shape.values === Number.POSITIVE_INFINITY)
-        return dice.roll(2) === 0 ? { f: 'read' } : { f: 'write', value: writes++ };
-      const kind = dice.roll(shape.cas === true ? 3 : 2);
+        return random.nextInt(2) === 0 ? { f: 'read' } : { f: 'write', value: writes++ };
+      const kind = random.nextInt(shape.cas === true ? 3 : 2);
       if (kind === 0) return { f: 'read' };
-      if (kind === 1) return { f: 'write', value: dice.roll(shape.values) };
-      return { f: 'cas', expected: dice.roll(shape.values), value: dice.roll(shape.values) };
+      if (kind === 1) return { f: 'write', value: random.nextInt(shape.values) };
+      return { f: 'cas', expected: random.nextInt(shape.values), value: random.nextInt(shape.values) };
     },
     (input) => {
       if (input.f === 'read') return state;
@@ -120,9 +120,9 @@ export const generateAppendHistory = (shape: GeneratedShape, keys = 1): CheckOpe
   let texts = 0;
   return generateBusyHistory<KvInput, KvOutput>(
     shape,
-    (dice) => {
-      const kind = dice.roll(40);
-      const key = keys === 1 ? 'k' : `k${dice.roll(keys)}`;
+    (random) => {
+      const kind = random.nextInt(40);
+      const key = keys === 1 ? 'k' : `k${random.nextInt(keys)}`;
       if (kind < 20) return { f: 'get', key };
       return { f: kind === 20 ? 'put' : 'append', key, value: `x ${texts++} y` };
     },
@@ -160,7 +160,8 @@ export const generateContainerHistory = (
   return generateBusyHistory<QueueInput, QueueOutput>(
     shape,
     // Avoid ascending values, which would make a priority queue behave like a FIFO queue.
-    (dice) => (dice.roll(2) === 0 ? { f: 'take' } : { f: 'put', value: dice.roll(1000) * 10_000_000 + next++ }),
+    (random) =>
+      random.nextInt(2) === 0 ? { f: 'take' } : { f: 'put', value: random.nextInt(1000) * 10_000_000 + next++ },
     (input) => {
       if (input.f !== 'put') {
         if (container !== 'queue') return contents.pop() ?? null;

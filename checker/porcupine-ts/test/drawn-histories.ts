@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import type { CheckOperation } from '../src/operation.ts';
-import { createDice, type Subject } from './histories.ts';
+import { createRandom, type Subject } from './histories.ts';
 
 interface Drawn {
   readonly call: number;
@@ -40,25 +40,25 @@ export const drawHistory = <S, I, O>(
 
 const carriedOut = <S, I, O>(subject: Subject<S, I, O>, drawn: readonly Drawn[]): readonly CheckOperation<I, O>[] => {
   const byCall = [...drawn].sort((a, b) => a.call - b.call);
-  const numbered = byCall.map((one, id) => ({ ...one, id, dice: createDice(one.seed) }));
-  const inputs = numbered.map(({ dice, id }) => subject.input(dice, id));
+  const numbered = byCall.map((one, id) => ({ ...one, id, random: createRandom(one.seed) }));
+  const inputs = numbered.map(({ random, id }) => subject.input(random, id));
   const outputs = new Map<number, O>();
   let state = subject.model.init();
   const byEffect = [...numbered].sort((a, b) => a.call + a.before - (b.call + b.before) || a.seed - b.seed);
-  for (const { id, fate, dice } of byEffect) {
-    if (fate === 'open' && dice.roll(2) === 0) continue;
+  for (const { id, fate, random } of byEffect) {
+    if (fate === 'open' && random.nextInt(2) === 0) continue;
     const answer = subject.answer(state, inputs[id]!);
     if (answer === undefined) continue;
     state = answer.state;
     outputs.set(id, answer.output);
   }
-  return numbered.map(({ id, call, before, after, fate, lies, dice }) => {
+  return numbered.map(({ id, call, before, after, fate, lies, random }) => {
     const input = inputs[id]!;
     const output = outputs.get(id);
     const happened = outputs.has(id) && fate !== 'open';
     const base = { id, process: id, input, call };
     if (!happened) return { ...base, output: undefined, return: null };
-    const told = lies ? subject.wrong(dice, input, output as O) : output;
+    const told = lies ? subject.wrong(random, input, output as O) : output;
     return { ...base, output: fate === 'unknown' ? undefined : told, return: call + before + after };
   });
 };

@@ -19,21 +19,23 @@ type Counts = readonly CheckOperation<CounterInput, CounterOutput>[];
 /**
  * Counts the random counter histories in which a result is declared impossible, and how many of those claims are wrong.
  */
-const told = (change: (operations: Counts) => Counts): { told: number; wrongly: number } => {
+const countClaims = (change: (operations: Counts) => Counts): { claims: number; wrong: number } => {
   const subject = counterSubject();
-  const counts = { told: 0, wrongly: 0 };
+  const counts = { claims: 0, wrong: 0 };
   for (let seed = 0; seed < HISTORIES; seed++) {
     const shape = { operations: 9, processes: 4, openPercent: 20, wrongPercent: 60 };
     const operations = randomHistory(subject, shape, seed);
     if (findImpossibleCount(buildTimeline(change(operations))) < 0) continue;
-    counts.told++;
-    if (textbookSearch(subject.model, operations).outcome !== 'violation') counts.wrongly++;
+    counts.claims++;
+    if (textbookSearch(subject.model, operations).outcome !== 'violation') counts.wrong++;
   }
   return counts;
 };
 
 /** By default, each operation follows the previous one. */
-const inARow = <I, O>(...operations: readonly { input: I; output?: O; open?: true }[]): CheckOperation<I, O>[] =>
+const buildSequentialHistory = <I, O>(
+  ...operations: readonly { input: I; output?: O; open?: true }[]
+): CheckOperation<I, O>[] =>
   operations.map(({ input, output, open }, id) => ({
     id,
     process: id,
@@ -45,25 +47,28 @@ const inARow = <I, O>(...operations: readonly { input: I; output?: O; open?: tru
 
 describe('an impossible result', () => {
   it('is never reported for a linearizable counter history', () => {
-    const { told: count, wrongly } = told((operations) => operations);
-    expect(wrongly).toBe(0);
+    const { claims: count, wrong } = countClaims((operations) => operations);
+    expect(wrong).toBe(0);
     expect(count).toBeGreaterThan(10);
   });
 
   it('would be reported wrongly if open operations were ignored', () => {
     const returned = (operations: Counts): Counts => operations.filter((one) => one.return !== null);
-    expect(told(returned).wrongly).toBeGreaterThan(0);
+    expect(countClaims(returned).wrong).toBeGreaterThan(0);
   });
 
   it('for a counter lies outside the range of all possible increments and decrements', () => {
     const add = (amount: number) => ({ input: { f: 'add', amount } as const, output: null });
     const read = (output: number) => ({ input: { f: 'read' } as const, output });
-    const told = (amounts: readonly number[], count: number): number =>
-      findImpossibleCount(buildTimeline(inARow<CounterInput, number | null>(...amounts.map(add), read(count))), 10);
-    expect([12, 13, 5, 4].map((count) => told([2, -5], count))).toEqual([-1, 2, -1, 2]);
+    const findImpossible = (amounts: readonly number[], count: number): number =>
+      findImpossibleCount(
+        buildTimeline(buildSequentialHistory<CounterInput, number | null>(...amounts.map(add), read(count))),
+        10,
+      );
+    expect([12, 13, 5, 4].map((count) => findImpossible([2, -5], count))).toEqual([-1, 2, -1, 2]);
     // Floating-point sums depend on the order of addition.
-    expect(told([0.1, 0.2], 11)).toBe(-1);
-    expect(told([Number.MAX_SAFE_INTEGER, 1], -3)).toBe(-1);
+    expect(findImpossible([0.1, 0.2], 11)).toBe(-1);
+    expect(findImpossible([Number.MAX_SAFE_INTEGER, 1], -3)).toBe(-1);
   });
 
   it('decides a history too hard to search, and forms a core on its own', () => {
@@ -112,7 +117,10 @@ describe('an impossible result', () => {
 
   it('has a core without the writers whose amounts cannot add up to it', () => {
     const adds = Array.from({ length: 5 }, (_, at) => ({ input: { f: 'add', amount: at + 1 } as const, output: null }));
-    const history = inARow<CounterInput, number | null>(...adds, { input: { f: 'read' }, output: 5000 });
+    const history = buildSequentialHistory<CounterInput, number | null>(...adds, {
+      input: { f: 'read' },
+      output: 5000,
+    });
     expect(check(counter(), history).partitions[0]!.violation).toMatchObject({ core: [5], minimal: true });
   });
 });

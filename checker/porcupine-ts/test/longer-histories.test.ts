@@ -18,7 +18,7 @@ import {
   isLegalWith,
   type Operations,
 } from './core-rules.ts';
-import { createDice } from './histories.ts';
+import { createRandom } from './histories.ts';
 import { CHECKS, isContradiction, type Judges, SEARCHES, type Verdict } from './judges.ts';
 import { longerHistory } from './longer-histories.ts';
 import { LONGER_CASES, type LongerCase } from './longer-subjects.ts';
@@ -70,7 +70,7 @@ const outcomeOf = (told: readonly Told[], name: string): Verdict['outcome'] | un
 };
 
 /** Asserts that the methods agree on the whole history and on each key. Returns undefined if none decides. */
-const judged = ({ subject: { model }, judges }: LongerCase, operations: Operations, name: string) => {
+const judgeByAll = ({ subject: { model }, judges }: LongerCase, operations: Operations, name: string) => {
   const outcome = outcomeOf(askAll(CHECKS, model, operations, name), name);
   const inOrder = [...operations].sort((a, b) => a.call - b.call);
   const parts = model.partition?.(inOrder) ?? [{ key: '', operations: inOrder }];
@@ -86,7 +86,7 @@ const judged = ({ subject: { model }, judges }: LongerCase, operations: Operatio
 const inOrderOfCall = (operations: Operations): Operations => [...operations].sort((a, b) => a.call - b.call);
 
 /** A core must be a violation whatever the other operations did, and must be minimal if it claims to be. */
-const explained = ({ model: given }: LongerCase['subject'], operations: Operations, name: string): void => {
+const checkExplanation = ({ model: given }: LongerCase['subject'], operations: Operations, name: string): void => {
   const inOrder = inOrderOfCall(operations);
   const parts = given.partition?.(inOrder) ?? [{ key: '', operations: inOrder }];
   for (const { key, violation } of check(given, operations, { explainMax: 1, stepsMax: STEPS_MAX }).partitions) {
@@ -130,19 +130,19 @@ describe('all applicable methods agree on longer histories', () => {
       () => {
         const count = { pass: 0, violation: 0, undecided: 0 };
         for (let seed = FIRST_SEED; seed < FIRST_SEED + one.times * HISTORIES; seed++) {
-          const dice = createDice(~seed);
+          const random = createRandom(~seed);
           const { lengths, clientsMax } = one;
           const shape = {
-            operations: lengths[dice.roll(LENGTHS)]!,
-            clients: 2 + dice.roll(clientsMax - 1),
+            operations: lengths[random.nextInt(LENGTHS)]!,
+            clients: 2 + random.nextInt(clientsMax - 1),
           };
           const { operations, made, isRight } = longerHistory(one.subject, shape, seed);
           const named = `${name}, seed ${seed}, ${shape.operations} operations by ${shape.clients} clients, ${made}`;
-          const outcome = judged(one, operations, named);
+          const outcome = judgeByAll(one, operations, named);
           count[outcome ?? 'undecided']++;
           if (isRight) expect(outcome, named).not.toBe('violation');
           const isExplained = seed % EXPLAIN_EVERY === 0 && operations.length <= EXPLAINED_MAX;
-          if (outcome === 'violation' && isExplained) explained(one.subject, operations, named);
+          if (outcome === 'violation' && isExplained) checkExplanation(one.subject, operations, named);
         }
         if (LONG_RUN) process.stderr.write(`${name}: ${JSON.stringify(count)}\n`);
         for (const told of ['pass', 'violation'] as const) total[told] += count[told];

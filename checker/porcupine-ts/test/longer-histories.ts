@@ -5,7 +5,7 @@
 
 import { generateBusyHistory } from '../bench/histories.ts';
 import type { CheckOperation } from '../src/operation.ts';
-import { createDice, type Dice, type Subject } from './histories.ts';
+import { createRandom, type Random, type Subject } from './histories.ts';
 
 export interface LongerHistory<I, O> {
   readonly operations: readonly CheckOperation<I, O>[];
@@ -26,13 +26,13 @@ export const longerHistory = <S, I, O>(
   { operations, clients }: LongerShape,
   seed: number,
 ): LongerHistory<I, O> => {
-  const dice = createDice(seed);
+  const random = createRandom(seed);
   let state = subject.model.init();
   let drawn = 0;
-  const openPercent = dice.roll(3) === 0 ? 1 + dice.roll(6) : 0;
+  const openPercent = random.nextInt(3) === 0 ? 1 + random.nextInt(6) : 0;
   let history: readonly CheckOperation<I, O>[] = generateBusyHistory<I, O>(
     { operations, clients, openPercent, seed },
-    (lots) => subject.input(lots, drawn++),
+    (source) => subject.input(source, drawn++),
     (input) => {
       const answer = subject.answer(state, input);
       if (answer === undefined) throw new RangeError('an operation that has to wait has no place here');
@@ -42,59 +42,61 @@ export const longerHistory = <S, I, O>(
   );
   const made: string[] = [];
   const change = (by: Change, name: string): void => {
-    history = by(history, dice, subject as never);
+    history = by(history, random, subject as never);
     made.push(name);
   };
-  for (const [name, by] of Object.entries(RELAXATIONS)) if (dice.roll(5) === 0) change(by, name);
-  const spoils = Object.entries(SPOILS);
-  const spoiled = dice.roll(5) < 3 ? 1 + dice.roll(SPOILS_MAX) : 0;
-  for (let at = 0; at < spoiled; at++) {
-    const [name, by] = spoils[dice.roll(spoils.length)]!;
+  for (const [name, by] of Object.entries(RELAXATIONS)) if (random.nextInt(5) === 0) change(by, name);
+  const corruptions = Object.entries(CORRUPTIONS);
+  const corruptionCount = random.nextInt(5) < 3 ? 1 + random.nextInt(CORRUPTIONS_MAX) : 0;
+  for (let at = 0; at < corruptionCount; at++) {
+    const [name, by] = corruptions[random.nextInt(corruptions.length)]!;
     change(by, name);
   }
-  return { operations: history, made: made.join(', ') || 'as it was', isRight: spoiled === 0 };
+  return { operations: history, made: made.join(', ') || 'as it was', isRight: corruptionCount === 0 };
 };
 
 type Change = <I, O>(
   operations: readonly CheckOperation<I, O>[],
-  dice: Dice,
+  random: Random,
   subject: Subject<unknown, I, O>,
 ) => readonly CheckOperation<I, O>[];
 
 /** Some models need several corruptions before one is visible. */
-const SPOILS_MAX = 4;
+const CORRUPTIONS_MAX = 4;
 
 /** The percentage of operations to loosen: either a few or many. */
 const LOOSENED_PERCENTS = [3, 6, 25];
 
-const some =
-  (change: <I, O>(operation: CheckOperation<I, O>, dice: Dice) => CheckOperation<I, O>): Change =>
-  (operations, dice) => {
-    const percent = LOOSENED_PERCENTS[dice.roll(LOOSENED_PERCENTS.length)]!;
-    return operations.map((one) => (dice.roll(100) < percent ? change(one, dice) : one));
+const changeSome =
+  (change: <I, O>(operation: CheckOperation<I, O>, random: Random) => CheckOperation<I, O>): Change =>
+  (operations, random) => {
+    const percent = LOOSENED_PERCENTS[random.nextInt(LOOSENED_PERCENTS.length)]!;
+    return operations.map((one) => (random.nextInt(100) < percent ? change(one, random) : one));
   };
 
-const widened = (by: number): Change =>
-  some((one, dice) => ({
+const widenIntervals = (by: number): Change =>
+  changeSome((one, random) => ({
     ...one,
-    call: one.call - dice.roll(by),
-    return: one.return === null ? null : one.return + dice.roll(by),
+    call: one.call - random.nextInt(by),
+    return: one.return === null ? null : one.return + random.nextInt(by),
   }));
 
 /** Any valid order of the original remains valid after these changes. */
 export const RELAXATIONS: { readonly [name: string]: Change } = {
-  'answers unknown': some((one) => ({ ...one, output: undefined })),
-  'answers never came': some((one) => ({ ...one, output: undefined, return: null })),
-  'returns lost that had an answer': some((one, dice) => (dice.roll(4) === 0 ? { ...one, return: null } : one)),
-  'intervals widened': widened(20),
-  'intervals widened far': widened(200),
-  'a coarse clock': (operations, dice) => {
-    const tick = 2 + dice.roll(8);
-    const told = (time: number): number => Math.floor(time / tick);
+  'answers unknown': changeSome((one) => ({ ...one, output: undefined })),
+  'answers never came': changeSome((one) => ({ ...one, output: undefined, return: null })),
+  'returns lost that had an answer': changeSome((one, random) =>
+    random.nextInt(4) === 0 ? { ...one, return: null } : one,
+  ),
+  'intervals widened': widenIntervals(20),
+  'intervals widened far': widenIntervals(200),
+  'a coarse clock': (operations, random) => {
+    const tick = 2 + random.nextInt(8);
+    const toTicks = (time: number): number => Math.floor(time / tick);
     return operations.map((one) => ({
       ...one,
-      call: told(one.call),
-      return: one.return === null ? null : told(one.return),
+      call: toTicks(one.call),
+      return: one.return === null ? null : toTicks(one.return),
     }));
   },
 };
@@ -104,19 +106,23 @@ const CLOSE = [2, 5, 15];
 
 const MOVED_MAX = 300;
 
-const answered = <I, O>(operations: readonly CheckOperation<I, O>[]): number[] =>
+const listAnswered = <I, O>(operations: readonly CheckOperation<I, O>[]): number[] =>
   [...operations.keys()].filter((at) => operations[at]!.output !== undefined && operations[at]!.return !== null);
 
-const drawnOf = (dice: Dice, positions: readonly number[]): number | undefined =>
-  positions[dice.roll(positions.length)];
+const pick = (random: Random, positions: readonly number[]): number | undefined =>
+  positions[random.nextInt(positions.length)];
 
-const replaced = <T>(all: readonly T[], at: number, by: (one: T) => T): readonly T[] =>
+const replaceAt = <T>(all: readonly T[], at: number, by: (one: T) => T): readonly T[] =>
   all.map((one, index) => (index === at ? by(one) : one));
 
 /** Two operations whose results differ but could be swapped; fewer if there is no such pair. */
-const alike = (operations: readonly CheckOperation<unknown, unknown>[], dice: Dice, distance: number): number[] => {
-  const known = answered(operations);
-  const one = drawnOf(dice, known);
+const pickSwappablePair = (
+  operations: readonly CheckOperation<unknown, unknown>[],
+  random: Random,
+  distance: number,
+): number[] => {
+  const known = listAnswered(operations);
+  const one = pick(random, known);
   if (one === undefined) return [];
   const kind = kindOf(operations[one]!.input);
   const answer = JSON.stringify(operations[one]!.output);
@@ -126,14 +132,14 @@ const alike = (operations: readonly CheckOperation<unknown, unknown>[], dice: Di
       kindOf(operations[at]!.input) === kind &&
       JSON.stringify(operations[at]!.output) !== answer,
   );
-  const other = drawnOf(dice, others);
+  const other = pick(random, others);
   return other === undefined ? [] : [one, other];
 };
 
-const exchanged =
+const swapAnswers =
   (distances: readonly number[]): Change =>
-  (operations, dice) => {
-    const [one, other] = alike(operations, dice, drawnOf(dice, distances)!);
+  (operations, random) => {
+    const [one, other] = pickSwappablePair(operations, random, pick(random, distances)!);
     if (one === undefined || other === undefined) return operations;
     const first = operations[one]!.output;
     const second = operations[other]!.output;
@@ -149,33 +155,33 @@ const kindOf = (input: unknown): string => {
 };
 
 /** These changes may make a history non-linearizable. */
-const SPOILS: { readonly [name: string]: Change } = {
-  'a wrong answer': (operations, dice, subject) => {
-    const at = drawnOf(dice, answered(operations));
+const CORRUPTIONS: { readonly [name: string]: Change } = {
+  'a wrong answer': (operations, random, subject) => {
+    const at = pick(random, listAnswered(operations));
     if (at === undefined) return operations;
-    return replaced(operations, at, (one) => ({ ...one, output: subject.wrong(dice, one.input, one.output!) }));
+    return replaceAt(operations, at, (one) => ({ ...one, output: subject.wrong(random, one.input, one.output!) }));
   },
-  'two answers exchanged': exchanged([Number.POSITIVE_INFINITY]),
-  'two close answers exchanged': exchanged(CLOSE),
-  'the answer of another': (operations, dice) => {
-    const [one, other] = alike(operations, dice, drawnOf(dice, CLOSE)!);
+  'two answers exchanged': swapAnswers([Number.POSITIVE_INFINITY]),
+  'two close answers exchanged': swapAnswers(CLOSE),
+  'the answer of another': (operations, random) => {
+    const [one, other] = pickSwappablePair(operations, random, pick(random, CLOSE)!);
     if (one === undefined || other === undefined) return operations;
-    return replaced(operations, one, (own) => ({ ...own, output: operations[other]!.output }));
+    return replaceAt(operations, one, (own) => ({ ...own, output: operations[other]!.output }));
   },
-  'an operation forgotten': (operations, dice) => {
-    const at = dice.roll(operations.length);
+  'an operation forgotten': (operations, random) => {
+    const at = random.nextInt(operations.length);
     return operations.filter((_, index) => index !== at);
   },
-  'an operation moved in time': (operations, dice) => {
-    const by = (dice.roll(2) === 0 ? 1 : -1) * dice.roll(MOVED_MAX);
-    return replaced(operations, dice.roll(operations.length), (one) => ({
+  'an operation moved in time': (operations, random) => {
+    const by = (random.nextInt(2) === 0 ? 1 : -1) * random.nextInt(MOVED_MAX);
+    return replaceAt(operations, random.nextInt(operations.length), (one) => ({
       ...one,
       call: one.call + by,
       return: one.return === null ? null : one.return + by,
     }));
   },
-  'a return that came at once': (operations, dice) => {
-    const at = drawnOf(dice, answered(operations));
-    return at === undefined ? operations : replaced(operations, at, (one) => ({ ...one, return: one.call }));
+  'a return that came at once': (operations, random) => {
+    const at = pick(random, listAnswered(operations));
+    return at === undefined ? operations : replaceAt(operations, at, (one) => ({ ...one, return: one.call }));
   },
 };

@@ -2,7 +2,7 @@
 
 import { counter } from '../src/models/counter.ts';
 import { casRegister, register } from '../src/models/register.ts';
-import type { Dice, Subject } from './histories.ts';
+import type { Random, Subject } from './histories.ts';
 import type { Judges } from './judges.ts';
 import { PRIORITY_QUEUE_JUDGES, QUEUE_JUDGES, REGISTER_JUDGES, SET_JUDGES, STACK_JUDGES } from './judges.ts';
 import * as subjects from './subjects.ts';
@@ -29,18 +29,18 @@ const LONG = [25, 60, 300, 1000];
 /** Alternates phases of many and few puts, so that the container fills and empties. */
 const inWaves = <S, I extends { readonly f: string }, O>(subject: Subject<S, I, O>): Subject<S, I, O> => ({
   ...subject,
-  input(dice, index) {
+  input(random, index) {
     const isRising = index % 80 < 32;
-    const input = subject.input(dice, index);
-    return (input.f === 'put') === isRising || dice.roll(3) === 0 ? input : subject.input(dice, index);
+    const input = subject.input(random, index);
+    return (input.f === 'put') === isRising || random.nextInt(3) === 0 ? input : subject.input(random, index);
   },
 });
 
 /** Each value is put once. */
 const putOnce = <S, I extends { readonly f: string }, O>(subject: Subject<S, I, O>): Subject<S, I, O> => ({
   ...subject,
-  input(dice, index) {
-    const input = subject.input(dice, index);
+  input(random, index) {
+    const input = subject.input(random, index);
     return input.f === 'put' ? { ...input, value: (index * 7919) % 1_000_003 } : input;
   },
 });
@@ -50,9 +50,9 @@ const withoutTransactions = (): ReturnType<typeof subjects.kvSubject> => {
   const subject = subjects.kvSubject();
   return {
     ...subject,
-    input(dice, index) {
-      let input = subject.input(dice, index);
-      while (input.f === 'txn') input = subject.input(dice, index);
+    input(random, index) {
+      let input = subject.input(random, index);
+      while (input.f === 'txn') input = subject.input(random, index);
       return input;
     },
   };
@@ -64,12 +64,12 @@ const elementsInTurn = (): Subject<ReadonlySet<string>, never, never> => {
   const of = 8;
   return {
     ...subject,
-    input(dice: Dice, index: number) {
+    input(random: Random, index: number) {
       const value = Math.floor(index / of);
       // Some are never added.
-      if (index % of === 1 && dice.roll(6) > 0) return { f: 'add', value };
+      if (index % of === 1 && random.nextInt(6) > 0) return { f: 'add', value };
       if (index % of === of / 2) return { f: 'remove', value };
-      return { f: 'contains', value: Math.max(0, value - dice.roll(2)) };
+      return { f: 'contains', value: Math.max(0, value - random.nextInt(2)) };
     },
   } as never;
 };
@@ -79,8 +79,8 @@ const textsOnce = (...how: Parameters<typeof subjects.appendSubject>): ReturnTyp
   const subject = subjects.appendSubject(...how);
   return {
     ...subject,
-    input(dice, index) {
-      const input = subject.input(dice, index);
+    input(random, index) {
+      const input = subject.input(random, index);
       return input.f === 'append' || input.f === 'put' ? { ...input, value: `x${index}y` } : input;
     },
   };

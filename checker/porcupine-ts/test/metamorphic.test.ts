@@ -10,7 +10,7 @@ import { checkInWorkers } from '../src/check-in-workers.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { verify } from '../src/verify.ts';
 import type { AnyModel, AnyOperation, Operations } from './core-rules.ts';
-import { createDice, type Dice } from './histories.ts';
+import { createRandom, type Random } from './histories.ts';
 import { longerHistory, RELAXATIONS } from './longer-histories.ts';
 import { LONGER_CASES, type LongerCase } from './longer-subjects.ts';
 import { idsFrom, manyHistories } from './many-histories.ts';
@@ -38,29 +38,29 @@ const outcomeOf = (model: AnyModel, operations: Operations, name: string): Outco
 };
 
 interface Retelling {
-  tell(operations: Operations, dice: Dice, one: LongerCase): Operations | null;
+  tell(operations: Operations, random: Random, one: LongerCase): Operations | null;
   /** The verdict changes that are allowed; by default, none. */
   readonly allows?: readonly (readonly [before: Outcome, after: Outcome])[];
 }
 
-const timed = (operations: Operations, told: (time: number) => number): Operations =>
+const mapTimes = (operations: Operations, told: (time: number) => number): Operations =>
   operations.map((one) => ({
     ...one,
     call: told(one.call),
     return: one.return === null ? null : told(one.return),
   }));
 
-const shuffled = <T>(all: readonly T[], dice: Dice): T[] => {
+const shuffle = <T>(all: readonly T[], random: Random): T[] => {
   const mixed = [...all];
   for (let at = mixed.length - 1; at > 0; at--) {
-    const other = dice.roll(at + 1);
+    const other = random.nextInt(at + 1);
     [mixed[at], mixed[other]] = [mixed[other]!, mixed[at]!];
   }
   return mixed;
 };
 
 /** Renames every value in inputs and outputs, except operation names and special results. */
-const renamed = (operations: Operations, name: (value: number | string) => unknown): Operations => {
+const renameValues = (operations: Operations, name: (value: number | string) => unknown): Operations => {
   const told = (value: unknown): unknown => {
     if (typeof value === 'number' || (typeof value === 'string' && value !== 'aborted')) return name(value);
     if (Array.isArray(value)) return value.map(told);
@@ -71,7 +71,7 @@ const renamed = (operations: Operations, name: (value: number | string) => unkno
 };
 
 /** Preserves the order of strings and numbers, sums, and substring relations. */
-const scaled = (value: number | string): unknown =>
+const scaleValue = (value: number | string): unknown =>
   typeof value === 'number'
     ? 3 * value
     : String.fromCharCode(...Array.from(value, (letter) => letter.charCodeAt(0) + 5));
@@ -94,12 +94,12 @@ const inTurn = (
   }));
 
 /** Operations that take a system from its initial state back to that state. */
-const roundTrip = ({ model, ...subject }: LongerCase['subject'], dice: Dice) => {
+const roundTrip = ({ model, ...subject }: LongerCase['subject'], random: Random) => {
   const steps: { input: unknown; output: unknown }[] = [];
   let state = model.init();
   let back = 0;
   for (let at = 0; at < 12; at++) {
-    const input = subject.input(dice, 50_000 + at);
+    const input = subject.input(random, 50_000 + at);
     const answer = subject.answer(state, input);
     if (answer === undefined) break;
     steps.push({ input, output: answer.output });
@@ -121,55 +121,57 @@ const MORE_IS_SAID = [['pass', 'violation']] as const;
 const loosened = Object.fromEntries(
   Object.entries(RELAXATIONS).map(([name, change]): [string, Retelling] => [
     name,
-    { tell: (operations, dice, { subject }) => change(operations, dice, subject), allows: LESS_IS_SAID },
+    { tell: (operations, random, { subject }) => change(operations, random, subject), allows: LESS_IS_SAID },
   ]),
 );
 
 const RETELLINGS: { readonly [name: string]: Retelling } = {
-  'operations in any order': { tell: (operations, dice) => shuffled(operations, dice) },
-  'on a later clock': { tell: (operations) => timed(operations, (time) => time + 1e12) },
-  'on a clock of fractions below zero': { tell: (operations) => timed(operations, (time) => time / 7 - 1e4) },
-  'on a clock that runs ever faster': { tell: (operations) => timed(operations, (time) => (time + 100) ** 3) },
+  'operations in any order': { tell: (operations, random) => shuffle(operations, random) },
+  'on a later clock': { tell: (operations) => mapTimes(operations, (time) => time + 1e12) },
+  'on a clock of fractions below zero': { tell: (operations) => mapTimes(operations, (time) => time / 7 - 1e4) },
+  'on a clock that runs ever faster': { tell: (operations) => mapTimes(operations, (time) => (time + 100) ** 3) },
   'by other ids': {
-    tell: (operations, dice) => {
-      const ids = shuffled([...operations.keys()], dice);
+    tell: (operations, random) => {
+      const ids = shuffle([...operations.keys()], random);
       return operations.map((one, at) => ({ ...one, id: 10 * ids[at]! + 3 }));
     },
   },
   'with other values': {
-    tell: (operations, _, { names }) => (names === 'none' ? null : renamed(operations, scaled)),
+    tell: (operations, _, { names }) => (names === 'none' ? null : renameValues(operations, scaleValue)),
   },
   'with structures for numbers': {
     tell: (operations, _, { names }) =>
-      names === 'any' ? renamed(operations, (value) => (typeof value === 'number' ? { n: [value] } : value)) : null,
+      names === 'any'
+        ? renameValues(operations, (value) => (typeof value === 'number' ? { n: [value] } : value))
+        : null,
   },
   'after a round trip': {
-    tell: (operations, dice, { subject }) => {
-      const steps = roundTrip(subject, dice);
+    tell: (operations, random, { subject }) => {
+      const steps = roundTrip(subject, random);
       const start = operations.reduce((first, { call }) => Math.min(first, call), 0);
       return [...inTurn(steps, start - 2 * steps.length), ...operations];
     },
   },
   'before operations of which nothing is known': {
-    tell: (operations, dice, { subject }) => {
+    tell: (operations, random, { subject }) => {
       const steps = Array.from({ length: 4 }, (_, at) => ({
-        input: subject.input(dice, 60_000 + at),
+        input: subject.input(random, 60_000 + at),
         output: undefined,
       }));
       return [...operations, ...inTurn(steps, endOf(operations) + 1)];
     },
   },
   'up to a moment': {
-    tell: (operations, dice) => until(operations, dice.roll(endOf(operations) + 1)),
+    tell: (operations, random) => until(operations, random.nextInt(endOf(operations) + 1)),
     allows: LESS_IS_SAID,
   },
   ...loosened,
   'intervals shrunk': {
-    tell: (operations, dice) =>
+    tell: (operations, random) =>
       operations.map((one) => {
-        if (one.return === null || dice.roll(2) === 0) return one;
-        const by = dice.roll(Math.floor(one.return - one.call) + 1);
-        return dice.roll(2) === 0 ? { ...one, call: one.call + by } : { ...one, return: one.return - by };
+        if (one.return === null || random.nextInt(2) === 0) return one;
+        const by = random.nextInt(Math.floor(one.return - one.call) + 1);
+        return random.nextInt(2) === 0 ? { ...one, call: one.call + by } : { ...one, return: one.return - by };
       }),
     allows: MORE_IS_SAID,
   },
@@ -185,8 +187,8 @@ const RETELLINGS: { readonly [name: string]: Retelling } = {
 const historiesOf = (one: LongerCase, count = HISTORIES): Operations[] =>
   Array.from({ length: count }, (_, at) => {
     const seed = FIRST_SEED + at;
-    const dice = createDice(seed ^ 0x5bd1e995);
-    const shape = { operations: one.lengths[dice.roll(2)]!, clients: 2 + dice.roll(4) };
+    const random = createRandom(seed ^ 0x5bd1e995);
+    const shape = { operations: one.lengths[random.nextInt(2)]!, clients: 2 + random.nextInt(4) };
     return longerHistory(one.subject, shape, seed).operations;
   });
 
@@ -201,7 +203,7 @@ describe('the verdict is unchanged for an equivalent history', () => {
           const seed = FIRST_SEED + at;
           const before = outcomeOf(model, operations, `${name}, seed ${seed}`);
           for (const [how, { tell, allows = [] }] of Object.entries(RETELLINGS)) {
-            const told = tell(operations, createDice(seed), one);
+            const told = tell(operations, createRandom(seed), one);
             if (told === null) continue;
             const after = outcomeOf(model, told, `${name}, seed ${seed}, ${how}`);
             if (before === 'unknown' || after === 'unknown') continue;

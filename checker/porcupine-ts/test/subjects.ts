@@ -16,7 +16,7 @@ import { casRegister, type RegisterInput, type RegisterOutput, register } from '
 import { type SetInput, type SetOutput, set } from '../src/models/set.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import type { RegisterEncoder } from '../src/register/history.ts';
-import type { Dice, Subject } from './histories.ts';
+import type { Random, Subject } from './histories.ts';
 
 /** Picks a result by asking the model which of the candidate outputs it allows. */
 const answerBy =
@@ -32,25 +32,26 @@ const answerBy =
 export const registerSubject = (values: number, model = register()): Subject<Value, RegisterInput, RegisterOutput> => {
   return {
     model,
-    input: (dice) => (dice.roll(2) === 0 ? { f: 'read' } : { f: 'write', value: dice.roll(values) }),
+    input: (random) => (random.nextInt(2) === 0 ? { f: 'read' } : { f: 'write', value: random.nextInt(values) }),
     answer: answerBy(model, (state, input) => [input.f === 'read' ? state : null]),
-    wrong: (dice, _, output) => (output === null && dice.roll(2) === 0 ? output : dice.roll(values)),
+    wrong: (random, _, output) => (output === null && random.nextInt(2) === 0 ? output : random.nextInt(values)),
   };
 };
 
 export const casSubject = (values: number, model = casRegister()): Subject<Value, RegisterInput, RegisterOutput> => {
   return {
     model,
-    input(dice) {
-      const kind = dice.roll(3);
+    input(random) {
+      const kind = random.nextInt(3);
       if (kind === 0) return { f: 'read' };
-      if (kind === 1) return { f: 'write', value: dice.roll(values) };
-      return { f: 'cas', expected: dice.roll(values), value: dice.roll(values) };
+      if (kind === 1) return { f: 'write', value: random.nextInt(values) };
+      return { f: 'cas', expected: random.nextInt(values), value: random.nextInt(values) };
     },
     answer: answerBy(model, (state, input) =>
       input.f === 'read' ? [state] : input.f === 'write' ? [null] : [true, false],
     ),
-    wrong: (dice, input, output) => (input.f === 'cas' ? !output : input.f === 'read' ? dice.roll(values) : output),
+    wrong: (random, input, output) =>
+      input.f === 'cas' ? !output : input.f === 'read' ? random.nextInt(values) : output,
   };
 };
 
@@ -68,43 +69,43 @@ export const uniqueSubject = (withCas: boolean): Subject<Value, RegisterInput, R
   const model = withCas ? casRegister() : register();
   return {
     model,
-    input(dice, index) {
-      const kind = dice.roll(withCas ? 3 : 2);
+    input(random, index) {
+      const kind = random.nextInt(withCas ? 3 : 2);
       if (kind === 0) return { f: 'read' };
       if (kind === 1) return { f: 'write', value: index };
-      return { f: 'cas', expected: dice.roll(index + 1), value: index };
+      return { f: 'cas', expected: random.nextInt(index + 1), value: index };
     },
     answer: answerBy(model, (state, input) =>
       input.f === 'read' ? [state] : input.f === 'write' ? [null] : [true, false],
     ),
-    wrong: (dice, input, output) => (input.f === 'cas' ? !output : input.f === 'read' ? dice.roll(8) : output),
+    wrong: (random, input, output) => (input.f === 'cas' ? !output : input.f === 'read' ? random.nextInt(8) : output),
   };
 };
 
 /** Written values are unique, and most cas operations succeed, forming chains. */
 export const chainSubject = (): Subject<Value, RegisterInput, RegisterOutput> => ({
   ...uniqueSubject(true),
-  input(dice, index) {
-    const kind = dice.roll(5);
+  input(random, index) {
+    const kind = random.nextInt(5);
     if (kind < 2) return { f: 'read' };
     if (kind === 2) return { f: 'write', value: index };
-    return { f: 'cas', expected: index === 0 ? null : index - 1 - dice.roll(Math.min(index, 2)), value: index };
+    return { f: 'cas', expected: index === 0 ? null : index - 1 - random.nextInt(Math.min(index, 2)), value: index };
   },
 });
 
 export const kvSubject = (initial: Value = null): Subject<KvState, KvInput, KvOutput> => {
   const model = kv({ initial });
-  const step = (dice: Dice): Exclude<KvInput, { f: 'txn' }> => {
-    const key = ['a', '__proto__'][dice.roll(2)]!;
-    const value = ['x', 'y', 'xy', ''][dice.roll(4)]!;
-    switch (dice.roll(6)) {
+  const step = (random: Random): Exclude<KvInput, { f: 'txn' }> => {
+    const key = ['a', '__proto__'][random.nextInt(2)]!;
+    const value = ['x', 'y', 'xy', ''][random.nextInt(4)]!;
+    switch (random.nextInt(6)) {
       case 0:
       case 1:
         return { f: 'get', key };
       case 2:
         return { f: 'put', key, value };
       case 3:
-        return { f: 'cas', key, expected: ['x', 'y', 'xy', null][dice.roll(4)]!, value };
+        return { f: 'cas', key, expected: ['x', 'y', 'xy', null][random.nextInt(4)]!, value };
       case 4:
         return { f: 'append', key, value };
       default:
@@ -129,11 +130,13 @@ export const kvSubject = (initial: Value = null): Subject<KvState, KvInput, KvOu
   };
   return {
     model,
-    input: (dice) =>
-      dice.roll(5) > 0 ? step(dice) : { f: 'txn', steps: Array.from({ length: 1 + dice.roll(3) }, () => step(dice)) },
+    input: (random) =>
+      random.nextInt(5) > 0
+        ? step(random)
+        : { f: 'txn', steps: Array.from({ length: 1 + random.nextInt(3) }, () => step(random)) },
     answer: answerBy(model, outputs),
-    wrong: (dice, input, output) =>
-      input.f === 'get' ? ['x', 'y', 'xy', null][dice.roll(4)]! : input.f === 'cas' ? !output : output,
+    wrong: (random, input, output) =>
+      input.f === 'get' ? ['x', 'y', 'xy', null][random.nextInt(4)]! : input.f === 'cas' ? !output : output,
   };
 };
 
@@ -148,16 +151,16 @@ export const appendSubject = (puts: boolean, initial: Value = null): Subject<KvS
   };
   return {
     model,
-    input(dice, index) {
-      const kind = dice.roll(puts ? 12 : 10);
+    input(random, index) {
+      const kind = random.nextInt(puts ? 12 : 10);
       if (kind < 5) return { f: 'get', key: 'k' };
-      const value = String.fromCharCode(97 + (puts ? dice.roll(4) : index % 26));
+      const value = String.fromCharCode(97 + (puts ? random.nextInt(4) : index % 26));
       return kind < 10 ? { f: 'append', key: 'k', value } : { f: 'put', key: 'k', value };
     },
     answer: answerBy(model, outputs),
-    wrong(dice, _, output) {
+    wrong(random, _, output) {
       if (typeof output !== 'string') return output;
-      return dice.roll(2) === 0
+      return random.nextInt(2) === 0
         ? output.slice(0, -1)
         : `${output.slice(0, -2)}${[...output.slice(-2)].reverse().join('')}`;
     },
@@ -166,24 +169,25 @@ export const appendSubject = (puts: boolean, initial: Value = null): Subject<KvS
 
 const collectionSubject = (model: QueueModel): Subject<readonly Value[], QueueInput, QueueOutput> => ({
   model,
-  input(dice) {
-    const kind = dice.roll(5);
-    if (kind < 2) return { f: 'put', value: dice.roll(4) };
+  input(random) {
+    const kind = random.nextInt(5);
+    if (kind < 2) return { f: 'put', value: random.nextInt(4) };
     return kind < 4 ? { f: 'take' } : { f: 'peek' };
   },
   answer: answerBy(model, (state, input) => [input.f === 'put' ? null : (state[0] ?? null)]),
-  wrong: (dice, input, output) => (input.f === 'put' ? output : [null, 0, 1, 2, 3][dice.roll(5)]!),
+  wrong: (random, input, output) => (input.f === 'put' ? output : [null, 0, 1, 2, 3][random.nextInt(5)]!),
 });
 
 /** Every value is put once, as the log-linear algorithms require. */
 const unambiguousSubject = (model: QueueModel): Subject<readonly Value[], QueueInput, QueueOutput> => ({
   ...collectionSubject(model),
-  input(dice, index) {
-    const kind = dice.roll(5);
+  input(random, index) {
+    const kind = random.nextInt(5);
     if (kind < 2) return { f: 'put', value: (index * 7) % 101 };
     return kind < 4 ? { f: 'take' } : { f: 'peek' };
   },
-  wrong: (dice, input, output) => (input.f === 'put' ? output : dice.roll(5) === 0 ? null : (dice.roll(12) * 7) % 101),
+  wrong: (random, input, output) =>
+    input.f === 'put' ? output : random.nextInt(5) === 0 ? null : (random.nextInt(12) * 7) % 101,
 });
 
 export const queueSubject = () => collectionSubject(queue());
@@ -197,7 +201,10 @@ export const setSubject = (): Subject<ReadonlySet<string>, SetInput, SetOutput> 
   const model = set();
   return {
     model,
-    input: (dice) => ({ f: (['add', 'remove', 'contains'] as const)[dice.roll(3)]!, value: ['a', 1][dice.roll(2)]! }),
+    input: (random) => ({
+      f: (['add', 'remove', 'contains'] as const)[random.nextInt(3)]!,
+      value: ['a', 1][random.nextInt(2)]!,
+    }),
     answer: answerBy(model, () => [true, false]),
     wrong: (_, __, output) => !output,
   };
@@ -208,18 +215,18 @@ export const wholeSetSubject = (grows: boolean): Subject<ReadonlySet<string>, Se
   const model = set();
   return {
     model,
-    input(dice, index) {
-      const kind = dice.roll(grows ? 4 : 6);
+    input(random, index) {
+      const kind = random.nextInt(grows ? 4 : 6);
       if (kind < 2) return { f: 'read' };
-      const value = grows ? index : dice.roll(3);
+      const value = grows ? index : random.nextInt(3);
       return kind < 4 ? { f: 'add', value } : { f: (['remove', 'contains'] as const)[kind - 4]!, value };
     },
     answer: answerBy(model, (state, { f }) =>
       f === 'read' ? [[...state].map(Number)] : grows ? [null] : [true, false],
     ),
-    wrong(dice, _, output) {
+    wrong(random, _, output) {
       if (!Array.isArray(output)) return typeof output === 'boolean' ? !output : output;
-      return dice.roll(2) === 0 ? output.slice(1) : [...output, dice.roll(8)];
+      return random.nextInt(2) === 0 ? output.slice(1) : [...output, random.nextInt(8)];
     },
   };
 };
@@ -229,9 +236,9 @@ export const uniqueSetSubject = (): Subject<ReadonlySet<string>, SetInput, SetOu
   const model = set();
   return {
     model,
-    input: (dice, index) => ({
+    input: (random, index) => ({
       f: index < 2 ? 'add' : index < 4 ? 'remove' : 'contains',
-      value: index < 4 ? index % 2 : dice.roll(2),
+      value: index < 4 ? index % 2 : random.nextInt(2),
     }),
     answer: (state, input) => {
       const answer = answerBy(model, () => [true, false])(state, input);
@@ -246,7 +253,10 @@ export const uniqueSetSubject = (): Subject<ReadonlySet<string>, SetInput, SetOu
 /** One element that is added once and removed once at most. */
 export const elementSubject = (): Subject<ReadonlySet<string>, SetInput, SetOutput> => ({
   ...setSubject(),
-  input: (dice, index) => ({ f: index === 1 ? 'add' : index === 3 ? 'remove' : 'contains', value: dice.roll(1) }),
+  input: (random, index) => ({
+    f: index === 1 ? 'add' : index === 3 ? 'remove' : 'contains',
+    value: random.nextInt(1),
+  }),
   answer(state, input) {
     const answer = answerBy(set(), () => [true, false])(state, input);
     return answer !== undefined && input.f === 'remove' && state.size % 2 === 0 ? { ...answer, output: null } : answer;
@@ -256,15 +266,15 @@ export const elementSubject = (): Subject<ReadonlySet<string>, SetInput, SetOutp
 export const counterSubject = (model = counter()): Subject<number, CounterInput, CounterOutput> => {
   return {
     model,
-    input(dice) {
-      const kind = dice.roll(3);
+    input(random) {
+      const kind = random.nextInt(3);
       if (kind === 0) return { f: 'read' };
-      return { f: kind === 1 ? 'add' : 'add-and-get', amount: dice.roll(5) - 2 };
+      return { f: kind === 1 ? 'add' : 'add-and-get', amount: random.nextInt(5) - 2 };
     },
     answer: answerBy(model, (state, input) => [
       input.f === 'add' ? null : input.f === 'read' ? state : state + input.amount,
     ]),
-    wrong: (dice, _, output) => (output === null ? output : output + 1 - dice.roll(3)),
+    wrong: (random, _, output) => (output === null ? output : output + 1 - random.nextInt(3)),
   };
 };
 
@@ -272,7 +282,7 @@ export const mutexSubject = (owners = 3): Subject<string | number | null, LockIn
   const model = mutex();
   return {
     model,
-    input: (dice) => ({ f: (['acquire', 'release'] as const)[dice.roll(2)]!, owner: dice.roll(owners) }),
+    input: (random) => ({ f: (['acquire', 'release'] as const)[random.nextInt(2)]!, owner: random.nextInt(owners) }),
     answer: answerBy(model, () => [true, false]),
     wrong: (_, __, output) => !output,
   };
@@ -282,7 +292,7 @@ export const semaphoreSubject = (permits = 2): Subject<number, SemaphoreInput, L
   const model = semaphore({ permits });
   return {
     model,
-    input: (dice) => ({ f: (['acquire', 'release'] as const)[dice.roll(2)]! }),
+    input: (random) => ({ f: (['acquire', 'release'] as const)[random.nextInt(2)]! }),
     answer: answerBy(model, () => [true, false]),
     wrong: (_, __, output) => !output,
   };

@@ -6,7 +6,7 @@ import { set } from '../src/models/set.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { verify } from '../src/verify.ts';
-import { createDice, randomHistory, type Subject } from './histories.ts';
+import { createRandom, randomHistory, type Subject } from './histories.ts';
 import { seriesLength } from './series-length.ts';
 import * as subjects from './subjects.ts';
 
@@ -50,17 +50,17 @@ describe('the verifier', () => {
         const shape = { operations: 8, processes: 3, openPercent: 20, wrongPercent: 0 };
         const operations = randomHistory(subject, shape, seed);
         const order = [...(textbookSearch(subject.model, operations).linearization ?? [])];
-        const dice = createDice(seed);
+        const random = createRandom(seed);
         for (let change = 0; change < 6; change++) {
           const isRight = isLinearization(subject.model, operations, order);
           expect(verify(subject.model, operations, order) === null, `seed ${seed}: ${order}`).toBe(isRight);
           told[isRight ? 'accepted' : 'rejected']++;
-          const from = dice.roll(order.length);
-          const to = dice.roll(order.length);
-          const kind = dice.roll(4);
+          const from = random.nextInt(order.length);
+          const to = random.nextInt(order.length);
+          const kind = random.nextInt(4);
           if (kind < 2) order.splice(to, 0, ...order.splice(from, 1));
           else if (kind === 2) order.splice(from, 1);
-          else order.splice(to, 0, dice.roll(9));
+          else order.splice(to, 0, random.nextInt(9));
         }
       }
       expect(Math.min(told.accepted, told.rejected)).toBeGreaterThan(HISTORIES);
@@ -71,15 +71,15 @@ describe('the verifier', () => {
       it(`gives the same result in place as step by step (${name})`, () => {
         let refused = 0;
         for (let seed = 0; seed < 2 * HISTORIES; seed++) {
-          const dice = createDice(seed);
+          const random = createRandom(seed);
           const allows = model.replay!();
           let state: unknown = model.init();
           for (let index = 0; index < 40; index++) {
-            const asked = input(dice, index);
+            const asked = input(random, index);
             const right = answer(state, asked);
             if (right === undefined) continue;
-            const kind = dice.roll(20);
-            const told = kind === 0 ? wrong(dice, asked, right.output) : kind < 4 ? undefined : right.output;
+            const kind = random.nextInt(20);
+            const told = kind === 0 ? wrong(random, asked, right.output) : kind < 4 ? undefined : right.output;
             const next = model.step(state, asked, told);
             expect(allows(asked, told), `seed ${seed}, operation ${index}`).toBe(next !== undefined);
             if (next === undefined) refused++;

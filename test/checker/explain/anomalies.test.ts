@@ -38,7 +38,7 @@ function operationOf(line: string, usualKey: string | null): Omit<Operation, 'in
 
 const kinds = new Set<string>();
 
-async function told(block: string): Promise<string> {
+async function explainBlock(block: string): Promise<string> {
   const [title = '', ...lines] = block.split('\n').filter((line) => !/^( |=|$)/.test(line));
   const [, model = '', holdMs, promise, initial] =
     /^([\w-]+)(?: held (\d+) ms)?(?: as ([\w-]+))?(?: from (.*?))?:/.exec(title) ?? [];
@@ -70,7 +70,7 @@ async function told(block: string): Promise<string> {
 test('each kind of anomaly has a small history, and a sentence that reads well', async () => {
   const blocks = readFileSync(FILE, 'utf8').split(/^## /m).slice(1);
   const all: string[] = [];
-  for (const block of blocks) all.push(`## ${await told(block)}`);
+  for (const block of blocks) all.push(`## ${await explainBlock(block)}`);
   await expect(all.join('\n')).toMatchFileSnapshot(FILE);
   const ofSystem = [
     'invariant',
@@ -94,5 +94,7 @@ test.each([
   ['queue', 'enqueue 1', 'dequeue → 7', 'dequeue 7', 'never-added'],
   ['kv', 'append "a"', 'get → "az"', 'get "z"', 'never-appended'],
 ])('%s: after %s and %s, a failed %s is not named as the writer', async (model, write, read, failed, kind) => {
-  expect(await told(`${model}: x\n1 ${write} @0-1\n2 ${read} @2-3\n3 ${failed} @4-5 fail`)).toContain(`= ${kind},`);
+  expect(await explainBlock(`${model}: x\n1 ${write} @0-1\n2 ${read} @2-3\n3 ${failed} @4-5 fail`)).toContain(
+    `= ${kind},`,
+  );
 });

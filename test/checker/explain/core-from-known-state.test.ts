@@ -7,23 +7,23 @@ const OPERATIONS = 40;
 const CLIENTS = 5;
 
 /** Overlapping adds and reads of a counter, all correct except that one acknowledged add is lost. */
-function counted(seed: number): Operation[] {
-  let dice = seed;
-  const roll = (sides: number): number => {
-    dice = (Math.imul(dice, 1_103_515_245) + 12_345) >>> 0;
-    return (dice >>> 16) % sides;
+function buildCounterHistory(seed: number): Operation[] {
+  let randomState = seed;
+  const nextInt = (sides: number): number => {
+    randomState = (Math.imul(randomState, 1_103_515_245) + 12_345) >>> 0;
+    return (randomState >>> 16) % sides;
   };
   const free = new Array<number>(CLIENTS).fill(0);
   const drawn = Array.from({ length: OPERATIONS }, (_, at) => {
     const process = at % CLIENTS;
-    const invokedAt = (free[process] as number) + roll(300);
-    const point = invokedAt + 1 + roll(300);
-    const completedAt = point + 1 + roll(300);
+    const invokedAt = (free[process] as number) + nextInt(300);
+    const point = invokedAt + 1 + nextInt(300);
+    const completedAt = point + 1 + nextInt(300);
     free[process] = completedAt + 1;
     return {
       process,
-      f: ['add', 'read', 'add-and-get'][roll(3)] as string,
-      amount: 1 + roll(9),
+      f: ['add', 'read', 'add-and-get'][nextInt(3)] as string,
+      amount: 1 + nextInt(9),
       invokedAt,
       point,
       completedAt,
@@ -55,7 +55,7 @@ const startOf = ({ facts }: Anomaly): number | null => {
 test('an explanation gives the observed state that later results contradict, and does not blame the observer', async () => {
   let begun = 0;
   for (let seed = 0; seed < 60; seed++) {
-    const operations = counted(seed);
+    const operations = buildCounterHistory(seed);
     const { anomalies } = await judge(operations, { model: 'counter' });
     for (const anomaly of anomalies) {
       const start = startOf(anomaly);

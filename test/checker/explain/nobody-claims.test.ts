@@ -97,7 +97,7 @@ function boundsOf(operations: readonly Operation[], seen: Operation, initial: nu
   return [least, most];
 }
 
-function toldOf(operations: readonly Operation[], { facts }: Anomaly): Told | null {
+function extractClaim(operations: readonly Operation[], { facts }: Anomaly): Told | null {
   const seen = operations[Number(facts.read)];
   return seen === undefined ? null : { seen, other: operations[Number(facts.other ?? facts.overwrittenBy)], facts };
 }
@@ -110,7 +110,7 @@ describe.each(OBJECT_KINDS.map((kind) => [kind.model, kind] as const))('%s', (_,
         const options = { model: kind.model, ...(kind.initial === null ? {} : { initial: kind.initial }) };
         const verdict = await judge(operations, options);
         const [anomaly] = verdict.anomalies;
-        const told = anomaly === undefined ? null : toldOf(operations, anomaly);
+        const told = anomaly === undefined ? null : extractClaim(operations, anomaly);
         if (told === null) return;
         const sentence = describeTrialVerdict(trialOfHistory('h', operations, verdict, {}, []));
         for (const { says, against } of CLAIMS) {

@@ -3,14 +3,14 @@ import type { CheckedCall } from '../../../checker/explain/detection.ts';
 import { type CheckedModel, tryEveryOrder } from '../../../checker/explain/proof.ts';
 import { findTextAnomalies } from '../../../checker/explain/texts.ts';
 import { kv } from '../../../checker/porcupine-ts/src/models/kv.ts';
-import { createDice, randomHistory } from '../../../checker/porcupine-ts/test/histories.ts';
+import { createRandom, randomHistory } from '../../../checker/porcupine-ts/test/histories.ts';
 import { randomStore } from '../../../checker/porcupine-ts/test/outage-subjects.ts';
 import { seriesLength } from '../../series-length.ts';
 
 const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? seriesLength({ suite: 1000, nightly: 3000 }));
 const model = kv() as CheckedModel;
 
-const provedIn = (calls: readonly CheckedCall[]) =>
+const findProvedAnomaly = (calls: readonly CheckedCall[]) =>
   [...findTextAnomalies({ calls, initial: null, recorded: [], finalFrom: Infinity, isOutOfTime: () => false })].find(
     ({ proof = [] }) => tryEveryOrder(model, proof) !== null,
   )?.kind;
@@ -18,7 +18,10 @@ const provedIn = (calls: readonly CheckedCall[]) =>
 it('proves nothing about a correct history whose texts repeat and overlap', () => {
   for (let seed = 0; seed < HISTORIES; seed++) {
     const shape = { operations: 12, processes: 4, openPercent: 20, wrongPercent: 0 };
-    expect(provedIn(randomHistory(randomStore(createDice(seed), null), shape, ~seed)), `seed ${seed}`).toBeUndefined();
+    expect(
+      findProvedAnomaly(randomHistory(randomStore(createRandom(seed), null), shape, ~seed)),
+      `seed ${seed}`,
+    ).toBeUndefined();
   }
 });
 
@@ -31,5 +34,5 @@ it.each([
     const [f = '', value = null] = request.split(' ');
     return { id, process: 0, input: { f, key: 'k', value }, output: f === 'get' ? value : null, call: id, return: id };
   });
-  expect(provedIn(calls)).toBe('stale-read');
+  expect(findProvedAnomaly(calls)).toBe('stale-read');
 });

@@ -13,7 +13,7 @@ import { parseLooseJson } from '../../../trial/imported/loose-json.ts';
 import { ednHistory } from '../../history/edn-history.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
-async function checked(text: string, options: FileCheckOptions = {}) {
+async function checkText(text: string, options: FileCheckOptions = {}) {
   const path = join(scratchDirectory(), 'history.edn');
   writeFileSync(path, text);
   for await (const { outcome, verdict, error } of checkFiles([path], options))
@@ -54,16 +54,16 @@ test.each<[string, string, string, unknown]>([
   ],
   ['a counter', TIMED(ednHistory(['read', 'nil', '5'], ['inc', '1', '1'], ['read', 'nil', '6'])), '--initial 5', 5],
 ])('suggests a possible initial value for %s, and the flag that sets it', async (_what, text, flag, initial) => {
-  const { outcome, reasons } = await checked(text);
+  const { outcome, reasons } = await checkText(text);
   expect(outcome).toBe('violation');
   expect(reasons[0]).toMatch(/^a violation only if /);
   expect(reasons[0]?.endsWith(flag)).toBe(true);
-  expect((await checked(text, { initial: initial as never })).outcome).toBe('pass');
+  expect((await checkText(text, { initial: initial as never })).outcome).toBe('pass');
 });
 
 test('a violation that holds for any initial value is reported without a caveat', async () => {
   const stale = ednHistory(['write', '1', '1'], ['write', '2', '2'], ['read', 'nil', '1']);
-  expect(await checked(TIMED(stale))).toMatchObject({ outcome: 'violation', reasons: [] });
+  expect(await checkText(TIMED(stale))).toMatchObject({ outcome: 'violation', reasons: [] });
 });
 
 test('keeps the verdict, and notes the fault that remains when an initial value explains the first read', async () => {
@@ -74,7 +74,7 @@ test('keeps the verdict, and notes the fault that remains when an initial value 
     ['read', 'nil', '2'],
     ['write', '0', '0'],
   );
-  expect(await checked(TIMED(history))).toMatchObject({
+  expect(await checkText(TIMED(history))).toMatchObject({
     outcome: 'violation',
     shapes: ['from-the-future'],
     reasons: [expect.stringMatching(/\(Stale read, .+\) remains even with --initial 0$/)],
@@ -86,7 +86,7 @@ test('a transaction that reads a later write gets a note that is true of each ke
     ['txn', '[[:r "b" nil] [:w "a" 7]]', '[[:r "b" 5] [:w "a" 7]]'],
     ['txn', '[[:r "a" nil] [:w "b" 5]]', '[[:r "a" nil] [:w "b" 5]]'],
   );
-  expect((await checked(TIMED(history))).reasons[0]).toMatch(/\(Stale read, .+ --initial '{"b":5}'$/);
+  expect((await checkText(TIMED(history))).reasons[0]).toMatch(/\(Stale read, .+ --initial '{"b":5}'$/);
 });
 
 /**
@@ -149,19 +149,19 @@ test.each(['register', 'kv', 'txn'])('the printed --initial does what its note s
 
 test('elements that were never added may be left over from an earlier test', async () => {
   const set = ednHistory(['add', '1', '1'], ['read', 'nil', '[1 2]']);
-  expect((await checked(set)).reasons[0]).toBe(
+  expect((await checkText(set)).reasons[0]).toBe(
     "a violation only if the set did not hold 2 before the test; if it did, pass --initial '[2]'",
   );
   const lost = ednHistory(['read', 'nil', '[2]'], ['add', '1', '1'], ['read', 'nil', '[2]']);
-  expect(await checked(lost)).toMatchObject({
+  expect(await checkText(lost)).toMatchObject({
     reasons: [expect.stringMatching(/remains even with --initial '\[2\]'$/)],
   });
   const queue = ednHistory(['enqueue', '1', '1'], ['dequeue', 'nil', '7'], ['dequeue', 'nil', '1']);
-  expect((await checked(queue)).reasons[0]).toContain('the queue did not hold 7 before the test');
+  expect((await checkText(queue)).reasons[0]).toContain('the queue did not hold 7 before the test');
 });
 
 test('points out a number read as a string, and an unordered queue', async () => {
-  const text = await checked(TIMED(ednHistory(['write', '41', '41'], ['read', 'nil', '"41"'])));
+  const text = await checkText(TIMED(ednHistory(['write', '41', '41'], ['read', 'nil', '"41"'])));
   expect(text.reasons[0]).toContain('it was written as a number and read as a text');
   const queue = ednHistory(
     ['enqueue', '1', '1'],
@@ -169,8 +169,8 @@ test('points out a number read as a string, and an unordered queue', async () =>
     ['dequeue', 'nil', '2'],
     ['dequeue', 'nil', '1'],
   );
-  expect((await checked(queue)).reasons[0]).toContain('--model unordered-queue');
-  expect((await checked(queue, { model: 'unordered-queue' })).outcome).toBe('pass');
+  expect((await checkText(queue)).reasons[0]).toContain('--model unordered-queue');
+  expect((await checkText(queue, { model: 'unordered-queue' })).outcome).toBe('pass');
   const twice = ednHistory(['enqueue', '1', '1'], ['dequeue', 'nil', '1'], ['dequeue', 'nil', '1']);
-  expect(await checked(twice, { model: 'unordered-queue' })).toMatchObject({ outcome: 'violation' });
+  expect(await checkText(twice, { model: 'unordered-queue' })).toMatchObject({ outcome: 'violation' });
 });

@@ -61,7 +61,7 @@ async function historyOf(workload: KnownWorkload, seed: number): Promise<readonl
 }
 
 /** Records some changes as failed, and repeats early answers. */
-function damaged(history: readonly Operation[], draw: (limit: number) => number): Operation[] {
+function damageHistory(history: readonly Operation[], draw: (limit: number) => number): Operation[] {
   return history.map((one) => {
     if (one.outcome !== 'ok' || draw(5) > 0) return one;
     if (one.f === 'txn' || one.f === 'inc' || one.result === null) return { ...one, outcome: 'fail', result: null };
@@ -74,7 +74,7 @@ it.each([...WORKLOADS])('the export of a %s trial gets its verdict, in both form
   const outcomes = new Set<string>();
   for (const seed of seriesLength({ suite: [1], nightly: [1, 2] })) {
     const correct = await historyOf(workload, seed);
-    for (const history of [correct, damaged(correct, createRandom(seed))]) {
+    for (const history of [correct, damageHistory(correct, createRandom(seed))]) {
       const { outcome, anomalies } = await judge(
         history,
         buildJudgeOptions({ ...parseSpec({ ...SPEC, seed }), workload: name }),

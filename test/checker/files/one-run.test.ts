@@ -20,7 +20,7 @@ const eventsOf = (operations: string): string[] =>
     return event('invoke', asked, 10 * at) + event('ok', answered, 10 * at + 5);
   });
 const whole = (operations: string): Files => ({ 'history.edn': eventsOf(operations).join('') });
-const divided = (operations: string): Files =>
+const splitIntoFiles = (operations: string): Files =>
   Object.fromEntries(eventsOf(operations).map((text, at) => [`c${at}.edn`, text]));
 
 function folderOf(files: Files): string {
@@ -53,7 +53,7 @@ it.each([
   ['add 1; read nil > 11', /^violation.*pass --initial 10/],
 ])('%s means the same in one file and in a file for each client', async (operations, expected) => {
   expect(await said(whole(operations))).toMatch(expected);
-  expect(await said(divided(operations), { join: true })).toMatch(expected);
+  expect(await said(splitIntoFiles(operations), { join: true })).toMatch(expected);
 });
 
 it('a description beside a history counts for check, --join and import', async () => {
@@ -76,7 +76,7 @@ it('a register that was named as one does not pass as a set', async () => {
 it('names the line or the file that keeps pairs from being tuples', async () => {
   const pairs = 'write [1 1]; write [2 2]; read nil > [1 1]';
   expect(await said(whole(pairs))).toMatch(/^violation.*tuples: the operation on line 6 has no key/);
-  expect(await said(divided(pairs), { join: true })).toMatch(/^broken.*c2.edn do not/);
+  expect(await said(splitIntoFiles(pairs), { join: true })).toMatch(/^broken.*c2.edn do not/);
   expect(await said(whole('write [1 1]; write 7; read [1 nil]'))).toMatch(/^broken.*on line 3 has no key/);
 });
 

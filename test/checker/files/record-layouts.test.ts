@@ -14,13 +14,13 @@ import { drawRecordLayout } from './record-layouts.ts';
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-layouts-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-function saved(text: string, name = 'run'): string {
+function saveFile(text: string, name = 'run'): string {
   writeFileSync(join(folder, name), text);
   return join(folder, name);
 }
 
 async function check(texts: string | readonly string[], options: FileCheckOptions = {}): Promise<CheckedFile> {
-  const paths = [texts].flat().map((text, at) => saved(text, `run-${at}`));
+  const paths = [texts].flat().map((text, at) => saveFile(text, `run-${at}`));
   return (await checkFiles(paths, options).next()).value;
 }
 
@@ -150,7 +150,7 @@ it('standard input, joined files and an import are refused like a file', async (
   stdin.mockRestore();
   expect(piped.value.error).toContain(advice);
   expect((await check(MARKED.split('\n'), { join: true })).error).toContain(advice);
-  const kept = importHistory({} as ResultsDatabase, saved(MARKED), { name: 'run', model: 'auto' }, 'import');
+  const kept = importHistory({} as ResultsDatabase, saveFile(MARKED), { name: 'run', model: 'auto' }, 'import');
   await expect(kept).rejects.toThrow(advice);
 });
 

@@ -1,7 +1,7 @@
 /** Reports as etcd's robustness tests write them, from a correct store that shares no code with the model. */
 
 import { type BusyShape, generateBusyHistory } from '../../../checker/porcupine-ts/bench/histories.ts';
-import type { Dice } from '../../../checker/porcupine-ts/test/histories.ts';
+import type { Random } from '../../../checker/porcupine-ts/test/histories.ts';
 
 interface Range {
   readonly Start: string;
@@ -50,18 +50,18 @@ export function buildEtcdReport(shape: BusyShape, keys = 10, values = Number.POS
   let puts = 0;
   let leaseCalls = 0;
 
-  const draw = ({ roll }: Dice): Input => {
-    const key = (): string => `k${roll(keys)}`;
+  const draw = ({ nextInt }: Random): Input => {
+    const key = (): string => `k${nextInt(keys)}`;
     const Key = key();
-    const kind = roll(20);
-    const recent = Math.max(1, stores.length - roll(8));
+    const kind = nextInt(20);
+    const recent = Math.max(1, stores.length - nextInt(8));
     const put = (Key: string, LeaseID = 0): Step => ({
       Type: 'put-operation',
       Put: { Key, Value: { Value: `v${puts++ % values}` }, LeaseID },
     });
     const get = (Start: string): Step => ({ Type: 'range-operation', Range: { Start } });
     const remove = (Key: string): Step => ({ Type: 'delete-operation', Delete: { Key } });
-    const any = (): Step => [put, get, remove][roll(3)]?.(key()) as Step;
+    const any = (): Step => [put, get, remove][nextInt(3)]?.(key()) as Step;
     const txn = (
       steps: Step[],
       Conditions: NonNullable<Input['Txn']>['Conditions'] = [],
@@ -72,12 +72,12 @@ export function buildEtcdReport(shape: BusyShape, keys = 10, values = Number.POS
     });
     const unchanged = (Key: string) => {
       const { ModRevision = 0, Version = 0 } = stores.at(-1)?.get(Key) ?? {};
-      return roll(2) === 0 ? { Key, ExpectedRevision: ModRevision } : { Key, ExpectedVersion: Version };
+      return nextInt(2) === 0 ? { Key, ExpectedRevision: ModRevision } : { Key, ExpectedVersion: Version };
     };
-    const Revision = roll(3) === 0 ? recent : 0;
+    const Revision = nextInt(3) === 0 ? recent : 0;
     if (kind < 4) return { Type: 'range', Range: { Start: Key, Revision } };
     if (kind < 7)
-      return { Type: 'range', Range: { Start: 'k', End: 'l', Limit: roll(3), KeysOnly: kind === 4, Revision } };
+      return { Type: 'range', Range: { Start: 'k', End: 'l', Limit: nextInt(3), KeysOnly: kind === 4, Revision } };
     if (kind < 11) return txn([put(Key)]);
     if (kind < 13) return txn([put(Key)], [unchanged(Key)], [get(Key)]);
     if (kind === 13) return txn([any(), any()], [unchanged(Key), unchanged(key())], [any()]);

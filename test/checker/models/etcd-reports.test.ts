@@ -7,7 +7,7 @@ import { etcdModel } from '../../../checker/models/etcd/model.ts';
 import { textbookSearch } from '../../../checker/porcupine-ts/src/textbook-search.ts';
 import { buildTimeline } from '../../../checker/porcupine-ts/src/timeline.ts';
 import { verify } from '../../../checker/porcupine-ts/src/verify.ts';
-import { createDice } from '../../../checker/porcupine-ts/test/histories.ts';
+import { createRandom } from '../../../checker/porcupine-ts/test/histories.ts';
 import { readHistory } from '../../../history/files/read-history.ts';
 import { parseEtcdOperation } from '../../../history/formats/dialect/etcd-reports.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
@@ -105,20 +105,20 @@ function operationsOf(report: ReturnType<typeof buildEtcdReport>): Operation[] {
 }
 
 /** Changes one number, value or flag in the answers. */
-function tampered(report: ReturnType<typeof buildEtcdReport>, seed: number): typeof report {
-  const { roll } = createDice(seed);
-  const at = roll(report.length);
+function tamperWith(report: ReturnType<typeof buildEtcdReport>, seed: number): typeof report {
+  const { nextInt } = createRandom(seed);
+  const at = nextInt(report.length);
   const text = JSON.stringify(report[at]?.Output);
   const parts = text.split(/(\d+|true|false)/);
-  const place = 1 + 2 * roll(parts.length >> 1);
+  const place = 1 + 2 * nextInt(parts.length >> 1);
   const old = parts[place];
   if (old === undefined) return report;
-  parts[place] = String(/\d/.test(old) ? Math.abs(Number(old) + 2 * roll(2) - 1) : old === 'false');
+  parts[place] = String(/\d/.test(old) ? Math.abs(Number(old) + 2 * nextInt(2) - 1) : old === 'false');
   return report.map((one, index) => (index === at ? { ...one, Output: JSON.parse(parts.join('')) } : one));
 }
 
 /** Turns some answers into those of older layouts, and of requests that are only known to be persisted. */
-const thinned = (report: ReturnType<typeof buildEtcdReport>, seed: number): typeof report =>
+const thinOut = (report: ReturnType<typeof buildEtcdReport>, seed: number): typeof report =>
   report.map((one, at) => {
     const { Revision = 0 } = one.Output as { Revision?: number };
     if (Revision > 0 && (seed + at) % 7 === 0)
@@ -134,8 +134,8 @@ it('decides small histories with timeouts as the textbook search does', () => {
   const seen = { pass: 0, violation: 0, searched: 0 };
   for (let seed = 1; seed <= 240; seed++) {
     const right = buildEtcdReport({ operations: 12, clients: 3, openPercent: 20, seed }, 2, seed % 5 === 0 ? 2 : 99);
-    const told = seed % 4 === 0 ? right : tampered(right, seed);
-    const calls = translateOperations(operationsOf(seed % 3 === 0 ? thinned(told, seed) : told), etcdModel);
+    const told = seed % 4 === 0 ? right : tamperWith(right, seed);
+    const calls = translateOperations(operationsOf(seed % 3 === 0 ? thinOut(told, seed) : told), etcdModel);
     const model = etcdModel.createStateMachine(null);
     const timeline = buildTimeline(calls);
     const search = model.specialised?.(timeline);

@@ -159,7 +159,7 @@ const FORMATS: { readonly [format: string]: (told: Told, isWrong: boolean) => st
       .join('\n'),
 };
 
-const judged = async (text: string, options: { model?: string; format?: string; initial?: number }) => {
+const judgeText = async (text: string, options: { model?: string; format?: string; initial?: number }) => {
   const { format, ...rest } = options;
   const history = await readHistory(Readable.from([Buffer.from(text)]), format === undefined ? {} : { format });
   return checkHistory('a history', history, rest);
@@ -170,8 +170,8 @@ describe('models of recorded histories', () => {
     for (const [format, write] of Object.entries(FORMATS))
       it(`judges a ${told.model} history in ${format}`, async () => {
         const options = { model: told.model, format, ...(told.initial === undefined ? {} : { initial: told.initial }) };
-        expect(await judged(write(told, false), options)).toMatchObject({ outcome: 'pass', error: null });
-        const wrong = await judged(write(told, true), options);
+        expect(await judgeText(write(told, false), options)).toMatchObject({ outcome: 'pass', error: null });
+        const wrong = await judgeText(write(told, true), options);
         expect(wrong).toMatchObject({ outcome: 'violation', error: null });
         const [anomaly] = wrong.verdict!.anomalies;
         // For transactions, the proof is the dependency edges or a single step.
@@ -182,7 +182,7 @@ describe('models of recorded histories', () => {
 
   it('detects the model from the operations and their results', async () => {
     for (const told of HISTORIES) {
-      const { model } = await judged(FORMATS['jepsen-edn']!(told, false), {});
+      const { model } = await judgeText(FORMATS['jepsen-edn']!(told, false), {});
       // If two models have the same operations, the more common one is chosen.
       const expected =
         { register: 'cas-register', 'multi-register': 'rw-register', semaphore: 'mutex', 'unordered-queue': 'queue' }[
@@ -209,16 +209,16 @@ describe('models of recorded histories', () => {
       ]
         .map(([asked, answered], at) => transaction(asked!, answered!, at))
         .join('\n');
-    expect(await judged(told('nil'), {})).toMatchObject({ model: 'kv', outcome: 'pass', error: null });
-    expect(await judged(told('"xy"'), {})).toMatchObject({ model: 'kv', outcome: 'violation', error: null });
+    expect(await judgeText(told('nil'), {})).toMatchObject({ model: 'kv', outcome: 'pass', error: null });
+    expect(await judgeText(told('"xy"'), {})).toMatchObject({ model: 'kv', outcome: 'violation', error: null });
     const plain = (answers: string): string => transaction('[[:put "a" 1] [:get "a" nil]]', answers, 0);
-    expect(await judged(plain('[nil 1]'), {})).toMatchObject({ outcome: 'pass', error: null });
-    expect(await judged(plain('[nil 2]'), {})).toMatchObject({ outcome: 'violation', error: null });
+    expect(await judgeText(plain('[nil 1]'), {})).toMatchObject({ outcome: 'pass', error: null });
+    expect(await judgeText(plain('[nil 2]'), {})).toMatchObject({ outcome: 'violation', error: null });
     // A missing result is unknown; only an explicit nil counts as nil.
     const untold = transaction('[[:put "a" 1] [:get "a"]]', '[[:put "a" 1] [:get "a"]]', 0);
-    expect(await judged(untold, {})).toMatchObject({ outcome: 'pass', error: null });
+    expect(await judgeText(untold, {})).toMatchObject({ outcome: 'pass', error: null });
     const nil = transaction('[[:put "a" 1] [:get "a" nil]]', '[[:put "a" 1] [:get "a" nil]]', 0);
-    expect(await judged(nil, {})).toMatchObject({ outcome: 'violation', error: null });
+    expect(await judgeText(nil, {})).toMatchObject({ outcome: 'violation', error: null });
   });
 
   it('orders strings in a priority queue, and reads a written nil when the initial value is not nil', async () => {
@@ -227,17 +227,17 @@ describe('models of recorded histories', () => {
     const history = (...lines: string[]): string => lines.map(line).join('\n');
     const inserts = ['"f":"insert","value":"a"', '"f":"insert","value":"a b"'];
     const takes = ['"f":"delete-min","result":"a"', '"f":"delete-min","result":"a b"'];
-    expect(await judged(history(...inserts, ...takes), {})).toMatchObject({ outcome: 'pass' });
-    expect(await judged(history(...inserts, ...takes.reverse()), {})).toMatchObject({ outcome: 'violation' });
+    expect(await judgeText(history(...inserts, ...takes), {})).toMatchObject({ outcome: 'pass' });
+    expect(await judgeText(history(...inserts, ...takes.reverse()), {})).toMatchObject({ outcome: 'violation' });
     const puts = ['"f":"put","key":"a","value":5', '"f":"put","key":"a","value":null'];
     const get = (result: string): string => `"f":"get","key":"a","result":${result}`;
-    expect(await judged(history(...puts, get('null')), { initial: 0 })).toMatchObject({ outcome: 'pass' });
-    expect(await judged(history(...puts, get('0')), { initial: 0 })).toMatchObject({ outcome: 'violation' });
+    expect(await judgeText(history(...puts, get('null')), { initial: 0 })).toMatchObject({ outcome: 'pass' });
+    expect(await judgeText(history(...puts, get('0')), { initial: 0 })).toMatchObject({ outcome: 'violation' });
   });
 
   it('names the invalid operation and what was expected', async () => {
     const error = async (line: string, model: string): Promise<string | null> =>
-      (await judged(`{"process":0,"outcome":"ok","invokedAt":0,"completedAt":1,${line}}`, { model })).error;
+      (await judgeText(`{"process":0,"outcome":"ok","invokedAt":0,"completedAt":1,${line}}`, { model })).error;
     expect(await error('"f":"requeue"', 'queue')).toContain(
       'operation 0 is called "requeue"; the model queue knows enqueue',
     );
@@ -265,8 +265,8 @@ describe('models of recorded histories', () => {
             `{"process":${n},"f":"acquire","outcome":"ok","invokedAt":${n * 2},"completedAt":${n * 2 + 1},"value":${value}}`,
         )
         .join('\n');
-    const semaphore = async (value: string): Promise<Awaited<ReturnType<typeof judged>>> =>
-      judged(lines(value), { model: 'semaphore', initial: 3 });
+    const semaphore = async (value: string): Promise<Awaited<ReturnType<typeof judgeText>>> =>
+      judgeText(lines(value), { model: 'semaphore', initial: 3 });
     for (const value of ['null', '1', '"n1"']) expect((await semaphore(value)).outcome).toBe('pass');
     for (const value of ['2', '0', 'true', '[1]', '{"permits":2}'])
       expect((await semaphore(value)).error).toContain(
@@ -282,7 +282,7 @@ describe('models of recorded histories', () => {
         .map((type) => `{:process 0, :type :${type}, :f :txn, :value [[:append 1 ${element}]]}`)
         .join('\n');
       for (const model of ['kv', 'multi-register'])
-        expect((await judged(`${read}\n${append}`, { model })).error).toMatch(
+        expect((await judgeText(`${read}\n${append}`, { model })).error).toMatch(
           /operation 1 \(txn\) has the step .*--model list-append/,
         );
     }
@@ -291,13 +291,13 @@ describe('models of recorded histories', () => {
   it('names the closest model and what it lacks, if no model supports all functions', async () => {
     const line = (f: string): string =>
       `{"process":0,"outcome":"ok","invokedAt":0,"completedAt":1,"f":"${f}","value":1}`;
-    const { error } = await judged(
+    const { error } = await judgeText(
       `${line('enqueue')}\n${line('requeue').replace(/0,"c/, '1,"c').replace(/1,"f/, '2,"f')}`,
       {},
     );
     expect(error).toContain('no model knows all of enqueue, requeue; nearest is queue, which lacks requeue and knows');
     expect(error?.length).toBeLessThan(250);
-    expect((await judged(line('dance'), {})).error).toMatch(/no model knows dance \(.*--model FILE/);
+    expect((await judgeText(line('dance'), {})).error).toMatch(/no model knows dance \(.*--model FILE/);
   });
 });
 

@@ -15,13 +15,13 @@ const growing: KnownWorkload = {
     draw(4) === 0 ? { f: 'dequeue', key: key() } : { f: 'enqueue', key: key(), value: (unique('') * 7919) % 10_007 },
 };
 
-const sorted = (held: readonly Json[], value: Json) => [...held, value].sort((a, b) => Number(a) - Number(b));
+const insertSorted = (held: readonly Json[], value: Json) => [...held, value].sort((a, b) => Number(a) - Number(b));
 
-it.each<[string, typeof sorted]>([
+it.each<[string, typeof insertSorted]>([
   ['queue', (held, value) => [...held, value]],
   ['stack', (held, value) => [value, ...held]],
-  ['priority-queue', sorted],
-  ['unordered-queue', sorted],
+  ['priority-queue', insertSorted],
+  ['unordered-queue', insertSorted],
 ])('%s passes with its backlog, and is a violation without', async (model, insert) => {
   const named = (one: Operation) => (model === 'stack' ? { ...one, f: one.f === 'enqueue' ? 'push' : 'pop' } : one);
   for (let seed = 0; seed < 6; seed++) {

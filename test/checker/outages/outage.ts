@@ -41,7 +41,7 @@ export function runThroughOutages(workload: KnownWorkload, store: StoreStateMach
   const period = operations / outages;
   const isDown = (index: number): boolean =>
     (index + period - (operations - timeouts) / outages / 2) % period < timeouts / outages;
-  const execute = flawed(store, outage.flaw, draw(operations), [1, 3, 20][draw(3)] as number);
+  const execute = addFlaw(store, outage.flaw, draw(operations), [1, 3, 20][draw(3)] as number);
 
   const history: Recorded[] = [];
   const agenda: { readonly time: number; readonly act: () => void }[] = [];
@@ -90,7 +90,7 @@ export function runThroughOutages(workload: KnownWorkload, store: StoreStateMach
 }
 
 /** The flaw strikes once: at the first answered request, from number `from` on, for which it makes a difference. */
-function flawed(store: StoreStateMachine, flaw: Outage['flaw'], from: number, age: number) {
+function addFlaw(store: StoreStateMachine, flaw: Outage['flaw'], from: number, age: number) {
   const versions = new Map<string | null, Json[]>();
   let hasStruck = false;
   return (request: Operation, isAnswered: boolean): Json => {
@@ -102,7 +102,7 @@ function flawed(store: StoreStateMachine, flaw: Outage['flaw'], from: number, ag
       if (flaw === 'stale') result = old[1];
       if (flaw === 'lost') [state, result] = old;
       if (flaw === 'twice') [state] = store(state, request);
-      if (flaw === 'garbled') result = garbled(result);
+      if (flaw === 'garbled') result = garble(result);
       hasStruck = JSON.stringify([state, result]) !== JSON.stringify(right);
     }
     if (state !== states.at(-1)) versions.set(request.key, [...states.slice(-age), state]);
@@ -111,9 +111,9 @@ function flawed(store: StoreStateMachine, flaw: Outage['flaw'], from: number, ag
 }
 
 /** Changes the last value in an answer. Transactions still echo their writes. */
-function garbled(result: Json): Json {
+function garble(result: Json): Json {
   if (typeof result === 'number') return result + 1;
   if (typeof result === 'string') return result + result;
   if (!Array.isArray(result) || result.length === 0 || result[0] === 'w' || result[0] === 'append') return result;
-  return result.with(-1, garbled(result.at(-1)));
+  return result.with(-1, garble(result.at(-1)));
 }

@@ -12,7 +12,7 @@ import { BANK_TOTAL, LINEARIZABLE, STORES, type StoreStateMachine, withoutUpdate
 const SEEDS = Number(process.env.OUTAGE_SEEDS ?? seriesLength({ suite: 1, nightly: 3 }));
 const ALL = [...WORKLOADS.values()];
 
-async function judged(workload: KnownWorkload, outage: Outage) {
+async function judgeOutage(workload: KnownWorkload, outage: Outage) {
   const { model } = workload;
   const answering = STORES[String(model)] as StoreStateMachine;
   const store = outage.seed % 2 === 0 ? answering : withoutUpdateResults(answering);
@@ -28,7 +28,7 @@ it.each(ALL)('$name is decided with up to 200 timeouts on a key', async (workloa
     for (const flaw of seed < SEEDS || violations === 0 ? [null, ...FLAWS] : [null]) {
       const size = seed % 3 === 2 ? { operations: 100, timeouts: 50 } : { operations: 500, timeouts: 200 };
       const outage = { ...size, seed, clients: 12 - (seed % 7), flaw };
-      const { verdict } = await judged(workload, outage);
+      const { verdict } = await judgeOutage(workload, outage);
       // `lock-or-lease` has found a contradiction, and leaves it to the user whether locks may expire.
       const outcome = hasReason(verdict, 'expiry-unstated') ? 'violation' : verdict.outcome;
       const allowed = flaw === null ? ['pass'] : ['pass', 'violation'];
@@ -46,7 +46,7 @@ const hasOrder = (store: StoreStateMachine, left: readonly Operation[], state: J
     if (left.some((other) => other.outcome !== 'info' && Number(other.completedAt) < one.invokedAt)) return false;
     const [next, result] = withRecordedToken(store, state, one);
     const recorded = one.outcome === 'fail' ? false : one.result;
-    const fits = one.outcome === 'info' || written(result) === written(recorded);
+    const fits = one.outcome === 'info' || formatResult(result) === formatResult(recorded);
     return fits && hasOrder(store, left.toSpliced(at, 1), next);
   });
 
@@ -59,7 +59,7 @@ function withRecordedToken(store: StoreStateMachine, state: Json, one: Operation
 }
 
 /** Only sets answer with a plain list of numbers, and their order means nothing. */
-const written = (result: Json): string =>
+const formatResult = (result: Json): string =>
   JSON.stringify(Array.isArray(result) && typeof result[0] === 'number' ? result.toSorted() : result);
 
 it.each(ALL.filter(({ model }) => String(model) in LINEARIZABLE))(
@@ -69,7 +69,7 @@ it.each(ALL.filter(({ model }) => String(model) in LINEARIZABLE))(
     for (let seed = 0; seed < 20 * SEEDS; seed++)
       for (const flaw of FLAWS) {
         const outage = { seed, operations: 9, timeouts: 1 + (seed % 5), clients: 1 + (seed % 3), flaw };
-        const { store, history, verdict } = await judged(workload, outage);
+        const { store, history, verdict } = await judgeOutage(workload, outage);
         // In so few answers, wrong totals may not look like totals. The pass then says that it did not judge them.
         if (workload.model === 'counter' && verdict.valid === true && verdict.reasons.length > 0) continue;
         const valid = hasOrder(store, history);

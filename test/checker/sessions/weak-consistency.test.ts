@@ -50,7 +50,7 @@ function withCalls(history: readonly Operation[], ...calls: Call[]): Operation[]
   return [...history, ...added].sort((a, b) => a.invokedAt - b.invokedAt).map((one, index) => ({ ...one, index }));
 }
 
-const judged = (history: readonly Operation[], promise: WeakConsistency, options: JudgeOptions = {}) =>
+const judgeExpecting = (history: readonly Operation[], promise: WeakConsistency, options: JudgeOptions = {}) =>
   judge(history, { model: 'cas-register', expect: [promise], ...options });
 
 const FLAG_BEFORE_DATA: Call[] = [
@@ -90,7 +90,7 @@ it.each([
   ['read-your-writes', { waitsFor: 'writes' }],
   ['monotonic-reads', { waitsFor: 'reads' }],
 ] as const)('a lagging store keeps %s with %o', async (promise, store) => {
-  const { outcome, promises } = await judged(buildLaggingHistory(1, { ...STORE, ...store }), promise);
+  const { outcome, promises } = await judgeExpecting(buildLaggingHistory(1, { ...STORE, ...store }), promise);
   expect(outcome).toBe('pass');
   expect(promises?.holds).toContain(promise);
 });
@@ -106,7 +106,7 @@ it('the beam search finds an order that replays', () => {
 
 it.each([0, 5])('four operations far apart are the core of a long history with %i repeated values', async (values) => {
   const history = withCalls(buildLaggingHistory(2, { ...STORE, values }), ...FLAG_BEFORE_DATA);
-  const verdict = await judged(history, ACROSS);
+  const verdict = await judgeExpecting(history, ACROSS);
   expect(verdict.promises).toMatchObject({ broken: [ACROSS], holds: WEAK_CONSISTENCY_MODELS.slice(1) });
   expect(verdict.anomalies).toMatchObject([{ shape: 'keys-out-of-order', confirmedBy: 'enumeration' }]);
   const core = history.filter(({ index }) => verdict.anomalies[0]?.core.includes(index));
@@ -118,7 +118,7 @@ it.each([0, 5])('four operations far apart are the core of a long history with %
 it('a pass key by key names the promise across keys', async () => {
   const history = withCalls([], ...FLAG_BEFORE_DATA);
   const told = async (some: Operation[]) =>
-    describeTrialVerdict(trialOfHistory('h', some, await judged(some, 'sequential'), {}, []));
+    describeTrialVerdict(trialOfHistory('h', some, await judgeExpecting(some, 'sequential'), {}, []));
   expect(await told(history)).toMatch(/^Pass.*sequential-across-keys/);
   expect(await told(history.filter(({ key }) => key === 'data'))).toMatch(/^Pass(?!.*across)/);
 });
@@ -136,7 +136,7 @@ it.each([
       [1, 'read', 'y', 2],
       [1, 'read', 'x', key === 'x' ? 1 : null],
     );
-    expect((await judged(history, ACROSS)).outcome).toBe(outcome);
+    expect((await judgeExpecting(history, ACROSS)).outcome).toBe(outcome);
   },
 );
 
@@ -145,7 +145,7 @@ it.each([
   ['memory', { memoryBytes: 5000 }],
   ['steps', { stepsMax: 10 }],
 ])('a search that runs out of %s is unknown', async (limit, options) => {
-  const { outcome, reasons } = await judged(buildLaggingHistory(1, STORE), 'sequential', options);
+  const { outcome, reasons } = await judgeExpecting(buildLaggingHistory(1, STORE), 'sequential', options);
   expect(outcome).toBe('unknown');
   expect(reasons[0]).toEqual(expect.stringContaining(`out of ${limit}`));
 });
@@ -158,5 +158,7 @@ it('a violation of linearizability does not wait for a search', async () => {
 it('a read of a failed write is named as such although values repeat', async () => {
   const history = withCalls([], [0, 'write', 'x', 1], [0, 'write', 'x', 1], [0, 'write', 'x', 2], [1, 'read', 'x', 2]);
   const failed = history.map((one) => (one.value === 2 ? { ...one, outcome: 'fail' as const } : one));
-  expect((await judged(failed, 'sequential')).anomalies).toMatchObject([{ shape: 'failed-write-read', core: [2, 3] }]);
+  expect((await judgeExpecting(failed, 'sequential')).anomalies).toMatchObject([
+    { shape: 'failed-write-read', core: [2, 3] },
+  ]);
 });

@@ -25,7 +25,7 @@ interface Told {
   readonly reasons: readonly string[];
 }
 
-const told = async (file: string, options: FileCheckOptions = {}): Promise<Told> => {
+const checkAsJson = async (file: string, options: FileCheckOptions = {}): Promise<Told> => {
   for await (const checked of checkFiles([DATA + file], options)) return buildCheckedFileJson(checked) as Told;
   throw new Error(`${file} is no history`);
 };
@@ -66,13 +66,13 @@ it.each(['list-append', 'rw-register'] as const)(
 
 test("Elle's files are recognised, in EDN and JSON", async () => {
   for (const file of readdirSync(`${DATA}elle-cli`).filter((name) => name.startsWith('elle--paper')))
-    expect(await told(`elle-cli/${file}`)).toMatchObject({
+    expect(await checkAsJson(`elle-cli/${file}`)).toMatchObject({
       valid: false,
       model: 'list-append',
       anomalies: ['G-single'],
     });
   for (const file of ['elle--rw-register.edn', 'elle--rw-register.json'])
-    expect(await told(`elle-cli/${file}`)).toMatchObject({
+    expect(await checkAsJson(`elle-cli/${file}`)).toMatchObject({
       outcome: 'violation',
       model: 'rw-register',
       strongest: 'none',
@@ -82,8 +82,8 @@ test("Elle's files are recognised, in EDN and JSON", async () => {
 
 test('a history passes if it satisfies the promised level', async () => {
   const file = 'elle/paper-example.edn';
-  expect(await told(file, { expect: ['prefix'] })).toMatchObject({ outcome: 'pass', strongest: 'prefix' });
-  expect(await told(file, { expect: ['prefix', 'snapshot-isolation'] })).toMatchObject({
+  expect(await checkAsJson(file, { expect: ['prefix'] })).toMatchObject({ outcome: 'pass', strongest: 'prefix' });
+  expect(await checkAsJson(file, { expect: ['prefix', 'snapshot-isolation'] })).toMatchObject({
     outcome: 'violation',
     strongest: 'prefix',
     anomalies: ['G-single'],
@@ -91,8 +91,8 @@ test('a history passes if it satisfies the promised level', async () => {
 });
 
 test('a bank fails if money appears or disappears, or a balance is negative', async () => {
-  expect(await told('elle-cli/jepsen--bank-neg.edn')).toMatchObject({ outcome: 'pass', model: 'bank' });
-  expect(await told('elle-cli/jepsen--bank-negative-balances.json')).toMatchObject({
+  expect(await checkAsJson('elle-cli/jepsen--bank-neg.edn')).toMatchObject({ outcome: 'pass', model: 'bank' });
+  expect(await checkAsJson('elle-cli/jepsen--bank-negative-balances.json')).toMatchObject({
     outcome: 'violation',
     anomalies: [{ shape: 'wrong-balance', culprit: 1, facts: { balance: -1, account: '7' } }],
   });
@@ -128,7 +128,7 @@ test("Elle's names for levels are accepted", () => {
 });
 
 test('a level that implies no other passes with a stronger one, and fails only on a value that nobody wrote', async () => {
-  const outcomeOf = async (file: string): Promise<string> => (await told(file, { expect: ['pram'] })).outcome;
+  const outcomeOf = async (file: string): Promise<string> => (await checkAsJson(file, { expect: ['pram'] })).outcome;
   expect(await outcomeOf('elle/huge-scc.edn.gz')).toBe('pass');
   // It is a guarantee about sessions, and this file names no clients.
   expect(await outcomeOf('elle/paper-example.edn')).toBe('unknown');

@@ -22,7 +22,7 @@ import { ordealInProcess } from '../in-process.ts';
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-spellings-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const ordeal = (line: string) => ordealInProcess(folder, ...line.split(' '));
-const spawned = (line: string) => ordealIn(folder, ...line.split(' '));
+const runCommand = (line: string) => ordealIn(folder, ...line.split(' '));
 
 writeFileSync(
   join(folder, 'h.ndjson'),
@@ -32,9 +32,9 @@ writeFileSync(
 
 it('check takes --time and --report, and its report repeats the check with --budget', async () => {
   // A process of its own, because `check` has a quicker start that must notice the report.
-  expect((await spawned('check --time 7s --report pages h.ndjson')).code).toBe(1);
+  expect((await runCommand('check --time 7s --report pages h.ndjson')).code).toBe(1);
   expect(readFileSync(join(folder, 'pages', 'h.ndjson.html'), 'utf8')).toContain('--budget 7s');
-  const { code, err } = await spawned('check --time 7s --budget 8s h.ndjson');
+  const { code, err } = await runCommand('check --time 7s --budget 8s h.ndjson');
   expect(code).toBe(64);
   expect(err).toContain('ordeal: --time is the old spelling of --budget, and their values differ: give only --budget');
 });

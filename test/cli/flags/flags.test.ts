@@ -42,7 +42,7 @@ const VALUES: { readonly [placeholder: string]: readonly [string, string] } = {
 };
 
 /** What the command's action would be given. */
-async function parsed(name: string, ...words: readonly string[]): Promise<object> {
+async function parseFlags(name: string, ...words: readonly string[]): Promise<object> {
   const program = await buildProgram(name.split(' '), () => {});
   const command = new Map(listCommands(program, 'ordeal')).get(`ordeal ${name}`)!;
   command.action(() => {}).configureOutput({ writeErr() {} });
@@ -55,11 +55,11 @@ it.each(renamed)(
   '$command $old is hidden, acts as $now, and must agree with it',
   async ({ command, old, now, option }) => {
     const [one, other] = VALUES[option.flags.split(' ')[1] ?? ''] ?? ['./one', './other'];
-    const expected = await parsed(command, now, one);
-    expect(expected).not.toEqual(await parsed(command));
-    expect(await parsed(command, old, one)).toEqual({ ...expected, ...Reflect.get(option, 'implied') });
-    expect(await parsed(command, old, one, now, one)).toMatchObject(expected);
-    await expect(parsed(command, now, one, old, other)).rejects.toThrow(`${old} is the old spelling of ${now}`);
+    const expected = await parseFlags(command, now, one);
+    expect(expected).not.toEqual(await parseFlags(command));
+    expect(await parseFlags(command, old, one)).toEqual({ ...expected, ...Reflect.get(option, 'implied') });
+    expect(await parseFlags(command, old, one, now, one)).toMatchObject(expected);
+    await expect(parseFlags(command, now, one, old, other)).rejects.toThrow(`${old} is the old spelling of ${now}`);
     expect(await help(...command.split(' '))).not.toMatch(new RegExp(`^ +${old} `, 'm'));
   },
 );

@@ -26,7 +26,7 @@ async function verdictOf(spec: object, bugs: readonly string[]): Promise<string 
 }
 
 /** Cuts a node off for two seconds. The leader varies with the seed. */
-const partitioned = (seed: number, shape: string) => ({
+const buildPartitionSpec = (seed: number, shape: string) => ({
   seed,
   faults: ['partition'],
   schedule: [
@@ -36,10 +36,10 @@ const partitioned = (seed: number, shape: string) => ({
 
 describe('a leader that is cut off', () => {
   it('is reported if it stays leader; a correct one steps down in time', async () => {
-    expect(await verdictOf(partitioned(1, 'leader'), ['no-check-quorum'])).toBe('liveness cut-off leader');
+    expect(await verdictOf(buildPartitionSpec(1, 'leader'), ['no-check-quorum'])).toBe('liveness cut-off leader');
     for (const shape of ['leader', 'one-way-in']) {
       for (let seed = 1; seed <= CORRECT_SEEDS; seed++)
-        expect(await verdictOf(partitioned(seed, shape), [])).toBeNull();
+        expect(await verdictOf(buildPartitionSpec(seed, shape), [])).toBeNull();
     }
   });
 });
@@ -49,12 +49,13 @@ describe('a leader that reaches a majority', () => {
     const told: unknown[] = [];
     const oracle: string = 'liveness needless election';
     for (let seed = 1; seed <= 5 && !told.includes(oracle); seed++)
-      told.push(await verdictOf(partitioned(seed, 'one'), [bug]));
+      told.push(await verdictOf(buildPartitionSpec(seed, 'one'), [bug]));
     expect(told).toContain(oracle);
   });
 
   it('is not deposed if it is correct', async () => {
-    for (let seed = 1; seed <= CORRECT_SEEDS; seed++) expect(await verdictOf(partitioned(seed, 'one'), [])).toBeNull();
+    for (let seed = 1; seed <= CORRECT_SEEDS; seed++)
+      expect(await verdictOf(buildPartitionSpec(seed, 'one'), [])).toBeNull();
   });
 
   it('may hand over, be killed or paused, or lose its majority', async () => {

@@ -10,15 +10,15 @@ import { command, createFakeReplicaWorld, type FakeReplica, frame } from './fake
 
 const TIMEOUT_NS = DEFAULT_TIMING.tickNs * DEFAULT_TIMING.electionTicks;
 const READ = { kind: 'read', id: 1, command: { f: 'get', key: 'k' } } as const;
-const holding = (state: Partial<FakeReplica['raftBacklog']>) => (node: FakeReplica) =>
+const setBacklog = (state: Partial<FakeReplica['raftBacklog']>) => (node: FakeReplica) =>
   Object.assign(node.raftBacklog, state);
 
 it.each([
-  ['a transfer', 'stuck change', 2, holding({ transferTo: 'n2' })],
-  ['a wait for new voters', 'stuck change', 32, holding({ catchUp: { voters: [], learners: [], ticks: 0 } })],
+  ['a transfer', 'stuck change', 2, setBacklog({ transferTo: 'n2' })],
+  ['a wait for new voters', 'stuck change', 32, setBacklog({ catchUp: { voters: [], learners: [], ticks: 0 } })],
   ['an unwritten entry', 'stuck queue', 1, (node: FakeReplica) => node.entries.push(command(1, 1))],
-  ['an overtaken snapshot', 'leak', 1, holding({ incomingIndex: 0 })],
-  ['a forwarded read without a client', 'leak', 0, holding({ forwardedReads: 1 })],
+  ['an overtaken snapshot', 'leak', 1, setBacklog({ incomingIndex: 0 })],
+  ['a forwarded read without a client', 'leak', 0, setBacklog({ forwardedReads: 1 })],
   ['a pending request without a client', 'leak', 0, (node: FakeReplica) => node.pending++],
 ])('%s is a %s after %i election timeouts, and no sooner', (_, invariant, timeouts, begin) => {
   const { a, world, broken } = createFakeReplicaWorld([transientStatesEnd]);

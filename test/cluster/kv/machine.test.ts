@@ -9,7 +9,7 @@ function answerOf(outcome: MachineOutcome): NaiveAnswer {
   return outcome.done ? { result: outcome.result } : { error: outcome.error };
 }
 
-function applied(log: readonly LoggedCommand[], from = 1, machine = new KvMachine()): KvMachine {
+function applyLog(log: readonly LoggedCommand[], from = 1, machine = new KvMachine()): KvMachine {
   for (const [at, command] of log.entries()) machine.apply(from + at, command);
   return machine;
 }
@@ -37,7 +37,7 @@ test('returns the same results and holds the same values as the naive machine', 
 test('a machine restored from a snapshot has the same serialization, hash and later behaviour', () => {
   fc.assert(
     fc.property(logs, fc.array(loggedCommands, { maxLength: 20 }), (log, more) => {
-      const machine = applied(log);
+      const machine = applyLog(log);
       const restored = new KvMachine();
       restored.apply(1, { op: 'open', nonce: 'of an earlier life', sessionsMax: 3 });
       restored.restore(machine.serialize());
@@ -57,8 +57,8 @@ test('a command retried in the same session applies once and gets the original r
   fc.assert(
     fc.property(fc.array(commands, { minLength: 1, maxLength: 20 }), fc.array(fc.nat(3)), (list, repeats) => {
       const open: LoggedCommand = { op: 'open', nonce: 'n', sessionsMax: 2 };
-      const once = applied([open]);
-      const often = applied([open]);
+      const once = applyLog([open]);
+      const often = applyLog([open]);
       let index = 2;
       for (const [at, command] of list.entries()) {
         const logged = run(1, at + 1, command);
@@ -77,13 +77,13 @@ test('a command retried in the same session applies once and gets the original r
 
 test('the hash depends on the state, not on how it came about', () => {
   const start: LoggedCommand[] = [{ op: 'open', nonce: 'n', sessionsMax: 2 }];
-  const one = applied([
+  const one = applyLog([
     ...start,
     run(1, 1, { f: 'put', key: 'a', value: { x: 1, y: 2 } }),
     run(1, 2, { f: 'put', key: 'b', value: 3 }),
     run(1, 9, { f: 'put', key: 'c', value: null }),
   ]);
-  const other = applied([
+  const other = applyLog([
     ...start,
     run(1, 1, { f: 'put', key: 'b', value: 3 }),
     run(1, 3, {
@@ -96,15 +96,15 @@ test('the hash depends on the state, not on how it came about', () => {
     run(1, 9, { f: 'delete', key: 'd' }),
   ]);
   expect(other.hash()).toBe(one.hash());
-  const differs = applied([run(1, 10, { f: 'put', key: 'a', value: { x: 1, y: 3 } })], 5, one);
+  const differs = applyLog([run(1, 10, { f: 'put', key: 'a', value: { x: 1, y: 3 } })], 5, one);
   expect(differs.hash()).not.toBe(other.hash());
 });
 
 test('different states have different hashes', () => {
   fc.assert(
     fc.property(logs, logs, (one, other) => {
-      const a = applied(one);
-      const b = applied(other);
+      const a = applyLog(one);
+      const b = applyLog(other);
       // Equal hashes imply equal states, up to the order of object keys. The converse is tested above.
       if (a.hash() === b.hash()) expect(JSON.parse(a.serialize())).toEqual(JSON.parse(b.serialize()));
     }),
@@ -114,7 +114,7 @@ test('different states have different hashes', () => {
 test("a preview returns the command's result without changing the state", () => {
   fc.assert(
     fc.property(logs, commands, (log, command) => {
-      const machine = applied([...log, { op: 'open', nonce: 'last', sessionsMax: 3 }]);
+      const machine = applyLog([...log, { op: 'open', nonce: 'last', sessionsMax: 3 }]);
       const before = machine.serialize();
       const hash = machine.hash();
       const preview = machine.preview(command);
@@ -126,7 +126,7 @@ test("a preview returns the command's result without changing the state", () => 
 });
 
 test('a cas mismatch rolls back the whole transaction, including earlier steps', () => {
-  const machine = applied([{ op: 'open', nonce: 'n', sessionsMax: 2 }, run(1, 1, { f: 'put', key: 'a', value: 1 })]);
+  const machine = applyLog([{ op: 'open', nonce: 'n', sessionsMax: 2 }, run(1, 1, { f: 'put', key: 'a', value: 1 })]);
   const hash = machine.read({
     f: 'txn',
     steps: [
@@ -158,7 +158,7 @@ test('a cas mismatch rolls back the whole transaction, including earlier steps',
 });
 
 test('the least recently used session is closed when there are too many, and its commands are then refused', () => {
-  const machine = applied([
+  const machine = applyLog([
     { op: 'open', nonce: 'one', sessionsMax: 2 },
     { op: 'open', nonce: 'two', sessionsMax: 2 },
     run(1, 1, { f: 'put', key: 'a', value: 1 }),
@@ -174,12 +174,12 @@ test('the least recently used session is closed when there are too many, and its
 });
 
 test('a small state makes a small snapshot', () => {
-  const machine = applied([{ op: 'open', nonce: 'n', sessionsMax: 2 }, run(1, 1, { f: 'put', key: 'a', value: 1 })]);
+  const machine = applyLog([{ op: 'open', nonce: 'n', sessionsMax: 2 }, run(1, 1, { f: 'put', key: 'a', value: 1 })]);
   expect(machine.serialize().length).toBeLessThan(500);
 });
 
 test('an invalid snapshot is rejected and leaves the state unchanged', () => {
-  const machine = applied([{ op: 'open', nonce: 'n', sessionsMax: 2 }, run(1, 1, { f: 'put', key: 'a', value: 1 })]);
+  const machine = applyLog([{ op: 'open', nonce: 'n', sessionsMax: 2 }, run(1, 1, { f: 'put', key: 'a', value: 1 })]);
   const hash = machine.hash();
   for (const text of ['', 'null', '{}', '[]', '{"format":"ordeal-kv-2","values":[],"sessions":[]}']) {
     expect(() => machine.restore(text)).toThrow(SyntaxError);
@@ -189,7 +189,7 @@ test('an invalid snapshot is rejected and leaves the state unchanged', () => {
 
 test('an append beyond the size limit is rejected, in a transaction too', () => {
   const half = 'x'.repeat(1 << 19);
-  const machine = applied([
+  const machine = applyLog([
     { op: 'open', nonce: 'n', sessionsMax: 2 },
     run(1, 1, { f: 'append', key: 'a', value: half }),
     run(1, 2, { f: 'append', key: 'a', value: half }),

@@ -65,7 +65,7 @@ function syncedDisk(bugs: readonly string[]): MemoryDisk {
   return disk;
 }
 
-function recovered(disk: MemoryDisk, bugs: readonly string[]): unknown {
+function recoverFrom(disk: MemoryDisk, bugs: readonly string[]): unknown {
   const recovery = recoverLog(disk, 'n1', rulesFor(bugs).replica);
   return recovery.kind === 'recovered'
     ? recovery.entries.map((entry) => `${entry.index} ${entry.kind}`)
@@ -157,7 +157,7 @@ const witnesses: readonly Witness[] = [
       const disk = syncedDisk([]);
       const name = disk.list()[0] as string;
       const bytes = disk.read(name) as Uint8Array;
-      return recovered(MemoryDisk.holding(new Map([[name, bytes.slice(0, -5)]])), bugs);
+      return recoverFrom(MemoryDisk.holding(new Map([[name, bytes.slice(0, -5)]])), bugs);
     },
   },
   {
@@ -170,7 +170,7 @@ const witnesses: readonly Witness[] = [
       const bytes = disk.read(name) as Uint8Array;
       const at = new TextDecoder().decode(bytes).indexOf('"index":3');
       bytes[at] = (bytes[at] as number) ^ 1;
-      return recovered(MemoryDisk.holding(new Map([[name, bytes]])), bugs);
+      return recoverFrom(MemoryDisk.holding(new Map([[name, bytes]])), bugs);
     },
   },
   {
@@ -203,7 +203,7 @@ const witnesses: readonly Witness[] = [
       wal.save(3, null, pair(2));
       // The first of its operations is done, then the node dies.
       if (bugs.length > 0) disk.finishNext();
-      return recovered(disk.afterCrash(LOSE_ALL), []);
+      return recoverFrom(disk.afterCrash(LOSE_ALL), []);
     },
   },
   {

@@ -45,8 +45,8 @@ describe('a bundle', () => {
     for (const damaged of [
       whole.subarray(0, whole.length - 1),
       whole.subarray(0, 40),
-      flipped(whole, 30),
-      flipped(whole, 900),
+      flipAt(whole, 30),
+      flipAt(whole, 900),
     ]) {
       writeFileSync(file, damaged);
       expect(() => readBundle(file, there)).toThrow(/damaged or truncated/);
@@ -68,7 +68,7 @@ describe('a bundle', () => {
   });
 });
 
-function flipped(bytes: Buffer, at: number): Buffer {
+function flipAt(bytes: Buffer, at: number): Buffer {
   const copy = Buffer.from(bytes);
   copy[at] = (copy[at] ?? 0) ^ 1;
   return copy;

@@ -14,13 +14,13 @@ const EVENTS = `
 {:type :ok, :f :enqueue, :value 2, :process 0, :time 30}
 {:type :invoke, :f :drain, :value nil, :process 3, :time 40}
 `;
-const drained = (type: string, value: string): ReturnType<typeof readText> =>
+const readWithDrain = (type: string, value: string): ReturnType<typeof readText> =>
   readText(`${EVENTS}{:type :${type}, :f :drain, :value ${value}, :process 3, :time 90}\n`);
 const outcomeOf = async (type: string, value: string): Promise<string> =>
-  (await judge((await drained(type, value)).operations, { model: 'auto' })).outcome;
+  (await judge((await readWithDrain(type, value)).operations, { model: 'auto' })).outcome;
 
 test('an ok drain is a dequeue of each element within its interval, by different clients', async () => {
-  const { operations, notes } = await drained('ok', '[1 2]');
+  const { operations, notes } = await readWithDrain('ok', '[1 2]');
   const dequeues = operations.slice(2);
   expect(dequeues).toMatchObject([
     { index: 2, process: 3, f: 'dequeue', value: null, outcome: 'ok', result: 1, invokedAt: 40, completedAt: 90 },
@@ -72,7 +72,7 @@ test('an indeterminate drain can have taken only elements that nobody else got',
 });
 
 test('a drain that is ok without a list is refused', async () => {
-  await expect(drained('ok', 'nil')).rejects.toThrow(
+  await expect(readWithDrain('ok', 'nil')).rejects.toThrow(
     'operation 2 (drain, of process 3) is ok and answered null; expected the list of elements that it took',
   );
 });
@@ -97,7 +97,7 @@ const moment = fc.record({
 const answered = fc.tuple(fc.boolean(), fc.boolean(), fc.boolean());
 
 /** The clients' history of a real queue that acts at these points. Unanswered drains are info. */
-function recorded(
+function recordMoments(
   moments: readonly { act: string; before: number; after: number }[],
   isAnswered: readonly boolean[],
 ): Operation[] {
@@ -136,7 +136,7 @@ const verdictOn = async (operations: readonly Operation[]): Promise<string> =>
 test('a correct queue passes, however it was drained', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 14 }), answered, async (moments, isAnswered) => {
-      expect(await verdictOn(recorded(moments, isAnswered))).toBe('pass');
+      expect(await verdictOn(recordMoments(moments, isAnswered))).toBe('pass');
     }),
     { numRuns: 150 },
   );
@@ -145,7 +145,7 @@ test('a correct queue passes, however it was drained', async () => {
 test('draining an element that was already taken is a violation', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 14 }), answered, async (moments, isAnswered) => {
-      const operations = recorded(moments, isAnswered);
+      const operations = recordMoments(moments, isAnswered);
       const at = operations.findIndex(
         ({ f, result }) => f === 'drain' && Array.isArray(result) && result.some((e) => e !== null),
       );

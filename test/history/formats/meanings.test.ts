@@ -72,7 +72,7 @@ type Style = typeof styles extends fc.Arbitrary<infer T> ? T : never;
 
 const jsonLines = (rows: readonly object[]): string => rows.map((row) => JSON.stringify(row)).join('\n');
 
-function written(steps: readonly Step[], answer: (step: Step) => Row, { blank, omitsFalse, form }: Style): string {
+function formatSteps(steps: readonly Step[], answer: (step: Step) => Row, { blank, omitsFalse, form }: Style): string {
   const rows = steps.flatMap((step, client): object[] => {
     const op = functionOf(step);
     const value = op === 'get' || op === 'delete' ? blank : 'red';
@@ -111,7 +111,7 @@ function stepOf({ f, value, result, outcome }: Operation): string {
 test.each(Object.entries(ANSWERS))('a run with %s reads back the same in every style', async (_habit, answer) => {
   await fc.assert(
     fc.asyncProperty(runs, styles, async (steps, style) => {
-      expect((await readText(written(steps, answer, style))).operations.map(stepOf)).toEqual(steps);
+      expect((await readText(formatSteps(steps, answer, style))).operations.map(stepOf)).toEqual(steps);
     }),
     RUNS,
   );

@@ -236,7 +236,7 @@ test.each([
     expect((await readText(written(f, asked, answered))).notes.join()).not.toContain('completed');
 });
 
-const answered = (f: string, value: Json, result: Json, outcome: 'ok' | 'info' = 'ok') =>
+const readOneOperation = (f: string, value: Json, result: Json, outcome: 'ok' | 'info' = 'ok') =>
   readText([...writeNdjson([operation({ f, value, result, outcome })])].join(''));
 
 test.each<[string, Json, Json]>([
@@ -248,10 +248,10 @@ test.each<[string, Json, Json]>([
   ['txn', [['w', 'x', 1]], [['w', 'x', 2]]],
   ['txn', [['w', 'x', 1]], [['r', 'x', 9]]],
 ])('NDJSON rejects an ok %s of %j whose result is %j, with its line number', async (f, value, result) => {
-  await expect(answered(f, value, result)).rejects.toThrow(
+  await expect(readOneOperation(f, value, result)).rejects.toThrow(
     /^line 1: a "\w+" that is ok has the "value" .* and the "res/,
   );
-  expect((await answered(f, value, result, 'info')).operations).toHaveLength(1);
+  expect((await readOneOperation(f, value, result, 'info')).operations).toHaveLength(1);
 });
 
 test.each<[string, Json, Json]>([
@@ -267,7 +267,7 @@ test.each<[string, Json, Json]>([
   ['txn', [['r', 'x', null]], [['r', 'x', 9]]],
   ['txn', [['put', 'x', 1]], [null]],
 ])('NDJSON reads an ok %s of %j whose result is %j, without a note', async (f, value, result) => {
-  expect((await answered(f, value, result)).notes).toEqual([]);
+  expect((await readOneOperation(f, value, result)).notes).toEqual([]);
 });
 
 test('NDJSON notes a mix of operations with and without keys, except for transactions', async () => {

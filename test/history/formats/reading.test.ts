@@ -11,7 +11,7 @@ import { seriesLength } from '../../series-length.ts';
 import { scratchDirectory } from '../scratch.ts';
 import { readText } from './text.ts';
 
-async function refused(text: string | Buffer, options?: ReadHistoryOptions): Promise<string> {
+async function readRefusal(text: string | Buffer, options?: ReadHistoryOptions): Promise<string> {
   const error = await readText(text, options).then(
     () => null,
     (thrown: unknown) => thrown,
@@ -91,7 +91,7 @@ test('tuples of independent tests become keys; pairs of a compare-and-set do not
   expect(await summary(plain)).toMatchObject([[0, 'cas', null, [1, 5], 'ok', null, null, 0, 1]]);
   expect(await summary(plain, { tuples: true })).toMatchObject([[0, 'cas', '1', 5, 'ok', null, null, 0, 1]]);
   const bare = event('invoke', 0, 'read', 'nil', 0) + event('ok', 0, 'read', '1', 1);
-  expect(await refused(bare, { tuples: true })).toMatch(/^line 1: .* needs a \[key value\] tuple/);
+  expect(await readRefusal(bare, { tuples: true })).toMatch(/^line 1: .* needs a \[key value\] tuple/);
 });
 
 test("Jepsen's log lines and history.txt yield the same operations", async () => {
@@ -284,7 +284,7 @@ test.each<[string, string | Buffer, RegExp, ReadHistoryOptions?]>([
   ['a bad value of a log', 'INFO jepsen.util - 0\t:invoke\t:write\t[1\n', /^line 1: the value "\[1" is not EDN/],
   ['a log without events', 'INFO nothing here\n', /^no event of any known format was found/, { format: 'jepsen-log' }],
 ])('%s gets a clear error', async (_what, text, message, options) => {
-  expect(await refused(text, options)).toMatch(message);
+  expect(await readRefusal(text, options)).toMatch(message);
 });
 
 test('the error for a missing file names it', async () => {

@@ -18,8 +18,8 @@ function child(directory: string): ChildProcess {
   return spawn(process.execPath, ['--import', TSX, CHILD, directory], { stdio: ['pipe', 'pipe', 'inherit'] });
 }
 
-const ended = (process: ChildProcess) => new Promise<void>((resolve) => process.once('exit', () => resolve()));
-const spoken = (process: ChildProcess) =>
+const waitForExit = (process: ChildProcess) => new Promise<void>((resolve) => process.once('exit', () => resolve()));
+const waitForOutput = (process: ChildProcess) =>
   new Promise<string>((resolve) => process.stdout?.once('data', (data) => resolve(String(data).trim())));
 
 async function untilRecorded(directory: string, id: string, operations = 1): Promise<void> {
@@ -52,12 +52,12 @@ test('a recorder that is killed at any moment leaves an unfinished trial whose r
   let cutOff = 0;
   const killOne = async (delayMs: number, inMidst: boolean): Promise<void> => {
     const running = child(directory);
-    const id = await spoken(running);
+    const id = await waitForOutput(running);
     // The test would prove nothing if every kill came before the first batch.
     if (inMidst) await untilRecorded(directory, id, OPERATIONS_MIN);
     await sleep(delayMs);
     running.kill('SIGKILL');
-    await ended(running);
+    await waitForExit(running);
     const store = openResultsDatabase(directory, 'write');
     expect(store.getTrial(id).state).toBe('unfinished');
     const operations = [...store.readOperations(id)];
@@ -80,11 +80,11 @@ test('a trial counts as running while its process is alive', async () => {
   const directory = scratchDirectory();
   openResultsDatabase(directory, 'write').close();
   const running = child(directory);
-  const id = await spoken(running);
+  const id = await waitForOutput(running);
   const store = openResultsDatabase(directory, 'read');
   expect(store.getTrial(id).state).toBe('running');
   running.kill('SIGKILL');
-  await ended(running);
+  await waitForExit(running);
   expect(store.listTrials()[0]?.state).toBe('unfinished');
   store.close();
 });
@@ -92,10 +92,10 @@ test('a trial counts as running while its process is alive', async () => {
 test('several processes create one store and write to it at once', async () => {
   const directory = scratchDirectory();
   const children = [child(directory), child(directory), child(directory)];
-  const ids = await Promise.all(children.map(spoken));
+  const ids = await Promise.all(children.map(waitForOutput));
   await Promise.all(ids.map((id) => untilRecorded(directory, id)));
   for (const running of children) running.kill('SIGKILL');
-  await Promise.all(children.map(ended));
+  await Promise.all(children.map(waitForExit));
   const store = openResultsDatabase(directory, 'write');
   for (const id of ids) {
     const operations = [...store.readOperations(id)];

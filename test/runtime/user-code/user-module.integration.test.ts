@@ -13,7 +13,7 @@ beforeAll(() => {
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Imports a file as the compiled program does, in a folder without package.json, and returns its default export. */
-function exported(file: string, text: string): unknown {
+function loadExport(file: string, text: string): unknown {
   writeFileSync(path.join(directory, file), text);
   const program = `
     const { importUserModule } = await import(${JSON.stringify(pathToFileURL(compiledPath('user-module.mjs')).href)});
@@ -30,7 +30,7 @@ it('a user’s JavaScript may import the program that runs it, from a folder whe
     import { casRegister } from 'ordeal/checker';
     export { HistoryError };
     export default { model: casRegister().name };`;
-  expect(exported('system.js', text)).toEqual({ model: 'cas-register', isOurs: true });
+  expect(loadExport('system.js', text)).toEqual({ model: 'cas-register', isOurs: true });
 });
 
 it('a user’s TypeScript may import it too, even with syntax that needs compiling', () => {
@@ -41,5 +41,5 @@ it('a user’s TypeScript may import it too, even with syntax that needs compili
     enum Level { High = 3 }
     export { HistoryError };
     export default { level: Level.High as number, port };`;
-  expect(exported('system.ts', text)).toEqual({ level: 3, port: 5, isOurs: true });
+  expect(loadExport('system.ts', text)).toEqual({ level: 3, port: 5, isOurs: true });
 });

@@ -63,7 +63,7 @@ beforeAll(async () => {
 });
 afterAll(() => browser?.close());
 
-function written(): string {
+function writeResults(): string {
   const directory = scratchDirectory();
   mkdirSync(join(directory, 'reports'));
   writeFileSync(join(directory, 'reports', 'one.html'), '<!doctype html><title>one</title>');
@@ -78,7 +78,7 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
     [1180, true],
     [360, true],
   ])('%i wide, dark: %s, fits, is accessible, and makes no requests', async (width, dark) => {
-    const { page, troubles } = await tab.load(written(), { width, dark });
+    const { page, troubles } = await tab.load(writeResults(), { width, dark });
     expect(await page.locator('h1').textContent()).toContain(': 1 violation ');
     expect(await page.evaluate('document.documentElement.scrollWidth <= window.innerWidth')).toBe(true);
     expect(troubles).toEqual([]);
@@ -90,7 +90,7 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
   });
 
   it('offers a command with the bundle’s whole path, which works in any folder', async () => {
-    const file = written();
+    const file = writeResults();
     const { page } = await tab.load(file);
     const copy = page.locator('.failure button').first();
     expect(await copy.getAttribute('data-copy')).toBe(
@@ -103,7 +103,7 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
   });
 
   it('links from a failure to its report', async () => {
-    const { page } = await tab.load(written());
+    const { page } = await tab.load(writeResults());
     await follow(page.locator('.failure a').first());
     expect(await page.title()).toBe('one');
   });

@@ -32,7 +32,7 @@ const canaries = planNightlyRun(config, { date: '2026-11-21', bugs: [] }).items.
 );
 
 /** Runs a canary in this thread, where the sabotage applies. */
-async function tried(item: CanaryItem, tries: number): Promise<ItemResult> {
+async function tryCanary(item: CanaryItem, tries: number): Promise<ItemResult> {
   const directory = scratchDirectory();
   const run = async (spec: CompleteSpec, { purpose, tally }: RunnerTrialOptions) =>
     tally.add({ ...(await simulate({ spec: JSON.stringify(spec), files: [], withExecution: false })), purpose });
@@ -57,7 +57,7 @@ describe('the default canaries', () => {
   it.each(canaries.map((item) => [item.id, item] as const))(
     '%s is caught, and the time to detection is measured',
     async (_, item) => {
-      const result = await tried(item, 12);
+      const result = await tryCanary(item, 12);
       expect(result).toMatchObject({ outcome: 'pass', fingerprint: null });
       expect(result.measures.detectedMs).toBeGreaterThan(0);
     },
@@ -67,9 +67,9 @@ describe('the default canaries', () => {
     '%s is missed if the checker passes everything, which makes the night broken',
     async (_, item) => {
       // These seeds are enough for the real checker.
-      const { seeds } = (await tried(item, 12)).measures;
+      const { seeds } = (await tryCanary(item, 12)).measures;
       sabotage.on = true;
-      const result = await tried(item, Number(seeds));
+      const result = await tryCanary(item, Number(seeds));
       expect(result).toMatchObject({ outcome: 'broken', measures: { detectedMs: null, seeds } });
       expect(result.sentence).toContain(`NOT caught by linearizability in ${seeds} seed`);
     },

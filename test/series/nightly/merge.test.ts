@@ -23,7 +23,7 @@ function shard(
   return place;
 }
 
-const merged = (...directories: readonly string[]): NightlyRun =>
+const mergeFolders = (...directories: readonly string[]): NightlyRun =>
   mergeShards(readShards(directories), (date) => date, '2026-11-21');
 const hunt = buildItem({ id: 'hunt', kind: 'hunt' });
 
@@ -36,7 +36,7 @@ describe('merging shards', () => {
       bundle: 'bundles/v.ordeal',
       again: 'npx ordeal repro bundles/v.ordeal',
     });
-    const all = merged(shard(at, 2, [hunt, failed]), shard(at, 1, [buildItem()]));
+    const all = mergeFolders(shard(at, 2, [hunt, failed]), shard(at, 1, [buildItem()]));
     expect(all).toMatchObject({ shard: null, date: '2026-11-20', budgetMs: 3_600_000 });
     expect(all.items.map(({ id, shard: which }) => `${id} ${which}`)).toEqual([
       'trial/register/kill/s1 1',
@@ -59,8 +59,8 @@ describe('merging shards', () => {
       shard(at, 2, [hunt], { endedAt: null }),
       shard(at, 2, [hunt], { interrupted: true }),
     ])
-      expect(nightlyOutcomeOf(merged(first, second))).toBe('broken');
-    expect(nightlyOutcomeOf(merged(first, shard(at, 2, [hunt])))).toBe('pass');
+      expect(nightlyOutcomeOf(mergeFolders(first, second))).toBe('broken');
+    expect(nightlyOutcomeOf(mergeFolders(first, shard(at, 2, [hunt])))).toBe('pass');
   });
 
   it('rejects mismatched shards and invalid results', () => {
@@ -100,7 +100,7 @@ describe('merging shards', () => {
       ],
     ] as const) {
       writeFileSync(join(broken, 'result.json'), text);
-      const all = merged(first, broken);
+      const all = mergeFolders(first, broken);
       expect(all.items.map(({ id }) => id)).toEqual(['shard/damaged-1', 'trial/register/kill/s1', 'shard/2']);
       expect(all.items[0]?.sentence).toContain(says);
       expect(nightlyOutcomeOf(all)).toBe('broken');
@@ -128,7 +128,7 @@ it('a merged night spans its shards, and has the replays and files of all', () =
     endedAt: 40,
     ...buildReplays(buildFailedItem('violation', 'lost')),
   });
-  expect(merged(first, second)).toMatchObject({
+  expect(mergeFolders(first, second)).toMatchObject({
     startedAt: 10,
     endedAt: 40,
     host: 'here',

@@ -4,7 +4,7 @@ import { deleteOldPasses } from '../../../series/nightly/retention.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { buildFailedItem, buildItem, buildNightlyRun } from './records.ts';
 
-function recorded(store: ResultsDatabase, seed: number): string {
+function recordTrial(store: ResultsDatabase, seed: number): string {
   return store.createTrial({
     spec: {},
     seed,
@@ -19,7 +19,7 @@ function recorded(store: ResultsDatabase, seed: number): string {
 
 it('deletes only passing trials older than the retained nights', () => {
   const store = openResultsDatabase(scratchDirectory(), 'write');
-  const trials = [1, 2, 3, 4].map((seed) => recorded(store, seed));
+  const trials = [1, 2, 3, 4].map((seed) => recordTrial(store, seed));
   const [old, oldFailure, recent, mine] = trials;
   const nights = [
     buildNightlyRun(1, [

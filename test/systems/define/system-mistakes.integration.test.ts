@@ -23,7 +23,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const answering = (port: number): string =>
+const buildServerCode = (port: number): string =>
   `require('http').createServer((_, out) => out.end('1')).listen(${port}, '127.0.0.1')`;
 const marker = `ordeal-mistaken-${process.pid}`;
 
@@ -32,7 +32,7 @@ const SOUND: System = {
   nodes: 1,
   // One process would leak without explicit cleanup.
   command: ({ port }) => ({
-    command: ['sh', '-c', `setsid sleep 600 & exec "${process.execPath}" -e "${answering(port)}"`],
+    command: ['sh', '-c', `setsid sleep 600 & exec "${process.execPath}" -e "${buildServerCode(port)}"`],
     environment: { MARKER: marker },
   }),
   client: () => ({ read: () => null, write: () => null }),

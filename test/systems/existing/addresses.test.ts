@@ -4,7 +4,7 @@ import { parseAddress } from '../../../systems/address.ts';
 import { addSystem, ownSpec } from '../../own-definitions.ts';
 
 const own = addSystem('own', { name: 'own', options: { url: '', dbPassword: '' }, client: () => ({}) }, '.');
-const parsing = (system: string, options: object) => () => ownSpec({ seed: 1, system, options });
+const deferParse = (system: string, options: object) => () => ownSpec({ seed: 1, system, options });
 
 describe('a password', () => {
   it.each([
@@ -29,15 +29,15 @@ describe('a password', () => {
     'Bearer hunter2hunter2',
   ])('is refused without an echo by every system, and masked in text: %s', (url) => {
     for (const system of ['etcd', 'redis', 'postgres', 'mariadb', own]) {
-      expect(parsing(system, { url })).toThrow('url: an address with a password would be stored');
-      expect(parsing(system, { url })).not.toThrow('hunter2');
+      expect(deferParse(system, { url })).toThrow('url: an address with a password would be stored');
+      expect(deferParse(system, { url })).not.toThrow('hunter2');
     }
     expect(maskSecrets(`cannot reach ${url} now`)).not.toContain('hunter2');
   });
 
   it('is refused in an option named for it, and with a space in an address', () => {
-    expect(parsing(own, { dbPassword: 'hunter2' })).toThrow('dbPassword: a password would be stored');
-    expect(parsing(own, { url: 'amqp://me:my hunter2@db' })).toThrow('a password would be stored');
+    expect(deferParse(own, { dbPassword: 'hunter2' })).toThrow('dbPassword: a password would be stored');
+    expect(deferParse(own, { url: 'amqp://me:my hunter2@db' })).toThrow('a password would be stored');
   });
 
   it.each([
@@ -48,7 +48,7 @@ describe('a password', () => {
     'n1@one:1,n2@two:2',
     'granted token=17 bypass=yes (using password: NO)',
   ])('is not seen in %s', (url) => {
-    expect(parsing(own, { url })().options).toMatchObject({ url });
+    expect(deferParse(own, { url })().options).toMatchObject({ url });
     expect(maskSecrets(url)).toBe(url);
   });
 });
@@ -67,7 +67,7 @@ it.each([
   ['mariadb', { url: 'mysql://db' }, 'missing'],
   ['mariadb', { url: 'mysql://db/test?sslmode=require' }, 'available: user, ssl-mode'],
 ])('%s refuses what it would not honour: %j', (system, options, message) => {
-  expect(parsing(system, options)).toThrow(message);
+  expect(deferParse(system, options)).toThrow(message);
 });
 
 it('an address may leave out its port, and may be IPv6', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { HELD_CHARS_MAX, Inbox } from '../../../systems/maelstrom/inbox.ts';
 
-function running() {
+function startInbox() {
   const inbox = new Inbox();
   const heard: string[] = [];
   inbox.writeLine = (line) => heard.push(line) > 0;
@@ -10,7 +10,7 @@ function running() {
 
 describe("a Maelstrom node's inbox", () => {
   it("holds peers' messages until the greeting is answered, in their order, and lets others pass", () => {
-    const { inbox, heard } = running();
+    const { inbox, heard } = startInbox();
     inbox.put('first', true);
     inbox.put('init', false);
     inbox.put('second', true);
@@ -21,7 +21,7 @@ describe("a Maelstrom node's inbox", () => {
   });
 
   it('loses what exceeds its limit', () => {
-    const { inbox, heard } = running();
+    const { inbox, heard } = startInbox();
     const half = 'x'.repeat(HELD_CHARS_MAX / 2);
     expect([half, half, 'more'].map((line) => inbox.put(line, true))).toEqual([true, true, false]);
     inbox.onHandshakeDone();
@@ -29,7 +29,7 @@ describe("a Maelstrom node's inbox", () => {
   });
 
   it('does not starve a node that asks a peer before it answers the greeting', () => {
-    const { inbox, heard } = running();
+    const { inbox, heard } = startInbox();
     const timers: (() => void)[] = [];
     inbox.onSendToPeer({
       after(_, act) {

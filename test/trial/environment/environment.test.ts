@@ -13,7 +13,7 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { type EnvVariables, inheritedServerVariables } from '../../../world/environment.ts';
 import { saveProcessState } from '../../process-state.ts';
 
-function exported(variables: EnvVariables): void {
+function exportVariables(variables: EnvVariables): void {
   onTestFinished(saveProcessState());
   Object.assign(process.env, variables);
 }
@@ -43,7 +43,7 @@ it('blanks have the sizes of the variables that they stand for', () => {
 
 it('a record holds a value only if it is plain and the trial depends on it', async () => {
   const secrets = { MY_TOKEN: 'swordfish', SHARED: 'opensesame', DSN: 'pg://a:b@c', ODD: 'hunter2', UNREAD: 'letmein' };
-  exported({ ...secrets, MODE: 'read-index', SCRATCH: '/a/folder' });
+  exportVariables({ ...secrets, MODE: 'read-index', SCRATCH: '/a/folder' });
   const traceOf = ({ MODE, MY_TOKEN, SHARED, DSN, ODD }: Partial<EnvVariables>) =>
     String([MODE, MY_TOKEN, SHARED !== undefined, DSN, ODD]);
   const environment = await minimizeEnvironment(parseSpec({ seed: 1 }), {
@@ -62,14 +62,14 @@ it('a record holds a value only if it is plain and the trial depends on it', asy
 });
 
 it("a server's record names no unrelated variable, if its trace allows that", async () => {
-  exported({ UNRELATED: 'abc' });
+  exportVariables({ UNRELATED: 'abc' });
   const spec = parseSpec({ seed: 1, system: 'etcd', world: 'simulator' });
   const experiment = { trace: 'same', hasFailed: true, sources: [], traceWith: async () => 'same' };
   expect(JSON.stringify(await minimizeEnvironment(spec, experiment))).not.toContain('UNRELATED');
 });
 
 it('servers repeat for another user, although the names of all their variables matter', async () => {
-  exported({ MY_TOKEN: 'swordfish', PLACE: '/a/folder', USER: 'someone', BUG: '1' });
+  exportVariables({ MY_TOKEN: 'swordfish', PLACE: '/a/folder', USER: 'someone', BUG: '1' });
   const spec = parseSpec({ seed: 1, system: 'etcd', world: 'simulator' });
   const traceOf = (variables: EnvVariables): string => String(Object.keys(variables).sort());
   const trace = traceOf(inheritedServerVariables());
@@ -86,7 +86,7 @@ it.each([
   ['does not matter', 'same', []],
   ['could not be tried', null, ['DSN']],
 ])('a variable that the program names is needed unless shown otherwise: it %s', async (_, again, withheld) => {
-  exported({ DSN: 'pg://a:b@c/d' });
+  exportVariables({ DSN: 'pg://a:b@c/d' });
   const experiment = { trace: 'same', hasFailed: true, sources: [Buffer.from('print(getenv("DSN"))')] };
   const environment = await minimizeEnvironment(parseSpec({ seed: 1 }), {
     ...experiment,
@@ -105,7 +105,7 @@ it.each([
   ['SEND_TO', 'example.invalid'],
   ['READ_FROM', 'PATH'],
 ])('a record may not set %s=%s unasked', (name, value) => {
-  exported({});
+  exportVariables({});
   delete process.env[name];
   const variables = { [name]: value, BUG: 'stale' };
   const environment = { variables, withheld: [], blanks: '', scenario: '', trace: '', isConfirmed: true };
@@ -117,7 +117,7 @@ it.each([
 });
 
 it('a record can neither empty nor remove a folder that a script uses', () => {
-  exported({ SCRATCH: '/a/folder' });
+  exportVariables({ SCRATCH: '/a/folder' });
   const environment = { variables: {}, withheld: [], blanks: '', scenario: '', trace: '', isConfirmed: true };
   expect(rebuildInheritedEnv(parseSpec({ seed: 1, environment }), [Buffer.from('ls $SCRATCH/')])).toEqual({
     SCRATCH: '/a/folder',

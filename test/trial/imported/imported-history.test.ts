@@ -17,8 +17,8 @@ import { ednHistory } from '../../history/edn-history.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
 /** The result of `ordeal check` for a file. */
-async function checked(path: string, said: FileCheckOptions): Promise<CheckedFile> {
-  for await (const one of checkFiles([path], said)) return one;
+async function checkOneFile(path: string, options: FileCheckOptions): Promise<CheckedFile> {
+  for await (const one of checkFiles([path], options)) return one;
   throw new Error('no file was checked');
 }
 
@@ -57,7 +57,7 @@ it('an upload that its model rejects gets the same error and line as from `ordea
   ];
   for (const [model, text, line] of refused) {
     writeFileSync(path, text);
-    const { error } = await checked(path, { model });
+    const { error } = await checkOneFile(path, { model });
     const upload = { name: 'odd.edn', model, format: 'auto' };
     await expect(importHistory(store, path, upload, '1')).rejects.toThrow(error?.replace(path, 'odd.edn') ?? 'nothing');
     if (line !== null) expect(error).toContain(`: line ${line}: operation `);
@@ -76,9 +76,14 @@ it("an upload's initial value applies to the first check, to rechecks, and to th
     [8, 'at once'],
   ]);
   for (const initial of outcomes.keys()) {
-    const said = { initial, nilReads: 'value' as const };
-    const { verdict } = await checked(path, { model: 'register', ...said });
-    const { id } = await importHistory(store, path, { name: 'h.edn', model: 'register', format: 'auto', ...said }, '1');
+    const options = { initial, nilReads: 'value' as const };
+    const { verdict } = await checkOneFile(path, { model: 'register', ...options });
+    const { id } = await importHistory(
+      store,
+      path,
+      { name: 'h.edn', model: 'register', format: 'auto', ...options },
+      '1',
+    );
     const judged = await judgeRecord(store, store.getTrial(id));
     expect(judged.anomalies.map(({ core }) => core)).toEqual(verdict?.anomalies.map(({ core }) => core));
     outcomes.set(initial, String(judged.anomalies[0]?.core));
@@ -102,35 +107,38 @@ it.each(HISTORIES)(
     const seen = new Set<string>();
     for (const nilReads of [undefined, 'value', 'any'] as const)
       for (const tuples of [undefined, true, false]) {
-        const said = { ...(nilReads && { nilReads }), ...(tuples !== undefined && { tuples }) };
-        const { error, outcome, verdict, model, format } = await checked(path, said);
-        const kept = importHistory(store, path, { name, model: 'auto', format: 'auto', ...said }, '1');
+        const options = { ...(nilReads && { nilReads }), ...(tuples !== undefined && { tuples }) };
+        const { error, outcome, verdict, model, format } = await checkOneFile(path, options);
+        const kept = importHistory(store, path, { name, model: 'auto', format: 'auto', ...options }, '1');
         if (error !== null) {
           await expect(kept).rejects.toThrow(error.slice(path.length));
           continue;
         }
         const { id } = await kept;
         const judged = await judgeRecord(store, store.getTrial(id));
-        expect({ said, outcome: judged.outcome, reasons: judged.reasons }).toEqual({
-          said,
+        expect({ said: options, outcome: judged.outcome, reasons: judged.reasons }).toEqual({
+          said: options,
           outcome,
           // A stored history has no lines.
           reasons: verdict?.reasons.map((reason) => reason.replace(/, line \d+\)/, ')')),
         });
         seen.add(outcome);
         const trial = store.getTrial(id);
-        expect([said, await rejudge(store, trial)]).toMatchObject([said, { agrees: true }]);
+        expect([options, await rejudge(store, trial)]).toMatchObject([options, { agrees: true }]);
         expect(() => parseStoredSpec(trial)).toThrow('is a history without a spec');
         if (outcome === 'violation') {
           const core = store.getTrial((await shrinkHistory(store, trial))?.id ?? 'none');
-          expect([said, await rejudge(store, core, true)]).toMatchObject([said, { agrees: true }]);
-          expect({ said, outcome: (await judgeRecord(store, core)).outcome }).toEqual({ said, outcome });
+          expect([options, await rejudge(store, core, true)]).toMatchObject([options, { agrees: true }]);
+          expect({ said: options, outcome: (await judgeRecord(store, core)).outcome }).toEqual({
+            said: options,
+            outcome,
+          });
         }
         const told = describeTrialVerdict(loadTrialData(store, id));
         expect(describeStoredVerdict(store, trial, [...store.readOperations(id)], [])?.whole).toBe(told);
         // A file without times has events, but no nanoseconds.
         expect(told).not.toMatch(/\d ns\b/);
-        const command = formatCheckCommand(name, { model: model ?? 'auto', format: format ?? 'auto', ...said });
+        const command = formatCheckCommand(name, { model: model ?? 'auto', format: format ?? 'auto', ...options });
         expect(loadTrialData(store, id).repeat).toMatchObject([{ command }]);
       }
     expect([...seen].sort()).toEqual(expected);

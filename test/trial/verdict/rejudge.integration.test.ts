@@ -30,7 +30,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 let copies = 0;
 
 /** A copy of the store, changed by hand. */
-function tampered(sql: string): string {
+function tamperWithCopy(sql: string): string {
   const copy = join(directory, `copy-${++copies}`);
   cpSync(original, copy, { recursive: true });
   const db = new BetterSqlite(join(copy, DATABASE_FILE));
@@ -65,7 +65,7 @@ describe('a record', () => {
       "UPDATE trials SET verdict = json_set(verdict, '$.anomalies[0].core[0]', 100000)",
       "UPDATE trials SET verdict = json_set(verdict, '$.anomalies[0].shape', 'no-order')",
     ]) {
-      const judged = await inStore(tampered(sql), (store) => rejudge(store, store.getTrial('latest'), true));
+      const judged = await inStore(tamperWithCopy(sql), (store) => rejudge(store, store.getTrial('latest'), true));
       expect(judged.agrees, sql).toBe(false);
       expect(judged.recorded, sql).not.toBe(judged.now);
     }
@@ -75,7 +75,7 @@ describe('a record', () => {
   const unseen = 'UPDATE operations SET invoked_at = invoked_at + 1 WHERE position = 0';
 
   it('with an otherwise invisible change is detected by its digest, and is neither judged nor rerun', async () => {
-    const changed = tampered(unseen);
+    const changed = tamperWithCopy(unseen);
     expect(await main(['repro', 'latest', '--quiet', '--json', '--store', changed])).toBe(4);
     await inStore(changed, async (store) => {
       expect(store.listTrials()).toHaveLength(1);
@@ -94,7 +94,7 @@ describe('a record', () => {
   });
 
   it('with falsified operations is detected by an exact replay', async () => {
-    const changed = tampered(unseen);
+    const changed = tamperWithCopy(unseen);
     // Mimic a version without digests, where only a replay can detect the change.
     const db = new BetterSqlite(join(changed, DATABASE_FILE));
     db.exec('UPDATE trials SET history_digest = NULL');
@@ -115,16 +115,16 @@ describe('a record', () => {
       expect(store.getTrial('latest').id).toBe(trial.id);
     });
     expect(await main(['repro', 'latest', '--quiet', '--json', '--store', changed])).toBe(4);
-    const same = tampered('UPDATE trials SET seed = seed');
+    const same = tamperWithCopy('UPDATE trials SET seed = seed');
     expect(await main(['repro', 'latest', '--quiet', '--json', '--store', same])).toBe(1);
   });
 
   it('with an invalid spec or verdict gives a one-line error', async () => {
-    const broken = tampered("UPDATE trials SET spec = '{bad'");
+    const broken = tamperWithCopy("UPDATE trials SET spec = '{bad'");
     await expect(inStore(broken, (store) => store.getTrial('latest'))).rejects.toThrow(
       `the row of trial ${recorded.id} holds "{bad" where JSON is expected`,
     );
-    const empty = tampered("UPDATE trials SET verdict = '{}'");
+    const empty = tamperWithCopy("UPDATE trials SET verdict = '{}'");
     await expect(inStore(empty, (store) => parseStoredVerdict(store.getTrial('latest')))).rejects.toThrow(
       `the stored verdict of trial ${recorded.id} is invalid`,
     );

@@ -88,7 +88,7 @@ describe('a core that starts from an observed state', () => {
   it('is always a violation when checked from the observed state', () => {
     let begun = 0;
     for (let lost = 5; lost < 35; lost++) {
-      const operations = overlapping(lost);
+      const operations = buildOverlappingHistory(lost);
       const [part] = check(counter(), operations).partitions;
       if (part!.outcome !== 'violation') continue;
       const { model, core } = buildCoreContext(counter() as AnyModel, operations as Operations, part!.violation!);
@@ -103,7 +103,7 @@ describe('a core that starts from an observed state', () => {
 });
 
 /** Adds alternate with reads, each overlapping its neighbours. One add is lost. */
-const overlapping = (lost: number): CheckOperation<CounterInput, CounterOutput>[] => {
+const buildOverlappingHistory = (lost: number): CheckOperation<CounterInput, CounterOutput>[] => {
   let count = 0;
   return history(
     Array.from({ length: 60 }, (_, at): Step<CounterInput, CounterOutput> => {

@@ -23,7 +23,7 @@ const SUBJECTS = {
   'priority queue': priorityQueueSubject() as Container,
 } as const;
 
-const drawn = (subject: Container, seed: number, operations = 14): readonly Operation[] =>
+const drawHistory = (subject: Container, seed: number, operations = 14): readonly Operation[] =>
   randomHistory(subject, { operations, processes: 4, openPercent: 12, wrongPercent: 60 }, seed);
 
 const isLegal = (model: QueueModel, operations: readonly Operation[]): boolean =>
@@ -36,7 +36,7 @@ const count = (
 ): { told: number; wrongly: number; illegal: number } => {
   const counts = { told: 0, wrongly: 0, illegal: 0 };
   for (let seed = 0; seed < HISTORIES; seed++) {
-    const operations = drawn(subject, seed);
+    const operations = drawHistory(subject, seed);
     const legal = isLegal(subject.model, operations);
     if (!legal) counts.illegal++;
     if (!isRefuted(operations)) continue;
@@ -64,7 +64,7 @@ describe('projections of a container onto a few values', () => {
   it('consist of operations from the history that are illegal on their own', () => {
     for (const subject of Object.values(SUBJECTS))
       for (let seed = 0; seed < HISTORIES / 5; seed++) {
-        const operations = drawn(subject, seed);
+        const operations = drawHistory(subject, seed);
         const focus = subject.model.focus!(operations, 0, () => false, null);
         if (focus === null) continue;
         const isUnknown = operations.some(({ input, output }) => input.f === 'take' && output === undefined);

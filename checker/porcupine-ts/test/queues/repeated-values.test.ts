@@ -6,7 +6,7 @@ import { createGeneralSearch } from '../../src/search/general.ts';
 import type { Search } from '../../src/search/search.ts';
 import { buildTimeline } from '../../src/timeline.ts';
 import { verify } from '../../src/verify.ts';
-import { createDice, randomHistory } from '../histories.ts';
+import { createRandom, randomHistory } from '../histories.ts';
 import { seriesLength } from '../series-length.ts';
 import { queueSubject } from '../subjects.ts';
 
@@ -21,14 +21,14 @@ interface Drawn {
 }
 
 /** Some open operations have a known result: if they took effect, they did so with that result. */
-const drawn = (seed: number): Drawn => {
-  const dice = createDice(~seed);
-  const shape = { operations: 8 + dice.roll(10), processes: 4, openPercent: 10, wrongPercent: 80 };
+const drawCase = (seed: number): Drawn => {
+  const random = createRandom(~seed);
+  const shape = { operations: 8 + random.nextInt(10), processes: 4, openPercent: 10, wrongPercent: 80 };
   const operations = randomHistory(subject, shape, seed).map((one) =>
-    dice.roll(12) === 0 ? { ...one, return: null } : one,
+    random.nextInt(12) === 0 ? { ...one, return: null } : one,
   );
-  const share = dice.roll(10);
-  return { operations, optional: Uint8Array.from(operations, () => (dice.roll(10) < share ? 1 : 0)) };
+  const share = random.nextInt(10);
+  return { operations, optional: Uint8Array.from(operations, () => (random.nextInt(10) < share ? 1 : 0)) };
 };
 
 const outcomeOf = (search: Search): string => search.advance(Number.POSITIVE_INFINITY, () => false);
@@ -42,7 +42,7 @@ const inQueueOrder = ({ operations, optional }: Drawn): string =>
 const countWrong = (variant: (drawn: Drawn) => string): { wrong: number; violations: number; passes: number } => {
   const count = { wrong: 0, violations: 0, passes: 0 };
   for (let seed = 0; seed < HISTORIES; seed++) {
-    const history = drawn(seed);
+    const history = drawCase(seed);
     const outcome = general(history);
     count[outcome === 'pass' ? 'passes' : 'violations']++;
     if (variant(history) !== outcome) count.wrong++;
@@ -60,7 +60,7 @@ describe('the queue-order search with optional operations', () => {
   it('returns, for a pass, an order that includes every required operation', () => {
     let passes = 0;
     for (let seed = 0; seed < HISTORIES; seed++) {
-      const { operations, optional } = drawn(seed);
+      const { operations, optional } = drawCase(seed);
       const timeline = buildTimeline(operations);
       const search = createRepeatedQueueSearch(timeline as never, optional)!;
       if (outcomeOf(search) !== 'pass') continue;

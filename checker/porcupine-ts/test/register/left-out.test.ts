@@ -30,8 +30,8 @@ const seldomSeen = (values: number): Subject<RegisterOutput, RegisterInput, Regi
   const subject = casSubject(values);
   return {
     ...subject,
-    input: (dice, index) =>
-      dice.roll(2) === 0 ? { f: 'write', value: dice.roll(values) } : subject.input(dice, index),
+    input: (random, index) =>
+      random.nextInt(2) === 0 ? { f: 'write', value: random.nextInt(values) } : subject.input(random, index),
   };
 };
 const withoutSomeAnswers = (operations: Operations): Operations =>

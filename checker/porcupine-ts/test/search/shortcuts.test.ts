@@ -8,7 +8,7 @@ import type { Search } from '../../src/search/search.ts';
 import { createShortcuts } from '../../src/search/shortcuts.ts';
 import { buildTimeline } from '../../src/timeline.ts';
 import { verify } from '../../src/verify.ts';
-import { createDice } from '../histories.ts';
+import { createRandom } from '../histories.ts';
 import { longerHistory } from '../longer-histories.ts';
 import { LONGER_CASES } from '../longer-subjects.ts';
 
@@ -24,8 +24,8 @@ it('rejects a stale read at the end of a long history in few more steps than the
 
 it('passes a stack history by the textbook order when the general search is stuck', () => {
   const { subject, lengths, clientsMax } = LONGER_CASES.stack!;
-  const dice = createDice(~65);
-  const shape = { operations: lengths[dice.roll(4)]!, clients: 2 + dice.roll(clientsMax - 1) };
+  const random = createRandom(~65);
+  const shape = { operations: lengths[random.nextInt(4)]!, clients: 2 + random.nextInt(clientsMax - 1) };
   const { operations } = longerHistory(subject, shape, 65);
   const [part] = check(subject.model, operations, { stepsMax: 250_000 }).partitions;
   expect(part).toMatchObject({ outcome: 'pass', method: 'textbook search' });

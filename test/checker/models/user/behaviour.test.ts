@@ -21,11 +21,11 @@ const historyOf = (calls: readonly Call[]): Operation[] =>
     completedAt: result === undefined ? null : (from ?? 2 * index) + takes,
   }));
 
-const judged = (own: Model, calls: readonly Call[]) => judge(historyOf(calls), { model: { name: 'mine', own } });
+const judgeCalls = (own: Model, calls: readonly Call[]) => judge(historyOf(calls), { model: { name: 'mine', own } });
 
 /** Expects an outcome, or a part of the refusal. */
 async function expectBoth(model: Model, calls: readonly Call[], expected: string): Promise<void> {
-  const verdict = await judged(model, calls);
+  const verdict = await judgeCalls(model, calls);
   const operations = historyOf(calls).map(({ index, f, key, value, invokedAt, completedAt }) => ({
     ...{ id: index, process: index, call: invokedAt, return: completedAt },
     ...{ input: { f, key, value }, output: calls[index]![2] },
@@ -45,7 +45,7 @@ async function expectBoth(model: Model, calls: readonly Call[], expected: string
 interface Sum {
   readonly sum: number;
 }
-const summing = (reply = (ok: boolean, next: Sum): unknown => (ok ? next : undefined)): Model<Sum, unknown> => ({
+const createSumModel = (reply = (ok: boolean, next: Sum): unknown => (ok ? next : undefined)): Model<Sum, unknown> => ({
   init: () => ({ sum: 0 }),
   key: ({ sum }) => `${sum}`,
   step: (state, { f, value }, result) =>
@@ -65,12 +65,12 @@ describe('a model that rejects no answer', () => {
     ['the next state anyway', (_, next) => next],
   ])('gives no pass if it returns %s', async (_, reply) => {
     for (const calls of [[level(99)], [bump(1), level(99)], [...Array(200).fill(bump(1)), level(99)]])
-      await expectBoth(summing(reply), calls, 'rejects no answer');
+      await expectBoth(createSumModel(reply), calls, 'rejects no answer');
   });
 
   it('is not suspected if the history is tiny, or reads late', async () => {
-    await expectBoth(summing(), [bump(0, 'OK')], 'vacuous');
-    await expectBoth(summing(), [...Array(200).fill(bump(1)), level(200)], 'pass');
+    await expectBoth(createSumModel(), [bump(0, 'OK')], 'vacuous');
+    await expectBoth(createSumModel(), [...Array(200).fill(bump(1)), level(200)], 'pass');
     const unknownStart: Model = {
       init: () => '?',
       step: (at, _, result) => (at === '?' || at === result ? result : undefined),
@@ -79,7 +79,7 @@ describe('a model that rejects no answer', () => {
   });
 
   it.each<[string, Model, Json[]]>([
-    ['ignores', summing(), [11, 12]],
+    ['ignores', createSumModel(), [11, 12]],
     ['stores', { init: () => [], step: (_, __, result) => [result ?? 0] }, [7, 8]],
     ['obeys', { init: () => 0, step: (at, { value }, result) => (result === false ? at : value) }, [false, true]],
   ])('is not refused if it %s the answers of writes', (_, model, answers) =>
@@ -97,7 +97,7 @@ it.each<[Json, string[]]>([
   ['OK', []],
   [{ value: '' }, []],
 ])('a pass names the ignored answer %j, unless it only acknowledges', async (answer, reasons) => {
-  const options = { model: { name: 'mine', own: summing() }, everyAnswer: true };
+  const options = { model: { name: 'mine', own: createSumModel() }, everyAnswer: true };
   expect(await judge(historyOf([bump(1, answer), level(1)]), options)).toMatchObject({ outcome: 'pass', reasons });
 });
 
@@ -113,17 +113,18 @@ it('a history is vacuous only if the model could have rejected none of it, whate
         step: (held, { f }) => (f === down ? held - 1 : held < limit ? held + 1 : undefined),
       };
       const calls = Array.from({ length: 10 }, (_, at): Call => [at % 2 === 0 ? up : down, null, answer]);
-      const { outcome } = markVacuousIfUntested(await judged(own, calls), historyOf(calls), { name: 'mine', own });
+      const { outcome } = markVacuousIfUntested(await judgeCalls(own, calls), historyOf(calls), { name: 'mine', own });
       expect(outcome).toBe(limit === Infinity ? 'vacuous' : 'pass');
     }),
     { numRuns: 60 },
   );
 });
 
-it('an answer that fits the initial state could have been wrong', () => expectBoth(summing(), [level(0)], 'pass'));
+it('an answer that fits the initial state could have been wrong', () =>
+  expectBoth(createSumModel(), [level(0)], 'pass'));
 
 describe('a model that merges states', () => {
-  const { init, step } = summing();
+  const { init, step } = createSumModel();
   const branching: Model<Sum, unknown> = {
     nondeterministic: true,
     init: () => [init()],
@@ -143,7 +144,7 @@ describe('a model that merges states', () => {
   );
 
   it('still accuses if they answer alike', () =>
-    expectBoth({ ...summing(), init: () => ({ sum: 0, isNew: true }) }, [bump(0), level(1)], 'violation'));
+    expectBoth({ ...createSumModel(), init: () => ({ sum: 0, isNew: true }) }, [bump(0), level(1)], 'violation'));
 });
 
 describe('a model that forgets timeouts', () => {
@@ -222,7 +223,8 @@ describe('a nondeterministic model', () => {
     expect(outcomes.size).toBe(2);
   });
 
-  it('must return lists', () => expectBoth({ ...summing(), nondeterministic: true }, [bump(1)], 'a list of states'));
+  it('must return lists', () =>
+    expectBoth({ ...createSumModel(), nondeterministic: true }, [bump(1)], 'a list of states'));
 });
 
 describe('a violation without a small core', () => {
@@ -238,20 +240,20 @@ describe('a violation without a small core', () => {
   ];
 
   it("lists each of a nondeterministic model's states once", async () => {
-    const model = summing();
+    const model = createSumModel();
     const step: Model['step'] = (state, operation, result) => {
       const next = model.step(state as never, operation, result);
       return next === undefined ? [] : result === undefined ? [state, next] : [next];
     };
-    const { anomalies } = await judged({ nondeterministic: true, init: () => [model.init()], step }, calls);
+    const { anomalies } = await judgeCalls({ nondeterministic: true, init: () => [model.init()], step }, calls);
     const states = anomalies[0]?.facts.possibleStates as string[];
     expect(states.toSorted()).toEqual([0, 1, 2, 3].map((n) => `{"sum":${total + n}}`));
   });
 
   it('names the culprit and the possible states, with bounded effort', async () => {
     let steps = 0;
-    const verdict = await judged(
-      summing((ok, next) => (++steps && ok ? next : undefined)),
+    const verdict = await judgeCalls(
+      createSumModel((ok, next) => (++steps && ok ? next : undefined)),
       calls,
     );
     const { culprit, facts } = verdict.anomalies[0]!;
@@ -264,12 +266,16 @@ describe('a violation without a small core', () => {
   });
 
   it('gets one from `stateAfter`', async () => {
-    const model: Model = { ...summing(), stateAfter: ({ f }, sum) => (f === 'level' ? { sum } : undefined) };
-    expect((await judged(model, calls)).anomalies[0]?.core).toEqual([201, 203]);
+    const model: Model = { ...createSumModel(), stateAfter: ({ f }, sum) => (f === 'level' ? { sum } : undefined) };
+    expect((await judgeCalls(model, calls)).anomalies[0]?.core).toEqual([201, 203]);
   });
 });
 
 it('a model may partition a key, and refuse operations', async () => {
-  await expectBoth({ ...summing(), partition: partitionBy(({ f }: Invocation) => f) }, [bump(1), level(0)], 'pass');
-  await expectBoth({ ...summing(), misfit: () => 'too much' }, [bump(1)], 'too much');
+  await expectBoth(
+    { ...createSumModel(), partition: partitionBy(({ f }: Invocation) => f) },
+    [bump(1), level(0)],
+    'pass',
+  );
+  await expectBoth({ ...createSumModel(), misfit: () => 'too much' }, [bump(1)], 'too much');
 });

@@ -101,7 +101,7 @@ const HIDDEN: Record<string, Model> = {
 };
 const PLAIN = register(Number, Number);
 
-const judged = (operations: Operation[], own: Model | Judge) => judge(operations, { model: { name: 'mine', own } });
+const judgeWith = (operations: Operation[], own: Model | Judge) => judge(operations, { model: { name: 'mine', own } });
 const inPackage = (operations: Operation[], model: object) =>
   check(
     { name: 'mine', ...model } as never,
@@ -121,11 +121,11 @@ const agrees = (outcomeOf: (operations: Operation[]) => Promise<{ outcome: strin
 describe("a user's model whose state holds", () => {
   it.each(Object.entries({ ...READABLE, 'a BigInt': register(BigInt, Number) }))(
     '%s judges as one with numbers',
-    (_, model) => agrees((operations) => judged(operations, model)),
+    (_, model) => agrees((operations) => judgeWith(operations, model)),
   );
 
   it.each(Object.entries(HIDDEN))('%s is asked for a key', async (_, model) =>
-    expect(await judged(TWO_WRITES, model)).toMatchObject({
+    expect(await judgeWith(TWO_WRITES, model)).toMatchObject({
       outcome: 'broken',
       reasons: [expect.stringContaining('add key(state)')],
     }),
@@ -168,7 +168,7 @@ it.each<[string, unknown]>([
   ["returned the finding 'lost'", () => ['lost']],
   ["returned the finding { text: 'lost', operations: [ 1 ] }", () => [{ text: 'lost', operations: [1] }]],
 ])('a mistake in a model or a judge is broken: %s', async (reason, own) =>
-  expect(await judged(TWO_WRITES, own as Model)).toMatchObject({
+  expect(await judgeWith(TWO_WRITES, own as Model)).toMatchObject({
     outcome: 'broken',
     reasons: [expect.stringContaining(reason)],
   }),

@@ -27,7 +27,7 @@ const list = (result: Json, rest: Partial<Operation> = {}): Step => ({
   ...rest,
 });
 
-function judged(history: readonly Operation[]): string {
+function judgeLog(history: readonly Operation[]): string {
   const { anomalies, outcome } = logModel.judge(history, { model: 'log' });
   return anomalies[0]?.shape ?? outcome;
 }
@@ -56,7 +56,7 @@ describe('committed offsets', () => {
       completedAt: 2 * index + 1,
       ...step,
     }));
-    expect(judged(history)).toBe(expected);
+    expect(judgeLog(history)).toBe(expected);
   });
 
   it('has the final reads wait for exactly those listings that the checker rejects, and never for a correct store', () => {
@@ -91,7 +91,7 @@ describe('committed offsets', () => {
       expect(run.readOn(listing, latest)).toBeNull();
       for (let listed = 0; listed <= latest; listed++) {
         Array.from(operate(9, listing, () => listed));
-        expect(judged(history) === 'lost-commit').toBe(run.readOn(listing, listed) === 'behind');
+        expect(judgeLog(history) === 'lost-commit').toBe(run.readOn(listing, listed) === 'behind');
       }
     });
     fc.assert(property, { seed: 1, numRuns: 100 });

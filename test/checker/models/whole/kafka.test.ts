@@ -27,7 +27,7 @@ const pairs = (offsets: readonly number[]): Json => offsets.map((offset) => [off
 const answer = (found: Json): Step => ({ f: 'poll', value: [[':poll']], result: [[':poll', found]] });
 const poll = (...offsets: number[]): Step => answer({ k: pairs(offsets) });
 const other = (f: string): Step => ({ f, value: ['k'] });
-const unanswered = (outcome: Operation['outcome']): Step => ({ ...poll(), result: null, outcome });
+const unansweredPoll = (outcome: Operation['outcome']): Step => ({ ...poll(), result: null, outcome });
 const txn = (...steps: Step[]): Step => ({
   f: 'txn',
   value: steps.flatMap(({ value }) => value as Json[]),
@@ -60,7 +60,7 @@ function asLog(steps: readonly Step[]) {
   });
 }
 
-async function judged(steps: readonly Step[]): Promise<string> {
+async function judgeSteps(steps: readonly Step[]): Promise<string> {
   const { anomalies, outcome } = await judge(asLog(steps).operations);
   return anomalies[0]?.shape ?? outcome;
 }
@@ -74,8 +74,8 @@ it.each<[string, string, Step[]]>([
   ['a step back between polls', 'reordered-message', [...SENT, poll(0, 1), poll(1, 2)]],
   ['a skip between the polls of a transaction', 'skipped-message', [...ALL_READ, txn(poll(0), poll(2))]],
   ['a skip after an assign', 'pass', [...ALL_READ, poll(0), other('assign'), poll(2)]],
-  ['a skip after a failed poll', 'pass', [...ALL_READ, poll(0), unanswered('fail'), poll(2)]],
-  ['a skip after a poll whose answer is not recorded', 'pass', [...ALL_READ, poll(0), unanswered('ok'), poll(2)]],
+  ['a skip after a failed poll', 'pass', [...ALL_READ, poll(0), unansweredPoll('fail'), poll(2)]],
+  ['a skip after a poll whose answer is not recorded', 'pass', [...ALL_READ, poll(0), unansweredPoll('ok'), poll(2)]],
   ['a step back after a crash', 'pass', [...SENT, poll(0, 1), other('crash'), poll(1, 2)]],
   ['a rebalance', 'pass', [...ALL_READ, other('subscribe'), poll(0), poll(2), poll(1)]],
   [
@@ -88,7 +88,7 @@ it.each<[string, string, Step[]]>([
   [
     'a first message that an unanswered poll may have got',
     'unknown',
-    [...SENT, unanswered('info'), { ...poll(1, 2), process: 1 }],
+    [...SENT, unansweredPoll('info'), { ...poll(1, 2), process: 1 }],
   ],
   ['a last message that nobody got', 'unknown', [...SENT, poll(0, 1), poll()]],
   ['polls that all return nothing', 'unknown', [...SENT, poll()]],
@@ -98,7 +98,7 @@ it.each<[string, string, Step[]]>([
   ['sends that go back in a transaction', 'reordered-message', [txn(send(1), poll(), send(0))]],
   ['a message of an aborted transaction', 'failed-add-seen', [{ ...txn(send(0), send(1)), outcome: 'fail' }, poll(0)]],
   ['keys that look like numbers', 'pass', [send(0, '7'), send(0, '8'), answer({ '"7"': pairs([0]), 8: pairs([0]) })]],
-])('judges %s as %s', async (_name, expected, steps) => expect(await judged(steps)).toBe(expected));
+])('judges %s as %s', async (_name, expected, steps) => expect(await judgeSteps(steps)).toBe(expected));
 
 it('passes any correct run, and none in which a message is withheld', async () => {
   for (let seed = 0; seed < 40; seed++) {
@@ -114,7 +114,7 @@ it('passes any correct run, and none in which a message is withheld', async () =
         offsets.push(Number(offsets.at(-1)) + 1 + draw(2));
         turns.push(send(Number(offsets.at(-1))));
       } else if (kind === 2) {
-        turns.push({ ...(draw(2) === 0 ? other('assign') : unanswered('fail')), process });
+        turns.push({ ...(draw(2) === 0 ? other('assign') : unansweredPoll('fail')), process });
         positions[process] = draw(offsets.length);
       } else {
         const polled = offsets.slice(from, from + draw(3));
@@ -127,10 +127,10 @@ it('passes any correct run, and none in which a message is withheld', async () =
       turns.map((one) =>
         'polled' in one ? { ...poll(...one.polled.filter((at) => at !== gone)), process: one.process } : one,
       );
-    expect(await judged(without()), `seed ${seed}`).toBe('pass');
+    expect(await judgeSteps(without()), `seed ${seed}`).toBe('pass');
     const at = draw(offsets.length);
     const isInside = at > 0 && at < offsets.length - 1;
-    expect(await judged(without(offsets[at])), `seed ${seed}`).toMatch(
+    expect(await judgeSteps(without(offsets[at])), `seed ${seed}`).toMatch(
       isInside ? /lost-message/ : /lost-message|unknown/,
     );
   }
@@ -141,7 +141,7 @@ const MIXED = [
   txn(send(0), send(1), send(0, 'j')),
   poll(),
   answer({ k: pairs([0, 1]), j: pairs([0]) }),
-  unanswered('info'),
+  unansweredPoll('info'),
 ];
 
 it('keeps lines and client names, and counts what it does not judge', () => {

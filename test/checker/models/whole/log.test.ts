@@ -18,7 +18,7 @@ function poll(value: number, messages: string, rest: Partial<Operation> = {}): S
   return { f: 'poll', value, result, ...rest };
 }
 
-function judged(steps: readonly Step[]): string {
+function judgeSteps(steps: readonly Step[]): string {
   const usual = { process: 0, key: 'k', outcome: 'ok', error: null, node: 'n1' } as const;
   const history = steps.map((step, index) => ({
     ...usual,
@@ -55,16 +55,16 @@ describe('the log model', () => {
     ['a refused message', 'failed-add-seen', [append('a', null, { outcome: 'fail' }), poll(0, '0a')]],
     ['an invented message', 'never-added', [...AB, poll(0, '0a 1x')]],
     ['a message before its append', 'added-later', [poll(0, '0a'), ...AB]],
-  ])('judges %s as %s', (_name, expected, steps) => expect(judged(steps)).toBe(expected));
+  ])('judges %s as %s', (_name, expected, steps) => expect(judgeSteps(steps)).toBe(expected));
 
   it('finds a committed offset that is too high, even if messages were never polled', () => {
-    expect(judged([...AB, { f: 'list_committed_offsets', value: null, result: 5 }])).toBe('commit-too-high');
+    expect(judgeSteps([...AB, { f: 'list_committed_offsets', value: null, result: 5 }])).toBe('commit-too-high');
   });
 
   it('refuses histories that it cannot judge', () => {
-    expect(() => judged([append('a', 0), append('a', 1)])).toThrow('unique');
-    expect(() => judged([append('a', null)])).toThrow('an offset');
-    expect(() => judged([{ f: 'poll', value: 0, result: ['a'] }])).toThrow('[[offset, message]');
+    expect(() => judgeSteps([append('a', 0), append('a', 1)])).toThrow('unique');
+    expect(() => judgeSteps([append('a', null)])).toThrow('an offset');
+    expect(() => judgeSteps([{ f: 'poll', value: 0, result: ['a'] }])).toThrow('[[offset, message]');
   });
 
   it('passes any correct log, and notices any acknowledged message that a final read lacks', () => {
@@ -85,7 +85,7 @@ describe('the log model', () => {
         steps.push(append(`m${offset}`, offset, { outcome: fate === 'ok' ? 'ok' : 'info' }));
         if (fate !== 'dropped') offsets.push(offset);
       }
-      const ending = (kept: number[]) => judged([...steps, poll(0, text(kept)), poll((kept.at(-1) ?? -1) + 1, '')]);
+      const ending = (kept: number[]) => judgeSteps([...steps, poll(0, text(kept)), poll((kept.at(-1) ?? -1) + 1, '')]);
       expect(ending(offsets)).toBe('pass');
       for (const { result } of steps.filter(({ outcome }) => outcome === 'ok'))
         expect(ending(offsets.filter((one) => one !== result))).toMatch(/lost|skipped/);

@@ -185,7 +185,7 @@ const WRITTEN: readonly (readonly [string, Json, Json, string, string])[] = [
   ['read', null, null, 'nil', ':ok nil'],
 ];
 
-function written(list: readonly Pick<Operation, 'f' | 'value' | 'result'>[]): string[] {
+function writeOperations(list: readonly Pick<Operation, 'f' | 'value' | 'result'>[]): string[] {
   const operations = list.map(
     (one, at): Operation => ({
       ...{ ...one, index: at, process: 1, key: null, outcome: 'ok', error: null, node: null },
@@ -200,7 +200,7 @@ test("a register's delete is exported as a write of nil, and read back as a dele
     { f: 'write', value: 1, result: null },
     { f: 'delete', value: null, result: false },
   ];
-  const lines = written(list);
+  const lines = writeOperations(list);
   expect(lines.slice(2)).toEqual(Array(2).fill(expect.stringContaining(':f :write, :value nil')));
   expect((await readHistory(Readable.from([Buffer.from(lines.join('\n'))]))).operations).toMatchObject(list);
 });
@@ -209,7 +209,7 @@ for (const [f, value, result, asked, answered] of WRITTEN)
   test(`for other checkers, :${f} ${JSON.stringify(value)} returning ${JSON.stringify(result)} is exported as ${answered}`, () => {
     const [question, ownQuestion = ''] = asked.split(/(?=, :ordeal)(.*)/);
     const [, type, answer, ownAnswer = ''] = /^(:\w+) (.*?)(, :ordeal.*)?$/.exec(answered) ?? [];
-    expect(written([{ f, value, result }])).toEqual([
+    expect(writeOperations([{ f, value, result }])).toEqual([
       `{:index 0, :type :invoke, :process 1, :f :${f}, :value ${question}, :time 0, :ordeal/key nil${ownQuestion}}`,
       `{:index 1, :type ${type}, :process 1, :f :${f}, :value ${answer}, :time 10${ownAnswer}}`,
     ]);
@@ -218,14 +218,14 @@ for (const [f, value, result, asked, answered] of WRITTEN)
 test('set reads are exported to Knossos as sets, unless they contain a duplicate', () => {
   const add = { f: 'add', value: 1, result: null };
   const reads = [[1, 2], [2, 1], [1, 1], []].map((result) => ({ f: 'read', value: null, result }));
-  const completions = written([add, ...reads]).filter((line) => line.includes(':ok, :process 1, :f :read'));
+  const completions = writeOperations([add, ...reads]).filter((line) => line.includes(':ok, :process 1, :f :read'));
   expect(completions.map((line) => line.replace(/:time \d+/, '').split(':value ')[1])).toEqual([
     '#{1 2}, }',
     '#{1 2}, , :ordeal/result [2 1]}',
     '[1 1], }',
     '#{}, }',
   ]);
-  expect(written(reads)[1]).toContain(':value [1 2],');
+  expect(writeOperations(reads)[1]).toContain(':value [1 2],');
 });
 
 test('an exported history is what Jepsen would have written: events in order of time, tuples for keys', () => {

@@ -15,7 +15,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-raft-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 let files = 0;
 
-async function edited(edits: readonly Edit[]): Promise<string> {
+async function loadEditedExample(edits: readonly Edit[]): Promise<string> {
   const file = writeEdited(path.join(folder, `${files++}.js`), edits);
   await addFile('system', file);
   return file;
@@ -40,7 +40,7 @@ const LIKELY: { readonly [mistake: string]: number } = {
 };
 
 async function firstFind(edits: readonly Edit[], seeds: number, likely = 1) {
-  const system = await edited(edits);
+  const system = await loadEditedExample(edits);
   let hasPassed = false;
   for (const seed of new Set([likely, ...Array.from({ length: seeds }, (_, at) => at + 1)])) {
     const { verdict } = await simulateTrial(specOf(system, seed), { details: false });
@@ -55,7 +55,7 @@ async function run(edits: readonly Edit[], more: Partial<SpecInput> = {}) {
     ownSpec({
       seed: 1,
       world: 'simulator',
-      system: await edited(edits),
+      system: await loadEditedExample(edits),
       timeMs: 2000,
       ratePerSecond: 100,
       keys: 1,
@@ -112,7 +112,9 @@ describe("Raft's rules on a user's node", () => {
 it('reads a role in capitals, and refuses a misspelt "invariants"', async () => {
   const edits = [MISTAKES['commit-previous-term']?.edit as Edit, ['({ role,', '({ role: role.toUpperCase(),'] as const];
   expect(await firstFind(edits, 100, LIKELY['commit-previous-term'])).toMatchObject({ invariant: 'justified commit' });
-  await expect(edited([['start(host)', 'invariant: {}, start(host)']])).rejects.toThrow('did you mean "invariants"');
+  await expect(loadEditedExample([['start(host)', 'invariant: {}, start(host)']])).rejects.toThrow(
+    'did you mean "invariants"',
+  );
 });
 
 describe('one leader a term', () => {
@@ -126,7 +128,7 @@ describe('one leader a term', () => {
       folder,
       'run',
       '--system',
-      await edited(allLead),
+      await loadEditedExample(allLead),
       '--time',
       '1h',
       '--faults',
@@ -150,7 +152,7 @@ describe('one leader a term', () => {
 
 describe("the hunt of a user's node", () => {
   it('varies the size, chases leaders and replays messages of any name', async () => {
-    const system = await edited([]);
+    const system = await loadEditedExample([]);
     const specs = Array.from({ length: 60 }, (_, seed) => specOf(system, seed));
     expect(specs.map(({ nodes }) => nodes)).toEqual(expect.arrayContaining([3, 4, 5]));
     const spec = specs.find(({ faults, simulation }) => faults[0] === 'chase' && simulation?.network.oldMessagesPpm);

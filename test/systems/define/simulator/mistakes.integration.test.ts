@@ -14,18 +14,22 @@ import { createTemporaryFolder } from '../../maelstrom/simulator/simulation.ts';
 import { buildSpec, formatSystemFile, writeProject } from './projects.ts';
 
 const folder = createTemporaryFolder();
-const reading = (code: string): string => `client: () => ({ write() {}, read() { ${code} } })`;
+const clientWithRead = (code: string): string => `client: () => ({ write() {}, read() { ${code} } })`;
 
 describe.skipIf(await lacksPtrace())('the simulator names', () => {
   it.each([
     ['a command that throws', `command() { throw new Error('no config'); }`, /started: FILE:3:\d+: no config/],
     ['a prepare that hangs', 'prepare: () => never()', /did not end within 60 s \(see FILE:3\)/],
-    ['an unknown variable', reading('return nothing;'), /FILE:3:\d+/],
-    ['a stray error', reading(`Promise.reject(new Error('stray'));`), /^FILE:3:\d+ left a rejected promise/],
-    ['an exit', reading('process.exit(0);'), /process.exit\(0\) at FILE:3:\d+/],
-    ['a crash', reading(`process.kill(process.pid, 'SIGKILL');`), /the process that runs the clients crashed/],
-    ['a loop that prints', reading(`for (;;) console.log('x'.repeat(1e6));`), /^the system file or its client floods/],
-    ['a call that blocks', reading('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'), /blocked/],
+    ['an unknown variable', clientWithRead('return nothing;'), /FILE:3:\d+/],
+    ['a stray error', clientWithRead(`Promise.reject(new Error('stray'));`), /^FILE:3:\d+ left a rejected promise/],
+    ['an exit', clientWithRead('process.exit(0);'), /process.exit\(0\) at FILE:3:\d+/],
+    ['a crash', clientWithRead(`process.kill(process.pid, 'SIGKILL');`), /the process that runs the clients crashed/],
+    [
+      'a loop that prints',
+      clientWithRead(`for (;;) console.log('x'.repeat(1e6));`),
+      /^the system file or its client floods/,
+    ],
+    ['a call that blocks', clientWithRead('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'), /blocked/],
   ])('%s', async (_, fields, words) => {
     const file = writeProject(folder, { 'system.mjs': formatSystemFile(fields) });
     const { outcome, reasons } = (await simulateTrial(await buildSpec(file))).verdict;

@@ -5,7 +5,7 @@ import type { MaelstromOptions } from '../../../../systems/maelstrom/options.ts'
 import { RaftMonitor } from '../../../../systems/maelstrom/raft/monitor.ts';
 import type { SystemObserver } from '../../../../systems/running-system.ts';
 
-function watching(options: Partial<MaelstromOptions> = { raft: true }) {
+function startMonitor(options: Partial<MaelstromOptions> = { raft: true }) {
   const seen = { violations: [] as string[], clues: [] as string[], failures: [] as string[] };
   const observer = {
     invariantBroken: ({ summary }) => void seen.violations.push(summary),
@@ -85,7 +85,7 @@ const DIALECTS: readonly (readonly [string, Dialect, Partial<MaelstromOptions>])
 
 describe("Raft's messages", () => {
   it.each(DIALECTS)('show roles and broken rules in the spelling of %s', (_, [ask, grant, append], options) => {
-    const { raft, pass, violations } = watching({ raft: true, ...options });
+    const { raft, pass, violations } = startMonitor({ raft: true, ...options });
     pass('n1', 'n0', ask(16));
     expect(raft.statusOf('n1')?.role).toBe('candidate');
     expect(raft.statusOf('n0')?.role).toBe('follower');
@@ -105,8 +105,8 @@ describe("Raft's messages", () => {
   });
 
   it('give only clues without raft=true, and nothing with raft=false', () => {
-    const usual = watching({});
-    const off = watching({ raft: false });
+    const usual = startMonitor({});
+    const off = startMonitor({ raft: false });
     for (const { pass } of [usual, off]) for (const node of ['n1', 'n2']) pass(node, 'n0', PAPER[2](3));
     expect(usual).toMatchObject({ violations: [], clues: ['two nodes sent AppendEntries for term 3: n1 and n2'] });
     expect(off.clues).toEqual([]);
@@ -120,7 +120,7 @@ describe("Raft's messages", () => {
     ['a phase', { type: 'request_vote', phase: 'pre' }, { type: 'request_vote_res' }],
     ['a field in the request only', { type: 'request_vote', preVote: true }, { type: 'request_vote_res' }],
   ])('do not count a pre-vote that has %s', (_, request, reply) => {
-    const { pass, violations } = watching();
+    const { pass, violations } = startMonitor();
     pass('n1', 'n0', PAPER[0](4));
     for (const node of ['n1', 'n2']) {
       pass(node, 'n0', { ...request, term: 5 });
@@ -130,7 +130,7 @@ describe("Raft's messages", () => {
   });
 
   it('take neither a reply to AppendEntries for a leader, nor its success for a vote', () => {
-    const { pass, violations } = watching();
+    const { pass, violations } = startMonitor();
     pass('n2', 'n0', { type: 'request_vote', term: 2, msg_id: 1 });
     pass('n1', 'n0', { type: 'request_vote', term: 2, msg_id: 1 });
     pass('n0', 'n1', { type: 'request_vote_res', term: 2, vote_granted: true, in_reply_to: 1 });
@@ -142,7 +142,7 @@ describe("Raft's messages", () => {
 
   it("count a candidate's vote for itself only if it wins", () => {
     const [ask, grant, append] = PAPER;
-    const { pass, violations } = watching();
+    const { pass, violations } = startMonitor();
     pass('n0', 'n2', ask(7));
     pass('n1', 'n0', ask(7));
     pass('n0', 'n1', grant(7));
@@ -153,7 +153,7 @@ describe("Raft's messages", () => {
 
   it('show a leader whom too few were asked to vote for, or too many refused', () => {
     const [ask, , append] = PAPER;
-    const { pass, raft, violations } = watching();
+    const { pass, raft, violations } = startMonitor();
     pass('n0', 'n1', ask(1));
     pass('n0', 'n1', append(1));
     expect(violations).toEqual([]);
@@ -165,11 +165,11 @@ describe("Raft's messages", () => {
   });
 
   it('must be recognised if their rules are asked for', () => {
-    const { pass, raft, failures } = watching();
+    const { pass, raft, failures } = startMonitor();
     pass('n1', 'n0', { type: 'gossip', term: 1 });
     raft.requireRecognition();
     expect(failures).toEqual(['raft-unrecognised']);
-    const other = watching();
+    const other = startMonitor();
     other.pass('n1', 'n0', PAPER[0](1));
     other.pass('n0', 'n1', { type: 'vote', term: 1, agree: true });
     other.pass('n1', 'n0', PAPER[2](1));

@@ -41,7 +41,7 @@ function run(command: readonly string[], { seed = 1, inputs = [] as string[], di
   return text.trimEnd().split('\n');
 }
 
-const journalled = (steps: string): string => `#!/usr/bin/env python3
+const buildJournalProgram = (steps: string): string => `#!/usr/bin/env python3
 import json, sys
 journal = open("journal", "ab", buffering=0)
 for line in sys.stdin:
@@ -104,7 +104,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
   ])('crashes a node during a write: "%s" is a %s', async (steps, outcome) => {
     const process = { ...FAULT_FREE_PROCESS, crashAtDiskPpm: 100_000, downNs: { min: MS, max: MS } };
     const simulation = { ...FAULT_FREE_SIMULATION, replica: DEFAULT_TUNING, disk: SLOW_DISK, process };
-    const node = writeScript(folder, `${outcome}.py`, journalled(steps));
+    const node = writeScript(folder, `${outcome}.py`, buildJournalProgram(steps));
     const simulate = await prepareSimulation(node, { workload: 'g-set', nodes: 1, faults: [], simulation });
     expect((await simulate()).verdict.outcome).toBe(outcome);
   });

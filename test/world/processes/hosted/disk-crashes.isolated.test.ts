@@ -49,7 +49,7 @@ function coursesOf(steps: readonly Step[]): Map<string, Course> {
 const text = (at: number, length: number): string => String.fromCharCode(97 + at).repeat(length);
 
 /** Whether a crash after step `acknowledged` may leave this: a later state, or one on the way to it. */
-function allowed(left: string | null, course: Course, acknowledged: number): boolean {
+function isAllowed(left: string | null, course: Course, acknowledged: number): boolean {
   return course.slice(acknowledged).some((state, at, later) => {
     const next = later[at + 1];
     if (left === state) return true;
@@ -92,7 +92,7 @@ describe("a node's disk in a power cut", () => {
           const bytes = after.read(name);
           const left = bytes === null ? null : Buffer.from(bytes).toString();
           const told = `${name} holds ${left} after ${acknowledged} acknowledged steps; states: ${course.join(' > ')}`;
-          expect(allowed(left, course, acknowledged), told).toBe(true);
+          expect(isAllowed(left, course, acknowledged), told).toBe(true);
         }
       },
     );

@@ -18,7 +18,7 @@ function scratch(): string {
   return folder;
 }
 
-function shifted(offsetMs: number): FakeClock {
+function createShiftedClock(offsetMs: number): FakeClock {
   const clock = new FakeClock(`${scratch()}/clock`, ensureClockLibrary());
   clock.shift(offsetMs);
   return clock;
@@ -35,7 +35,7 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
   it('passes its self-test', () => expect(whyNoFakeClock()).toBeNull());
 
   it('counts as read only once a program reads it', () => {
-    const clock = shifted(0);
+    const clock = createShiftedClock(0);
     const hoursOff = () =>
       Math.round(
         Number(execFileSync('/bin/date', ['+%s'], { env: clock.environment() })) / 3600 - Date.now() / HOUR_MS,
@@ -53,7 +53,7 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
     const program = compile('waits.c');
     for (const offsetMs of [HOUR_MS, -HOUR_MS])
       expect(
-        spawnSync(program, { env: shifted(offsetMs).environment(), encoding: 'utf8', timeout: 20_000 }),
+        spawnSync(program, { env: createShiftedClock(offsetMs).environment(), encoding: 'utf8', timeout: 20_000 }),
       ).toMatchObject({
         stdout: expect.stringMatching(/done\n$/),
         status: 0,
@@ -62,14 +62,14 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
 
   it.skipIf(lacks('jemalloc'))('leaves a program its own allocator', () => {
     const { status } = spawnSync(compile('allocator.c', JEMALLOC), {
-      env: shifted(HOUR_MS).environment(),
+      env: createShiftedClock(HOUR_MS).environment(),
       timeout: 20_000,
     });
     expect(status).toBe(0);
   });
 
   it('reaches a program built with AddressSanitizer, and keeps its options', () => {
-    const env = shifted(HOUR_MS).environment({ ASAN_OPTIONS: 'detect_leaks=0' });
+    const env = createShiftedClock(HOUR_MS).environment({ ASAN_OPTIONS: 'detect_leaks=0' });
     expect(env.ASAN_OPTIONS).toContain('detect_leaks=0');
     const seconds = execFileSync(compile('now.c', '-fsanitize=address'), { env, timeout: 20_000 });
     expect(Math.round(Number(seconds) / 3600 - Date.now() / HOUR_MS)).toBe(1);
@@ -79,7 +79,7 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
     const folder = `${scratch()}/${name}`;
     fs.mkdirSync(folder);
     vi.stubEnv('TMPDIR', folder);
-    const seconds = execFileSync('/bin/date', ['+%s'], { env: shifted(HOUR_MS).environment() });
+    const seconds = execFileSync('/bin/date', ['+%s'], { env: createShiftedClock(HOUR_MS).environment() });
     expect(Math.round(Number(seconds) / 3600 - Date.now() / HOUR_MS)).toBe(1);
   });
 

@@ -24,7 +24,7 @@ async function open(token: string) {
   return { network, failures, dial, pid: network.pid as number };
 }
 
-async function echoed(socket: net.Socket): Promise<string> {
+async function sendAndReadEcho(socket: net.Socket): Promise<string> {
   socket.write('hello');
   return String(await once(socket, 'data'));
 }
@@ -34,7 +34,7 @@ it('the next trial gets the same process, and nothing else of the last one', asy
   onTestFinished(async () => void (await endAll()));
   const first = await open('reuse-first');
   const old = first.dial();
-  expect(await echoed(old)).toBe('hello');
+  expect(await sendAndReadEcho(old)).toBe('hello');
   await new Promise<void>((done) => first.network.setLinks(DROP, done));
   const closed = new Promise((resolve) => old.on('close', resolve));
   await first.network.end();
@@ -45,7 +45,7 @@ it('the next trial gets the same process, and nothing else of the last one', asy
   expect(second.pid).toBe(first.pid);
   await new Promise<void>((done) => first.network.setLinks(DROP, done));
   await first.network.end();
-  expect(await echoed(second.dial())).toBe('hello');
+  expect(await sendAndReadEcho(second.dial())).toBe('hello');
   const counts = await new Promise<readonly LinkCounts[]>((done) => second.network.counts(done));
   expect(counts).toMatchObject([
     { sent: 1, dropped: 0 },

@@ -9,13 +9,13 @@ import { lacks } from '../../../needs.ts';
 
 const source = new URL('../../../../world/processes/supervisor/sock-diag.ts', import.meta.url).href;
 
-async function listed(only?: readonly SocketPorts[]): Promise<TcpSocket[]> {
+async function listSockets(only?: readonly SocketPorts[]): Promise<TcpSocket[]> {
   const script = `import(${JSON.stringify(source)}).then((found) => console.log(JSON.stringify(found.listSocketsByNetlink(${JSON.stringify(only)}))))`;
   const [program = '', ...words] = withSockDiag([process.execPath, '--import', 'tsx', '-e', script]).command;
   return JSON.parse((await promisify(execFile)(program, words, { maxBuffer: 2 ** 26 })).stdout);
 }
 
-async function connected(localAddress: string): Promise<SocketPorts> {
+async function openConnection(localAddress: string): Promise<SocketPorts> {
   const server = net.createServer().listen(0);
   await once(server, 'listening');
   const { port } = server.address() as net.AddressInfo;
@@ -30,19 +30,19 @@ async function connected(localAddress: string): Promise<SocketPorts> {
 
 describe.skipIf(lacks('linux', 'perl'))('netlink', () => {
   it('lists the same sockets as /proc, or only the one that is asked for', async () => {
-    const ports = await connected('127.0.0.1');
+    const ports = await openConnection('127.0.0.1');
     const ours = (sockets: TcpSocket[]) =>
       sockets
         .filter((one) => [one.localPort, one.remotePort].includes(ports.remotePort))
         .sort((a, b) => Number(a.inode) - Number(b.inode));
     const expected = ours(listOpenSockets());
     expect(expected).toHaveLength(3);
-    expect(ours(await listed())).toEqual(expected);
-    expect(await listed([ports])).toEqual(expected.filter(({ localPort }) => localPort === ports.localPort));
+    expect(ours(await listSockets())).toEqual(expected);
+    expect(await listSockets([ports])).toEqual(expected.filter(({ localPort }) => localPort === ports.localPort));
   });
 
   it('finds a caller that has another loopback address', async () => {
-    const ports = await connected('127.0.0.2');
-    expect(await listed([ports])).toContainEqual(expect.objectContaining(ports));
+    const ports = await openConnection('127.0.0.2');
+    expect(await listSockets([ports])).toContainEqual(expect.objectContaining(ports));
   });
 });

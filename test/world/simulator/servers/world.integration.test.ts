@@ -17,7 +17,7 @@ import { simulatedShells } from './shell-nodes.ts';
 
 const TICKS = 'echo ready; while sleep 1; do date +%s; done';
 
-async function started(scripts: readonly string[], plan?: Partial<ServerPlan>) {
+async function startShells(scripts: readonly string[], plan?: Partial<ServerPlan>) {
   const shells = await simulatedShells({ n1: scripts }, plan);
   const { world, act } = shells;
   onTestFinished(() => world.stop());
@@ -37,7 +37,7 @@ function processesIn(folder: string): string[] {
 
 describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated servers', () => {
   it('runs nothing of a paused node, whose clock goes on', async () => {
-    const { world, seen, act, pass } = await started([TICKS]);
+    const { world, seen, act, pass } = await startShells([TICKS]);
     await pass(1.5);
     await act((done) => world.pauses.pause('n1', done));
     await pass(100);
@@ -47,7 +47,7 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
   });
 
   it('counts a shift of the wall clock as seen only once a program has read it, also after a restart', async () => {
-    const { world, seen, act, pass } = await started([TICKS]);
+    const { world, seen, act, pass } = await startShells([TICKS]);
     const wasSeen = async () => (await act((done) => world.wallClocks.observe('n1', done))).seen;
     await pass(1.2);
     world.wallClocks.shift('n1', 1_000_000);
@@ -65,7 +65,7 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
 
   it('has the same trace however it is cut into slices', async () => {
     const hashOf = async (eventsPerSlice: number): Promise<string> => {
-      const { world, seen, runUntil } = await started([TICKS]);
+      const { world, seen, runUntil } = await startShells([TICKS]);
       const isOver = (): boolean => seen.lines.length > 5;
       while (!isOver()) {
         const last = world.simulated.events() + eventsPerSlice;
@@ -79,7 +79,10 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
   it('names the bytes at which two runs part', async () => {
     const traceOf = async (word: string): Promise<TraceEvent[]> => {
       const events: TraceEvent[] = [];
-      await started([`echo ${word} > file; ${TICKS}`], { equipment: ['mount'], trace: (event) => events.push(event) });
+      await startShells([`echo ${word} > file; ${TICKS}`], {
+        equipment: ['mount'],
+        trace: (event) => events.push(event),
+      });
       return events;
     };
     expect(describeFirstDifference(await traceOf('one'), await traceOf('one'), ['n1'])).toBeNull();
@@ -90,7 +93,7 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
 
   it('takes the times of its disk from the spec', async () => {
     const disk = { ...FAULT_FREE_DISK, syncNs: { min: 7 * SECOND, max: 7 * SECOND } };
-    const { world } = await started([`touch a; sync a; ${TICKS}`], {
+    const { world } = await startShells([`touch a; sync a; ${TICKS}`], {
       simulation: { network: FAULT_FREE_NETWORK, disk },
     });
     expect(world.clock.now()).toBeGreaterThan(7 * SECOND);
@@ -99,7 +102,9 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
   it('keeps the files and the whole output of a recorded trial, and limits its log', async () => {
     const directory = fs.mkdtempSync(`${tmpdir()}/ordeal-kept-`);
     onTestFinished(() => fs.rmSync(directory, { recursive: true }));
-    const { world, seen } = await started([`sleep 1; echo data > file; ${TICKS}`, 'seq 30000; sleep 9'], { directory });
+    const { world, seen } = await startShells([`sleep 1; echo data > file; ${TICKS}`, 'seq 30000; sleep 9'], {
+      directory,
+    });
     await world.stop();
     const read = (name: string): string => fs.readFileSync(`${directory}/nodes/${name}`, 'utf8');
     expect(read('n1/file')).toBe('data\n');
@@ -110,7 +115,7 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
   });
 
   it('expects an exit on a disk that a fault has filled', async () => {
-    const { world, seen, act, pass } = await started(['echo ready; sleep 1; exec seq 9999 > file'], {
+    const { world, seen, act, pass } = await startShells(['echo ready; sleep 1; exec seq 9999 > file'], {
       equipment: ['mount'],
     });
     await act<DiskCounts>((done) => world.fileSystems.setFault('n1', { kind: 'full' }, done));
@@ -122,19 +127,19 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
   const CALL_NOBODY = `perl -MIO::Socket::INET -e 'IO::Socket::INET->new("127.0.0.1:" . ($ENV{PORT} + 1))'`;
 
   it('names the limit on output, and does not blame the node', async () => {
-    const { seen, runUntil } = await started(['echo ready; sleep 1; yes $(seq 1000)']);
+    const { seen, runUntil } = await startShells(['echo ready; sleep 1; yes $(seq 1000)']);
     await runUntil(() => seen.failures.length > 0);
     expect(seen.failures).toMatchObject([{ reason: { data: { name: 'floods' } }, detail: null }]);
   });
 
   it('records a refused connection before a crash, for the verdict to weigh', async () => {
-    const { world, seen, runUntil } = await started([`echo ready; sleep 1; ${CALL_NOBODY}; exit 1`]);
+    const { world, seen, runUntil } = await startShells([`echo ready; sleep 1; ${CALL_NOBODY}; exit 1`]);
     await runUntil(() => seen.failures.length > 0);
     expect(world.simulated.refusals?.()).toMatchObject([{ node: 'n1', name: 'port', wasTolerated: false }]);
   });
 
   it('does not excuse a crash by a refusal in spite of which the node has served', async () => {
-    const { seen, pass } = await started([`${CALL_NOBODY}; echo ready; sleep 1; ${CALL_NOBODY}; exit 1`]);
+    const { seen, pass } = await startShells([`${CALL_NOBODY}; echo ready; sleep 1; ${CALL_NOBODY}; exit 1`]);
     await pass(2);
     expect(seen.failures).toMatchObject([{ detail: { node: 'n1' } }]);
   });

@@ -62,7 +62,7 @@ function newBench(seed = 1): void {
 }
 
 /** Connects to n2. */
-function connected(seed = 1, from: string | null = 'n1') {
+function openConnection(seed = 1, from: string | null = 'n1') {
   newBench(seed);
   const client = start(from);
   const server = start('n2');
@@ -151,7 +151,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
     const draw = draws(seed, 'test');
     const rules = [{}, { drop: true }, { delayNs: 5 * MS, jitterNs: 20 * MS }, { bytesPerSecond: 1e6 }];
     const run = () => {
-      const { client, server } = connected(seed);
+      const { client, server } = openConnection(seed);
       const lengths = seeds(40).map((at) => 1 + below(draw(at), pick(draw(at, 1), [10, 5000, 200_000])));
       server.sendLine('gather 8000000');
       for (const [at, length] of lengths.entries()) {
@@ -170,7 +170,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
   });
 
   it('splits a write only between packets', () => {
-    const { client, server } = connected();
+    const { client, server } = openConnection();
     const firstReads = (length: number): string[] =>
       seeds(500).map(() => {
         client.sendLine(`write ${length}`);
@@ -183,12 +183,12 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
   });
 
   it('cuts a large write short in some seeds', () => {
-    const sent = seeds(30).map((seed) => call(connected(seed).client, 'offer 300000'));
+    const sent = seeds(30).map((seed) => call(openConnection(seed).client, 'offer 300000'));
     expect(new Set(sent)).toEqual(new Set(['87040', '300000']));
   });
 
   it('holds back data and its end in the direction of a partition, and counts the data', () => {
-    const { client, server } = connected();
+    const { client, server } = openConnection();
     setRule({ drop: true }, [{ from: 'n1', to: 'n2' }]);
     expect(call(server, 'write 2')).toBe(call(client, 'read 9'));
     call(client, 'write 5\nclose');
@@ -199,7 +199,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
   });
 
   it('resets and refuses connections over a cut link', () => {
-    const { client, server } = connected();
+    const { client, server } = openConnection();
     setRule({ cut: true });
     expect(call(client, 'read 1')).toEqual(RESET);
     expect(call(server, 'read 1')).toEqual(RESET);
@@ -208,7 +208,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
   });
 
   it.each([{ delayNs: SECOND }, { bytesPerSecond: 100 }])('is as slow as the rule %o', (rule) => {
-    const { client, server } = connected();
+    const { client, server } = openConnection();
     setRule(rule);
     client.sendLine('write 100');
     expect(call(server, 'read 100', SECOND)).toBe('waits');
@@ -217,7 +217,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
   });
 
   it('keeps rules from a client, unless it calls by way of a node', () => {
-    const { client } = connected(1, null);
+    const { client } = openConnection(1, null);
     setRule({ drop: true });
     expect(call(client, `connect ${port}`)).toBe('0');
     expect(call(client, `connect ${bench.network.portVia('n1', port)}`)).toBe('waits');
@@ -232,14 +232,14 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
     ['keep-alive 10\nread 1', 19],
     ['keep-alive 10\nuser-timeout 12\nread 1', 12],
   ])('ends %j in a partition after %s s', (orders, seconds) => {
-    const { client } = connected();
+    const { client } = openConnection();
     setRule({ drop: true });
     call(client, orders.replace('PORT', `${port}`), (seconds - 1) * SECOND);
     expect(result(client, 2 * SECOND)).toBe('Connection timed out');
   });
 
   it('accepts and buffers for a paused node, until the window is full', () => {
-    const { client, server } = connected();
+    const { client, server } = openConnection();
     server.setPaused(true);
     expect(call(client, `connect ${port}\nkeep-alive 1\nwrite 100000`, 100 * SECOND)).toBe('100000');
     expect(call(client, 'write 3000000', 1000 * SECOND)).toBe('waits');
@@ -251,7 +251,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
     [0, '0', 'Address already in use'],
     [1, RESET, '0'],
   ])('closes the sockets of a killed node with %s unread bytes', (unread, end, listening) => {
-    const { client, server } = connected();
+    const { client, server } = openConnection();
     call(client, `write ${unread}`);
     call(server, 'write 3', 0);
     server.kill();
@@ -262,7 +262,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
   });
 
   it('resets a connection whose node is killed with data that arrived during a pause', () => {
-    const { client, server } = connected();
+    const { client, server } = openConnection();
     server.setPaused(true);
     call(client, 'write 1');
     server.kill();
@@ -270,7 +270,7 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
   });
 
   it('is silent without power, and resets afterwards', () => {
-    const { client, server } = connected();
+    const { client, server } = openConnection();
     call(server, 'write 3', 0);
     bench.network.setPower('n2', false);
     server.kill();

@@ -10,7 +10,7 @@ import type { AnyModel } from '../../core-rules.ts';
 type Request = readonly [input: unknown, output?: unknown];
 
 /** Checks requests made one after another, under a model stripped of its hints. */
-const checked = (given: unknown, requests: readonly Request[]) => {
+const checkRequests = (given: unknown, requests: readonly Request[]) => {
   const { name, init, step, key } = given as AnyModel;
   const model = { name, init, step, key };
   const history = requests.map(([input, output], id) => ({
@@ -37,8 +37,8 @@ it('finds two holders of a lock, although any of 200 timeouts can explain each r
   ];
   const right = [...outage, ...Array.from({ length: 20 }, () => round).flat()];
   const grants = ['b', 'c'].map((owner): Request => [{ f: 'acquire', owner }, true]);
-  expect(checked(mutex(), right).outcome).toBe('pass');
-  expect(checked(mutex(), [...right, ...grants]).violation).toMatchObject({
+  expect(checkRequests(mutex(), right).outcome).toBe('pass');
+  expect(checkRequests(mutex(), [...right, ...grants]).violation).toMatchObject({
     core: [260, 261],
     confirmedBy: 'enumeration',
   });
@@ -47,12 +47,12 @@ it('finds two holders of a lock, although any of 200 timeouts can explain each r
 it('lets each of 200 timed-out writes take effect once, but not twice', () => {
   const outage = timeouts((value) => ({ f: 'write', value }));
   const reads = (...values: number[]) => values.map((value): Request => [{ f: 'read' }, value]);
-  expect(checked(register(), [...outage, ...reads(150, 7, 90)]).outcome).toBe('pass');
-  expect(checked(register(), [...outage, ...reads(150, 7, 150)]).violation?.core).toEqual([200, 201, 202]);
+  expect(checkRequests(register(), [...outage, ...reads(150, 7, 90)]).outcome).toBe('pass');
+  expect(checkRequests(register(), [...outage, ...reads(150, 7, 150)]).violation?.core).toEqual([200, 201, 202]);
 });
 
 it('takes the order of timed-out appends from the answer that shows them', () => {
   const outage = timeouts((at) => ({ f: 'append', key: 'k', value: `${at};` }));
   const text = Array.from({ length: 50 }, (_, at) => `${(37 * at) % 200};`).join('');
-  expect(checked(kv(), [...outage, [{ f: 'get', key: 'k' }, text]]).outcome).toBe('pass');
+  expect(checkRequests(kv(), [...outage, [{ f: 'get', key: 'k' }, text]]).outcome).toBe('pass');
 });

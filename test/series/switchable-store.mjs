@@ -1,4 +1,4 @@
-// A store inside its client. The file "mood" beside this one says how it behaves.
+// A store inside its client. The file "behaviour" beside this one says how it behaves.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -6,22 +6,22 @@ const beside = (name) => new URL(name, import.meta.url);
 let trial;
 
 async function serve(act) {
-  const { mood, data } = trial;
+  const { behaviour, data } = trial;
   await sleep(20);
-  if (mood === 'wrong' && ++trial.calls > 30) data.clear();
+  if (behaviour === 'wrong' && ++trial.calls > 30) data.clear();
   return act(data);
 }
 
 // biome-ignore lint/style/noDefaultExport: a system file
 export default {
-  name: 'moody',
+  name: 'switchable',
   urls: [readFileSync(beside('url'), 'utf8')],
   options: { colour: ['blue', 'red', 'green'] },
   prepare() {
-    trial = { mood: readFileSync(beside('mood'), 'utf8'), data: new Map(), calls: 0 };
-    if (trial.mood === 'hanging') writeFileSync(beside('looping'), '');
+    trial = { behaviour: readFileSync(beside('behaviour'), 'utf8'), data: new Map(), calls: 0 };
+    if (trial.behaviour === 'hanging') writeFileSync(beside('looping'), '');
     // The pauses spare the processor.
-    while (trial.mood === 'hanging') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+    while (trial.behaviour === 'hanging') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
   },
   client: () => ({
     read: (key) => serve((data) => data.get(key) ?? null),

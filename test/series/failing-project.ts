@@ -27,23 +27,23 @@ matrices: [{ faults: [[]], time: 1s, seeds: 1 }]
 `;
 
 /** Records one violation, and adds it to the corpus. Returns a function that copies this project. */
-export function useMoodyProject(): (mood: 'fine' | 'hanging') => string {
+export function useFailingProject(): (behaviour: 'fine' | 'hanging') => string {
   const root = mkdtempSync(join(tmpdir(), 'ordeal-series-'));
   const original = join(root, 'original');
   beforeAll(async () => {
     mkdirSync(original);
-    copyFileSync(new URL('moody-store.mjs', import.meta.url), join(original, 'store.mjs'));
-    for (const [name, text] of Object.entries({ 'ordeal.yaml': CONFIG, url: LISTENER_URL, mood: 'wrong' }))
+    copyFileSync(new URL('switchable-store.mjs', import.meta.url), join(original, 'store.mjs'));
+    for (const [name, text] of Object.entries({ 'ordeal.yaml': CONFIG, url: LISTENER_URL, behaviour: 'wrong' }))
       writeFileSync(join(original, name), text);
     const ordeal = inProcessShellIn(original);
     await ordeal(COMMAND_LINES.run, 1);
     await ordeal('corpus add latest --name entry --tries 1 --directory regressions', 0);
   });
   afterAll(() => rmSync(root, { recursive: true, force: true, maxRetries: 10 }));
-  return (mood) => {
+  return (behaviour) => {
     const copy = mkdtempSync(join(root, 'copy-'));
     cpSync(original, copy, { recursive: true });
-    writeFileSync(join(copy, 'mood'), mood);
+    writeFileSync(join(copy, 'behaviour'), behaviour);
     return copy;
   };
 }
