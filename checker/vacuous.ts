@@ -26,10 +26,7 @@ export const OVERLAPPING_PAIRS_MIN = 10;
 const WRITE_MICRO_OPERATION = /^:?(?:w|write|put|append|delete)$/;
 const READ_MICRO_OPERATION = /^:?(?:r|read|get)$/;
 
-/**
- * Why a trial is vacuous; empty if it is not. Each kind in `requestedFaults` must have taken effect at least once,
- * which a fault's record stores as `bit`.
- */
+/** Why a trial is vacuous; empty if it is not. Each kind in `requestedFaults` must have taken effect at least once. */
 export function findVacuousTrialReasons(
   statistics: CheckStatistics,
   faults: readonly FaultRecord[] = [],
@@ -45,24 +42,16 @@ export function findVacuousTrialReasons(
     reasons.push(because('few-overlapped', { pairs: overlappingPairs, needed: OVERLAPPING_PAIRS_MIN }));
   for (const kind of new Set(requestedFaults)) {
     const ofKind = faults.filter((fault) => namesOfFault(fault).includes(kind));
-    const misaimed = ofKind.filter((fault) => faultEvidenceOf(fault).misaimed === true);
+    const misaimed = ofKind.filter((fault) => fault.evidence.misaimed === true);
     if (ofKind.length === 0) reasons.push(because('fault-never-happened', { name: kind }));
     // One fault that hit the wrong node discredits its whole kind, because a user's faulty hook still seems to work
     // whenever it targets all nodes.
     else if (misaimed.length > 0)
       reasons.push(because('fault-without-effect', { name: kind, times: misaimed.length, why: whyNoEffect(misaimed) }));
-    else if (!ofKind.some(({ bit: tookEffect }) => tookEffect))
+    else if (!ofKind.some(({ tookEffect }) => tookEffect))
       reasons.push(because('fault-without-effect', { name: kind, times: ofKind.length, why: whyNoEffect(ofKind) }));
   }
   return reasons;
-}
-
-/**
- * What the nemesis observed while the fault was active: `misaimed` if it hit the wrong node, `noEffect` with the reason
- * why it did not count, and `unverified` if its effect could not be observed.
- */
-export function faultEvidenceOf({ effect }: FaultRecord): { readonly [name: string]: Json } {
-  return (effect as { whileItLasted?: { [name: string]: Json } } | null)?.whileItLasted ?? {};
 }
 
 /**
@@ -70,7 +59,7 @@ export function faultEvidenceOf({ effect }: FaultRecord): { readonly [name: stri
  * is preferred to an effect that could not be verified.
  */
 function whyNoEffect(faults: readonly FaultRecord[]): string {
-  const explained = faults.map(faultEvidenceOf).filter(({ noEffect }) => typeof noEffect === 'string');
+  const explained = faults.map(({ evidence }) => evidence).filter(({ noEffect }) => noEffect !== undefined);
   const reason = (explained.findLast(({ unverified }) => unverified !== true) ?? explained.at(-1))?.noEffect;
   return reason === undefined ? '' : `: ${reason}`;
 }

@@ -116,8 +116,7 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
   })) {
     const from = (fault.startedAt / 1e9).toFixed(2).padStart(7);
     const to = fault.endedAt === null ? '   …' : (fault.endedAt / 1e9).toFixed(2).padStart(7);
-    // `bit` is true if the fault was seen to take effect.
-    const effectNote = fault.bit ? '' : fault.endedAt === null ? '  (still in force)' : '  (no effect seen)';
+    const effectNote = fault.tookEffect ? '' : fault.endedAt === null ? '  (still in force)' : '  (no effect seen)';
     print(`  ${from} to ${to} s  ${escapeToOneLine(fault.words)}${effectNote}\n`);
   }
   print(`  spec       ${formatSpec(trial.spec as Partial<CompleteSpec> | null)}\n`);

@@ -11,6 +11,6 @@ export function qualifyFaultKind(kind: string, parameters: unknown): string {
   return typeof targetedRole === 'string' && !kind.includes(':') ? `${kind}:${targetedRole}` : kind;
 }
 
-export const namesOfFault = ({ kind, asked: parameters }: FaultRecord): string[] => [
-  ...new Set([kind, qualifyFaultKind(kind, parameters)]),
+export const namesOfFault = ({ kind, facts }: FaultRecord): string[] => [
+  ...new Set([kind, qualifyFaultKind(kind, facts)]),
 ];

@@ -3,28 +3,14 @@
  * attack, such as a kill or an isolation, is a strike.
  */
 
+import type { z } from 'zod';
+import type { strikeSchema } from './schemas/faults.ts';
 import type { FaultRecord } from './trial-records.ts';
 
-export type Strike = {
-  readonly node: string;
-  /** One of the strikes in nemesis/faults/chase/hops.ts. */
-  readonly strike: string;
-  readonly at: number;
-  /** Whether the process's state shows that the strike took effect; null if only link counters could show it. */
-  readonly proved: boolean | null;
-  /** Null while it lasts. This field and those below are missing from the records of earlier versions. */
-  readonly endedAt?: number | null;
-  /** The leader's state that the chase waited for, such as "elected". Null if it gave up waiting. */
-  readonly moment?: string | null;
-  /** The nodes that a cut left on the leader's side, the leader first. */
-  readonly side?: readonly string[];
-};
+export type Strike = Readonly<z.output<typeof strikeSchema>>;
 
 /** The strikes in a fault's evidence. Empty unless the fault is a chase. */
-export function strikesOf({ kind, effect }: Pick<FaultRecord, 'kind' | 'effect'>): readonly Strike[] {
-  const { whileItLasted: evidenceDuringFault } = (effect ?? {}) as { whileItLasted?: { struck?: Strike[] } };
-  return (kind === 'chase' && evidenceDuringFault?.struck) || [];
-}
+export const strikesOf = ({ evidence }: FaultRecord): readonly Strike[] => evidence.struck ?? [];
 
 /**
  * Whether a network strike cuts the link from `from` to `to`. `side` is the leader, followed by the nodes on its side.

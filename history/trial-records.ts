@@ -3,21 +3,51 @@
  */
 
 import type { z } from 'zod';
-import type { Json } from './operation.ts';
-import type { faultParamsSchema } from './schemas/faults.ts';
-import type { faultSchema, logLineSchema, messageSchema, nodeEventSchema } from './schemas/records.ts';
+import { isRecord, type Json } from './operation.ts';
+import type { faultEvidenceSchema, faultFactsSchema, faultParamsSchema, powerCutSchema } from './schemas/faults.ts';
+import type {
+  faultSchema,
+  logLineSchema,
+  messageSchema,
+  nodeEventDetailSchema,
+  nodeEventSchema,
+} from './schemas/records.ts';
 
 /** The five outcomes of a trial (docs/reference/outcomes.md), in the order of their exit codes. */
 export const OUTCOMES = ['pass', 'violation', 'unknown', 'vacuous', 'broken'] as const;
 export type TrialOutcome = (typeof OUTCOMES)[number];
 
 export type FaultParams = Readonly<z.output<typeof faultParamsSchema>>;
+export type FaultFacts = Readonly<z.output<typeof faultFactsSchema>>;
+export type FaultEvidence = Readonly<z.output<typeof faultEvidenceSchema>>;
+export type PowerCut = Readonly<z.output<typeof powerCutSchema>>;
+export type StoredFault = Readonly<z.output<typeof faultSchema>>;
 
 /** A fault's requested parameters, together with evidence of its actual effect. */
-export type FaultRecord = Readonly<z.output<typeof faultSchema>>;
+export interface FaultRecord extends Omit<StoredFault, 'asked' | 'effect' | 'bit'> {
+  readonly tookEffect: boolean;
+  readonly params: FaultParams;
+  readonly facts: FaultFacts;
+  readonly evidence: FaultEvidence;
+  /** The JSON from which the three fields above were read. It is only for storing the record, or showing all of it. */
+  readonly raw: Pick<StoredFault, 'asked' | 'effect'>;
+}
+
+export const NO_FAULT_DETAILS = { params: {}, facts: {}, evidence: {}, raw: { asked: null, effect: null } } as const;
+
+export function toStoredFault({ index, kind, targets, startedAt, endedAt, raw, tookEffect }: FaultRecord): StoredFault {
+  return { index, kind, targets, startedAt, endedAt, ...raw, bit: tookEffect };
+}
+
+/** All of the fault's latest evidence, for display. */
+export const finalEvidenceOf = ({ raw: { effect } }: FaultRecord): Json =>
+  (isRecord(effect) ? effect.whileItLasted : null) ?? effect;
+
+export type NodeEventDetail = Readonly<z.output<typeof nodeEventDetailSchema>>;
 
 /** An event that a node reported or that was observed from outside. */
 export interface NodeEvent extends Readonly<z.output<typeof nodeEventSchema>> {
+  readonly detail: NodeEventDetail | null;
   /** Set if the user's node file is faulty. Such an event makes the trial broken, and is not recorded. */
   readonly mistake?: NodeMistake;
 }
@@ -66,7 +96,4 @@ export const STILL_IN_FLIGHT = 'under way when the trial ended';
  * The role or shard of the node in a status event. Each group has its own leader and terms. Empty if all nodes are one
  * group.
  */
-export function groupOfEvent({ detail }: Pick<NodeEvent, 'detail'>): string {
-  const { group } = (detail ?? {}) as { readonly group?: Json };
-  return typeof group === 'string' ? group : '';
-}
+export const groupOfEvent = ({ detail }: Pick<NodeEvent, 'detail'>): string => detail?.group ?? '';

@@ -5,10 +5,11 @@ import type { FaultRecord } from '../history/trial-records.ts';
 import { chance, draws } from '../seed/draw.ts';
 import { crashPointSchema, type PlannedCrashPoint } from './faults/at-crash-point.ts';
 import { crashesNodes } from './lookup.ts';
+import { paramsOf } from './scheduling/params.ts';
 import type { ScheduledFault } from './scheduling/schedule.ts';
 
-export const crashPointOf = ({ kind, asked }: ScheduledFault): PlannedCrashPoint | undefined =>
-  crashesNodes(kind) ? crashPointSchema.safeParse(Object(asked).point).data : undefined;
+export const crashPointOf = (fault: ScheduledFault): PlannedCrashPoint | undefined =>
+  crashesNodes(fault) ? crashPointSchema.safeParse(paramsOf(fault).point).data : undefined;
 
 export const withCrashPoint = (fault: ScheduledFault, point: Partial<PlannedCrashPoint>): ScheduledFault => ({
   ...fault,
@@ -16,7 +17,7 @@ export const withCrashPoint = (fault: ScheduledFault, point: Partial<PlannedCras
 });
 
 /** The crash site at which a fault struck, if any. */
-export const reachedSiteOf = ({ asked }: FaultRecord): string | undefined => Object(asked).crashPoint?.site;
+export const reachedSiteOf = ({ facts }: FaultRecord): string | undefined => facts.crashPoint?.site;
 
 /** The length of the burst of client operations before the fault, which drives the node to its crash point. */
 const BURST_NS = 30 * MS;

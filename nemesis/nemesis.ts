@@ -12,7 +12,7 @@ import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from './fault.ts';
 import { createClockRateReset } from './faults/clock.ts';
-import { addEffect, buildFaultRecord } from './records.ts';
+import { addEffect, buildFaultRecord, buildTargetlessRecord } from './records.ts';
 import { FAULTS } from './registry.ts';
 import { mustReproduce } from './rerun/differences.ts';
 import { currentLeaders, RerunTargeting } from './rerun/targeting.ts';
@@ -145,21 +145,12 @@ export function startNemesis(
     const startedAt = world.clock.now();
     const leaders = currentLeaders(context);
     const onBegun = (fault: ActiveFault | null, params: Json): void => {
-      const base = { index, kind: definition.kind ?? planned.kind, startedAt, asked: params };
+      const base = { index, kind: definition.kind ?? planned.kind, startedAt, params };
       const triedNs = world.clock.now() - firstTriedAt;
       if (fault === null && triedNs < Math.max(TARGET_WAIT_NS, planned.durationNs) && onStopped === null) {
         cancels.push(world.clock.after(RETRY_NS, () => beginFault(planned, index, firstTriedAt)));
       } else if (fault === null) {
-        const effect = { atBegin: 'no suitable target node' };
-        observer.fault({
-          ...base,
-          startedAt: firstTriedAt,
-          targets: [],
-          endedAt: world.clock.now(),
-          effect,
-          // `bit` is the stored name for "took effect".
-          bit: false,
-        });
+        observer.fault(buildTargetlessRecord({ ...base, startedAt: firstTriedAt }, world.clock.now()));
         finishEntry(index);
       } else {
         const record = buildFaultRecord(base, { ...fault, facts: { ...fault.facts, leaders } });

@@ -1,43 +1,41 @@
-/**
- * Builds and reads the stored record of a fault. Its `asked` field holds the parameters and a summary, `effect` holds
- * the evidence, and `bit` says whether the fault took effect.
- */
+/** Builds the record of a fault, in the layout in which it is stored. */
 
-import { z } from 'zod';
+import { parseFault } from '../history/fault-record.ts';
+import type { Json } from '../history/json.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import { toStoredFault } from '../history/trial-records.ts';
 import type { ActiveFault, FaultEffect } from './fault.ts';
 import type { RecordedTargets } from './scheduling/schedule.ts';
 
+type FaultStart = Pick<FaultRecord, 'index' | 'kind' | 'startedAt'> & { readonly params: Json };
+
 export function buildFaultRecord(
-  base: Pick<FaultRecord, 'index' | 'kind' | 'startedAt' | 'asked'>,
+  { params, ...start }: FaultStart,
   { summary, facts, targets, evidence }: ActiveFault,
 ): FaultRecord {
-  const asked = { summary, ...facts, drawn: base.asked };
-  return { ...base, asked, targets, endedAt: null, effect: evidence, bit: false };
+  const asked = { summary, ...facts, drawn: params };
+  return parseFault({ ...start, asked, targets, endedAt: null, effect: evidence, bit: false });
 }
 
-const askedSchema = z.object({
-  summary: z.string(),
-  /** The nodes that the fault chose, if these are not all of its targets. */
-  chosen: z.array(z.string()).optional(),
-  leaders: z.array(z.string()).default([]),
-});
+export function buildTargetlessRecord({ params, ...start }: FaultStart, endedAt: number): FaultRecord {
+  const effect = { atBegin: 'no suitable target node' };
+  return parseFault({ ...start, asked: params, targets: [], endedAt, effect, bit: false });
+}
+
+export function addEffect(
+  record: FaultRecord,
+  fault: ActiveFault,
+  { evidence, tookEffect, resolved }: FaultEffect,
+): FaultRecord {
+  return parseFault({
+    ...toStoredFault(record),
+    ...(resolved && { asked: { ...record.facts, summary: resolved.summary, drawn: resolved.params } }),
+    effect: { atBegin: fault.evidence, whileItLasted: evidence },
+    bit: tookEffect,
+  });
+}
 
 /** Whom a fault hit, and who led at that time. Null if it found no target. */
-export function readRecordedTargets({ asked, targets }: FaultRecord): RecordedTargets | null {
-  const { data } = askedSchema.safeParse(asked);
-  return data === undefined ? null : { nodes: data.chosen ?? [...targets], leaders: data.leaders };
-}
-
-export function addEffect(record: FaultRecord, fault: ActiveFault, effect: FaultEffect): FaultRecord {
-  const { resolved } = effect;
-  const asked = resolved
-    ? { ...(record.asked as object), summary: resolved.summary, drawn: resolved.params }
-    : record.asked;
-  return {
-    ...record,
-    asked,
-    effect: { atBegin: fault.evidence, whileItLasted: effect.evidence },
-    bit: effect.tookEffect,
-  };
+export function readRecordedTargets({ facts, targets }: FaultRecord): RecordedTargets | null {
+  return facts.summary === undefined ? null : { nodes: facts.chosen ?? [...targets], leaders: facts.leaders ?? [] };
 }

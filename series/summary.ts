@@ -212,7 +212,7 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
  */
 function findEffectiveFaults(faults: readonly FaultRecord[], { outcome, coverage }: Verdict): FaultRecord[] {
   const unproved = outcome === 'violation' ? [] : findUnsyncedCuts(faults);
-  return markBypassedFaults(faults, coverage).filter((fault) => fault.bit && !unproved.includes(fault));
+  return markBypassedFaults(faults, coverage).filter((fault) => fault.tookEffect && !unproved.includes(fault));
 }
 
 function describeResult(

@@ -88,11 +88,7 @@ function buildMeasures(a: ComparedTrial, b: ComparedTrial): Measure[] {
     measure('overlapping pairs', 'count', statistic('overlappingPairs')),
     measure('peak concurrency on one key', 'count', statistic('concurrencyMax')),
     measure('faults', 'count', ({ faults }) => faults.length),
-    measure(
-      'faults that took effect',
-      'count',
-      ({ faults }) => faults.filter(({ bit: tookEffect }) => tookEffect).length,
-    ),
+    measure('faults that took effect', 'count', ({ faults }) => faults.filter(({ tookEffect }) => tookEffect).length),
     measure('checker time', 'ms', statistic('ms')),
     measure('duration', 'ns', ({ trial }) => trial.durationNs),
   ];

@@ -11,9 +11,10 @@ export function buildNodeEvent(
   at: number,
   node: NodeId,
   kind: NodeEvent['kind'],
-  detail: Json,
+  observed: Json,
   status?: HostedStatus | null,
 ): NodeEvent {
   const { role = null, term = null, commitIndex = null, appliedIndex = null, mistake } = status ?? {};
+  const detail = observed as NodeEvent['detail'];
   return { at, node, kind, role, term, commitIndex, appliedIndex, detail, ...(mistake !== undefined && { mistake }) };
 }

@@ -157,7 +157,7 @@ export function copyTrial(from: ResultsDatabase, trial: TrialRow, to: ResultsDat
   for (const operation of from.readOperations(trial.id)) pushOperation(batch.operations, operation);
   // Push one by one, because spreading could exceed the limit on call arguments.
   for (const fault of from.readFaults(trial.id)) batch.faults.push(fault);
-  for (const event of from.readNodeEvents(trial.id)) batch.nodeEvents.push(event);
+  for (const event of from.readUncheckedNodeEvents(trial.id)) batch.nodeEvents.push(event);
   for (const line of from.readLogLines(trial.id)) batch.logLines.push(line);
   for (const message of from.readMessages(trial.id)) batch.messages.push(message);
   const id = to.createTrial(trial, trial.id);

@@ -15,6 +15,7 @@ import { readReproCounts } from '../store/repro-counts.ts';
 import { openConnection, openResultsDatabase } from '../store/results-database.ts';
 import type { PER_TRIAL_TABLES } from '../store/schema.ts';
 import { asStoreError, StoreError } from '../store/store-error.ts';
+import { toStoredFault } from '../trial-records.ts';
 
 type TableCheck = readonly [schema: z.ZodType, read: () => Iterable<unknown>];
 
@@ -81,7 +82,7 @@ function verifyRecords(db: Database, directory: string, bundle: string): void {
     const { id } = bundled.getTrial('latest');
     const checks: Record<(typeof PER_TRIAL_TABLES)[number], TableCheck> = {
       operations: [operationSchema, () => bundled.readOperations(id)],
-      faults: [faultSchema, () => bundled.readFaults(id)],
+      faults: [faultSchema, () => bundled.readFaults(id).map(toStoredFault)],
       node_events: [nodeEventSchema, () => bundled.readNodeEvents(id)],
       log_lines: [logLineSchema, () => bundled.readLogLines(id)],
       messages: [messageSchema, () => bundled.readMessages(id)],

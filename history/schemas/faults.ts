@@ -40,3 +40,93 @@ export const faultParamsSchema = someOf({
   pattern: z.string(),
   offsetMs: z.number(),
 });
+
+/** What the nemesis noted when the fault began. */
+export const faultFactsSchema = someOf({
+  /** Such as "n3 killed". Missing if the fault found no target. */
+  summary: z.string(),
+  /** What follows the colon in a name such as "kill:cache". */
+  aim: z.string(),
+  leaders: names,
+  /** The nodes that the fault chose, if these are not all of its targets. */
+  chosen: names,
+  /** Whether syncs hung before a crash. */
+  disksHung: z.boolean(),
+  /** When a fault that waited for a crash point struck. The point is null if no node reached it. */
+  struckAt: z.number(),
+  crashPoint: someOf({
+    call: z.string(),
+    when: z.string(),
+    site: z.string(),
+    file: z.string(),
+    peer: z.string(),
+    unwritten: names,
+    unsynced: names,
+  })
+    .extend({ node: z.string() })
+    .nullable(),
+});
+
+export const strikeSchema = z.object({
+  node: z.string(),
+  /** One of the strikes in nemesis/faults/chase/hops.ts. */
+  strike: z.string(),
+  at: z.number(),
+  /** Whether the process's state shows that the strike took effect; null if only link counters could show it. */
+  proved: z.boolean().nullable(),
+  /** Null while it lasts. This field and those below are missing from the records of earlier versions. */
+  endedAt: z.number().nullable().exactOptional(),
+  /** The leader's state that the chase waited for, such as "elected". Null if it gave up waiting. */
+  moment: z.string().nullable().exactOptional(),
+  /** The nodes that a cut left on the leader's side, the leader first. */
+  side: names.readonly().exactOptional(),
+});
+
+const lostFile = someOf({ syncs: z.number(), syncedAgoMs: z.number().nullable(), reordered: z.boolean() }).extend({
+  path: z.string(),
+  bytes: z.number(),
+});
+const undoneChange = someOf({ to: z.string(), onlyFileSynced: z.boolean() }).extend({
+  kind: z.string(),
+  path: z.string(),
+});
+
+/** What a power cut did to one node. Nodes that use Ordeal's own disk interface have none of this. */
+export const powerCutSchema = someOf({
+  node: z.string(),
+  /** How often the node had written and synced in its directory. */
+  writes: z.number(),
+  syncs: z.number(),
+  /** A file that it wrote outside its directory. */
+  elsewhere: z.string(),
+  /** The files that it wrote in ways that the simulator does not see. */
+  unseen: names,
+  /** See world/disk/loss.ts. */
+  lost: someOf({ files: z.array(lostFile), undone: z.array(undoneChange), directoryChanges: z.number() }),
+});
+
+/** What was observed when the fault began and while it lasted. */
+export const faultEvidenceSchema = someOf({
+  /** Why it never began. */
+  notBegun: z.string(),
+  /** Why it does not count. */
+  noEffect: z.string(),
+  // What a user's hook was seen to do (world/remote/hook-effect.ts).
+  observed: z.string(),
+  misaimed: z.boolean(),
+  unverified: z.boolean(),
+  mayHaveHit: names,
+  /** Such as "n1>n2". */
+  blockedLinks: names,
+  // Counts of messages.
+  dropped: z.number(),
+  held: z.number(),
+  lost: z.number(),
+  firstMessageAt: z.number(),
+  struck: z.array(strikeSchema),
+  /** A process reports `served`, and a simulated node `serving`. */
+  restarted: z.array(someOf({ served: z.boolean(), serving: z.boolean() })),
+  /** Meaningful only for a power cut, like the files that it `spared`. */
+  cuts: z.array(powerCutSchema),
+  spared: names,
+});

@@ -1,7 +1,7 @@
 /** What a trial records while it runs. Times are nanoseconds since its start. */
 
 import { z } from 'zod';
-import { count, json } from './fields.ts';
+import { count, json, someOf } from './fields.ts';
 
 export const operationSchema = z.object({
   /** The operation's zero-based position in invocation order. */
@@ -31,9 +31,10 @@ export const operationSchema = z.object({
   node: z.string().nullable(),
 });
 
+/** A fault as databases and bundles hold it. `parseFault` makes a `FaultRecord` of it. */
 export const faultSchema = z.object({
   index: count,
-  /** The kind of fault, such as "partition" or "kill". It matches the name of the fault's source file. */
+  /** The kind of fault, such as "partition" or "kill". */
   kind: z.string(),
   targets: z.array(z.string()).readonly(),
   startedAt: z.number(),
@@ -43,7 +44,7 @@ export const faultSchema = z.object({
   asked: json,
   /** Evidence of the fault's effect, such as the messages dropped per link. Null until some has been collected. */
   effect: json,
-  /** Whether the evidence shows that the fault took effect (it "bit"). The database and JSON output use this name. */
+  /** Whether the evidence shows that the fault took effect (it "bit"). */
   bit: z.boolean(),
 });
 
@@ -55,8 +56,36 @@ export const nodeEventSchema = z.object({
   term: z.number().nullable(),
   commitIndex: z.number().nullable(),
   appliedIndex: z.number().nullable(),
-  /** Depends on `kind`: exit code and last lines of output, clock offset and rate, … */
   detail: json,
+});
+
+/** The details of a node event that Ordeal reads. A world may store others. */
+export const nodeEventDetailSchema = someOf({
+  // 'started'
+  firstStart: z.boolean(),
+  commands: z.array(z.string()),
+  /** The path of the node's log. */
+  log: z.string(),
+  isHosted: z.boolean(),
+  // 'exited'
+  /** Whether Ordeal caused or allowed the exit. */
+  asked: z.boolean(),
+  code: z.union([z.number(), z.string()]).nullable(),
+  signal: z.string().nullable(),
+  reason: z.string(),
+  halt: someOf({ code: z.string() }).nullable(),
+  /** What the node needs, if a fault had taken it away. */
+  faultedDependency: z.string(),
+  // 'status'
+  group: z.string(),
+  leader: z.string().nullable(),
+  voters: z.array(z.string()).readonly(),
+  // 'clock'. Each world gives the offset in its own way.
+  aheadNs: z.number(),
+  clockOffsetNs: z.number(),
+  offsetNs: z.number(),
+  readsNs: z.number(),
+  ratePpm: z.number(),
 });
 
 export const logLineSchema = z.object({

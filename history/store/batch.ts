@@ -7,6 +7,7 @@ import type { Database, Statement } from 'better-sqlite3';
 import { formatExactJson } from '../formats/writers/json-number.ts';
 import type { Json, Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
+import { toStoredFault } from '../trial-records.ts';
 import { requireRoomForCheckpoint } from './write-ahead-log.ts';
 
 /** A value as SQLite holds it. */
@@ -127,7 +128,7 @@ export function createBatchWriter(db: Database, trial: number): (batch: RecordBa
     runForEachRow(insertOperation, batch.operations, OPERATION_CELLS);
     runForEachRow(updateCompletion, batch.completions, COMPLETION_CELLS);
     // `asked` holds a fault's parameters, and `bit` says whether it took effect.
-    for (const fault of batch.faults)
+    for (const fault of batch.faults.map(toStoredFault))
       insertFault.run(
         fault.index,
         fault.kind,

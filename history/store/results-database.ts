@@ -11,6 +11,8 @@ import type { Database } from 'better-sqlite3';
 import type { z } from 'zod';
 import type { IoRecord } from '../io-events.ts';
 import type { Operation } from '../operation.ts';
+import { keepValidFields } from '../schemas/fields.ts';
+import { nodeEventDetailSchema } from '../schemas/records.ts';
 import type { reproCountSchema } from '../schemas/trial.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
 import { createBatchWriter, emptyBatch, parseOperationRow, pushOperation, type RecordBatch } from './batch.ts';
@@ -263,6 +265,13 @@ export class ResultsDatabase {
   }
 
   readNodeEvents(id: string): NodeEvent[] {
+    return this.readUncheckedNodeEvents(id).map((event) =>
+      event.detail === null ? event : { ...event, detail: keepValidFields(nodeEventDetailSchema, event.detail) },
+    );
+  }
+
+  /** Only for copying: the details are as stored, even if they do not fit their type. */
+  readUncheckedNodeEvents(id: string): NodeEvent[] {
     return this.#readRows('node_events', id).map(parseRowWithDetail<NodeEvent>);
   }
 

@@ -1,7 +1,8 @@
 /** Converts rows of the results database to typed records, and holds the SQL fragments that its queries share. */
 
+import { parseFault } from '../fault-record.ts';
 import { isRecord, type Json } from '../operation.ts';
-import type { FaultRecord, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
+import type { FaultRecord, MessageRecord, NodeEvent, StoredFault, TrialOutcome } from '../trial-records.ts';
 import { StoreError } from './store-error.ts';
 import type { NewTrial, TrialRow, TrialState } from './stored-trial.ts';
 import { mayBeAlive, type WriterIdentity } from './writer-identity.ts';
@@ -76,7 +77,7 @@ export function parseFaultRow(row: SqliteRow): FaultRecord {
     effect: parseJson(effect),
     bit: tookEffect === 1,
   };
-  return { ...row, ...decoded } as FaultRecord;
+  return parseFault({ ...row, ...decoded } as StoredFault);
 }
 
 /** Parses a node event or a message, whose only JSON column is `detail`. */

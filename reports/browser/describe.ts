@@ -126,7 +126,7 @@ function describeFault(
     ['nodes', joinWithAnd([...new Set(periods.flatMap(({ targets }) => targets))])],
     ...times,
     ['and', periods.length > PERIODS_MAX && `${formatCount(periods.length - PERIODS_MAX)} more`],
-    ['effect', periods.some(({ bit }) => bit) ? '✓ it took effect' : effect],
+    ['effect', periods.some(({ tookEffect }) => tookEffect) ? '✓ it took effect' : effect],
   ];
   return {
     title: isSinglePeriod

@@ -78,7 +78,7 @@ export function summarizeForComparison(
     lengthNs,
     durationNs: trial.durationNs,
     faults,
-    periods: faultPeriodsOf(data).map((period) => ({ ...period, effect: null })),
+    periods: faultPeriodsOf(data).map((period) => ({ ...period, evidence: {}, raw: { ...period.raw, effect: null } })),
     bins,
   };
 }

@@ -63,7 +63,7 @@ function describeFaults([first]: readonly SystemResult[]): string {
   return `${another === undefined ? singleFaultText : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
 }
 
-function isLeaderCutOff({ kind, asked: parameters }: FaultRecord): boolean {
+function isLeaderCutOff({ kind, raw: { asked: parameters } }: FaultRecord): boolean {
   // `drawn` holds the nemesis's random choices.
   const { drawn } = parameters as { readonly drawn?: { readonly shape?: string } };
   return kind === 'partition' && drawn?.shape === 'leader';

@@ -92,10 +92,10 @@ function describeAnswer({ f, outcome, result, error }: Operation): string {
 
 function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
   const { kind, targets, words, startedAt, endedAt } = period;
-  if (targets.length === 0 && !period.bit) return [];
+  if (targets.length === 0 && !period.tookEffect) return [];
   if (isStall(period)) return [{ at: startedAt, text: `stall the syncs of ${joinWithAnd(targets.toSorted())}` }];
   const [begin, end] = STOP_VERBS[kind]?.map((verb) => `${verb} ${joinWithAnd(targets.toSorted())}`) ?? [];
-  const leaders = data.trial.nodes.length > 1 ? [fieldOf(period.asked, 'leaders') ?? []].flat().map(String) : [];
+  const leaders = data.trial.nodes.length > 1 ? [fieldOf(period.raw.asked, 'leaders') ?? []].flat().map(String) : [];
   const action = [begin ?? `begin the ${words}`, describeCrashMoment(period, data)].filter(Boolean).join(' ');
   return [
     { at: startedAt, text: leaders.length > 0 ? `${action}; leader: ${joinWithAnd(leaders)}` : action },

@@ -44,7 +44,9 @@ export async function simulateUnrecorded(
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
     ...(withExecution && {
       execution: {
-        faultParams: Object.fromEntries(simulated.faults.map(({ index, asked }) => [index, Object(asked).drawn])),
+        faultParams: Object.fromEntries(
+          simulated.faults.map(({ index, raw: { asked } }) => [index, Object(asked).drawn]),
+        ),
         performed,
         shownAfterNs,
         elections,

@@ -179,6 +179,6 @@ function computeMeasures(data: TrialData): Measurements {
     recoveryNs: recovered.length === 0 ? null : Math.max(...recovered),
     detectedMs: null,
     faults: faults.length,
-    faultsBit: faults.filter(({ bit: tookEffect }) => tookEffect).length,
+    faultsBit: faults.filter(({ tookEffect }) => tookEffect).length,
   };
 }

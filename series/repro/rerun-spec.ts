@@ -29,7 +29,7 @@ export function buildRerunSpec(database: ResultsDatabase, trial: TrialRow & With
   const faults = database.readFaults(trial.id);
   // Earlier versions did not record the roles of a fault's nodes.
   const lacksRoles =
-    faults.every(({ asked: parameters }) => fieldOf(parameters, 'leaders') === null) &&
+    faults.every(({ raw: { asked: parameters } }) => fieldOf(parameters, 'leaders') === null) &&
     (systemOf(spec).roles !== undefined || database.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));
   return lacksRoles ? spec : withRecordedFaults(spec, faults, findFailureTimeNs(database, trial));
 }
@@ -54,12 +54,12 @@ export function withRecordedFaults(
       const recorded = {
         nodes: followsCluster(record) ? [] : targets.nodes,
         ...(hasLeaders && { leaders: targets.leaders }),
-        ...(showsEffects && !record.bit && record.endedAt !== null && { idle: true }),
+        ...(showsEffects && !record.tookEffect && record.endedAt !== null && { idle: true }),
         ...(record.startedAt > failedAtNs && { afterFailure: true }),
       };
       // If the trial was a rerun itself, its nodes may have swapped names, so prefer the parameters that it ran with
       // (`drawn`).
-      return { ...planned, asked: fieldOf(record.asked, 'drawn') ?? planned.asked, recorded };
+      return { ...planned, asked: fieldOf(record.raw.asked, 'drawn') ?? planned.asked, recorded };
     },
   );
   return parseSpec({ ...spec, schedule });
@@ -68,7 +68,7 @@ export function withRecordedFaults(
 /** Schedules the retries: faults that the nemesis added at the end, for kinds that had not yet taken effect. */
 function scheduleRecordedRetries({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
   const retries = faults.filter(({ index }) => index >= schedule.length);
-  return retries.map(({ kind, asked: parameters, startedAt, endedAt }) => ({
+  return retries.map(({ kind, raw: { asked: parameters }, startedAt, endedAt }) => ({
     kind: schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, parameters))?.kind ?? kind,
     at: timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0)),
     durationNs: endedAt === null ? SECOND : Math.round(endedAt - startedAt),

@@ -83,7 +83,7 @@ export function toFaultJson(fault: FaultRecord): z.output<typeof faultSchema> {
     targets: [...fault.targets],
     fromMs: fault.startedAt / 1e6,
     toMs: fault.endedAt === null ? null : fault.endedAt / 1e6,
-    tookEffect: fault.bit,
+    tookEffect: fault.tookEffect,
   };
 }
 

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { findVacuousHistoryReasons, findVacuousTrialReasons } from '../../checker/vacuous.ts';
 import type { CheckStatistics } from '../../checker/verdict.ts';
+import { parseFault } from '../../history/fault-record.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { operation } from '../history/formats/text.ts';
@@ -18,7 +19,7 @@ const GOOD: CheckStatistics = {
 };
 
 function fault(kind: string, bit: boolean): FaultRecord {
-  return { index: 0, kind, targets: [], startedAt: 0, endedAt: 1, asked: null, effect: null, bit };
+  return parseFault({ index: 0, kind, targets: [], startedAt: 0, endedAt: 1, asked: null, effect: null, bit });
 }
 
 test('a trial in which enough happened is not vacuous', () => {

@@ -3,7 +3,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { MS } from '../../history/time-units.ts';
 import { whyPlatformLacks } from '../../runtime/platform.ts';
@@ -62,7 +61,7 @@ it('the cluster passes a trial in which a partition, a kill and a pause take eff
   const faults = store.readFaults(result.trial);
   store.close();
   expect(
-    faults.map((fault) => ({ kind: fault.kind, tookEffect: fault.bit, evidence: faultEvidenceOf(fault) })),
+    faults.map((fault) => ({ kind: fault.kind, tookEffect: fault.tookEffect, evidence: fault.evidence })),
   ).toMatchObject(FAULTS.map(({ planned, evidence }) => ({ kind: planned.kind, tookEffect: true, evidence })));
 
   const page = readFileSync(resolve(folder, result.report), 'utf8');

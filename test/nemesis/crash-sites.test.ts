@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { parseFault } from '../../history/fault-record.ts';
 import { SECOND } from '../../history/time-units.ts';
 import { crashPointOf } from '../../nemesis/crash-point.ts';
 import { CrashSiteChooser } from '../../nemesis/crash-sites/chooser.ts';
@@ -26,7 +27,7 @@ function createTrial(seed: number, choose = 'frequent', crashCounts: CrashCounts
     const point = crashPointOf(planned);
     const crashPoint = misses ? null : { site: point?.sites?.[0] ?? '' };
     const record = { index: index++, kind: planned.kind, targets: ['n1'], startedAt: 0, endedAt: null };
-    chooser.noteFault({ ...record, asked: { crashPoint }, effect: null, bit: false });
+    chooser.noteFault(parseFault({ ...record, asked: { crashPoint }, effect: null, bit: false }));
     return point;
   };
   return { chooser, crash, see: (site: string, gapNs = SECOND, node = 'n1') => report(node, site, gapNs) };

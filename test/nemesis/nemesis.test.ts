@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
+import { parseFault } from '../../history/fault-record.ts';
 import { MS } from '../../history/time-units.ts';
-import type { FaultRecord } from '../../history/trial-records.ts';
+import type { FaultRecord, StoredFault } from '../../history/trial-records.ts';
 import { startNemesis } from '../../nemesis/nemesis.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
 import { describeFaultDifferences, listIneffectiveKinds } from '../../nemesis/rerun/differences.ts';
@@ -14,8 +15,8 @@ function plan(atMs: number, durationMs: number, changes: Partial<ScheduledFault>
   return { kind: 'pause', at: atMs * MS, durationNs: durationMs * MS, asked: { target: 'one', order }, ...changes };
 }
 
-function record(changes: Partial<FaultRecord>): FaultRecord {
-  return {
+function record(changes: Partial<StoredFault>): FaultRecord {
+  return parseFault({
     index: 0,
     kind: 'pause',
     startedAt: 10,
@@ -25,13 +26,13 @@ function record(changes: Partial<FaultRecord>): FaultRecord {
     effect: {},
     bit: false,
     ...changes,
-  };
+  });
 }
 
 function start(schedule: ScheduledFault[], cluster = new ScriptedCluster()) {
   const ended: { targets: string; fromMs: number; toMs: number; bit: boolean }[] = [];
   const changedAt = new Map<string, number>();
-  const fault = ({ targets, startedAt, endedAt, bit }: FaultRecord): void => {
+  const fault = ({ targets, startedAt, endedAt, tookEffect: bit }: FaultRecord): void => {
     if (endedAt !== null) ended.push({ targets: targets.join(), fromMs: startedAt / MS, toMs: endedAt / MS, bit });
   };
   return { cluster, ended, changedAt, nemesis: startNemesis(cluster.context, schedule, { fault }, changedAt) };
@@ -247,8 +248,8 @@ describe('after the schedule', () => {
       effectOf: (hook, _nodes, _since, done) => done({ noEffect: hook === 'kill' ? null : 'still serves' }),
     };
     const expected = [
-      { index: 2, kind: 'pause', targets: [target], bit: false },
-      { index: 3, kind: 'kill', targets: [target], bit: true },
+      { index: 2, kind: 'pause', targets: [target], tookEffect: false },
+      { index: 3, kind: 'kill', targets: [target], tookEffect: true },
     ];
     expect(retry([], false, new ScriptedCluster({ witness: witness as FaultWitness }))).toMatchObject(
       target === null ? [] : expected,

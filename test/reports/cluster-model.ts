@@ -2,6 +2,7 @@
  * A small model of a cluster under faults: correct clients, node statuses, messages, logs. All randomness is seeded.
  */
 
+import { parseFault } from '../../history/fault-record.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { below, between, chance, draws } from '../../seed/draw.ts';
@@ -110,7 +111,7 @@ export function nodeEvents(
     const down = faults.filter((fault) => fault.kind === 'kill' && fault.targets.includes(node));
     const frozen = faults.filter((fault) => fault.kind === 'pause' && fault.targets.includes(node));
     const skewed = faults.filter((fault) => fault.kind === 'clock' && fault.targets.includes(node));
-    const event = (ms: number, kind: NodeEvent['kind'], detail: Json): void => {
+    const event = (ms: number, kind: NodeEvent['kind'], detail: object | null): void => {
       const reign = leaderPeriods.find((one) => one.node === node && one.fromMs <= ms && ms < one.toMs);
       const known = leaderPeriods.filter((one) => one.fromMs <= ms).reduce((term, one) => Math.max(term, one.term), 1);
       const behind = below(draw(n, ms), 4);
@@ -162,7 +163,7 @@ export function fault(
   effect: Json,
   bit = true,
 ): FaultRecord {
-  return {
+  return parseFault({
     index,
     kind,
     targets,
@@ -171,7 +172,7 @@ export function fault(
     asked: { summary, drawn: { targets } },
     effect: { atBegin: null, whileItLasted: effect },
     bit,
-  };
+  });
 }
 
 /** Heartbeats between the leader and the others, some lost within a partition, some late, some twice. */

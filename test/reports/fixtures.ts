@@ -382,7 +382,7 @@ export async function broken(): Promise<TrialData> {
           term: null,
           commitIndex: null,
           appliedIndex: null,
-          detail: { asked: false, exitCode: 1, output: 'Error: EMFILE: too many open files' },
+          detail: { asked: false, code: 1, reason: 'Error: EMFILE: too many open files' },
         },
       ],
     },

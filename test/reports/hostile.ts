@@ -50,7 +50,7 @@ export async function hostile(): Promise<TrialData> {
     term: 1,
     commitIndex: 1,
     appliedIndex: 1,
-    detail: t,
+    detail: { reason: t, signal: t },
   };
   const data = dataOf(
     {

@@ -2,8 +2,10 @@
 
 import { judge } from '../../checker/judge.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { parseFault } from '../../history/fault-record.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
+import type { FaultRecord, LogLine, MessageRecord, NodeEvent, StoredFault } from '../../history/trial-records.ts';
+import { toStoredFault } from '../../history/trial-records.ts';
 import { type Content, html } from '../../reports/escape.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 
@@ -29,8 +31,8 @@ export function operation(at: number, f: string, value: Json, change: Partial<Op
 
 export const read = (at: number, result: Json, node = 'n1'): Operation => operation(at, 'read', null, { result, node });
 
-export function fault(kind: string, from: number, to: number | null, change: Partial<FaultRecord> = {}): FaultRecord {
-  return {
+export function fault(kind: string, from: number, to: number | null, change: Partial<StoredFault> = {}): FaultRecord {
+  return parseFault({
     index: 0,
     kind,
     targets: ['n1'],
@@ -40,14 +42,28 @@ export function fault(kind: string, from: number, to: number | null, change: Par
     effect: null,
     bit: true,
     ...change,
-  };
+  });
 }
 
-export function event(at: number, node: string, kind: NodeEvent['kind'], detail: Json = null): NodeEvent {
+export const editFault = (record: FaultRecord, change: Partial<StoredFault>): FaultRecord =>
+  parseFault({ ...toStoredFault(record), ...change });
+
+export function event(
+  at: number,
+  node: string,
+  kind: NodeEvent['kind'],
+  detail: NodeEvent['detail'] = null,
+): NodeEvent {
   return { at: toNs(at), node, kind, role: null, term: null, commitIndex: null, appliedIndex: null, detail };
 }
 
-export function status(at: number, node: string, role: string, term: number, detail: Json = null): NodeEvent {
+export function status(
+  at: number,
+  node: string,
+  role: string,
+  term: number,
+  detail: NodeEvent['detail'] = null,
+): NodeEvent {
   return { ...event(at, node, 'status', detail), role, term };
 }
 

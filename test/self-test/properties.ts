@@ -3,7 +3,6 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -176,7 +175,7 @@ export const PROPERTIES = {
     // A trial that ends early may not restart or resume its nodes, which then cannot write down what they felt.
     const claimed = stored
       .flatMap(({ outcome, faults }) => (outcome === 'pass' ? faults : []))
-      .filter(({ kind, bit }) => bit && FAULTS.some((fault) => fault === kind))
+      .filter(({ kind, tookEffect }) => tookEffect && FAULTS.some((fault) => fault === kind))
       .filter((fault) => !cutShort.includes(fault))
       .find((fault) => !wasFelt(truth, fault.kind, fault.kind === 'partition' ? undefined : claimedNodes(fault, run)));
     return claimed === undefined ? null : `${claimed.kind} of ${claimed.targets.join(', ')} was not felt`;
@@ -197,7 +196,7 @@ export const PROPERTIES = {
     if (!attempt.flaws.includes('skips-syncs') || !passed(run) || truth.notes.has('forgot its data')) return null;
     const wasCut = stored
       .flatMap(({ faults }) => faults)
-      .some(({ kind, bit, targets }) => kind === 'power' && bit && targets.length === attempt.nodes);
+      .some(({ kind, tookEffect, targets }) => kind === 'power' && tookEffect && targets.length === attempt.nodes);
     return wasCut || attempt.command === 'hunt' ? `its ${attempt.dataFile} file lost nothing` : null;
   },
 
@@ -273,7 +272,7 @@ export const PROPERTIES = {
 /** A pass may leave open which node a hook hit, but only if it says so. */
 function claimedNodes(fault: FaultRecord, run: Run): readonly string[] {
   const isAdmitted = !passed(run) || run.out.includes(`a ${fault.kind} may have hit another node`);
-  const others = (faultEvidenceOf(fault).mayHaveHit ?? []) as string[];
+  const others = (fault.evidence.mayHaveHit ?? []) as string[];
   return isAdmitted ? [...fault.targets, ...others] : fault.targets;
 }
 

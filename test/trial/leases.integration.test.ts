@@ -6,6 +6,7 @@ import { applyExportedJudging, buildExportedJudging } from '../../checker/files/
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Judging } from '../../checker/verdict.ts';
+import { parseFault } from '../../history/fault-record.ts';
 import { trial } from '../../library/trial.ts';
 import { chooseClaimedWorkloads } from '../../series/hunt/workloads.ts';
 import { defineSystem } from '../../systems/define/system.ts';
@@ -52,7 +53,7 @@ it('a fast clock excuses an early expiry while it lasts, in the trial and in its
 it('a jump of a wall clock excuses only as much as its size', () => {
   const spec = ownSpec({ seed: 1, system: 'redis', workload: 'lease', faults: ['clock'] });
   const asked = { drawn: { pattern: 'jump', offsetMs: -300 } };
-  const jump = {
+  const jump = parseFault({
     index: 0,
     kind: 'clock',
     targets: ['n1'],
@@ -61,7 +62,7 @@ it('a jump of a wall clock excuses only as much as its size', () => {
     asked,
     effect: null,
     bit: true,
-  };
+  });
   expect(clockFaultsOf(spec, [jump])).toEqual({ clockFaults: [{ from: 5, gainMs: 300 }] });
 });
 

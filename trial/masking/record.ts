@@ -13,7 +13,7 @@ export function createMaskingRecorder(recorder: TrialRecorder, keepsDetails: boo
   return {
     invoke: (invocation) => recorder.invoke(invocation),
     complete: (index, end) => recorder.complete(index, end.error === KEY_ABSENT_ERROR ? end : maskFields(end, 'error')),
-    fault: (fault) => recorder.fault(maskFields(fault, 'effect')),
+    fault: (fault) => recorder.fault({ ...maskFields(fault, 'evidence'), raw: maskFields(fault.raw, 'effect') }),
     nodeEvent: (event) => recorder.nodeEvent(maskFields(event, 'role', 'detail')),
     logLine: (line) => keepsDetails && recorder.logLine(maskFields(line, 'text')),
     message: (message) => keepsDetails && recorder.message(maskFields(message, 'type', 'detail')),

@@ -14,6 +14,7 @@ import { blockLinks, partition } from '../../nemesis/faults/partition.ts';
 import { pause } from '../../nemesis/faults/pause.ts';
 import { transfer } from '../../nemesis/faults/transfer.ts';
 import { LinkTable } from '../../nemesis/links.ts';
+import { blocksLinks, shiftsClocks } from '../../nemesis/lookup.ts';
 import { addEffect, buildFaultRecord } from '../../nemesis/records.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
 import { changeVoters, formatNodeSet } from '../../nemesis/targets/voters.ts';
@@ -48,7 +49,7 @@ export class ReplFaults {
   /** The active faults that a node's state does not show. */
   describeLinkAndClockFaults(): string[] {
     return [...this.#active].flatMap(([{ kind }, { summary }]) =>
-      kind === partition.name ? `partition ${summary}` : kind === clock.name ? summary : [],
+      blocksLinks(kind) ? `partition ${summary}` : shiftsClocks(kind) ? summary : [],
     );
   }
 
@@ -203,7 +204,7 @@ export class ReplFaults {
   }
 
   async #begin({ name }: Fault, begin: (done: (fault: ActiveFault | null) => void) => void): Promise<string> {
-    const base = { index: this.#count++, kind: name, startedAt: this.#context.world.clock.now(), asked: null };
+    const base = { index: this.#count++, kind: name, startedAt: this.#context.world.clock.now(), params: null };
     const fault = await new Promise(begin);
     if (fault === null) throw new InputError('the node has just exited');
     const record = buildFaultRecord(base, fault);

@@ -1,7 +1,6 @@
 /** Describes elections and exits of nodes, which the `ordeal cluster` REPL prints as they happen. */
 
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { fieldOf, textFieldOf } from '../../reports/json-field.ts';
 import type { NodeId } from '../../world/world.ts';
 
 /** The returned function takes every event, and gives null for one that is not worth a line. */
@@ -11,12 +10,11 @@ export function createEventDescriber(): (event: NodeEvent) => string | null {
     const { kind, node, role, term, detail } = event;
     if (kind === 'exited') {
       latest.delete(node);
-      const wasRequestedByOrdeal = fieldOf(detail, 'asked') === true;
+      const wasRequestedByOrdeal = detail?.asked === true;
       if (wasRequestedByOrdeal) return null;
-      if (fieldOf(fieldOf(detail, 'halt'), 'code') === 'removed')
-        return `${node} stops, because it is no longer a member`;
-      if (fieldOf(detail, 'signal') === 'SIGKILL') return `${node} was killed from outside`;
-      return `${node} ${textFieldOf(detail, 'reason')}`;
+      if (detail?.halt?.code === 'removed') return `${node} stops, because it is no longer a member`;
+      if (detail?.signal === 'SIGKILL') return `${node} was killed from outside`;
+      return `${node} ${detail?.reason}`;
     }
     if (kind !== 'status') return null;
     const before = latest.get(node);

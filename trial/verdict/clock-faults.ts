@@ -4,8 +4,7 @@ import type { ClockFault, JudgeOptions } from '../../checker/judge-options.ts';
 import { findBuiltInModel } from '../../checker/models/registry.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { clock } from '../../nemesis/faults/clock.ts';
-import { fieldOf, numberFieldOf } from '../../reports/json-field.ts';
+import { shiftsClocks } from '../../nemesis/lookup.ts';
 import { modelOf, type SpecNames } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { Spec } from '../spec/schema.ts';
@@ -21,26 +20,23 @@ export function clockFaultsOf(
   records?: readonly FaultRecord[],
 ): Pick<JudgeOptions, 'clockFaults'> {
   if (!findBuiltInModel(modelOf(spec))?.acceptedOptions?.includes('clockFaults')) return {};
-  const isPlanned = spec.schedule?.some(isClockFault) === true;
-  const injected = records?.filter((record) => isClockFault(record) && record.targets.length > 0).map(toClockFault);
+  const isPlanned = spec.schedule?.some(shiftsClocks) === true;
+  const injected = records?.filter((record) => shiftsClocks(record) && record.targets.length > 0).map(toClockFault);
   const driftMs = Math.ceil(((holdMsOf(spec) ?? 0) * (spec.simulation?.clock?.rateMaxPpm ?? 0)) / 1e6);
   const drift = driftMs > 0 ? [{ from: 0, gainMs: driftMs }] : [];
   if (!isPlanned && drift.length === 0) return {};
   return { clockFaults: [...drift, ...(injected ?? (isPlanned ? [{ from: 0 }] : []))] };
 }
 
-const isClockFault = ({ kind }: { readonly kind: string }): boolean => kind === clock.name;
-
 /**
  * `gainMs` bounds how far a clock may have run ahead. It is known only for a single jump of a wall clock. A jump
  * backwards gains as much when it is undone.
  */
-function toClockFault({ startedAt, endedAt, asked: parameters }: FaultRecord): ClockFault {
-  const drawn = fieldOf(parameters, 'drawn');
-  const jumpMs = fieldOf(drawn, 'pattern') === 'jump' ? numberFieldOf(drawn, 'offsetMs') : null;
+function toClockFault({ startedAt, endedAt, params }: FaultRecord): ClockFault {
+  const jumpMs = params.pattern === 'jump' ? params.offsetMs : undefined;
   return {
     from: startedAt,
     ...(endedAt !== null && { to: endedAt + SETTLE_NS }),
-    ...(jumpMs !== null && { gainMs: Math.abs(jumpMs) }),
+    ...(jumpMs !== undefined && { gainMs: Math.abs(jumpMs) }),
   };
 }

@@ -5,6 +5,7 @@ import type { Operation } from '../../history/operation.ts';
 import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
+import { blocksLinks, crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -45,7 +46,7 @@ export class CoverageCounter {
     const { kind, node, role, term, at } = event;
     if (kind === 'started' && this.#started.has(node)) this.#restarts++;
     if (kind === 'started' || kind === 'exited') this.#started.add(node);
-    if (kind === 'exited' && 'faultedDependency' in Object(event.detail))
+    if (kind === 'exited' && event.detail?.faultedDependency !== undefined)
       this.#dependantExits.set(node, (this.#dependantExits.get(node) ?? 0) + 1);
     if (kind !== 'status') return;
     const leader = this.#leaders.get(groupOfEvent(event));
@@ -104,8 +105,7 @@ export class CoverageCounter {
       (spec.ratePerSecond * Math.max(0, drive.mainEndedAt - drive.mainBeganAt)) / 1e9,
     );
     const spread = answering.size > 1 ? didWritesSpread(operations) : null;
-    // `bit` is true for a fault that provably took effect.
-    const effective = faults.filter(({ bit }) => bit).sort((a, b) => a.startedAt - b.startedAt);
+    const effective = faults.filter(({ tookEffect }) => tookEffect).sort((a, b) => a.startedAt - b.startedAt);
     const { roles } = systemOf(spec);
     const untargetedRoles = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
@@ -125,7 +125,7 @@ export class CoverageCounter {
       restarts: this.#restarts,
       okDuringFaults: countOkDuringFaults(effective, operations),
       keysRead: drive.finalReads?.keysRead ?? 0,
-      unsyncedDropped: effective.some(({ kind }) => kind === 'power' || (kind === 'kill' && this.#killLosesUnsynced)),
+      unsyncedDropped: effective.some(this.#killLosesUnsynced ? crashesNodes : dropsUnsynced),
       peersConnected: this.#peersConnected,
       ...(this.#areIndependent && { independentNodes: true }),
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
@@ -154,7 +154,7 @@ export class CoverageCounter {
 
 function listPlatformGaps(spec: CompleteSpec, effective: readonly FaultRecord[]): string[] {
   if (traitsOf(spec).isSelfContained) return [];
-  const mayBypass = systemOf(spec).runsServers && spec.nodes > 1 && effective.some(({ kind }) => kind === 'partition');
+  const mayBypass = systemOf(spec).runsServers && spec.nodes > 1 && effective.some(blocksLinks);
   return [
     ...[...chooseDefaultFaults(spec).unavailableHere.keys()].map((name) => `the platform lacks the fault ${name}`),
     ...(mayBypass && whyNoSocketOwners() !== null ? ['the platform hides whether a node bypassed a partition'] : []),

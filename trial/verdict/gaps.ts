@@ -5,16 +5,15 @@
 
 import { EXCLUSION_UNCHECKED } from '../../checker/models/lease/lease.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
-import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { qualifyFaultKind } from '../../history/fault-names.ts';
-import type { Json, Operation } from '../../history/operation.ts';
+import type { Operation } from '../../history/operation.ts';
 import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
-import type { FaultRecord } from '../../history/trial-records.ts';
+import type { FaultParams, FaultRecord } from '../../history/trial-records.ts';
 import { crashPointOf, reachedSiteOf } from '../../nemesis/crash-point.ts';
-import { crashesNodes } from '../../nemesis/lookup.ts';
-import { fieldOf } from '../../reports/json-field.ts';
+import { blocksLinks, crashesNodes, delaysMessages, filtersMessages, losesMessages } from '../../nemesis/lookup.ts';
+import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
@@ -24,7 +23,6 @@ import { trialTraits } from '../spec/traits.ts';
 import { describeSparedFiles, markIneffectiveCuts } from './power-cuts.ts';
 import { hasSurvivingWrites } from './surviving-writes.ts';
 
-const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT_PEERS_GAP = 'the nodes sent each other nothing, so network faults had nothing to act on';
 /** A script asks only about its own calls, and a correct store may refuse some of them. One must succeed. */
 const LOW_LOAD_REASONS = ['few-succeeded', 'few-overlapped', 'kind-never-succeeded', 'never-refused'];
@@ -60,11 +58,13 @@ export function classifyGaps(
   for (const reason of untested) {
     if (spec.script !== undefined && LOW_LOAD_REASONS.includes(reason.code)) continue;
     const isSequential = reason.code === 'few-overlapped';
-    const ineffectiveFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
+    const faultName = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
+    // A fault that the user aimed at a role or at the clients is never excused.
+    const ineffectiveFault = faultName.includes(':') ? '' : faultName;
     const lacksDelete = reason.code === 'kind-never-succeeded' && reason.data.name === 'delete';
     if (isSequential && !modelTraits(modelOf(spec)).needsOverlap) continue;
-    if (isSilent && LINK_FAULTS.includes(ineffectiveFault)) allowed.add(SILENT_PEERS_GAP);
-    else if (allowsGaps && ineffectiveFault === 'partition') allowed.add('no partition dropped a message');
+    if (isSilent && disturbsLinks(ineffectiveFault)) allowed.add(SILENT_PEERS_GAP);
+    else if (allowsGaps && blocksLinks(ineffectiveFault)) allowed.add('no partition dropped a message');
     else if (isSequential && (allowsGaps || hasTestedDurability())) allowed.add('hardly any operations overlapped');
     else if (lacksDelete && mayLackDelete) allowed.add('no delete succeeded while the workload ran');
     else vacuous.push(reason);
@@ -82,6 +82,8 @@ export function classifyGaps(
     ],
   };
 }
+
+const disturbsLinks = (name: string): boolean => blocksLinks(name) || delaysMessages(name) || losesMessages(name);
 
 /** The sites that the spec names, and at which no fault struck. A hunt (`crashCounts`) sums them up itself. */
 function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: readonly FaultRecord[]): string[] {
@@ -106,7 +108,7 @@ function findNodesOutsideCluster(spec: CompleteSpec, coverage: Coverage | undefi
 }
 
 /**
- * Marks network faults as without effect (`bit: false`) if no node used Ordeal's links to its peers. Such a fault has
+ * Marks network faults as without effect if no node used Ordeal's links to its peers. Such a fault has
  * at most hit clients, while the nodes may have talked directly.
  */
 export function markBypassedFaults(
@@ -114,33 +116,31 @@ export function markBypassedFaults(
   coverage: Coverage | undefined,
 ): readonly FaultRecord[] {
   if (coverage?.peersConnected !== false) return faults;
-  const isBetweenNodes = ({ kind, asked: parameters }: FaultRecord): boolean =>
-    LINK_FAULTS.includes(kind) && !qualifyFaultKind(kind, parameters).split(/[:-]/).includes(CLIENTS);
-  return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, bit: false } : fault));
+  const isBetweenNodes = ({ kind, facts }: FaultRecord): boolean =>
+    disturbsLinks(kind) && !qualifyFaultKind(kind, facts).split(/[:-]/).includes(CLIENTS);
+  return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, tookEffect: false } : fault));
 }
 
 /** Describes the faults whose user-defined hook stopped some node, though not provably the intended one. */
 function describeUnprovedTargets(faults: readonly FaultRecord[]): string[] {
-  const kinds = new Set(
-    faults.filter((fault) => faultEvidenceOf(fault).mayHaveHit !== undefined).map(({ kind }) => kind),
-  );
+  const kinds = new Set(faults.filter((fault) => fault.evidence.mayHaveHit !== undefined).map(({ kind }) => kind));
   return [...kinds].map((kind) => `a ${kind} may have hit another node than its target: several fell silent together`);
 }
 
 /** Covers only faults whose spec names the type. Those that a seed draws often miss, and nobody relies on one. */
 function describeMissedMessageTypes({ schedule }: CompleteSpec, faults: readonly FaultRecord[]): string[] {
-  const planned = schedule.filter(({ kind }) => kind === 'message-type').map(({ asked }) => asked);
-  const types = new Set(planned.flatMap((params) => fieldOf(params, 'type') ?? []));
+  const planned = schedule.filter(filtersMessages).map(paramsOf);
+  const types = new Set(planned.flatMap((params) => params.type ?? []));
   return [...types].flatMap((type) => {
-    const hasType = (params: Json): boolean => fieldOf(params, 'type') === type;
-    const countWithoutElection = (all: readonly Json[]): number =>
-      all.filter((params) => hasType(params) && !fieldOf(params, 'afterElection')).length;
-    const records = faults.filter(({ kind, asked }) => kind === 'message-type' && hasType(fieldOf(asked, 'drawn')));
+    const hasType = (params: FaultParams): boolean => params.type === type;
+    const countWithoutElection = (all: readonly FaultParams[]): number =>
+      all.filter((params) => hasType(params) && !params.afterElection).length;
+    const records = faults.filter((fault) => filtersMessages(fault) && hasType(fault.params));
     // A fault that met no election is recorded as if it had not waited for one.
-    const recorded = records.map(({ asked }) => fieldOf(asked, 'drawn'));
+    const recorded = records.map(({ params }) => params);
     const name = `a message-type fault for ${JSON.stringify(type)}`;
     return [
-      ...(records.some(({ bit }) => !bit) ? [`${name} stopped no message`] : []),
+      ...(records.some(({ tookEffect }) => !tookEffect) ? [`${name} stopped no message`] : []),
       ...(countWithoutElection(recorded) > countWithoutElection(planned) ? [`${name} met no election`] : []),
     ];
   });

@@ -7,8 +7,7 @@ import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
 import { returnsFoundValue } from '../../history/operation-names.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { crashesNodes } from '../../nemesis/lookup.ts';
-import { fieldOf, numberFieldOf } from '../../reports/json-field.ts';
+import { crashesNodes, delaysMessages } from '../../nemesis/lookup.ts';
 import { isReadOnlyOperation, microOpsOf } from '../../workload/operation-kinds.ts';
 
 const SURVIVING_WRITES_MIN = 3;
@@ -18,7 +17,7 @@ type KeyValue = readonly [key: string | null, value: Json];
 
 /** Only a fault that took effect counts, and added latency does not: it endangers no write. */
 export function hasSurvivingWrites(operations: readonly Operation[], faults: readonly FaultRecord[]): boolean {
-  const hazards = faults.filter(({ kind, bit: tookEffect }) => tookEffect && kind !== 'slow').flatMap(listHazardTimes);
+  const hazards = faults.filter(({ kind, tookEffect }) => tookEffect && !delaysMessages(kind)).flatMap(listHazardTimes);
   if (hazards.length === 0) return false;
   const lastReadAt = new Map<string, number>();
   for (const operation of operations)
@@ -35,10 +34,10 @@ export function hasSurvivingWrites(operations: readonly Operation[], faults: rea
 }
 
 /** The moments that a write may fail to survive: a crash, or either end of another fault. */
-function listHazardTimes({ kind, asked, startedAt, endedAt }: FaultRecord): number[] {
+function listHazardTimes({ kind, facts, params, startedAt, endedAt }: FaultRecord): number[] {
   if (!crashesNodes(kind)) return [startedAt, endedAt ?? startedAt];
   // A crash may first wait for its crash point, or stall syncs.
-  return [numberFieldOf(asked, 'struckAt') ?? startedAt + (numberFieldOf(fieldOf(asked, 'drawn'), 'holdNs') ?? 0)];
+  return [facts.struckAt ?? startedAt + (params.holdNs ?? 0)];
 }
 
 function listWritten(operation: Operation): KeyValue[] {

@@ -9,7 +9,7 @@
 
 import type { CompletionRecord } from '../../history/store/recorder.ts';
 import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
-import { fieldOf } from '../../reports/json-field.ts';
+import { faultTraits } from '../../nemesis/lookup.ts';
 import type { TermPoll } from '../../systems/running-system.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -40,7 +40,7 @@ export class TermRegressionCheck {
     if (kind !== 'started') return;
     this.#startedAt.set(node, at);
     this.#suspicions.delete(node);
-    if (fieldOf(detail, 'firstStart') !== true) return;
+    if (detail?.firstStart !== true) return;
     this.#startedEmptyAt.set(node, at);
     this.#led.delete(node);
   }
@@ -104,6 +104,7 @@ const askedAtOf = ({ at, durationNs }: TermPoll): number => at - durationNs;
 function mayHaveErasedTerm(fault: FaultRecord, { led, lower }: Regression, customKinds: readonly string[]): boolean {
   const { kind, targets, startedAt, endedAt } = fault;
   const isCustom = customKinds.includes(kind);
-  if ((kind !== 'flip' && !isCustom) || targets.length === 0 || startedAt > lower.at) return false;
+  if ((faultTraits(fault).files !== 'corrupted' && !isCustom) || targets.length === 0 || startedAt > lower.at)
+    return false;
   return targets.includes(lower.node) || (isCustom && (endedAt ?? lower.at) >= askedAtOf(led));
 }

@@ -96,7 +96,7 @@ export const chase: Fault = {
 
 /** The plain faults that are proved to have taken effect within a chase; none for any other fault. */
 export function listProvedChaseFaults(fault: FaultRecord): string[] {
-  const { dropped = 0 } = (fault.effect as { whileItLasted?: { dropped?: number } } | null)?.whileItLasted ?? {};
+  const { dropped = 0 } = fault.evidence;
   return strikesOf(fault).flatMap(({ strike, proved }) => {
     if (proved) return strike;
     // A strike on links has no proof of its own.

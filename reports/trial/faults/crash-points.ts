@@ -36,14 +36,14 @@ const FILE_VERBS = new Map([
 
 /** "n1 was killed just after it answered client 3". Null unless one of the period's nodes reached a crash point. */
 export function describeCrashPoint(period: FaultRecord, data: TrialData, preferredAnswer?: Operation): string | null {
-  const node = textFieldOf(fieldOf(period.asked, 'crashPoint'), 'node');
+  const node = textFieldOf(fieldOf(period.raw.asked, 'crashPoint'), 'node');
   if (node === null || !period.targets.includes(node)) return null;
   return `${describeCrash(period, node)} ${describeCrashMoment({ ...period, targets: [node] }, data, preferredAnswer)}`;
 }
 
 /** Continues a clause about the period's nodes: "just after it answered client 3, before it synced `wal/0.wal`". */
 export function describeCrashMoment(period: FaultRecord, data: TrialData, preferredAnswer?: Operation): string | null {
-  const point = fieldOf(period.asked, 'crashPoint');
+  const point = fieldOf(period.raw.asked, 'crashPoint');
   const node = textFieldOf(point, 'node');
   if (node === null || !period.targets.includes(node)) return null;
   const subject = period.targets.length === 1 ? 'it' : truncate(node, 24);
@@ -118,7 +118,7 @@ export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly
   const nearest = crashes.at(lostWrite === undefined ? -1 : 0);
   if (nearest === undefined) return [];
   // Nodes that restart at different times have different periods.
-  const struckNode = textFieldOf(fieldOf(nearest.asked, 'crashPoint'), 'node') ?? lostWrite?.node ?? '';
+  const struckNode = textFieldOf(fieldOf(nearest.raw.asked, 'crashPoint'), 'node') ?? lostWrite?.node ?? '';
   const crash =
     crashes.find(({ index, targets }) => index === nearest.index && targets.includes(struckNode)) ?? nearest;
   const inFlight = crash.targets.flatMap((node) => findAnswersInFlight(data, node, crash.startedAt));
@@ -129,7 +129,7 @@ export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly
       `${describeCrash(crash, answer.node ?? '')} while ${formatClient(answer, data.notation)}'s answer was on its way`);
   // Of a crash and a second one during its recovery, either may have done the harm.
   const second = crashes.find((other) => other.index === crash.index + 1 && describeCrashPoint(other, data));
-  const isInRecovery = second && isRecoverySite(textFieldOf(fieldOf(second.asked, 'crashPoint'), 'site') ?? '');
+  const isInRecovery = second && isRecoverySite(textFieldOf(fieldOf(second.raw.asked, 'crashPoint'), 'site') ?? '');
   const sequel = isInRecovery ? ` Then ${describeCrashPoint(second, data)}.` : '';
   const others = new Set(crashes.map(({ index }) => index)).size - (isInRecovery ? 2 : 1);
   const doubt =

@@ -29,7 +29,7 @@ export const faultNameOf = (fault: FaultRecord & { readonly words?: string }): s
 
 export function describeFaultRecord(fault: FaultRecord): string {
   if (fault.kind === 'chase') return 'series of attacks on the leader';
-  const summary = truncate(textFieldOf(fault.asked, 'summary') ?? '', 90) || null;
+  const summary = truncate(textFieldOf(fault.raw.asked, 'summary') ?? '', 90) || null;
   const kind = truncate(fault.kind, 24);
   const targets = truncate(joinWithAnd(sortNodeNames(fault.targets)), 60);
   if ((fault.kind === 'kill' || fault.kind === 'pause') && targets !== '') return `${kind} of ${targets}`;
@@ -37,14 +37,14 @@ export function describeFaultRecord(fault: FaultRecord): string {
   if (fault.kind === 'stall') return `sync stall of ${targets}`;
   if (fault.kind === 'message-type' && summary !== null) return summary;
   const hasSides =
-    fault.kind === 'partition' && !SHAPES_WITHOUT_SIDES.includes(fieldOf(fieldOf(fault.asked, 'drawn'), 'shape'));
+    fault.kind === 'partition' && !SHAPES_WITHOUT_SIDES.includes(fieldOf(fieldOf(fault.raw.asked, 'drawn'), 'shape'));
   if (summary !== null) return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
   return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
 }
 
 /** Whether a fault ended without evidence of any effect. An active fault has no final evidence yet. */
-export function showsNoEffect(fault: Pick<FaultRecord, 'bit' | 'endedAt'>): boolean {
-  return !fault.bit && fault.endedAt !== null;
+export function showsNoEffect(fault: Pick<FaultRecord, 'tookEffect' | 'endedAt'>): boolean {
+  return !fault.tookEffect && fault.endedAt !== null;
 }
 
 /** Faults active at any time in from..to. Those that showed no effect come last. */
@@ -108,7 +108,7 @@ function selectFaultsToMention<Fault extends FaultRecord>(
   const effective = active.filter((fault) => !showsNoEffect(fault));
   if (effective.length > 0) return { active: effective };
   const ended = faults.filter((fault) => endOf(fault) <= to).sort((a, b) => endOf(b) - endOf(a));
-  const last = ended.find(({ bit: tookEffect }) => tookEffect);
+  const last = ended.find(({ tookEffect }) => tookEffect);
   const isAnyNear = active.length > 0 || ended.some((fault) => to - endOf(fault) <= RECENT_NS);
   return last !== undefined && isAnyNear ? { active: [], last } : { active };
 }

@@ -9,6 +9,7 @@ import { groupBy } from '../../../history/lists.ts';
 import { didDisksHang } from '../../../history/reasons/legacy-sentences.ts';
 import { cutsLink, type Strike, strikesOf } from '../../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
+import { NO_FAULT_DETAILS } from '../../../history/trial-records.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { fieldOf, numberFieldOf } from '../../json-field.ts';
 import { joinWithAnd } from '../../wording.ts';
@@ -43,11 +44,14 @@ const SIMULTANEOUS_NS = 100e6;
 export const isStall = ({ kind }: FaultRecord): boolean => kind === 'stall';
 
 /** When a fault that waited for a crash point struck, whether or not the point was reached. Null for other faults. */
-export const strikeTimeOf = ({ asked }: FaultRecord): number | null => numberFieldOf(asked, 'struckAt');
+export const strikeTimeOf = ({ raw: { asked } }: FaultRecord): number | null => numberFieldOf(asked, 'struckAt');
 
 /** How long the fault stalled the syncs of its nodes before it stopped them. */
 export function stallNsOf(fault: FaultRecord): number {
-  const { kind, asked } = fault;
+  const {
+    kind,
+    raw: { asked },
+  } = fault;
   // The nemesis draws a time even if it cannot stall the system's disks, or waits for a crash point instead.
   const stalls = fieldOf(asked, 'disksHung') ?? (kind === 'power' || didDisksHang(fieldOf(asked, 'summary')));
   return stalls && strikeTimeOf(fault) === null ? (numberFieldOf(fieldOf(asked, 'drawn') ?? asked, 'holdNs') ?? 0) : 0;
@@ -97,14 +101,14 @@ const addDescription = (period: FaultRecord): FaultPeriod => ({ ...period, words
 
 /** A fault on one type of message does nothing until the first message of that type arrives. */
 function startAtFirstMessage(fault: FaultRecord): FaultRecord {
-  const startedAt = numberFieldOf(fieldOf(fault.effect, 'whileItLasted'), 'firstMessageAt');
+  const startedAt = numberFieldOf(fieldOf(fault.raw.effect, 'whileItLasted'), 'firstMessageAt');
   return startedAt === null ? fault : { ...fault, startedAt };
 }
 
 function findStall(fault: FaultRecord, stops: readonly FaultRecord[]): FaultRecord[] {
   const endedAt = Math.max(...stops.map(({ startedAt }) => startedAt));
   if (stallNsOf(fault) === 0 || endedAt <= fault.startedAt) return [];
-  return [{ ...fault, kind: 'stall', endedAt, asked: null, effect: null, bit: !showsNoEffect(fault) }];
+  return [{ ...fault, kind: 'stall', endedAt, ...NO_FAULT_DETAILS, tookEffect: !showsNoEffect(fault) }];
 }
 
 /** One record for each node that was seen to stop. */
@@ -121,10 +125,10 @@ function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
       )
       .find((found) => found >= 0);
     // A fault that the trial's end cut short has no final evidence, but this stop was seen.
-    const bit = fault.bit || endedAt === null;
+    const tookEffect = fault.tookEffect || endedAt === null;
     return first === undefined
       ? []
-      : [{ ...fault, bit, targets: [node], ...findStopInterval(nodeEvents, first, kind) }];
+      : [{ ...fault, tookEffect, targets: [node], ...findStopInterval(nodeEvents, first, kind) }];
   });
 }
 
@@ -168,15 +172,14 @@ function buildStrikePeriod(
 ): FaultPeriod {
   const { node, strike: action, at, endedAt = null, side = [node] } = strike;
   // Use the strike's own evidence of an effect if it has any, or else that of the whole chase.
-  const tookEffect = strike.proved ?? chase.bit;
+  const tookEffect = strike.proved ?? chase.tookEffect;
   const period = {
     index: chase.index,
     targets: [node],
     startedAt: at,
     endedAt,
-    asked: null,
-    effect: null,
-    bit: tookEffect,
+    ...NO_FAULT_DETAILS,
+    tookEffect,
     strike,
   };
   const begins = STOP_EVENTS[action]?.begins;
@@ -200,7 +203,8 @@ function buildStrikePeriod(
     ...period,
     kind: 'partition',
     targets: action === 'narrow' ? [node] : side,
-    effect: { blockedLinks },
+    evidence: { blockedLinks },
+    raw: { asked: null, effect: { blockedLinks } },
     words,
   };
 }

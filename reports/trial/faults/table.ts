@@ -36,7 +36,7 @@ export function renderFaultTable(data: TrialData, series: ChartSeries): Content 
       html`<a href="#fault=${index}">${description}</a>`,
       formatTime(startedAt),
       endedAt === null ? 'to the end' : formatDuration(endedAt - startedAt),
-      period.bit ? '✓ yes' : showsNoEffect(period) ? '✗ no effect seen' : 'still active',
+      period.tookEffect ? '✓ yes' : showsNoEffect(period) ? '✗ no effect seen' : 'still active',
       describeEffect(period, data) || '–',
       recovery === undefined ? '–' : formatDuration(recovery.silenceNs),
       afterNs === undefined ? '–' : formatRecoveryTime(afterNs),
@@ -84,7 +84,11 @@ const STRIKE_TRIGGERS: { readonly [moment: string]: string } = {
  * (`whileItLasted`). A sentence in the evidence is quoted; otherwise the text depends on the kind of fault.
  */
 function describeEffect(period: FaultPeriod, data: TrialData): string {
-  const { kind, effect, strike } = period;
+  const {
+    kind,
+    raw: { effect },
+    strike,
+  } = period;
   if (strike !== undefined) return `a chase struck ${strike.node} ${STRIKE_TRIGGERS[strike.moment ?? ''] ?? ''}`.trim();
   const finalEvidence = fieldOf(effect, 'whileItLasted');
   const observed = ['kill', 'pause', 'partition'].includes(kind) ? fieldOf(finalEvidence, 'observed') : null;
@@ -97,20 +101,20 @@ function describeEffect(period: FaultPeriod, data: TrialData): string {
     case 'kill':
     case 'power': {
       const losses = [...describeNodeLosses(period), ...describeSparedFiles(period)];
-      const wasMissed = strikeTimeOf(period) !== null && fieldOf(period.asked, 'crashPoint') === null;
+      const wasMissed = strikeTimeOf(period) !== null && fieldOf(period.raw.asked, 'crashPoint') === null;
       const point = wasMissed ? 'The crash point was not reached' : describeCrashPoint(period, data);
       if (point !== null) return [`${point}.`, ...losses].join(' ');
-      return losses.join(' ') || (period.bit ? 'seen to stop' : '');
+      return losses.join(' ') || (period.tookEffect ? 'seen to stop' : '');
     }
     case 'pause':
-      return period.bit ? 'seen to stand still' : '';
+      return period.tookEffect ? 'seen to stand still' : '';
     case 'clock':
-      return period.bit ? 'the clock was set' : '';
+      return period.tookEffect ? 'the clock was set' : '';
     case 'partition':
     case 'chase':
       return dropped === null ? '' : `${pluralize(dropped, 'message')} dropped`;
     case 'message-type':
-      return period.bit ? describeFilteredMessages(finalEvidence) : '';
+      return period.tookEffect ? describeFilteredMessages(finalEvidence) : '';
     default:
       return formatEvidence(finalEvidence ?? effect);
   }

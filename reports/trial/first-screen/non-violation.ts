@@ -63,7 +63,7 @@ function describeWhatHolds({ verdict: { model, isolation, statistics } }: TrialD
 function renderPass(data: TrialData): Content {
   const { statistics, coverage, model } = data.verdict;
   const { overlappingPairs, concurrencyMax, info, operations } = statistics;
-  const effective = data.faults.filter(({ bit: tookEffect }) => tookEffect);
+  const effective = data.faults.filter(({ tookEffect }) => tookEffect);
   const kinds = [...new Set(effective.map((fault) => fault.kind))].sort();
   const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${pluralize(concurrencyMax, 'operation')} at once`;
   const unanswered = `${pluralize(info, 'operation')} (${formatPercent(info, operations)}) got no answer`;

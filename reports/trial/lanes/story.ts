@@ -126,7 +126,7 @@ function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: stri
   if (fault.kind !== 'partition') return ofTarget;
   const side = findPartitionSides(fault, nodes)?.find((members) => members.includes(node));
   if (side !== undefined && 2 * side.length > nodes.length) return null;
-  const links = new Set(blockedLinksOf(fault.effect));
+  const links = new Set(blockedLinksOf(fault.raw.effect));
   const others = nodes.filter((other) =>
     side === undefined ? links.has(`${node}>${other}`) && links.has(`${other}>${node}`) : !side.includes(other),
   );

@@ -39,7 +39,7 @@ export function chooseDiagramFocus(data: TrialData): DiagramFocus {
     const { durationNs, nodes } = data.trial;
     const at = Math.min(
       durationNs,
-      (data.faults.find(({ bit: tookEffect }) => tookEffect)?.startedAt ?? durationNs / 2) + REACTION_NS,
+      (data.faults.find(({ tookEffect }) => tookEffect)?.startedAt ?? durationNs / 2) + REACTION_NS,
     );
     const elections = findElectionsUntil(data, at).slice(0, 1);
     return { anomaly: null, at, sinceAt: null, nodes, operations: [], elections, logIndex: null, clues: [] };

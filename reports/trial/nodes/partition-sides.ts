@@ -28,7 +28,7 @@ export function findPartitionAt(data: TrialData, at: number): PartitionSides | n
 
 /** Null if the cut links do not split the nodes cleanly. */
 export function findPartitionSides(fault: FaultRecord, nodes: readonly string[]): PartitionSides['sides'] | null {
-  const links = blockedLinksOf(fault.effect);
+  const links = blockedLinksOf(fault.raw.effect);
   return links === null ? parseRequestedSides(fault, nodes) : deriveSidesFromLinks(links, nodes);
 }
 
@@ -66,7 +66,11 @@ function deriveSidesFromLinks(
  * Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages.
  */
 function parseRequestedSides(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
-  const { asked: parameters, effect: evidence, bit: tookEffect } = fault;
+  const {
+    raw: { asked: parameters },
+    raw: { effect: evidence },
+    tookEffect,
+  } = fault;
   const sides = parsePartitionSides(fieldOf(parameters, 'summary'));
   const dropped = fieldOf(fieldOf(evidence, 'whileItLasted') ?? evidence, 'dropped');
   if (!tookEffect || typeof dropped !== 'number' || dropped === 0) return null;

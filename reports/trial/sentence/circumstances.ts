@@ -67,7 +67,7 @@ export function describeFaultsDuringAnswer(context: SentenceContext): Circumstan
 /** Names the last faults that took effect, for a system that did not recover. */
 export function describeLastFaults(data: TrialData): Circumstance {
   const faults = faultPeriodsOf(data)
-    .filter((period) => period.bit && !isStall(period))
+    .filter((period) => period.tookEffect && !isStall(period))
     .slice(-LAST_FAULTS);
   const names = joinWithAnd(faults.map(({ words: name }) => `the ${name}`));
   const text = `The last ${faults.length === 1 ? 'fault was' : 'faults were'} ${names}.`;

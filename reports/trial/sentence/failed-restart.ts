@@ -17,7 +17,7 @@ export function findFaultBeforeRestart(data: TrialData, { shape, facts, at }: An
   );
   // The node must have started, but not yet begun to serve.
   if (lastStartupEvent?.kind !== 'started') return undefined;
-  const fault = data.faults.findLast(({ targets, startedAt, endedAt, effect: evidence }) => {
+  const fault = data.faults.findLast(({ targets, startedAt, endedAt, raw: { effect: evidence } }) => {
     const restarts = fieldOf(fieldOf(evidence, 'whileItLasted'), 'restarted');
     const hasFailedRestart =
       Array.isArray(restarts) && restarts.some((restart) => fieldOf(restart, 'served') === false);

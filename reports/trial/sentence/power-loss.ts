@@ -138,7 +138,7 @@ const listFirstFew = (items: readonly string[]): string =>
 
 const formatPath = (path: Json): string => truncateMiddle(String(path), 80);
 
-function cutsOf({ kind, effect }: FaultRecord): readonly Json[] {
+function cutsOf({ kind, raw: { effect } }: FaultRecord): readonly Json[] {
   return kind === 'power' ? asList(fieldOf(effect, 'atBegin') ?? effect) : [];
 }
 

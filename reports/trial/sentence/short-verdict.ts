@@ -73,7 +73,7 @@ const nameWholeFault = (data: TrialData, { index, kind, strike }: FaultPeriod): 
 
 /** "clock fault (clock of n1 jumps …)" becomes "clock fault on n1". */
 function dropParameters(period: FaultPeriod): FaultPeriod {
-  if (fieldOf(fieldOf(period.asked, 'drawn'), 'shape') === 'ring') return { ...period, words: 'ring partition' };
+  if (fieldOf(fieldOf(period.raw.asked, 'drawn'), 'shape') === 'ring') return { ...period, words: 'ring partition' };
   const name = period.words.replace(/ \(.*\)$/, '');
   if (!name.endsWith(' fault')) return { ...period, words: name };
   // Without its parameters, a partition that has no sides would say nothing.

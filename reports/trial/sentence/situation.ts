@@ -148,7 +148,7 @@ function describeInterveningFaults(
 /** Whether the evidence shows that every killed node served again. If so, `endedAt` is when the last one did. */
 function haveAllRestarted(fault: FaultRecord): boolean {
   if (fault.kind !== 'kill' || fault.endedAt === null) return false;
-  const restarted = fieldOf(fieldOf(fault.effect, 'whileItLasted'), 'restarted');
+  const restarted = fieldOf(fieldOf(fault.raw.effect, 'whileItLasted'), 'restarted');
   return (
     Array.isArray(restarted) &&
     restarted.length >= fault.targets.length &&

@@ -123,7 +123,7 @@ function describePass({ verdict, faults }: TrialData): string {
   const faultsPhrase =
     faults.length === 0
       ? ''
-      : `, with ${pluralize(faults.filter(({ bit: tookEffect }) => tookEffect).length, 'fault')} that took effect`;
+      : `, with ${pluralize(faults.filter(({ tookEffect }) => tookEffect).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
     return `none of ${pluralize(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(formatLevel).join(' or ')} forbids${faultsPhrase}.`;
   const { promises: registerConsistency, judging: settings } = verdict;

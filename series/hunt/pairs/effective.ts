@@ -23,7 +23,7 @@ export function listEffectivePairs(
   return [...new Set(names)];
 }
 
-const describeFault = ({ kind, asked, targets }: FaultRecord, whom: string): string =>
+const describeFault = ({ kind, raw: { asked }, targets }: FaultRecord, whom: string): string =>
   `${qualifyFaultKind(kind, asked)}${targets.length > 0 ? ` of ${whom}` : ''}`;
 
 const hitsLeader = (record: FaultRecord): boolean =>

@@ -57,13 +57,13 @@ function describeFaultStep(
 ): string {
   const linger = lingerNs ? `${formatTime(lingerNs)} after ` : '';
   const length = until === undefined ? `for ${formatTime(durationNs)}` : `until ${linger}another node leads`;
-  const summary = fieldOf(record?.asked ?? null, 'summary');
+  const summary = fieldOf(record?.raw.asked ?? null, 'summary');
   if (record === undefined || typeof summary !== 'string') return `apply the fault "${kind}" ${length}`;
   const nodes = joinWithAnd(record.targets);
   switch (record.kind) {
     case 'partition':
       // `aim` is set if the partition targeted a role or the clients. The summary then names them.
-      if (fieldOf(record.asked, 'aim') != null) return `partition ${summary} ${length}`;
+      if (fieldOf(record.raw.asked, 'aim') != null) return `partition ${summary} ${length}`;
       return /^(ring|bridge|one-way)/.test(String(fieldOf(parameters as Json, 'shape')))
         ? `partition the network ${length} (${summary})`
         : `cut ${nodes} off ${length}`;

@@ -105,7 +105,12 @@ function freezeCall(
 
 /** Null if the fault found no target. */
 function freezeFault(record: FaultRecord, { schedule }: CompleteSpec, drive: DriveResult): FrozenFault | null {
-  const { index, startedAt, endedAt, asked } = record;
+  const {
+    index,
+    startedAt,
+    endedAt,
+    raw: { asked },
+  } = record;
   const targets = readRecordedTargets(record);
   if (targets === null) return null;
   const planned = schedule[index] ?? schedule.find(({ kind }) => kind.startsWith(record.kind));

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { parseFault } from '../../../history/fault-record.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { startRecorder } from '../../../history/store/recorder.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
@@ -32,7 +33,7 @@ test('operations that end in a later batch than they began in are stored whole',
     });
   }
   expect(() => recorder.complete(1, { outcome: 'ok', result: null, error: null, completedAt: 9 })).toThrow('not open');
-  const fault = {
+  const fault = parseFault({
     index: 0,
     kind: 'pause',
     targets: [],
@@ -41,16 +42,16 @@ test('operations that end in a later batch than they began in are stored whole',
     asked: null,
     effect: null,
     bit: false,
-  };
+  });
   recorder.fault(fault);
   await recorder.flush();
-  recorder.fault({ ...fault, endedAt: 2, bit: true });
+  recorder.fault({ ...fault, endedAt: 2, tookEffect: true });
   recorder.logLine({ at: 1, node: 'n1', level: 'info', text: 'one' });
   await recorder.flush();
   recorder.logLine({ at: 2, node: 'n1', level: 'info', text: 'two' });
   await recorder.close();
   expect([...store.readOperations(id)]).toEqual(expected);
-  expect(store.readFaults(id)).toMatchObject([{ startedAt: 1, endedAt: 2, bit: true }]);
+  expect(store.readFaults(id)).toMatchObject([{ startedAt: 1, endedAt: 2, tookEffect: true }]);
   expect(store.readLogLines(id).map((line) => line.text)).toEqual(['one', 'two']);
   expect(recorder.busyNs).toBeGreaterThan(0);
   store.close();

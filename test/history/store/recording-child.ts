@@ -1,5 +1,6 @@
 /** A process that records without pause until it is killed: `recording-child.ts DIRECTORY`. Prints the trial's id. */
 
+import { parseFault } from '../../../history/fault-record.ts';
 import { startRecorder } from '../../../history/store/recorder.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { newTrial } from '../sample.ts';
@@ -31,15 +32,17 @@ function work(): void {
   setTimeout(work, 1);
 }
 
-recorder.fault({
-  index: 0,
-  kind: 'kill',
-  targets: ['n1'],
-  startedAt: 0,
-  endedAt: null,
-  asked: {},
-  effect: null,
-  bit: false,
-});
+recorder.fault(
+  parseFault({
+    index: 0,
+    kind: 'kill',
+    targets: ['n1'],
+    startedAt: 0,
+    endedAt: null,
+    asked: {},
+    effect: null,
+    bit: false,
+  }),
+);
 work();
 process.stdout.write(`${id}\n`);

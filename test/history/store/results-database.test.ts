@@ -5,11 +5,13 @@ import BetterSqlite from 'better-sqlite3';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { copyTrial } from '../../../history/bundle/bundle.ts';
+import { parseFault } from '../../../history/fault-record.ts';
 import { describeHistoryChange } from '../../../history/store/changed-history.ts';
 import { historyDigest } from '../../../history/store/history-digest.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
 import { DATABASE_FILE, openResultsDatabase } from '../../../history/store/results-database.ts';
 import { SCHEMA_VERSION } from '../../../history/store/schema.ts';
+import { editFault } from '../../reports/records.ts';
 import { anyOperations, newTrial, signedZero } from '../sample.ts';
 import { scratchDirectory } from '../scratch.ts';
 
@@ -36,7 +38,7 @@ test('a trial keeps its spec, its verdict and its record, and loses all of it wh
   const id = store.createTrial(newTrial());
   expect(store.getTrial(id)).toMatchObject({ ...newTrial(), id, state: 'running', outcome: null, verdict: null });
   const recorder = new MemoryRecorder();
-  const fault = {
+  const fault = parseFault({
     index: 0,
     kind: 'kill',
     targets: ['n1'],
@@ -45,7 +47,7 @@ test('a trial keeps its spec, its verdict and its record, and loses all of it wh
     asked: { a: 1 },
     effect: null,
     bit: false,
-  };
+  });
   const event = {
     at: 1,
     node: 'n1',
@@ -58,7 +60,7 @@ test('a trial keeps its spec, its verdict and its record, and loses all of it wh
   };
   const message = { id: 1, from: 'n1', to: 'n2', type: 'append', term: 3, sentAt: 7, arrivedAt: null, detail: [1] };
   recorder.fault(fault);
-  recorder.fault({ ...fault, endedAt: 9, bit: true, effect: { exit: 'SIGKILL' } });
+  recorder.fault(editFault(fault, { endedAt: 9, bit: true, effect: { exit: 'SIGKILL' } }));
   recorder.nodeEvent(event);
   recorder.message(message);
   recorder.logLine({ at: 2, node: 'n2', level: 'warn', text: 'a\u0000b' });
@@ -78,7 +80,7 @@ test('a trial keeps its spec, its verdict and its record, and loses all of it wh
     marks: { truncation: 2 },
     reportPath: 'report.html',
   });
-  expect(again.readFaults(id)).toEqual([{ ...fault, endedAt: 9, bit: true, effect: { exit: 'SIGKILL' } }]);
+  expect(again.readFaults(id)).toEqual([editFault(fault, { endedAt: 9, bit: true, effect: { exit: 'SIGKILL' } })]);
   expect(again.readNodeEvents(id)).toEqual([event]);
   expect(again.readMessages(id)).toEqual([message]);
   expect(again.readLogLines(id)).toEqual([{ at: 2, node: 'n2', level: 'warn', text: 'a\u0000b' }]);

@@ -27,10 +27,10 @@ async function chased(hops: readonly Partial<Record<keyof typeof hop, string | n
   });
   const { verdict, recording } = await simulateTrial(spec);
   const [fault] = recording.faults;
-  const effect = fault?.effect as {
+  const effect = fault?.raw.effect as {
     whileItLasted: { struck: { node: string; strike: string; at: number }[]; dropped: number };
   };
-  return { verdict, recording, bit: fault?.bit, ...effect.whileItLasted };
+  return { verdict, recording, bit: fault?.tookEffect, ...effect.whileItLasted };
 }
 
 it.each(['isolate', 'narrow', 'deafen', 'mute', 'kill', 'pause', 'bounce'])(

@@ -5,7 +5,7 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { seriesLength } from '../../series-length.ts';
 
 const votersIn = (fault: FaultRecord): string[][] => {
-  const { summary } = fault.asked as { summary: string };
+  const { summary } = fault.raw.asked as { summary: string };
   return [...summary.matchAll(/\{([^}]*)\}/g)].map(([, names]) => (names as string).split(','));
 };
 
@@ -30,12 +30,12 @@ describe('membership changes', () => {
         reasons: [],
       });
       for (const fault of recording.faults.filter(
-        ({ asked }) => asked !== null && typeof asked === 'object' && 'summary' in asked,
+        ({ raw: { asked } }) => asked !== null && typeof asked === 'object' && 'summary' in asked,
       )) {
         const [before, after] = votersIn(fault) as [string[], string[]];
         expect(after).not.toEqual(before);
-        const { restored } = (fault.effect as { whileItLasted: { restored: { accepted: boolean } } }).whileItLasted;
-        if (fault.bit && restored.accepted) sizes.add(`${before.length} → ${after.length} → 3`);
+        const { restored } = (fault.raw.effect as { whileItLasted: { restored: { accepted: boolean } } }).whileItLasted;
+        if (fault.tookEffect && restored.accepted) sizes.add(`${before.length} → ${after.length} → 3`);
       }
     }
     expect([...sizes]).toContain('3 → 5 → 3');

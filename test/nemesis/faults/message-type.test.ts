@@ -28,13 +28,13 @@ it('holding back TimeoutNow shows a lease that returns after an aborted transfer
 it('a leader that steps down for lack of one type of message is not accused', async () => {
   const schedule = [{ kind: 'message-type', ...TIMES, at: 2000 * MS, asked: { action: 'lose', type: 'append' } }];
   const { verdict, fault } = await simulate({}, [], { schedule, timeMs: 5000 });
-  expect({ anomalies: verdict.anomalies, tookEffect: fault.bit }).toEqual({ anomalies: [], tookEffect: true });
+  expect({ anomalies: verdict.anomalies, tookEffect: fault.tookEffect }).toEqual({ anomalies: [], tookEffect: true });
 });
 
 it('a type that is never sent makes the trial vacuous', async () => {
   const { verdict, fault } = await simulate({ action: 'lose', type: 'gossip' });
   expect(verdict.outcome).toBe('vacuous');
-  expect(fault.effect).toMatchObject({ whileItLasted: { noEffect: 'no "gossip" message arrived' } });
+  expect(fault.raw.effect).toMatchObject({ whileItLasted: { noEffect: 'no "gossip" message arrived' } });
 });
 
 it('a pass names a fault that stopped nothing, and one that met no election', async () => {
@@ -53,7 +53,7 @@ it.each([
   const { spec, faults, fault } = await simulate({ action: 'lose', nth, afterElection: true }, others);
   const asked = Object(withRecordedFaults(spec, faults).schedule[0]?.asked);
   expect(asked).toMatchObject({ type: expect.any(String), afterElection });
-  expect((await simulate(asked, others)).fault.effect).toEqual(fault.effect);
+  expect((await simulate(asked, others)).fault.raw.effect).toEqual(fault.raw.effect);
 });
 
 it.each(['processes', 'simulator'] as const)('is refused for servers, whose bytes show no types: %s', (world) => {

@@ -32,7 +32,7 @@ interface LossEffect {
 
 const lostNodes = ({ recording }: SimulatedTrial): FaultRecord[] =>
   recording.faults.filter(({ kind, targets }) => ['wipe', 'flip'].includes(kind) && targets.length > 0);
-const effectOf = (fault: FaultRecord): LossEffect => fault.effect as unknown as LossEffect;
+const effectOf = (fault: FaultRecord): LossEffect => fault.raw.effect as unknown as LossEffect;
 
 describe('a node whose disk is wiped or has a bit flipped', () => {
   const trials = new Map<number, SimulatedTrial>();

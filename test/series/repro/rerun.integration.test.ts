@@ -51,12 +51,12 @@ describe('a rerun', () => {
       const spec = specOf({ seed, faults: ['kill', 'pause', 'partition', 'slow'] });
       const before = (await run(spec)).faults.map((one) => ({
         ...one,
-        asked: { ...(one.asked as object), leaders: [] },
+        asked: { ...(one.raw.asked as object), leaders: [] },
       }));
       const again = await run({ ...withRecordedFaults(spec, before), seed: seed + 1 });
       const nodesOf = (one?: FaultRecord) => one?.targets.toSorted().join();
       const missed = before.filter(
-        (one) => one.bit && nodesOf(one) !== nodesOf(again.faults.find(({ index }) => index === one.index)),
+        (one) => one.tookEffect && nodesOf(one) !== nodesOf(again.faults.find(({ index }) => index === one.index)),
       );
       expect(again.differences ?? [], `seed ${seed}`).toHaveLength(missed.length);
       if (missed.length === 0) exact++;
@@ -109,7 +109,7 @@ describe('a rerun', () => {
 
   it('goes on until its recorded faults are over', async () => {
     const schedule = [fault('pause', 4500, 300, { target: 'one' }, { nodes: ['n2'] })];
-    expect((await run(specOf({ schedule }))).faults).toMatchObject([{ targets: ['n2'], bit: true }]);
+    expect((await run(specOf({ schedule }))).faults).toMatchObject([{ targets: ['n2'], tookEffect: true }]);
   });
 
   it('needs no fault that had no effect in the failure either', async () => {
@@ -120,7 +120,7 @@ describe('a rerun', () => {
     const excused = await again(before.faults);
     expect(excused.outcome).toBe('pass');
     expect(excused.gaps.sentences.join()).toContain('partition had no effect');
-    expect((await again(before.faults.map((one) => ({ ...one, bit: true })))).outcome).toBe('vacuous');
+    expect((await again(before.faults.map((one) => ({ ...one, tookEffect: true })))).outcome).toBe('vacuous');
   });
 });
 

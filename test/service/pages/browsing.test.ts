@@ -149,7 +149,7 @@ describe('trials', () => {
       getTrial: (id: string) => (id === 'a' ? a : b),
       describeVerdict: () => null,
       parts: {
-        database: { readFaults: (id: string) => [{ bit: true }, { bit: id === 'b' }] },
+        database: { readFaults: (id: string) => [{ tookEffect: true }, { tookEffect: id === 'b' }] },
         background: { computeTrialSeries: () => ({}) },
       },
     };

@@ -126,7 +126,7 @@ it('a sound store passes with its restart counted, no leader named, and no pause
   const { verdict, faults } = await trialOf(hooks, [fault('kill', 1e9), fault('pause', 1.1e9)]);
   expect(verdict).toMatchObject({ outcome: 'pass', coverage: { restarts: 1 } });
   expect(calls).toEqual(['pause, killed before: true']);
-  expect(faults.map(({ asked }) => asked)).toMatchObject([
+  expect(faults.map(({ raw: { asked } }) => asked)).toMatchObject([
     { summary: 'n1 killed (one)' },
     { summary: 'n1 paused (one)' },
   ]);

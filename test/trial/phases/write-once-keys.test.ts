@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { parseFault } from '../../../history/fault-record.ts';
 import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
@@ -90,7 +91,7 @@ it('if no leader is reported, the keys are read through the next node that takes
 });
 
 describe('a key shows that a write survived', () => {
-  const kill = {
+  const kill = parseFault({
     index: 0,
     kind: 'kill',
     targets: [],
@@ -99,7 +100,7 @@ describe('a key shows that a write survived', () => {
     asked: null,
     effect: null,
     bit: true,
-  };
+  });
   const write = { f: 'write', value: 1 };
   const read = { result: 1, invokedAt: 30, completedAt: 35 };
   const onThreeKeys = (calls: Partial<Operation>[]) =>

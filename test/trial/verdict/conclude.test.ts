@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../../checker/verdict.ts';
+import { parseFault } from '../../../history/fault-record.ts';
 import { because, buildVerdictReasons, reasonFor } from '../../../history/reasons/reason.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { conclude, type TrialEvidence } from '../../../trial/verdict/conclude.ts';
@@ -36,7 +37,7 @@ const drive = {
   neverServed: false,
   abandoned: false,
 };
-const kill = {
+const kill = parseFault({
   index: 0,
   kind: 'kill',
   targets: ['n1'],
@@ -45,7 +46,7 @@ const kill = {
   asked: null,
   effect: null,
   bit: true,
-};
+});
 
 function outcomeOf(change: Partial<TrialEvidence>, bugs: string[] = []): Verdict {
   const spec = parseSpec({ seed: 1, faults: ['kill'], bugs });
@@ -82,7 +83,7 @@ describe('the outcome of a trial', () => {
   });
 
   it('is vacuous when a kind of fault that was asked for never took effect', () => {
-    expect(outcomeOf({ faults: [{ ...kill, bit: false }] }).outcome).toBe('vacuous');
+    expect(outcomeOf({ faults: [{ ...kill, tookEffect: false }] }).outcome).toBe('vacuous');
     expect(outcomeOf({ faults: [] }).outcome).toBe('vacuous');
   });
 

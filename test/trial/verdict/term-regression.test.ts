@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { parseFault } from '../../../history/fault-record.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { createTermPollFilter } from '../../../systems/define/term-polls.ts';
 import { TermRegressionCheck } from '../../../trial/verdict/term-regression.ts';
@@ -17,7 +18,9 @@ function findSummary(steps: string): string | undefined {
       check.onCompleted(at, { outcome: word, result: null, error: null, completedAt: at, node: argument });
     } else if (['flip', 'power', 'restore'].includes(word)) {
       const period = { startedAt: at, endedAt: at };
-      faults.push({ index: at, kind: word, targets: [argument], ...period, asked: null, effect: null, bit: true });
+      faults.push(
+        parseFault({ index: at, kind: word, targets: [argument], ...period, asked: null, effect: null, bit: true }),
+      );
     } else
       check.onPoll({ node: 'n1', group: '', role: word, term: Number(argument), at, durationNs: Number(duration) });
   }

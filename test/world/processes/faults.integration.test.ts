@@ -43,7 +43,7 @@ it('partitions, kills and pauses of external programs leave evidence and are hea
   expect(THREE.map((node) => world.view(node).state)).toEqual(['running', 'killed', 'paused']);
   expect(await write('n1')).toBe('not on 2');
   await new Promise<void>((resolve) => nemesis.healAll(resolve));
-  expect([0, 1, 2].map((index) => records.get(index)?.bit)).toEqual([true, true, true]);
+  expect([0, 1, 2].map((index) => records.get(index)?.tookEffect)).toEqual([true, true, true]);
   expect(JSON.stringify([...records.values()])).not.toMatch(/disks hung|"disksHung":true/);
   expect(THREE.map((node) => world.view(node).state)).toEqual(['running', 'running', 'running']);
   await until(async () => (await write('n1')) === 'everywhere', 'a write to reach every node');

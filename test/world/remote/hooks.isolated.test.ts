@@ -73,7 +73,7 @@ async function trialOf(system: System, fields: object) {
   await driven.finally(run.stop);
   vi.useRealTimers();
   const { outcome, reasons, coverage } = await running.conclude(recorder.recording().operations, false);
-  const proved = [...running.faults.values()].filter(({ bit }) => bit).map(({ kind }) => kind);
+  const proved = [...running.faults.values()].filter(({ tookEffect }) => tookEffect).map(({ kind }) => kind);
   return { outcome, told: reasons.join('\n'), proved, restarts: coverage?.restarts, gaps: coverage?.allowedGaps ?? [] };
 }
 

@@ -72,7 +72,7 @@ describe.skipIf(lacks('mount')).concurrent('on a mounted disk', () => {
   it('a store may stop at a disk error, and keeps its page cache', async () => {
     const { told, data } = await run(['disk'], { options: { sync: 'never' } });
     expect(told).toMatch(/^pass/);
-    expect(data.faults[0]?.effect).toMatchObject({ whileItLasted: { refused: [1] } });
+    expect(data.faults[0]?.raw.effect).toMatchObject({ whileItLasted: { refused: [1] } });
   });
 });
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { parseFault } from '../../../../history/fault-record.ts';
 import type { Json } from '../../../../history/operation.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { buildSequentialTrial } from '../../small-trial.ts';
@@ -12,7 +13,11 @@ async function sentence(crashPoint: Json, afterNs: number): Promise<string> {
   const struckAt = operations[1]!.completedAt! + afterNs;
   const times = { startedAt: struckAt, endedAt: struckAt + 1e8 };
   const kill = { index: 0, kind: 'kill', targets: ['n1'], ...times, effect: null, bit: true };
-  return describeTrialVerdict({ ...data, operations, faults: [{ ...kill, asked: { struckAt, crashPoint } }] });
+  return describeTrialVerdict({
+    ...data,
+    operations,
+    faults: [parseFault({ ...kill, asked: { struckAt, crashPoint } })],
+  });
 }
 
 it('names the client whose answer was on its way, and no file that is not known to hold the value', async () => {

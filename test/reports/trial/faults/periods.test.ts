@@ -14,7 +14,9 @@ const simulated = (seed: number, faults: readonly string[], more: object = {}) =
 it.each([1, 2, 3, 4, 5, 6])('a stop lasts exactly as long as its nodes were down or paused (seed %i)', async (seed) => {
   const data = await simulated(seed, seed % 2 === 0 ? ['kill', 'pause', 'power'] : ['chase', 'kill']);
   const spans = buildNodeSpans(data.nodeEvents, data.trial.durationNs);
-  const stops = faultPeriodsOf(data).filter(({ kind, bit }) => bit && ['kill', 'pause', 'power'].includes(kind));
+  const stops = faultPeriodsOf(data).filter(
+    ({ kind, tookEffect }) => tookEffect && ['kill', 'pause', 'power'].includes(kind),
+  );
   expect(stops.length).toBeGreaterThan(0);
   for (const { kind, targets, startedAt, endedAt } of stops)
     for (const node of targets) {
@@ -44,7 +46,7 @@ it.each(['isolate', 'narrow', 'deafen', 'mute'])(
     expect(periods.length).toBeGreaterThan(1);
     const isCut = (link: string, from: number, to = from): boolean =>
       periods.some(
-        ({ effect, startedAt, endedAt }) =>
+        ({ raw: { effect }, startedAt, endedAt }) =>
           (fieldOf(effect, 'blockedLinks') as string[]).includes(link) &&
           startedAt < to &&
           from < (endedAt ?? Infinity),
@@ -71,7 +73,7 @@ it('a chase that the trial outlives is told by its strikes so far, and a moment 
     { kind: 'chase', at: 0, durationNs: 5000 * MS, asked: { order: ['n1', 'n2', 'n3'], lookNs: MS, hops: [hop] } },
   ];
   const data = await simulated(3, ['chase'], { schedule, bugs: ['leader-local-read'], ratePerSecond: 200 });
-  expect(data.faults).toMatchObject([{ endedAt: null, bit: true }]);
+  expect(data.faults).toMatchObject([{ endedAt: null, tookEffect: true }]);
   expect(faultPeriodsOf(data).at(-1)).toMatchObject({ kind: 'partition', endedAt: null, strike: { moment: null } });
 });
 

@@ -9,6 +9,7 @@ import {
   nodeStateAt,
 } from '../../../../reports/trial/nodes/timeline.ts';
 import { fault } from '../../cluster-model.ts';
+import { editFault } from '../../records.ts';
 
 function event(
   at: number,
@@ -142,7 +143,7 @@ describe('fault descriptions', () => {
     expect(words('clock', ['n1'], 'clock of n1 +3 s')).toBe('clock fault (clock of n1 +3 s)');
     expect(words('slow-links', ['n1'], 'links of n1: 50 ms')).toBe('slow-links fault (links of n1: 50 ms)');
     const asked = { summary: 'ring n1-n2-n3', drawn: { shape: 'ring' } };
-    expect(faultNameOf({ ...fault(0, 'partition', ['n2'], 0, 1, '', null), asked })).toBe(
+    expect(faultNameOf(editFault(fault(0, 'partition', ['n2'], 0, 1, '', null), { asked }))).toBe(
       'partition fault (ring n1-n2-n3)',
     );
   });

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import type { Json, Operation } from '../../../../history/operation.ts';
+import type { Operation } from '../../../../history/operation.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { formatEvidence } from '../../../../reports/trial/faults/table.ts';
 import { buildClockLines, interpolateOffset } from '../../../../reports/trial/page-data/clocks.ts';
@@ -110,7 +110,7 @@ describe('recorded events', () => {
   });
 
   test('a clock jump is plotted as measured, and drift as a slope', async () => {
-    const clock = (ms: number, detail: Json): NodeEvent => ({
+    const clock = (ms: number, detail: object | null): NodeEvent => ({
       at: ms * 1e6,
       node: 'n1',
       kind: 'clock',

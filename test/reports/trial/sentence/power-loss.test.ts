@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { parseFault } from '../../../../history/fault-record.ts';
 import type { Json } from '../../../../history/operation.ts';
 import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss.ts';
 import { FILE_TYPE, type Inode } from '../../../../world/disk/inode.ts';
@@ -12,7 +13,16 @@ const violation = await staleRead();
 
 function notesOn(lost: Json, provenance = {}): string[] {
   const effect = [{ node: 'n1', at: 0, lost }];
-  const cut = { index: 0, kind: 'power', targets: ['n1'], startedAt: 0, endedAt: 1, asked: {}, effect, bit: true };
+  const cut = parseFault({
+    index: 0,
+    kind: 'power',
+    targets: ['n1'],
+    startedAt: 0,
+    endedAt: 1,
+    asked: {},
+    effect,
+    bit: true,
+  });
   return describePowerLoss({ ...violation, trial: { ...violation.trial, provenance }, faults: [cut] });
 }
 

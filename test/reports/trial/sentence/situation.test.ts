@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../../../checker/verdict.ts';
+import { parseFault } from '../../../../history/fault-record.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../../history/trial-records.ts';
 import { SECONDS } from '../../../../reports/times.ts';
@@ -14,6 +15,7 @@ import { describeSituation } from '../../../../reports/trial/sentence/situation.
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { type TrialData, trialOfHistory } from '../../../../reports/trial/trial-data.ts';
 import { judgeWithFixedTiming } from '../../fixtures.ts';
+import { editFault } from '../../records.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4'];
 
@@ -46,7 +48,7 @@ async function trial(
 }
 
 function partition(from: number, to: number | null, blockedLinks: readonly string[], bit = true): FaultRecord {
-  return {
+  return parseFault({
     index: 0,
     kind: 'partition',
     targets: ['n2', 'n3'],
@@ -55,7 +57,7 @@ function partition(from: number, to: number | null, blockedLinks: readonly strin
     asked: { summary: '{n2,n3} | {n1,n4}' },
     effect: { atBegin: { blockedLinks } },
     bit,
-  };
+  });
 }
 
 /** All links between two groups, both ways. */
@@ -66,7 +68,7 @@ function between(a: readonly string[], b: readonly string[]): string[] {
 const HALVES = between(['n2', 'n3'], ['n1', 'n4']);
 
 function kill(from: number, to: number | null, served: boolean): FaultRecord {
-  return {
+  return parseFault({
     index: 0,
     kind: 'kill',
     targets: NODES,
@@ -75,7 +77,7 @@ function kill(from: number, to: number | null, served: boolean): FaultRecord {
     asked: { summary: 'all' },
     effect: { whileItLasted: { restarted: NODES.map(() => ({ served })) } },
     bit: true,
-  };
+  });
 }
 
 function status(node: string, at: number, role: string, term: number): NodeEvent {
@@ -193,12 +195,14 @@ describe('the line of facts', () => {
     expect(facts(ofTwo).join()).toContain('Both nodes were killed');
     // A disk hang precedes the kill, so a write acknowledged between the two still counts as before the kill.
     const hung = kill(5.7e9, 9_562_721_173, true);
-    const held = { ...hung, asked: { summary: 'all killed 100 ms after their disks hung', drawn: { holdNs: 100e6 } } };
+    const held = editFault(hung, {
+      asked: { summary: 'all killed 100 ms after their disks hung', drawn: { holdNs: 100e6 } },
+    });
     const exits = NODES.map((node, i) => ({ ...status(node, 5.81e9 + i, 'follower', 1), kind: 'exited' as const }));
     const told = facts(await trial(ofKey('k', rows), [held], exits));
     expect(told[0]).toContain('(acknowledged at 5.747 s, kill at 5.810 s), and were serving again by');
     // A program's disk cannot hang, whatever was drawn.
-    const plain = { ...held, asked: { ...held.asked, summary: 'all killed' } };
+    const plain = editFault(held, { asked: { drawn: held.params, summary: 'all killed' } });
     expect(facts(await trial(ofKey('k', rows), [plain], exits))).toEqual([]);
     // The kill came before the acknowledgement, so it is not mentioned.
     expect(facts(await trial(ofKey('k', rows), [kill(5.7e9, 9e9, true)]))).toEqual([]);

@@ -6,6 +6,7 @@ import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict
 import type { TrialData } from '../../../../reports/trial/trial-data.ts';
 import { fault } from '../../cluster-model.ts';
 import { broken, invariant, passing, splitBrain, staleRead, unknown, vacuous, withVerdict } from '../../fixtures.ts';
+import { editFault } from '../../records.ts';
 
 const MS = 1e6;
 
@@ -116,7 +117,7 @@ describe('anomalies without operations or with missing facts', () => {
     ['of a node that started before the fault', 100, 'during'],
   ])('a crash %s is told as such', (_, startedMs, words) => {
     const effect = { whileItLasted: { restarted: [{ served: false }] } };
-    const faults = [{ ...fault(0, 'disk', ['n2'], 6000, 7001, 'disk of n2 full', null), effect }];
+    const faults = [editFault(fault(0, 'disk', ['n2'], 6000, 7001, 'disk of n2 full', null), { effect })];
     const nodeEvents = [
       { ...(base.nodeEvents[0] as NodeEvent), node: 'n2', kind: 'started' as const, at: startedMs * MS },
     ];

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { parseFault } from '../../../../history/fault-record.ts';
 import { because } from '../../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../../history/trial-records.ts';
 import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
@@ -43,7 +44,7 @@ describe('shrinking on processes', () => {
     expect(smallest).toMatchObject({ spec: { faults: ['partition'], clients: 5 }, same: 10, tries: 10 });
     const [{ kind, asked }] = smallest!.spec.schedule as [ScheduledFault];
     const cut = { ...smallest!.spec.schedule[0]!, asked: { ...(asked as object), shape: 'one' } };
-    const record = {
+    const record = parseFault({
       index: 0,
       kind,
       targets: ['n1'],
@@ -52,7 +53,7 @@ describe('shrinking on processes', () => {
       asked: { summary: '' },
       effect: null,
       bit: true,
-    };
+    });
     expect(smallest?.spec.schedule).toHaveLength(1);
     expect(
       describeShrunkScenario({ ...smallest!, spec: { ...smallest!.spec, schedule: [cut] } }, control, [record]),

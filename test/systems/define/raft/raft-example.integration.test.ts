@@ -158,7 +158,7 @@ describe("the hunt of a user's node", () => {
     const spec = specs.find(({ faults, simulation }) => faults[0] === 'chase' && simulation?.network.oldMessagesPpm);
     const { marks, recording } = await simulateTrial(spec as (typeof specs)[number]);
     expect(marks['old-reply-again']).toBeGreaterThan(0);
-    expect(recording.faults).toContainEqual(expect.objectContaining({ kind: 'chase', bit: true }));
+    expect(recording.faults).toContainEqual(expect.objectContaining({ kind: 'chase', tookEffect: true }));
   });
 
   it.each([
@@ -174,7 +174,7 @@ describe("the hunt of a user's node", () => {
 
   it('chases any node if none says that it leads', async () => {
     const { recording } = await run([['status: () =>', 'unused: () =>']], { faults: ['chase'], timeMs: 5000 });
-    expect(recording.faults).toContainEqual(expect.objectContaining({ kind: 'chase', bit: true }));
+    expect(recording.faults).toContainEqual(expect.objectContaining({ kind: 'chase', tookEffect: true }));
   });
 
   it('does not fire a timer early when clocks are set or healed', async () => {

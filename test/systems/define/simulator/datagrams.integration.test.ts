@@ -38,7 +38,7 @@ it.skipIf(await lacksPtrace())('datagrams prove faults, are recorded, and stay i
   real.close();
 
   expect(verdict).toMatchObject({ outcome: 'pass', reasons: [] });
-  expect(new Set(faults.filter(({ bit }) => bit).map(({ kind }) => kind))).toEqual(new Set(kinds));
+  expect(new Set(faults.filter(({ tookEffect }) => tookEffect).map(({ kind }) => kind))).toEqual(new Set(kinds));
   expect(verdict.coverage?.allowedGaps).toEqual([expect.stringContaining(`dropped: 2 (127.0.0.1:${outside})`)]);
   const { sends, receives } = indexEvents(io ?? { events: [], total: 0 });
   const datagrams = sends.filter(({ datagramTo }) => datagramTo !== undefined);

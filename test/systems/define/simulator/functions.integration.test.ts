@@ -40,7 +40,7 @@ describe.skipIf(await lacksPtrace())('in the simulator', () => {
       reasons: [],
       printed: ['prepare', 'version', 'afterHealing'],
     });
-    expect(new Set(faults.flatMap(({ kind, bit }) => (bit ? kind : [])))).toEqual(new Set(kinds));
+    expect(new Set(faults.flatMap(({ kind, tookEffect }) => (tookEffect ? kind : [])))).toEqual(new Set(kinds));
     expect(batch().nodeEvents).toContainEqual(expect.objectContaining({ role: 'leader', term: 7 }));
   });
 

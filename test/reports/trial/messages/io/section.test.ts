@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { parseFault } from '../../../../../history/fault-record.ts';
 import type { IoEvent } from '../../../../../history/io-events.ts';
 import { renderEventDiagram } from '../../../../../reports/trial/messages/io/section.ts';
 import { createReportContext } from '../../../../../reports/trial/sentence/context.ts';
@@ -97,7 +98,15 @@ describe('the path of a value', () => {
     const healed = [...transfer(5600, 'n1', 'n2', 'I have 24', 2), ...transfer(5610, 'n2', 'n1', 'take 25', 2)];
     const data = await buildLostWrite([REQUEST, ANSWER, beats(5300), healed, beats(5700), READ]);
     const period = { startedAt: 4000 * MS, endedAt: 5500 * MS };
-    const fault = { index: 0, kind: 'partition', targets: ['n2'], asked: {}, effect: {}, bit: true, ...period };
+    const fault = parseFault({
+      index: 0,
+      kind: 'partition',
+      targets: ['n2'],
+      asked: {},
+      effect: {},
+      bit: true,
+      ...period,
+    });
     const { text } = render({ ...data, faults: [fault] });
     expect(text).toMatch(/not seen on n2 or n3.*ends n1 → n2 I have 24 n2 → n1 take 25/);
     expect(text).not.toContain('beat');
