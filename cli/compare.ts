@@ -8,8 +8,8 @@ import { type SystemResult, summarizeForComparison } from '../reports/comparison
 import { renderComparison } from '../reports/comparison/page.ts';
 import { describeComparison, formatSystemName } from '../reports/comparison/sentence.ts';
 import { formatDuration } from '../reports/times.ts';
-import { formatCount } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
+import { formatCount } from '../runtime/text.ts';
 import { buildComparisonSpecs, parseComparedSystem } from '../series/compare/compare.ts';
 import type { Runner } from '../series/runner.ts';
 import { runSeries } from '../series/series.ts';

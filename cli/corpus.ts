@@ -11,8 +11,8 @@ import { openResultsDatabase, type ResultsDatabase } from '../history/store/resu
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { describeGaps, kindOfGap } from '../reports/shared-gaps.ts';
 import { appendTestedSystem, describeTestedSystem } from '../reports/tested-system.ts';
-import { pluralize } from '../reports/wording.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
+import { pluralize } from '../runtime/text.ts';
 import { buildEntry } from '../series/corpus/build-entry.ts';
 import { type CheckedEntry, checkEntry } from '../series/corpus/check-entry.ts';
 import {

@@ -1,13 +1,13 @@
 /** `ordeal show`: list the trials in the results folder, or print one. */
 
 import { Command } from 'commander';
+import { faultPeriodsOf } from '../diagnosis/faults/periods.ts';
 import { formatExactJson } from '../history/formats/writers/json-number.ts';
 import { describeHistoryChange } from '../history/store/changed-history.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem, formatSystemLabel } from '../reports/tested-system.ts';
 import { formatDuration } from '../reports/times.ts';
-import { faultPeriodsOf } from '../reports/trial/faults/periods.ts';
 import { formatScriptSteps } from '../reports/trial/script-steps.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';

@@ -44,3 +44,14 @@ export const groupByKey = <Item extends { readonly key: string | null }>(items: 
 /** Lists the first names, with an ellipsis for the rest. */
 export const formatNames = (names: readonly string[], max = 8): string =>
   names.slice(0, max).join(', ') + (names.length > max ? ', …' : '');
+
+/** The `max` items of lowest rank, in their original order. */
+export function keepLowestRanked<T>(items: readonly T[], max: number, rank: (item: T) => number): T[] {
+  if (items.length <= max) return [...items];
+  const ranked = items.map((item, i) => ({ item, i, rank: rank(item) }));
+  ranked.sort((a, b) => a.rank - b.rank || a.i - b.i);
+  return ranked
+    .slice(0, max)
+    .sort((a, b) => a.i - b.i)
+    .map((entry) => entry.item);
+}

@@ -4,7 +4,7 @@
  */
 
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
-import { truncate } from './wording.ts';
+import { truncate } from '../runtime/text.ts';
 
 interface SystemReference {
   readonly system?: string | undefined;

@@ -4,6 +4,7 @@
  */
 
 import { type FileClock, formatFileTime, type Notation } from '../history/notation.ts';
+import { stripTrailingZeros } from '../runtime/text.ts';
 
 /** The format of one record's timestamps. */
 export interface TimeScale {
@@ -140,9 +141,4 @@ function formatThreeDigits(value: number): string {
   if (value >= 99.95) return value.toFixed(0);
   if (value >= 9.995) return stripTrailingZeros(value.toFixed(1));
   return stripTrailingZeros(value.toFixed(2));
-}
-
-/** Drops trailing zeros: "1.50" becomes "1.5", and "2.00" becomes "2". */
-export function stripTrailingZeros(text: string): string {
-  return text.replace(/\.?0+$/, '');
 }

@@ -4,10 +4,7 @@ import { type Notation, replaceProcessMentions } from '../history/notation.ts';
 import { isFinalRead, isRecord, type Json, type Operation } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
-import { stripTrailingZeros } from './times.ts';
-
-/** A recorded value is shortened to this many characters when it appears in a sentence. */
-const VALUE_CHARACTERS_MAX = 48;
+import { formatCount, joinWithAnd, truncate, VALUE_CHARACTERS_MAX } from '../runtime/text.ts';
 
 /** Character limits for lists of keys and of transaction steps. Items beyond the limit are only counted. */
 const KEYS_CHARACTERS_MAX = 40;
@@ -24,27 +21,6 @@ export function spellNumber(value: number): string {
   return NUMBERS[value] ?? formatCount(value);
 }
 
-/** Adds thousands separators, e.g. "12,345". */
-export function formatCount(value: number): string {
-  return String(Math.round(value)).replace(/\B(?=(\d{3})+(?!\d))/g, ',');
-}
-
-/** Formats a count with its noun, e.g. "3 operations". Pass `many` for an irregular plural. */
-export function pluralize(value: number, noun: string, many = `${noun}s`): string {
-  return `${formatCount(value)} ${value === 1 ? noun : many}`;
-}
-
-/** Formats a percentage, e.g. "12%" or "0.4%". Never rounds to "0%" or "100%". */
-export function formatPercent(part: number, whole: number): string {
-  if (whole === 0) return '–';
-  if (part === 0) return '0%';
-  if (part === whole) return '100%';
-  const share = (100 * part) / whole;
-  if (share < 0.1) return '<0.1%';
-  if (share > 99.9) return '>99.9%';
-  return `${stripTrailingZeros(share.toFixed(1))}%`;
-}
-
 /**
  * Formats a value as shortened JSON for use in a sentence. Hidden characters are escaped, and null becomes "nothing".
  */
@@ -53,11 +29,6 @@ export function formatValue(recorded: Json): string {
   // Quote numeric strings, because they do not behave like numbers: "10" sorts before "9".
   const isPlain = typeof recorded === 'string' && /^[\w.:-]+$/.test(recorded) && !/^-?\d+(\.\d+)?$/.test(recorded);
   return truncate(isPlain ? recorded : JSON.stringify(recorded));
-}
-
-export function truncate(text: string, max: number = VALUE_CHARACTERS_MAX): string {
-  const shown = escapeInvisible(text).replace(/\n/g, '\\n');
-  return shown.length <= max ? shown : `${[...shown].slice(0, max - 1).join('')}…`;
 }
 
 /** Shortens a text by cutting out its middle, for when both ends matter. */
@@ -238,12 +209,6 @@ export function formatClient({ process }: Pick<Operation, 'process'>, notation?:
 export function letterOf(n: number): string {
   const last = String.fromCharCode(65 + (n % 26));
   return n < 26 ? last : letterOf(Math.floor(n / 26) - 1) + last;
-}
-
-/** Joins items into an English list, e.g. "a, b and c". */
-export function joinWithAnd(items: readonly string[]): string {
-  if (items.length <= 1) return items.join('');
-  return `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`;
 }
 
 /** Capitalises the first letter, except in a name such as n1. */

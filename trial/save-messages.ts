@@ -4,11 +4,11 @@
  */
 
 import type { Verdict } from '../checker/verdict.ts';
+import { listDiagramTimes, MESSAGES_MAX } from '../diagnosis/focus.ts';
+import { keepLowestRanked } from '../history/lists.ts';
 import type { Operation } from '../history/operation.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import { listDiagramTimes } from '../reports/trial/messages/focus.ts';
-import { keepLowestRanked, MESSAGES_MAX } from '../reports/trial/page-data/selection.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { maskData } from '../runtime/secrets/mask.ts';
 import { takeJournal } from '../world/processes/network/messages/journal.ts';

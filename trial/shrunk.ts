@@ -6,7 +6,7 @@
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
-import { formatCount, pluralize } from '../reports/wording.ts';
+import { formatCount, pluralize } from '../runtime/text.ts';
 import { asVerdict } from './stored.ts';
 
 /** The links for a trial's report. They lead to the other reports in the results folder. */

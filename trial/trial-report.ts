@@ -6,15 +6,15 @@
 import { basename, join, resolve } from 'node:path';
 import { isBuiltInModel } from '../checker/models/registry.ts';
 import type { Verdict } from '../checker/verdict.ts';
+import { listDiagramTimes, MESSAGES_MAX } from '../diagnosis/focus.ts';
+import { primaryAnomalyOf } from '../diagnosis/ranking.ts';
 import { createLocators, describeLocation } from '../history/formats/file-history.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
-import { listDiagramTimes } from '../reports/trial/messages/focus.ts';
-import { listTimesOfInterest, MESSAGES_MAX } from '../reports/trial/page-data/selection.ts';
-import { primaryAnomalyOf } from '../reports/trial/primary-anomaly.ts';
+import { listTimesOfInterest } from '../reports/trial/page-data/selection.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { anomalyTitleOf } from '../reports/trial/sentence/anomaly-sentence.ts';
 import {

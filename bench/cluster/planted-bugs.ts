@@ -8,7 +8,7 @@
 
 import type { Bug } from '../../cluster/bugs/bug.ts';
 import { BUGS } from '../../cluster/bugs/catalogue.ts';
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { runHunt } from '../../series/hunt/driver.ts';
 import { createHostedHunt } from '../../series/hunt/hunt.ts';
 import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';

@@ -8,8 +8,8 @@ import { shortName } from '../../history/formats/dialect/columns.ts';
 import type { RecordField } from '../../history/formats/dialect/field-names.ts';
 import type { FileReading } from '../../history/formats/read-audit.ts';
 import type { FileClock } from '../../history/notation.ts';
-import { formatCount } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { formatCount } from '../../runtime/text.ts';
 
 interface Row {
   readonly topic: string;

@@ -1,6 +1,6 @@
 /** Says what a hunt covered: one line of gaps, and among the details their reasons and the pairs of faults. */
 
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
 import { describeLeftOut, findOmissions, UNNAMED_FAULT } from '../../series/hunt/untested.ts';

@@ -9,9 +9,9 @@ import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-s
 import { formatDuration } from '../../reports/times.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
-import { pluralize, truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/hunt/keep-finds.ts';

@@ -4,8 +4,8 @@
  */
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
-import { pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { printStderr } from '../output/print.ts';
 import { createStatusLine } from '../output/progress.ts';
 

@@ -1,7 +1,7 @@
 /** Presents stored failures: what each trial found, where its report is, and how to reproduce it. */
 
-import { pluralize } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { ShrunkFind } from '../../series/hunt/keep-finds.ts';
 import type { KeptTrial } from '../../series/import-bundle.ts';

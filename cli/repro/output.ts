@@ -5,8 +5,8 @@
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
-import { pluralize } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import { formatTrialName, purposeOf } from '../../series/purposes.ts';
 import { computeDetectionChance, type FailureRate } from '../../series/repro/certainty.ts';

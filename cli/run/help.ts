@@ -2,8 +2,8 @@
 
 import { parseArgs } from 'node:util';
 import type { Command } from 'commander';
-import { pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';

@@ -28,9 +28,9 @@ import {
   describeUndecidedKeys,
 } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { formatPercent, pluralize } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { formatPercent, pluralize } from '../../runtime/text.ts';
 import { describeStoredResult } from '../../series/describe-failure.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { faultsLackedTime } from '../../trial/remedy.ts';

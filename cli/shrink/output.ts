@@ -7,7 +7,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../../series/describe-failure.ts';
 import type { ShrunkFind } from '../../series/hunt/keep-finds.ts';
 import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';

@@ -19,8 +19,8 @@ import {
   type Scale,
   ScatterController,
 } from 'chart.js';
+import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
 import { chooseAxisScale, formatTime } from '../times.ts';
-import { showsNoEffect } from '../trial/faults/describe.ts';
 import { ChartOverlay } from './chart-overlay.ts';
 import { createElement } from './element.ts';
 import type { TimelineModel } from './model.ts';

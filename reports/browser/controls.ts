@@ -2,7 +2,8 @@
  * Controls above the timeline: key selector, search, message filters, and buttons that mirror the keyboard shortcuts.
  */
 
-import { formatCount, formatKeyName } from '../wording.ts';
+import { formatCount } from '../../runtime/text.ts';
+import { formatKeyName } from '../wording.ts';
 import { createElement } from './element.ts';
 import { findTimedOrder } from './linearization-points.ts';
 import type { TimelineModel } from './model.ts';

@@ -1,16 +1,18 @@
 /** Describes an operation, a fault, a node or a message in words, for the details pane. */
 
+import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
+import { nodeStateAt } from '../../diagnosis/nodes/timeline.ts';
 import { countLeading } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
+import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { fieldOf } from '../json-field.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, refineToDistinguish } from '../times.ts';
-import { showsNoEffect } from '../trial/faults/describe.ts';
 import { describeUndelivered } from '../trial/messages/content.ts';
-import { describeNodeState, describeServingNode, nodeStateAt } from '../trial/nodes/timeline.ts';
+import { describeNodeState, describeServingNode } from '../trial/nodes/describe.ts';
 import { interpolateOffset } from '../trial/page-data/clocks.ts';
 import type { PageFault } from '../trial/page-data/page-data.ts';
-import { describeRequest, formatClient, formatCount, formatValue, isRead, joinWithAnd, pluralize } from '../wording.ts';
+import { describeRequest, formatClient, formatValue, isRead } from '../wording.ts';
 import { findTimedOrder } from './linearization-points.ts';
 import { sourceLocationOf, type TimelineModel } from './model.ts';
 import type { Selection } from './timeline/view.ts';

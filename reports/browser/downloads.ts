@@ -4,8 +4,8 @@
  */
 
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
+import { formatCount } from '../../runtime/text.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
-import { formatCount } from '../wording.ts';
 import { createElement, requireElement } from './element.ts';
 
 /**

@@ -4,6 +4,7 @@
  */
 
 import { countLeading } from '../../history/lists.ts';
+import { formatCount, pluralize } from '../../runtime/text.ts';
 import {
   formatEntry,
   formatTimeColumn,
@@ -19,9 +20,8 @@ import {
 } from '../log/entries.ts';
 import { filterEntries } from '../log/filter.ts';
 import { toReadableEntries } from '../log/repeats.ts';
-import { sortNodeNames } from '../trial/nodes/timeline.ts';
+import { sortNodeNames } from '../trial/nodes/describe.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
-import { formatCount, pluralize } from '../wording.ts';
 import { createElement } from './element.ts';
 
 const ROWS_MAX = 200;

@@ -3,12 +3,12 @@
  * (rows) and node states in spans, both sorted for binary search. Times are nanoseconds since the trial began.
  */
 
+import { findConcurrentLeaders, type LeaderOverlap } from '../../diagnosis/nodes/concurrent-leaders.ts';
+import { buildNodeSpans, type NodeSpan } from '../../diagnosis/nodes/timeline.ts';
 import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { chooseTimeScale, refineToDistinguish, type TimeScale } from '../times.ts';
-import { findConcurrentLeaders, type LeaderOverlap } from '../trial/nodes/concurrent-leaders.ts';
-import { buildNodeSpans, type NodeSpan } from '../trial/nodes/timeline.ts';
 import { unpackLocation } from '../trial/page-data/locations.ts';
 import type { PageData, PageFault } from '../trial/page-data/page-data.ts';
 import { letterOf } from '../wording.ts';

@@ -1,6 +1,7 @@
 /** Lists what an operation's node sent, received, wrote and synced while the operation ran. */
 
 import { endTimeOf, type Operation } from '../../history/operation.ts';
+import { pluralize } from '../../runtime/text.ts';
 import {
   formatEntry,
   keysOf,
@@ -11,7 +12,6 @@ import {
 } from '../log/entries.ts';
 import { createWordMatcher, toWireKeys } from '../log/filter.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
-import { pluralize } from '../wording.ts';
 import { createElement } from './element.ts';
 
 /** Events just after the answer matter too, such as a sync that came too late. */

@@ -3,8 +3,9 @@
  */
 
 import type { Operation } from '../../history/operation.ts';
+import { formatCount, pluralize } from '../../runtime/text.ts';
 import { formatGap, formatTime, formatTimeRange } from '../times.ts';
-import { clientNameOf, describeRequest, formatCount, formatValue, isRead, pluralize } from '../wording.ts';
+import { clientNameOf, describeRequest, formatValue, isRead } from '../wording.ts';
 import { describeOperation } from './describe.ts';
 import { createActivity } from './details.ts';
 import { createElement } from './element.ts';

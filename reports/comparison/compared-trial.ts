@@ -1,8 +1,8 @@
 /** Summarises a trial for a comparison of systems: lost writes, longest outage and latency. */
 
+import { faultPeriodsOf } from '../../diagnosis/faults/periods.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
-import { faultPeriodsOf } from '../trial/faults/periods.ts';
 import { computeChartSeries } from '../trial/page-data/series.ts';
 import { describeTrialVerdict } from '../trial/sentence/verdict.ts';
 import type { TrialData } from '../trial/trial-data.ts';

@@ -4,14 +4,14 @@
  */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { formatCount, formatPercent, pluralize, stripTrailingZeros, truncate } from '../../runtime/text.ts';
 import { loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup, renderScrollBox } from '../escape.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import { renderCollapsed, renderFacts, renderParagraph, renderSection } from '../parts.ts';
 import { renderStaticPage } from '../static-page.ts';
-import { formatDuration, formatTime, formatTimeRange, stripTrailingZeros, type TimeScale } from '../times.ts';
+import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../times.ts';
 import { faultNameOf } from '../trial/faults/describe.ts';
-import { formatCount, formatPercent, pluralize, truncate } from '../wording.ts';
 import type { SystemResult } from './compared-trial.ts';
 import { describeComparison, formatSystemName } from './sentence.ts';
 

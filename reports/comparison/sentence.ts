@@ -1,6 +1,6 @@
 /** Writes the headline of a comparison of systems: which lost writes, which answered wrongly, and which passed. */
 
-import { formatCount, joinWithAnd, truncate } from '../wording.ts';
+import { formatCount, joinWithAnd, truncate } from '../../runtime/text.ts';
 import type { SystemResult } from './compared-trial.ts';
 
 /** Turns "redis:wait=1" into "redis with wait=1". */

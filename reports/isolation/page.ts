@@ -3,11 +3,12 @@
  * example.
  */
 
+import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
 import { renderSection } from '../parts.ts';
 import { renderStaticPage } from '../static-page.ts';
-import { capitalize, formatCount, joinWithAnd, pluralize } from '../wording.ts';
+import { capitalize } from '../wording.ts';
 import {
   countOccurrences,
   formatLevelName,

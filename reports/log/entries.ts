@@ -3,17 +3,18 @@
  * form, so that they can be merged by time. `ordeal logs`, the report and its script all use this.
  */
 
+import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
+import { clockOffsetOf } from '../../diagnosis/nodes/timeline.ts';
 import { IO_EVENT_KINDS, type IoEvent } from '../../history/io-events.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { truncate } from '../../runtime/text.ts';
 import { fieldOf, textFieldOf } from '../json-field.ts';
 import { formatDuration } from '../times.ts';
-import { showsNoEffect } from '../trial/faults/describe.ts';
 import { contentOf, describeUndelivered, timeOf } from '../trial/messages/content.ts';
-import { clockOffsetOf } from '../trial/nodes/timeline.ts';
 import type { PageAnomaly, PageFault } from '../trial/page-data/page-data.ts';
-import { describeKey, describeRequest, formatClient, isRead, truncate } from '../wording.ts';
+import { describeKey, describeRequest, formatClient, isRead } from '../wording.ts';
 import { prefixLevel } from './structured.ts';
 
 export const ENTRY_KINDS = ['log', 'client', 'fault', 'node', 'message', 'anomaly', ...IO_EVENT_KINDS] as const;

@@ -1,7 +1,7 @@
 /** The texts of a row in a log excerpt, which opens to show its raw lines. The report and its script both use this. */
 
 import type { LogLine } from '../../history/trial-records.ts';
-import { formatCount, joinWithAnd, truncate } from '../wording.ts';
+import { formatCount, joinWithAnd, truncate } from '../../runtime/text.ts';
 import { formatTimeColumn } from './entries.ts';
 import { stripAnsiColours } from './filter.ts';
 import { stripTimestamp } from './repeats.ts';

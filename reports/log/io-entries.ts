@@ -8,7 +8,7 @@ import {
   type WriteEvent,
 } from '../../history/io-events.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { pluralize } from '../wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { formatTimeColumn, type TrialLogEntry } from './entries.ts';
 import { escapeBytes } from './io-text.ts';
 

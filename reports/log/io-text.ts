@@ -1,7 +1,7 @@
 /** Shows and searches the bytes and stacks of I/O events. Bytes are held as Latin-1 text, one character for each. */
 
 import { type CallFrame, type IoRecord, isTruncated } from '../../history/io-events.ts';
-import { formatCount, pluralize } from '../wording.ts';
+import { formatCount, pluralize } from '../../runtime/text.ts';
 
 const SHORT_ESCAPES: { readonly [byte: string]: string } = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\\': '\\\\' };
 const LISTED_GAPS_MAX = 4;

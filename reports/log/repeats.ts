@@ -4,7 +4,7 @@
  */
 
 import type { LogLine } from '../../history/trial-records.ts';
-import { formatCount } from '../wording.ts';
+import { formatCount } from '../../runtime/text.ts';
 import { formatTimeColumn, type TrialLogEntry } from './entries.ts';
 import { describeLine, parseLine } from './structured.ts';
 

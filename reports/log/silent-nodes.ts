@@ -1,9 +1,9 @@
 /** Explains an empty node log: the usual cause is output that was still buffered when the node was killed. */
 
 import type { NodeEvent } from '../../history/trial-records.ts';
+import { joinWithAnd } from '../../runtime/text.ts';
 import { fieldOf } from '../json-field.ts';
-import { sortNodeNames } from '../trial/nodes/timeline.ts';
-import { joinWithAnd } from '../wording.ts';
+import { sortNodeNames } from '../trial/nodes/describe.ts';
 
 /**
  * Returns a hint about the nodes that Ordeal started and that logged nothing, or null if there are none. Hosted nodes

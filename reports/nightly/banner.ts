@@ -4,10 +4,11 @@
  */
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { truncate } from '../../runtime/text.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } from '../parts.ts';
-import { capitalize, truncate } from '../wording.ts';
+import { capitalize } from '../wording.ts';
 import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
 import { describeExpected } from './expected.ts';
 import { describeFailure } from './failure-text.ts';

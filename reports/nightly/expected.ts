@@ -4,7 +4,7 @@
  */
 
 import type { ExpectedFailure, NightlyRun } from '../../history/store/nightly-run.ts';
-import { truncate } from '../wording.ts';
+import { truncate } from '../../runtime/text.ts';
 
 export function describeExpected({ reason, until, hasExpired }: ExpectedFailure): string {
   return hasExpired ? `was expected until ${until}, which has passed: ${reason}` : `expected until ${until}: ${reason}`;

@@ -1,7 +1,8 @@
 /** Names and describes a failure of a nightly run, in the same words for the terminal, the summary and the pages. */
 
 import type { Fingerprint, NightlyItem } from '../../history/store/nightly-run.ts';
-import { capitalize, truncate } from '../wording.ts';
+import { truncate } from '../../runtime/text.ts';
+import { capitalize } from '../wording.ts';
 import { rankExamples } from './failure-history.ts';
 
 /** Matches the system at the end of a fingerprint's title, as in "Stale read (raft)". */

@@ -4,8 +4,9 @@
  */
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { joinWithAnd } from '../../runtime/text.ts';
 import { describeGaps, intersectGaps, type SharedGaps } from '../shared-gaps.ts';
-import { joinWithAnd, truncateMiddle } from '../wording.ts';
+import { truncateMiddle } from '../wording.ts';
 import { systemOfItem, systemsOf } from './systems.ts';
 
 /** The largest gaps come first. Pass `earlier` oldest first. */

@@ -4,7 +4,7 @@
  */
 
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
-import { pluralize, truncate } from '../wording.ts';
+import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeExpected, describeUnusedExpectations, describeWideExpectations } from './expected.ts';
 import { describeFailure } from './failure-text.ts';
 import { describeOmittedItems } from './gaps.ts';

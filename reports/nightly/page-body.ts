@@ -5,6 +5,7 @@
 
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { formatCount, truncate } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import {
@@ -16,7 +17,6 @@ import {
   renderTable,
 } from '../parts.ts';
 import { formatDuration } from '../times.ts';
-import { formatCount, truncate } from '../wording.ts';
 import { type NightlyLinks, renderFailure, renderItemName, renderNightlyBanner } from './banner.ts';
 import { describeFailure } from './failure-text.ts';
 import { buildNightlyCommand, HOW_TO_REPRODUCE, nightlyExitCodeOf, outcomeOfItem } from './outcome.ts';

@@ -3,7 +3,7 @@
 import { groupBy } from '../../history/lists.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { joinWithAnd, pluralize } from '../wording.ts';
+import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { describeFailure } from './failure-text.ts';
 import { describeOmittedItems } from './gaps.ts';
 import { selectCountedItems } from './outcome.ts';

@@ -3,9 +3,9 @@
  * failures.
  */
 
+import { pluralize } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
-import { pluralize } from '../wording.ts';
 import type { OutcomeStripCell } from './trends.ts';
 
 /** `urlOf` maps a run's id to its page, or to null if the reader cannot reach it. */

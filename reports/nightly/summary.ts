@@ -5,9 +5,10 @@
 
 import { NIGHTLY_ITEM_KINDS, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
+import { truncate } from '../../runtime/text.ts';
 import { escapeMarkdown } from '../escape.ts';
 import { formatDuration } from '../times.ts';
-import { capitalize, truncate } from '../wording.ts';
+import { capitalize } from '../wording.ts';
 import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
 import { DEFAULT_OUT } from './default-out.ts';
 import { describeExpected } from './expected.ts';

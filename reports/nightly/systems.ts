@@ -5,8 +5,8 @@
 import { worstOf } from '../../history/outcome.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { joinWithAnd, truncate } from '../../runtime/text.ts';
 import { describeTestedSystem } from '../tested-system.ts';
-import { joinWithAnd, truncate } from '../wording.ts';
 import { effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
 
 /**

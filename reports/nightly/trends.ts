@@ -6,8 +6,8 @@
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { ExpectedFailure, Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { formatCount, formatPercent } from '../../runtime/text.ts';
 import { formatDuration } from '../times.ts';
-import { formatCount, formatPercent } from '../wording.ts';
 import { type CommitRange, findCommitRange } from './commit-range.ts';
 import {
   buildFailureHistories,

@@ -4,7 +4,7 @@
 
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
-import { formatCount, joinWithAnd, pluralize } from '../wording.ts';
+import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
 
 /** It is a gap if less than this share of the requested operations ran, or less than this share of those succeeded. */
 const SHARE_MIN = 0.5;

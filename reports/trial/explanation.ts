@@ -3,28 +3,29 @@
  * the proof. Also lists the trial's other anomalies.
  */
 
+import { ANOMALY_KINDS } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
+import { rankAnomalies } from '../../diagnosis/ranking.ts';
+import type { StaleAnswer } from '../../diagnosis/stale-answer.ts';
+import { findMissedAcknowledgedWrite, isWrongAnswer, staleAnswerOf } from '../../diagnosis/stale-answer.ts';
 import { groupBy } from '../../history/lists.ts';
+import { formatCount, truncate } from '../../runtime/text.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { renderCollapsed, renderFoldedSection, renderList, renderParagraph, renderSection } from '../parts.ts';
 import {
   capitalize,
-  formatCount,
   formatKeyName,
   letterOf,
   nameProcessesAsClients,
   PROOF_STEP_CHARACTERS_MAX,
-  truncate,
   truncateMiddle,
 } from '../wording.ts';
 import { isCulprit, type ShownCore, selectShownCore } from './core/selection.ts';
 import { renderLogExcerpt } from './log/quote.ts';
 import { describeMinorityLeader, findSplitBrain } from './nodes/minority-leaders.ts';
-import { rankAnomalies } from './primary-anomaly.ts';
 import { describeAnomaly, displayedKindOf } from './sentence/anomaly-sentence.ts';
 import { describeKeyGroup, isElement, type ReportContext, type SentenceContext } from './sentence/context.ts';
 import { chooseAnomalyScale } from './sentence/precision.ts';
-import { explainStaleAnswer, staleAnswerOf } from './sentence/stale-answer.ts';
 import {
   anomalyTitleOf,
   buildHeadedAnomaly,
@@ -138,4 +139,14 @@ export function renderOtherAnomalies(context: ReportContext): Markup | null {
       : null,
   ]);
   return renderFoldedSection('Other anomalies', groups, 'others');
+}
+
+/** Explains which guarantee was broken, and whether clients could have noticed. */
+export function explainStaleAnswer(stale: StaleAnswer): string {
+  const rule = 'A node may answer a read only after applying every entry that was committed when the read arrived.';
+  if (stale.correctAnswer === undefined)
+    return `${rule} The record does not show whether this answer was wrong; it is the same bug as a stale read.`;
+  if (!isWrongAnswer(stale)) return `${rule} This answer was right by luck; it is the same bug as a stale read.`;
+  if (findMissedAcknowledgedWrite(stale) !== null) return ANOMALY_KINDS['stale-read'].meaning;
+  return `${rule} No client had seen the newer value yet, so clients could not notice. A moment later they would have: it is the same bug as a stale read.`;
 }

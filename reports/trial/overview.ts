@@ -1,11 +1,11 @@
 /** One picture of the whole trial that needs no script: the faults, and the outcomes of operations, over time. */
 
+import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
+import { faultPeriodsOf } from '../../diagnosis/faults/periods.ts';
 import { groupBy } from '../../history/lists.ts';
+import { truncate } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
 import { chooseTimeScale, hasTimeUnit } from '../times.ts';
-import { truncate } from '../wording.ts';
-import { showsNoEffect } from './faults/describe.ts';
-import { faultPeriodsOf } from './faults/periods.ts';
 import type { ChartSeries } from './page-data/series.ts';
 import {
   createPercentScale,

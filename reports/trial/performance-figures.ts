@@ -4,7 +4,7 @@
  */
 
 import type { PerformanceFigures } from '../../checker/verdict.ts';
-import { formatCount, formatPercent, pluralize } from '../wording.ts';
+import { formatCount, formatPercent, pluralize } from '../../runtime/text.ts';
 
 export function formatPerformanceRows(
   figures: PerformanceFigures | undefined,

@@ -1,18 +1,20 @@
 /** Renders a trial's report as one self-contained HTML file. The same trial always gives the same bytes. */
 
 import { deflateRawSync } from 'node:zlib';
+import { faultPeriodsOf } from '../../diagnosis/faults/periods.ts';
+import { rankAnomalies } from '../../diagnosis/ranking.ts';
+import { staleAnswerOf } from '../../diagnosis/stale-answer.ts';
+import { truncate } from '../../runtime/text.ts';
 import { loadPageScript, loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup, trustMarkup } from '../escape.ts';
 import { renderFoldedSection, renderSection } from '../parts.ts';
 import { renderStaticPage } from '../static-page.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { chooseTimeScale } from '../times.ts';
-import { truncate } from '../wording.ts';
 import { selectShownCore } from './core/selection.ts';
 import { buildTransactionGraph } from './cycle/graph.ts';
 import { renderDownloads } from './downloads.ts';
 import { renderExplanation, renderOtherAnomalies } from './explanation.ts';
-import { faultPeriodsOf } from './faults/periods.ts';
 import { renderHeader } from './first-screen/header.ts';
 import { renderNonViolation } from './first-screen/non-violation.ts';
 import { renderProofSection } from './first-screen/proof.ts';
@@ -34,12 +36,10 @@ import {
   selectOperations,
 } from './page-data/selection.ts';
 import { type ChartSeries, computeChartSeries, computeDensity } from './page-data/series.ts';
-import { rankAnomalies } from './primary-anomaly.ts';
 import { renderScriptSection } from './script-section.ts';
 import { renderCoverageSection, renderProvenanceSection } from './sections.ts';
 import { createReportContext, trialIndexesOf } from './sentence/context.ts';
 import { chooseAnomalyScale } from './sentence/precision.ts';
-import { staleAnswerOf } from './sentence/stale-answer.ts';
 import { anomalyTitleOf, buildHeadedAnomaly, describeTrialVerdict } from './sentence/verdict.ts';
 import { isImportedHistory, type TrialData } from './trial-data.ts';
 

@@ -5,17 +5,18 @@
  */
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
+import { type FaultPeriod, faultPeriodsOf, isStall } from '../../diagnosis/faults/periods.ts';
+import { isScriptedCall, rankAnomalies } from '../../diagnosis/ranking.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { isReadOnly, returnsFoundValue } from '../../history/operation-names.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
 import { fieldOf } from '../json-field.ts';
 import { keysOf } from '../log/entries.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { formatTime } from '../times.ts';
-import { formatClient, joinWithAnd, pluralize, truncate } from '../wording.ts';
+import { formatClient } from '../wording.ts';
 import { describeCrashMoment } from './faults/crash-points.ts';
-import { type FaultPeriod, faultPeriodsOf, isStall } from './faults/periods.ts';
-import { isScriptedCall, rankAnomalies } from './primary-anomaly.ts';
 import type { TrialData } from './trial-data.ts';
 
 interface TimedStep {

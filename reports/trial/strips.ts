@@ -3,10 +3,10 @@
  * with an SVG whose marks are positioned in percent of its width. `style` is a CSS class.
  */
 
+import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { formatTime, formatTimeRange, SECONDS, type TimeScale } from '../times.ts';
 import { capitalize } from '../wording.ts';
-import type { FaultPeriod } from './faults/periods.ts';
 import type { DrawnFaults } from './faults/selection.ts';
 
 /** Maps a time to a percentage of the width. */

@@ -4,7 +4,9 @@
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
+import { isWrongAnswer, staleAnswerOf } from '../../diagnosis/stale-answer.ts';
 import type { Json } from '../../history/operation.ts';
+import { truncate } from '../../runtime/text.ts';
 import type { Content } from '../escape.ts';
 import { html, type Markup } from '../escape.ts';
 import { renderCollapsed, renderFacts, renderParagraph } from '../parts.ts';
@@ -17,10 +19,8 @@ import {
   nameProcessesAsClients,
   operationNounOf,
   PROOF_STEP_CHARACTERS_MAX,
-  truncate,
   truncateMiddle,
 } from '../wording.ts';
-import { isWrongAnswer, staleAnswerOf } from './sentence/stale-answer.ts';
 import type { TrialData } from './trial-data.ts';
 
 /** Renders the steps, whether clients noticed, and the recorded facts. */

@@ -7,9 +7,10 @@ import { kindOf } from '../../checker/explain/kinds.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
+import { formatCount, pluralize } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
 import { renderCollapsed } from '../parts.ts';
-import { capitalize, formatCount, pluralize } from '../wording.ts';
+import { capitalize } from '../wording.ts';
 import { describeConsistencyLevels } from './sentence/levels.ts';
 import type { TrialData } from './trial-data.ts';
 

@@ -10,7 +10,7 @@
 import type { CrossWorldResult } from '../../checker/verdict.ts';
 import { namesRefusedCall } from '../../history/reasons/reason.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import { joinWithAnd, truncate } from '../../reports/wording.ts';
+import { joinWithAnd, truncate } from '../../runtime/text.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';

@@ -6,7 +6,7 @@
  */
 
 import type { Reason } from '../../history/reasons/reason.ts';
-import { formatPercent } from '../../reports/wording.ts';
+import { formatPercent } from '../../runtime/text.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { explainNondeterminism } from '../../world/simulator/programs/nondeterminism.ts';
 import type { HuntPlanOptions } from '../hunt/processes/plan.ts';

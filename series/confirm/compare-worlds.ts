@@ -14,7 +14,7 @@
 
 import type { CrossWorldResult } from '../../checker/verdict.ts';
 import { MS } from '../../history/time-units.ts';
-import { truncate } from '../../reports/wording.ts';
+import { truncate } from '../../runtime/text.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';

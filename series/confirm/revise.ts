@@ -7,7 +7,7 @@
 import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
 import { because, buildVerdictReasons, namesRefusedCall, type Reason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import { truncate } from '../../reports/wording.ts';
+import { truncate } from '../../runtime/text.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';

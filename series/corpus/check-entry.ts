@@ -10,7 +10,7 @@ import { saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { fingerprintSoftware } from '../../trial/environment/software.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';

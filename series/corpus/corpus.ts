@@ -6,8 +6,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
-import { pluralize } from '../../reports/wording.ts';
 import { relativePath } from '../../runtime/slashes.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { softwareSchema } from '../../trial/environment/software.ts';
 import { InputError } from '../../trial/input-error.ts';

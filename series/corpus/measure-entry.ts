@@ -4,7 +4,7 @@
  * runs failed.
  */
 
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeCertainty, type FailureRate, limitsOf, planTries } from '../repro/certainty.ts';
 import { measureRate } from '../repro/measure-rate.ts';

@@ -7,7 +7,7 @@
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
-import { rankAnomalies } from '../../reports/trial/primary-anomaly.ts';
+import { rankAnomalies } from '../../diagnosis/ranking.ts';
 import { trialIndexesOf } from '../../reports/trial/sentence/context.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';

@@ -2,10 +2,10 @@
 
 import { toMapKey } from '../../checker/explain/detection.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
+import { primaryAnomalyOf } from '../../diagnosis/ranking.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
 import { lostWritesOf, missingWriteOf } from '../../reports/trial/loss/loss.ts';
-import { primaryAnomalyOf } from '../../reports/trial/primary-anomaly.ts';
 import { trialIndexesOf } from '../../reports/trial/sentence/context.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { isMissedWrite } from './shape.ts';

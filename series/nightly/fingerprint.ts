@@ -17,7 +17,7 @@ import { formatSystemLabel } from '../../reports/tested-system.ts';
 import { LOSS_TITLES } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import { trialIndexesOf } from '../../reports/trial/sentence/context.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { truncate } from '../../reports/wording.ts';
+import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory, titleOf } from '../../trial/trial-report.ts';
 import { crashReasonOf } from '../identity/crash.ts';

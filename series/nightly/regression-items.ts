@@ -6,8 +6,8 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { pluralize } from '../../reports/wording.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';

@@ -4,7 +4,7 @@
  * trial. In the simulator, all further tries are neighbours; on processes, only the last few are.
  */
 
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';

@@ -7,8 +7,8 @@
 import path from 'node:path';
 import { reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { truncate } from '../../runtime/text.ts';
 import { type Software, type SoftwareKind, softwareSchema } from '../../trial/environment/software.ts';
 import { getRecordedVariables } from '../../trial/environment/spec-variables.ts';
 import { isRuntimeSetting } from '../../trial/environment/variable-safety.ts';

@@ -6,7 +6,7 @@
 import { readReproCounts } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { type FailureRate, limitsOf, planTries, sumRates } from './certainty.ts';

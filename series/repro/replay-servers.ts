@@ -8,7 +8,7 @@ import { MS } from '../../history/time-units.ts';
 import { addCrashPoints } from '../../nemesis/crash-point.ts';
 import { crashesNodes } from '../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { draws } from '../../seed/draw.ts';
 import { type CompleteSpec, SPEC_VERSION } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';

@@ -6,7 +6,7 @@ import { escapeScriptJson, html, type Markup } from '../../reports/escape.ts';
 import { formatTrendValue } from '../../reports/nightly/trends.ts';
 import { renderList, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
 import { formatTime } from '../../reports/times.ts';
-import { pluralize, truncate } from '../../reports/wording.ts';
+import { pluralize, truncate } from '../../runtime/text.ts';
 import { toFaultJson, trialParams } from '../api/schemas.ts';
 import { type ComparedTrial, compareTrials, type Measure } from '../compare.ts';
 import { createValidationProblem } from '../problem.ts';

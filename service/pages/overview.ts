@@ -14,7 +14,7 @@ import { selectComparableRuns, systemsOf } from '../../reports/nightly/systems.t
 import { computeTrends, formatTrendValue, toStripCell } from '../../reports/nightly/trends.ts';
 import { renderCollapsed, renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
 import { describeTestedSystem, formatSystemLabel } from '../../reports/tested-system.ts';
-import { formatCount, pluralize } from '../../reports/wording.ts';
+import { formatCount, pluralize } from '../../runtime/text.ts';
 import { formatAge } from '../badge.ts';
 import { listStandings, type Standing, selectStanding } from '../standing.ts';
 import type { TrialService } from '../trial-service.ts';

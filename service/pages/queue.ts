@@ -2,7 +2,7 @@
 
 import { html, type Markup } from '../../reports/escape.ts';
 import { renderParagraph, renderSection, renderTable } from '../../reports/parts.ts';
-import { truncate } from '../../reports/wording.ts';
+import { truncate } from '../../runtime/text.ts';
 import type { ImportOptions } from '../../trial/imported/import-options.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';

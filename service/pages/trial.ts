@@ -5,7 +5,7 @@ import { html, type Markup } from '../../reports/escape.ts';
 import { renderCollapsed, renderFacts, renderList, renderParagraph } from '../../reports/parts.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
-import { truncate } from '../../reports/wording.ts';
+import { truncate } from '../../runtime/text.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import { toProgressJson } from '../api/schemas.ts';

@@ -5,7 +5,7 @@ import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { renderParagraph } from '../../reports/parts.ts';
-import { formatCount } from '../../reports/wording.ts';
+import { formatCount } from '../../runtime/text.ts';
 import { listTrialChoices } from '../../trial/spec/choices.ts';
 import { trialFilterFields } from '../api/trials.ts';
 import type { TrialService } from '../trial-service.ts';

@@ -5,11 +5,10 @@ import {
   describeRequest,
   formatKeyList,
   formatOperationLabel,
-  formatPercent,
   letterOf,
-  truncate,
   truncateMiddle,
 } from '../../reports/wording.ts';
+import { formatPercent, truncate } from '../../runtime/text.ts';
 import { operation } from './records.ts';
 
 function transaction(value: Json, result: Json = null, outcome: Operation['outcome'] = 'ok'): Operation {

@@ -6,7 +6,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 const asked = vi.hoisted(() => ({ times: 0 }));
-vi.mock('../../reports/trial/messages/focus.ts', () => ({
+vi.mock('../../diagnosis/focus.ts', () => ({
   listDiagramTimes() {
     asked.times++;
     throw new Error('a mistake in the report');

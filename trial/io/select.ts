@@ -1,8 +1,7 @@
 /** Chooses which I/O events of a long trial are stored: the kills, and the events nearest in time to its proof. */
 
+import { listDiagramTimes, NEAR_NS } from '../../diagnosis/focus.ts';
 import { type IoEvent, sizeOfEvent } from '../../history/io-events.ts';
-import { listDiagramTimes } from '../../reports/trial/messages/focus.ts';
-import { NEAR_NS } from '../../reports/trial/page-data/selection.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import type { SimulatedTrial } from '../simulated.ts';
 

@@ -5,7 +5,7 @@
 
 import { createHash } from 'node:crypto';
 import type { Invocation, Json } from '../../history/operation.ts';
-import { truncate } from '../../reports/wording.ts';
+import { truncate } from '../../runtime/text.ts';
 import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
 import type { World } from '../../world/world.ts';
 import { workloadOf } from '../spec/definitions.ts';

@@ -1,5 +1,6 @@
 /** Merges the records of a stored trial into one log. Lines and messages are never all in memory. */
 
+import { faultPeriodsOf } from '../../diagnosis/faults/periods.ts';
 import { CLIENT_NODE, IO_EVENT_KINDS, type IoRecord } from '../../history/io-events.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -25,7 +26,6 @@ import { selectKeyStory } from '../../reports/log/key-story.ts';
 import { toReadableEntries } from '../../reports/log/repeats.ts';
 import { describeSilentNodes } from '../../reports/log/silent-nodes.ts';
 import { searchEntries } from '../../reports/log/text-search.ts';
-import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
 import { anomalyTitleOf } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import { listByteForms } from '../../runtime/byte-forms.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';

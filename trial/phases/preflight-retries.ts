@@ -2,8 +2,8 @@
 
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import { MS } from '../../history/time-units.ts';
-import { truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { truncate } from '../../runtime/text.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { trialTraits } from '../spec/traits.ts';
 import type { TrialContext } from './clients.ts';

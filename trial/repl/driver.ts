@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { MS } from '../../history/time-units.ts';
 import { fieldOf, textFieldOf } from '../../reports/json-field.ts';
-import { joinWithAnd, pluralize } from '../../reports/wording.ts';
+import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { findNewestLog, replayValues } from '../../systems/raft/stored-log.ts';
 import type { RunningSystem, SystemObserver, SystemRun } from '../../systems/running-system.ts';
 import type { NodeId } from '../../world/world.ts';

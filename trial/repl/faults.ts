@@ -18,7 +18,7 @@ import { blocksLinks, shiftsClocks } from '../../nemesis/lookup.ts';
 import { addEffect, buildFaultRecord } from '../../nemesis/records.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
 import { changeVoters, formatNodeSet } from '../../nemesis/targets/voters.ts';
-import { joinWithAnd } from '../../reports/wording.ts';
+import { joinWithAnd } from '../../runtime/text.ts';
 import { createStatusOnlyOperator } from '../../world/operator.ts';
 import { whyCannotPause } from '../../world/processes/supervisor/process-tree.ts';
 import { allLinks, type ClockSetting, type DirectedLink, type NodeId, type NodeState } from '../../world/world.ts';

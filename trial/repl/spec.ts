@@ -3,7 +3,7 @@
  * is judged, but schedules no operations or faults.
  */
 
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { findMembers, findNewestLog } from '../../systems/raft/stored-log.ts';
 import { InputError } from '../input-error.ts';
 import { FIELDS, type FieldName, flagOf, type SpecFields } from '../spec/fields.ts';

@@ -1,7 +1,7 @@
 /** Builds the tables that the REPL commands `status` and `log` print. */
 
 import { formatNodeSet } from '../../nemesis/targets/voters.ts';
-import { truncate } from '../../reports/wording.ts';
+import { truncate } from '../../runtime/text.ts';
 import { type LoggedCommand, type RecoveredLog, readLog } from '../../systems/raft/stored-log.ts';
 import type { NodeId } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';

@@ -21,8 +21,8 @@ import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from 
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { describeFaultDifferences } from '../../nemesis/rerun/differences.ts';
 import { describeNeverConnected, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
-import { formatPercent, joinWithAnd, truncate } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { formatPercent, joinWithAnd, truncate } from '../../runtime/text.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { RefusedCall } from '../../world/refused-call.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';

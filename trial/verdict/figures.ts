@@ -8,8 +8,8 @@ import type { Anomaly, PerformanceFigures, StableLatency } from '../../checker/v
 import { findMostCommonError } from '../../history/common-error.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COMMIT } from '../../history/operation-names.ts';
-import { formatCount, formatPercent } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { formatCount, formatPercent } from '../../runtime/text.ts';
 import type { DriveResult } from '../phases/driver.ts';
 
 const QUANTILES = [0, 0.5, 0.95, 0.99, 1];

@@ -6,7 +6,7 @@ import type { Operation } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { pluralize } from '../../reports/wording.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { isRecordedByThisCode } from '../provenance.ts';
 import type { WithDefinitions } from '../spec/definitions.ts';
 import { parseStoredVerdict } from '../stored.ts';

@@ -2,12 +2,13 @@
  * Draws the timeline's rows about the system under test: faults, nodes with their roles, and the messages between them.
  */
 
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { clockOffsetOf, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { numberFieldOf } from '../../json-field.ts';
 import { formatDuration } from '../../times.ts';
-import { showsNoEffect } from '../../trial/faults/describe.ts';
-import { clockOffsetOf, describeNodeState, nodeStateAt } from '../../trial/nodes/timeline.ts';
+import { describeNodeState } from '../../trial/nodes/describe.ts';
 import type { TimelineModel } from '../model.ts';
 import { shadeFaults } from './fault-bands.ts';
 import { mergeFaultLabels } from './fault-labels.ts';

@@ -1,6 +1,6 @@
 /** Shades the background where faults were active, for the timeline, the minimap and the charts. */
 
-import { showsNoEffect } from '../../trial/faults/describe.ts';
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { TimelineModel } from '../model.ts';
 
 /**

@@ -2,7 +2,8 @@
 
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { formatCount, formatKeyName } from '../../wording.ts';
+import { formatCount } from '../../../runtime/text.ts';
+import { formatKeyName } from '../../wording.ts';
 import { findTimedOrder, type TimedOrder } from '../linearization-points.ts';
 import type { TimelineModel } from '../model.ts';
 import type { ViewState } from './view.ts';

@@ -3,8 +3,8 @@
  * above. This class owns the canvas and redraws it whenever the `View` changes; the draw-*.ts files paint the rows.
  */
 
+import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { chooseAxisScale, formatGap, formatTime, formatTimeRange } from '../../times.ts';
-import { formatCount, pluralize } from '../../wording.ts';
 import { createElement } from '../element.ts';
 import { chooseWindowScale, type TimelineModel, WINDOW_RESOLUTION } from '../model.ts';
 import { onSchemeChange, type Palette, readPalette } from '../palette.ts';

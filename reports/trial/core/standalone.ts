@@ -4,27 +4,21 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { rankAnomalies } from '../../../diagnosis/ranking.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { escapeInvisible } from '../../../runtime/escape-invisible.ts';
+import { pluralize } from '../../../runtime/text.ts';
 import { loadPictureStyle } from '../../browser-bundle.ts';
 import { escapeMarkdown, html, type Markup, trustMarkup } from '../../escape.ts';
 import { formatTime, type TimeScale } from '../../times.ts';
-import {
-  describeKey,
-  formatClient,
-  formatOperationLabel,
-  letterOf,
-  nameProcessesAsClients,
-  pluralize,
-} from '../../wording.ts';
+import { describeKey, formatClient, formatOperationLabel, letterOf, nameProcessesAsClients } from '../../wording.ts';
 import { buildTransactionGraph } from '../cycle/graph.ts';
 import { renderCyclePicture } from '../cycle/picture.ts';
 import { wrapText } from '../lanes/layout.ts';
 import { renderLanesPicture } from '../lanes/picture.ts';
 import { buildStory } from '../lanes/story.ts';
+import { describeServingNode } from '../nodes/describe.ts';
 import { describeMinorityLeader, findSplitBrain } from '../nodes/minority-leaders.ts';
-import { describeServingNode } from '../nodes/timeline.ts';
-import { rankAnomalies } from '../primary-anomaly.ts';
 import { createReportContext, createSentenceContext, type ReportContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
 import { describeSituation } from '../sentence/situation.ts';

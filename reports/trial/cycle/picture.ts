@@ -3,8 +3,9 @@
  * writes that force their order. graph.ts supplies the contents. Sizes are in pixels.
  */
 
+import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
-import { truncate, truncateMiddle } from '../../wording.ts';
+import { truncateMiddle } from '../../wording.ts';
 import type { DependencyArrow, TransactionBox, TransactionGraph } from './graph.ts';
 
 /** `row` puts the boxes side by side, and `column` one below the other, which fits a phone. */

@@ -5,17 +5,18 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { faultPeriodsOf, strikeTimeOf } from '../../../diagnosis/faults/periods.ts';
+import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
 import { isRecoverySite } from '../../../history/crash-sites.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { formatTime } from '../../times.ts';
-import { formatClient, truncate, truncateMiddle } from '../../wording.ts';
+import { formatClient, truncateMiddle } from '../../wording.ts';
 import { findDroppedCopies } from '../loss/dropped-copies.ts';
-import { primaryAnomalyOf } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
-import { faultPeriodsOf, strikeTimeOf } from './periods.ts';
 
 /**
  * An answer that arrives within this time of a crash is attributed to the crashed node. A later one may come from

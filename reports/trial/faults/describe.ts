@@ -3,13 +3,15 @@
  * its parameters and `bit` says whether it provably took effect.
  */
 
+import { findFaultsDuring, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
+import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { formatDuration } from '../../times.ts';
-import { capitalize, joinWithAnd, pluralize, truncate } from '../../wording.ts';
-import { sortNodeNames } from '../nodes/timeline.ts';
+import { capitalize } from '../../wording.ts';
+import { sortNodeNames } from '../nodes/describe.ts';
 
 /** A fault that healed at most this long ago is still mentioned. */
 const RECENT_NS = 2e9;
@@ -40,21 +42,6 @@ export function describeFaultRecord(fault: FaultRecord): string {
     fault.kind === 'partition' && !SHAPES_WITHOUT_SIDES.includes(fieldOf(fieldOf(fault.raw.asked, 'drawn'), 'shape'));
   if (summary !== null) return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
   return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
-}
-
-/** Whether a fault ended without evidence of any effect. An active fault has no final evidence yet. */
-export function showsNoEffect(fault: Pick<FaultRecord, 'tookEffect' | 'endedAt'>): boolean {
-  return !fault.tookEffect && fault.endedAt !== null;
-}
-
-/** Faults active at any time in from..to. Those that showed no effect come last. */
-export function findFaultsDuring<Fault extends FaultRecord>(
-  faults: readonly Fault[],
-  from: number,
-  to: number,
-): readonly Fault[] {
-  const active = faults.filter((fault) => fault.startedAt <= to && (fault.endedAt === null || fault.endedAt >= from));
-  return [...active.filter((fault) => !showsNoEffect(fault)), ...active.filter(showsNoEffect)];
 }
 
 /**

@@ -4,13 +4,13 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { pluralize } from '../../wording.ts';
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { type FaultPeriod, faultPeriodsOf, findBandsDuring } from '../../../diagnosis/faults/periods.ts';
+import { pluralize } from '../../../runtime/text.ts';
 import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
 import { describeLatestFault } from '../sentence/circumstances.ts';
 import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
-import { showsNoEffect } from './describe.ts';
-import { type FaultPeriod, faultPeriodsOf, findBandsDuring } from './periods.ts';
 
 /** Faults that the headline does not name are added up to this total. */
 const PREFERRED_BAND_COUNT = 3;

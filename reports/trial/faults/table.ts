@@ -3,18 +3,18 @@
  * and how quickly the system recovered.
  */
 
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { type FaultPeriod, faultPeriodsOf, strikeTimeOf } from '../../../diagnosis/faults/periods.ts';
 import type { Json } from '../../../history/operation.ts';
+import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
 import { fieldOf, numberFieldOf } from '../../json-field.ts';
 import { renderParagraph, renderTable } from '../../parts.ts';
 import { formatDuration, formatTime } from '../../times.ts';
-import { formatCount, pluralize, truncate } from '../../wording.ts';
 import type { ChartSeries } from '../page-data/series.ts';
 import { describeNodeLosses, describeSparedFiles } from '../sentence/power-loss.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { describeCrashPoint } from './crash-points.ts';
-import { showsNoEffect } from './describe.ts';
-import { type FaultPeriod, faultPeriodsOf, strikeTimeOf } from './periods.ts';
 
 const ROWS_MAX = 200;
 const EVIDENCE_FIELDS_MAX = 6;

@@ -4,11 +4,12 @@
  */
 
 import type { NodeEvent } from '../../../history/trial-records.ts';
+import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
 import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { describeLine } from '../../log/structured.ts';
 import { renderFacts, renderList, renderSection } from '../../parts.ts';
-import { capitalize, joinWithAnd, pluralize, truncate } from '../../wording.ts';
+import { capitalize } from '../../wording.ts';
 import type { VerdictText } from '../sentence/anomaly-sentence.ts';
 import { explainBrokenOutcome, listDistinctReasons } from '../sentence/verdict.ts';
 import type { TrialData } from '../trial-data.ts';

@@ -3,17 +3,18 @@
  * next command. The trial's settings and the other commands are collapsed.
  */
 
+import { rankAnomalies } from '../../../diagnosis/ranking.ts';
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
 import { returnsFoundValue } from '../../../history/operation-names.ts';
+import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { renderOutcomeBadge } from '../../outcome-badge.ts';
 import { renderCollapsed, renderFacts, renderParagraph } from '../../parts.ts';
 import { formatSystemLabel } from '../../tested-system.ts';
 import { formatDuration, hasTimeUnit } from '../../times.ts';
-import { capitalize, formatCount, joinWithAnd, pluralize, truncate } from '../../wording.ts';
+import { capitalize } from '../../wording.ts';
 import { describeUnusedLinks } from '../coverage.ts';
-import { rankAnomalies } from '../primary-anomaly.ts';
 import { coreOperationsOf, createSentenceContext } from '../sentence/context.ts';
 import { summarizeVerdict } from '../sentence/short-verdict.ts';
 import { renderConsistencyLevels } from '../transaction-levels.ts';

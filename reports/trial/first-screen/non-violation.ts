@@ -4,13 +4,14 @@
  */
 
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
+import { formatCount, formatPercent, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
 import { renderFoldedSection, renderList, renderParagraph, renderSection, renderTable } from '../../parts.ts';
 import { formatDuration } from '../../times.ts';
-import { formatCount, formatKeyName, formatPercent, pluralize, truncate } from '../../wording.ts';
+import { formatKeyName } from '../../wording.ts';
 import { describeCoverage, listCoverageGaps } from '../coverage.ts';
-import { showsNoEffect } from '../faults/describe.ts';
 import { describeKeyGroup } from '../sentence/context.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { renderBrokenTrial } from './broken.ts';

@@ -1,8 +1,8 @@
 /** Draws one lane, from the top: its operations, the node's roles as a strip, and what the faults did to it. */
 
+import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
-import { truncate } from '../../wording.ts';
 import { CHARACTER_WIDTHS, type Extent, measureText, packRows, placeWithin, type TimeAxis } from './layout.ts';
 import type { Mark } from './marks.ts';
 import { drawRoles } from './roles.ts';

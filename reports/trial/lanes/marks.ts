@@ -1,12 +1,12 @@
 /** Turns the operations of a proof into labelled bars, each with a note on its part in the anomaly. */
 
+import { staleAnswerOf } from '../../../diagnosis/stale-answer.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isReadOnly } from '../../../history/operation-names.ts';
 import { formatClient, formatValue, letterOf } from '../../wording.ts';
 import { formatCoreLabel, isCulprit, selectShownCore } from '../core/selection.ts';
 import { lossOf } from '../loss/loss.ts';
 import { type SentenceContext, witnessesOf } from '../sentence/context.ts';
-import { staleAnswerOf } from '../sentence/stale-answer.ts';
 
 /** A bar in a lane: an operation, or a finding such as a crash. */
 export interface Mark {

@@ -1,9 +1,9 @@
 /** Draws a violation's story as SVG of any width: the faults as bands, the lanes below them, and the time axis. */
 
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import { html, type Markup } from '../../escape.ts';
 import { formatGap, formatTime } from '../../times.ts';
 import { capitalize } from '../../wording.ts';
-import { showsNoEffect } from '../faults/describe.ts';
 import { shortenDistinctly } from '../sentence/long-values.ts';
 import { drawLane } from './lane.ts';
 import {

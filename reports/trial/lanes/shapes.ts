@@ -1,7 +1,7 @@
 /** The SVG elements of the picture of lanes. `style` is a class of picture.css. */
 
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { type Content, html, type Markup } from '../../escape.ts';
-import type { FaultPeriod } from '../faults/periods.ts';
 import type { Extent, TimeAxis } from './layout.ts';
 
 /** A horizontal slice of the picture, drawn from y = 0. */

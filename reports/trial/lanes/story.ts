@@ -4,15 +4,16 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { blockedLinksOf, findPartitionSides } from '../../../diagnosis/nodes/partition-sides.ts';
+import type { NodeSpan } from '../../../diagnosis/nodes/timeline.ts';
 import { groupBy } from '../../../history/lists.ts';
+import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { fieldOf } from '../../json-field.ts';
 import type { TimeScale } from '../../times.ts';
-import { joinWithAnd, pluralize } from '../../wording.ts';
-import { showsNoEffect } from '../faults/describe.ts';
-import type { FaultPeriod } from '../faults/periods.ts';
 import { type DrawnFaults, listNamedFaults, selectFaultsToDraw } from '../faults/selection.ts';
-import { blockedLinksOf, findPartitionSides } from '../nodes/partition-sides.ts';
-import { type NodeSpan, sortNodeNames } from '../nodes/timeline.ts';
+import { sortNodeNames } from '../nodes/describe.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
 import { anomalyTitleOf } from '../sentence/verdict.ts';

@@ -7,11 +7,11 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { findStackTraces } from '../../../history/stack-trace.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
+import { formatCount, joinWithAnd, truncate } from '../../../runtime/text.ts';
 import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { stripAnsiColours } from '../../log/filter.ts';
 import { formatTime } from '../../times.ts';
-import { formatCount, joinWithAnd, truncate } from '../../wording.ts';
-import { sortNodeNames } from '../nodes/timeline.ts';
+import { sortNodeNames } from '../nodes/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 
 interface ThrownException {

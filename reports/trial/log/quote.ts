@@ -4,6 +4,9 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
+import { keepLowestRanked } from '../../../history/lists.ts';
+import { formatCount, joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { html, type Markup } from '../../escape.ts';
 import {
@@ -16,10 +19,8 @@ import {
   toNodeEntries,
 } from '../../log/entries.ts';
 import { type SimilarLines, toExcerptRow } from '../../log/excerpt-row.ts';
-import { formatCount, joinWithAnd, letterOf, pluralize } from '../../wording.ts';
-import { faultPeriodsOf } from '../faults/periods.ts';
-import { sortNodeNames } from '../nodes/timeline.ts';
-import { keepLowestRanked } from '../page-data/selection.ts';
+import { letterOf } from '../../wording.ts';
+import { sortNodeNames } from '../nodes/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { buildAnomalyTopic, selectQuotedLines } from './selection.ts';
 

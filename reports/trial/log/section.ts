@@ -3,11 +3,11 @@
  * and a note on omitted lines.
  */
 
+import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { toLineEntry } from '../../log/entries.ts';
 import { describeSilentNodes } from '../../log/silent-nodes.ts';
 import { renderCollapsed, renderCopyableCommand, renderFoldedSection, renderParagraph } from '../../parts.ts';
-import { formatCount, pluralize } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 import { describeException, findLoggedExceptions } from './exceptions.ts';
 import { renderLogEntries } from './quote.ts';

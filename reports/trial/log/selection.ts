@@ -6,7 +6,9 @@
 
 import { deflateRawSync } from 'node:zlib';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { countLeading, groupBy } from '../../../history/lists.ts';
+import { rankAnomalies } from '../../../diagnosis/ranking.ts';
+import { staleAnswerOf } from '../../../diagnosis/stale-answer.ts';
+import { countLeading, groupBy, keepLowestRanked } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { keysOf, LINES_AFTER_START, sortByTime } from '../../log/entries.ts';
@@ -16,10 +18,8 @@ import { countSimilarLines, stripTimestamp, templateOf } from '../../log/repeats
 import { describeLine } from '../../log/structured.ts';
 import { selectShownCore } from '../core/selection.ts';
 import { collectScalars } from '../messages/content.ts';
-import { createDistanceMeasure, keepLowestRanked, type Selected } from '../page-data/selection.ts';
-import { rankAnomalies } from '../primary-anomaly.ts';
+import { createDistanceMeasure, type Selected } from '../page-data/selection.ts';
 import { trialIndexesOf } from '../sentence/context.ts';
-import { staleAnswerOf } from '../sentence/stale-answer.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findLoggedExceptions } from './exceptions.ts';
 import { findLinesNearAnomaly, startUpEndOf } from './nearby.ts';

@@ -2,17 +2,9 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import { pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration } from '../../times.ts';
-import {
-  capitalize,
-  describeKey,
-  describeRequest,
-  formatValue,
-  isRead,
-  operationNounOf,
-  pluralize,
-  truncate,
-} from '../../wording.ts';
+import { capitalize, describeKey, describeRequest, formatValue, isRead, operationNounOf } from '../../wording.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
 import type { DataLoss, MissingWrite } from './loss.ts';
 

@@ -4,9 +4,9 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
 import type { WriteEvent } from '../../../history/io-events.ts';
 import { trimToRelevantSteps } from '../core/transaction-steps.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
 import { createCallFinder, listWrittenValues } from '../messages/io/calls.ts';
 import { type ByteRange, isDistinctive, overlaps } from '../messages/io/encodings.ts';
 import { CLOCK_SLACK_NS } from '../messages/io/event-index.ts';

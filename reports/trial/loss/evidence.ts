@@ -3,9 +3,9 @@
  * so a report says "lost" only with further evidence.
  */
 
+import { findServingStates } from '../../../diagnosis/nodes/timeline.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../../history/operation-names.ts';
-import { findServingStates } from '../nodes/timeline.ts';
 import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 

@@ -2,9 +2,9 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import { formatCount } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { chooseTimeScale, formatGap } from '../../times.ts';
-import { formatCount } from '../../wording.ts';
 import { selectFaultsToDraw } from '../faults/selection.ts';
 import {
   createPercentScale,

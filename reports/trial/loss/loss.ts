@@ -8,11 +8,11 @@
 import { toMapKey } from '../../../checker/explain/detection.ts';
 import { modelTraits } from '../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { findFaultsDuring, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { type FaultPeriod, faultPeriodsOf, isStall } from '../../../diagnosis/faults/periods.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { changesState } from '../../../history/operation-names.ts';
 import { isRead } from '../../wording.ts';
-import { findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
-import { type FaultPeriod, faultPeriodsOf, isStall } from '../faults/periods.ts';
 import { createSentenceContext, type SentenceContext, trialIndexesOf, witnessesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import {

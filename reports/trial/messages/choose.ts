@@ -8,6 +8,7 @@
  * `logIndex`, and `sinceAt`, the time of the earlier of two conflicting events.
  */
 
+import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import { keepFirstByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
@@ -21,7 +22,6 @@ import {
   termOf,
   timeOf,
 } from './content.ts';
-import type { DiagramFocus } from './focus.ts';
 
 /** Messages that are shown together, such as a request and its reply. */
 type Exchange = readonly (MessageRecord | undefined)[];

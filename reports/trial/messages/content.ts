@@ -6,7 +6,7 @@
 
 import type { Json } from '../../../history/operation.ts';
 import { type MessageRecord, STILL_IN_FLIGHT } from '../../../history/trial-records.ts';
-import { truncate } from '../../wording.ts';
+import { truncate } from '../../../runtime/text.ts';
 
 type Fields = { readonly [name: string]: Json };
 

@@ -5,11 +5,11 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import type { LogExcerpt, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { logsOf } from '../raft/logs.ts';
 import type { TrialData } from '../trial-data.ts';
 import { contentOf, termOf, timeOf } from './content.ts';
-import type { DiagramFocus } from './focus.ts';
 
 export interface DecisiveNote {
   readonly note: string;

@@ -1,15 +1,15 @@
 /** Renders the sequence diagrams of the messages that led to a violation, for nodes that exchange whole messages. */
 
+import { chooseDiagramFocus, type DiagramFocus } from '../../../diagnosis/focus.ts';
 import type { MessageRecord } from '../../../history/trial-records.ts';
+import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { html, type Markup } from '../../escape.ts';
 import { renderCollapsed, renderFoldedSection, renderParagraph, renderSection } from '../../parts.ts';
-import { formatCount, pluralize } from '../../wording.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { chooseMessages } from './choose.ts';
 import { termOf } from './content.ts';
 import { findDecisiveMessages } from './decisive.ts';
-import { chooseDiagramFocus, type DiagramFocus } from './focus.ts';
 import { buildDiagramRows } from './rows.ts';
 import { chooseLanes, renderSequence } from './sequence.ts';
 

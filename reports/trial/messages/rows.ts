@@ -3,21 +3,24 @@
  * faults, role changes, log lines and the anomaly. `lanes` are the nodes that the diagram shows.
  */
 
+import { findFaultsDuring, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
+import type { DiagramFocus } from '../../../diagnosis/focus.ts';
+import { type NodeSpan, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
+import { keepLowestRanked } from '../../../history/lists.ts';
 import type { MessageRecord } from '../../../history/trial-records.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { describeLine } from '../../log/structured.ts';
 import { formatDuration } from '../../times.ts';
-import { capitalize, describeRequest, formatClient, formatOperationLabel, truncate } from '../../wording.ts';
-import { faultNameOf, findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
-import { faultPeriodsOf } from '../faults/periods.ts';
-import { describeNodeState, type NodeSpan, nodeStateAt } from '../nodes/timeline.ts';
-import { keepLowestRanked } from '../page-data/selection.ts';
+import { capitalize, describeRequest, formatClient, formatOperationLabel } from '../../wording.ts';
+import { faultNameOf } from '../faults/describe.ts';
+import { describeNodeState } from '../nodes/describe.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { anomalyTitleOf } from '../sentence/verdict.ts';
 import { contentOf, describeUndelivered, formatMessageField, isStillInFlight, termOf, timeOf } from './content.ts';
 import type { DecisiveNote } from './decisive.ts';
-import type { DiagramFocus } from './focus.ts';
 
 export interface DiagramRow {
   readonly kind: 'message' | 'decisive' | 'state' | 'log' | 'client' | 'fault' | 'anomaly';

@@ -3,10 +3,11 @@
  * ordinary text, so the text wraps on a phone, can be searched and read aloud, and needs no script.
  */
 
+import { nodeStateAt, type ReportedNodeState } from '../../../diagnosis/nodes/timeline.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { formatTime, type TimeScale } from '../../times.ts';
-import { truncate } from '../../wording.ts';
-import { nodeStateAt, type ReportedNodeState, sortNodeNames } from '../nodes/timeline.ts';
+import { sortNodeNames } from '../nodes/describe.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { LANES_MAX } from './choose.ts';

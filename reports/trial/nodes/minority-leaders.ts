@@ -1,12 +1,13 @@
 /** Finds leaders that were elected on the minority side of a partition. Such an election proves a split brain. */
 
+import { findPartitionAt, measureSide, type SideShare } from '../../../diagnosis/nodes/partition-sides.ts';
+import { type NodeSpan, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { endTimeOf } from '../../../history/operation.ts';
+import { pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatTime, type TimeScale } from '../../times.ts';
-import { isRead, pluralize, truncate } from '../../wording.ts';
+import { isRead } from '../../wording.ts';
 import { type SentenceContext, witnessesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
-import { findPartitionAt, measureSide, type SideShare } from './partition-sides.ts';
-import { type NodeSpan, nodeStateAt } from './timeline.ts';
 
 /** A node's report of a role change is assumed to arrive within this time. */
 const STATUS_DELAY_MAX_NS = 100e6;

@@ -3,11 +3,11 @@
  * until the next event, where it may jump.
  */
 
+import { clockOffsetOf } from '../../../diagnosis/nodes/timeline.ts';
 import { countLeading, groupBy } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { fieldOf, numberFieldOf } from '../../json-field.ts';
-import { clockOffsetOf } from '../nodes/timeline.ts';
 
 /** In nanoseconds. A jump is two points with the same time. */
 export type ClockPoint = readonly [at: number, offset: number];

@@ -1,15 +1,15 @@
 /** Chooses the I/O events that a report embeds, to show them beside a selected operation. */
 
+import { rankAnomalies } from '../../../diagnosis/ranking.ts';
 import { CLIENT_NODE } from '../../../history/io-events.ts';
+import { keepLowestRanked } from '../../../history/lists.ts';
 import { endTimeOf } from '../../../history/operation.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { toIoEntry } from '../../log/io-entries.ts';
-import { truncate } from '../../wording.ts';
 import { selectShownCore } from '../core/selection.ts';
-import { rankAnomalies } from '../primary-anomaly.ts';
 import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import type { PageRecord } from './page-data.ts';
-import { keepLowestRanked } from './selection.ts';
 
 const EVENTS_MAX = 2000;
 const TEXT_CHARACTERS_MAX = 200;

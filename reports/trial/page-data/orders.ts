@@ -16,7 +16,7 @@ import { buildTimeline } from '../../../checker/porcupine-ts/src/timeline.ts';
 import { verify } from '../../../checker/porcupine-ts/src/verify.ts';
 import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { truncate } from '../../wording.ts';
+import { truncate } from '../../../runtime/text.ts';
 import type { TrialData } from '../trial-data.ts';
 import { checkerSettingsOf, findPerKeyModel } from './judging.ts';
 import type { KeyOrder } from './page-data.ts';

@@ -4,7 +4,8 @@
  */
 
 import type { Verdict } from '../../../checker/verdict.ts';
-import { groupByKey } from '../../../history/lists.ts';
+import { MESSAGES_MAX, NEAR_NS } from '../../../diagnosis/focus.ts';
+import { groupByKey, keepLowestRanked } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -15,10 +16,7 @@ import type { PageSample } from './page-data.ts';
 export const OPERATIONS_MAX = 100_000;
 /** Of a longer history it includes this many. A sample gains little from being larger, and the page opens later. */
 export const SAMPLE_MAX = 60_000;
-export const MESSAGES_MAX = 12_000;
 export const NODE_EVENTS_MAX = 20_000;
-/** Everything this close to an anomaly is kept. */
-export const NEAR_NS = 2e9;
 /** Whole keys are sampled only if they fill this share of the limit. Otherwise the timeline would be nearly empty. */
 const FILLED_MIN = 1 / 4;
 /** Larger than any distance in nanoseconds, so that events which repeat a node's state rank last. */
@@ -172,17 +170,6 @@ export function createDistanceMeasure({ verdict, faults, trial }: TrialData): (a
     for (const time of times) least = Math.min(least, Math.abs(at - time));
     return least;
   };
-}
-
-/** The `max` items of lowest rank, in their original order. */
-export function keepLowestRanked<T>(items: readonly T[], max: number, rank: (item: T) => number): T[] {
-  if (items.length <= max) return [...items];
-  const ranked = items.map((item, i) => ({ item, i, rank: rank(item) }));
-  ranked.sort((a, b) => a.rank - b.rank || a.i - b.i);
-  return ranked
-    .slice(0, max)
-    .sort((a, b) => a.i - b.i)
-    .map((entry) => entry.item);
 }
 
 function sampleEvenly<T>(items: readonly T[], capacity: number): T[] {

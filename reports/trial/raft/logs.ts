@@ -5,8 +5,8 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { LogExcerpt } from '../../../history/trial-records.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
-import { truncate } from '../../wording.ts';
 
 const TERM_COLOURS = 6;
 const NODES_MAX = 9;

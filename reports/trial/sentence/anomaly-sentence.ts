@@ -12,21 +12,19 @@ import { SYSTEM_KINDS } from '../../../checker/explain/kinds/system.ts';
 import { ANOMALY_KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
-import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import { findFaultBeforeRestart } from '../../../diagnosis/faults/failed-restart.ts';
+import { type FaultPeriod, faultPeriodsOf, isStall } from '../../../diagnosis/faults/periods.ts';
 import {
-  describeKey,
-  formatCount,
-  formatKeyName,
-  formatValue,
-  isRead,
-  nameProcessesAsClients,
-  pluralize,
-  spellNumber,
-  truncate,
-} from '../../wording.ts';
+  findMissedAcknowledgedWrite,
+  isWrongAnswer,
+  type StaleAnswer,
+  staleAnswerOf,
+} from '../../../diagnosis/stale-answer.ts';
+import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
+import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
+import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import { describeKey, formatKeyName, formatValue, isRead, nameProcessesAsClients, spellNumber } from '../../wording.ts';
 import { buildFaultClause, findMentionedFaults } from '../faults/describe.ts';
-import { type FaultPeriod, faultPeriodsOf, isStall } from '../faults/periods.ts';
 import { describeLoss, describeLossCount, describeLossFault, describeWriterCrash } from '../loss/describe.ts';
 import { lossOf, type MissingWrite, mayBeLost, missingWriteOf } from '../loss/loss.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -46,12 +44,10 @@ import {
   isElement,
   type SentenceContext,
 } from './context.ts';
-import { findFaultBeforeRestart } from './failed-restart.ts';
 import { shortenDistinctly } from './long-values.ts';
 import { buildPhrases, type Detail, formatWholeAnswer } from './phrases.ts';
 import { chooseAnomalyScale } from './precision.ts';
 import { describePremises, describeValueFlipFlop, premisesOf, premisesOfLoss } from './premises.ts';
-import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer, staleAnswerOf } from './stale-answer.ts';
 
 /** Whole sentences, except that the first has no capital. */
 export interface VerdictText {

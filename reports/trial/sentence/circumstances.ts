@@ -3,11 +3,13 @@
  * that it names, so that the picture can show the same ones.
  */
 
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { type FaultPeriod, faultPeriodsOf, isStall } from '../../../diagnosis/faults/periods.ts';
 import { endTimeOf } from '../../../history/operation.ts';
+import { joinWithAnd } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
-import { formatClient, joinWithAnd, operationNounOf } from '../../wording.ts';
-import { buildFaultClause, buildFaultSentence, findMentionedFaults, showsNoEffect } from '../faults/describe.ts';
-import { type FaultPeriod, faultPeriodsOf, isStall } from '../faults/periods.ts';
+import { formatClient, operationNounOf } from '../../wording.ts';
+import { buildFaultClause, buildFaultSentence, findMentionedFaults } from '../faults/describe.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
 import { findSimulatedCrashes } from './simulated-crashes.ts';

@@ -5,12 +5,12 @@
 import { kindOf } from '../../../checker/explain/kinds.ts';
 import { modelTraits } from '../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { buildNodeSpans, buildReportedSpans, type NodeSpan } from '../../../diagnosis/nodes/timeline.ts';
+import { findMissedAcknowledgedWrite, staleAnswerOf } from '../../../diagnosis/stale-answer.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { formatKeyList } from '../../wording.ts';
-import { buildNodeSpans, buildReportedSpans, type NodeSpan } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
-import { findMissedAcknowledgedWrite, staleAnswerOf } from './stale-answer.ts';
 
 /** Indexes that are built once per trial. */
 interface TrialIndexes {

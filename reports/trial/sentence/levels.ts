@@ -7,8 +7,8 @@ import type { RegisterConsistency } from '../../../checker/expectations.ts';
 import { describeLevels } from '../../../checker/explain/describe-isolation.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
 import { isRead } from '../../../history/operation-names.ts';
+import { joinWithAnd } from '../../../runtime/text.ts';
 import { chooseTimeScale, formatGap, SECONDS } from '../../times.ts';
-import { joinWithAnd } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 
 export const CONSISTENCY_NAMES: { readonly [model in RegisterConsistency]: string } = {

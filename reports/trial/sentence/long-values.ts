@@ -4,7 +4,8 @@
  */
 
 import type { Json, Operation } from '../../../history/operation.ts';
-import { isSmallRecord, truncate } from '../../wording.ts';
+import { truncate } from '../../../runtime/text.ts';
+import { isSmallRecord } from '../../wording.ts';
 
 /** A common prefix up to this length is kept, since the difference still fits in every label. */
 const COMMON_PREFIX_MAX = 12;

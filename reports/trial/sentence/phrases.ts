@@ -7,6 +7,7 @@ import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/k
 import { isBuiltInModel } from '../../../checker/models/registry.ts';
 import { endTimeOf, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
 import { PUT_IF_VERSION } from '../../../history/operation-names.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
   describeKey,
@@ -15,10 +16,9 @@ import {
   formatValue,
   isRead,
   operationNounOf,
-  truncate,
   truncateMiddle,
 } from '../../wording.ts';
-import { describeServingNode } from '../nodes/timeline.ts';
+import { describeServingNode } from '../nodes/describe.ts';
 import { coreOperationsOf, type SentenceContext, witnessesOf } from './context.ts';
 import { trimCommonPrefixes } from './long-values.ts';
 

@@ -5,16 +5,17 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
+import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
+import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { fieldOf } from '../../json-field.ts';
 import { formatTime } from '../../times.ts';
-import { joinWithAnd, pluralize, truncateMiddle } from '../../wording.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
+import { truncateMiddle } from '../../wording.ts';
 import { findDroppedCopies } from '../loss/dropped-copies.ts';
 import { missingWriteOf } from '../loss/loss.ts';
-import { primaryAnomalyOf } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const NAMED_MAX = 3;

@@ -1,10 +1,10 @@
 /** Chooses the precision of times around an anomaly, so that a reader can verify the sentence's arithmetic. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { chooseTimeScale, refineToDistinguish, refineToMeasure, type TimeScale } from '../../times.ts';
 import { findPrecedenceArrows } from '../core/precedence.ts';
-import { faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 import { coreOperationsOf, createSentenceContext, witnessesOf } from './context.ts';
 

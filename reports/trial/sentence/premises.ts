@@ -7,8 +7,9 @@
 import { premisesIn } from '../../../checker/explain/detection.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import type { TimeScale } from '../../times.ts';
-import { formatValue, isRead, joinWithAnd, pluralize } from '../../wording.ts';
+import { formatValue, isRead } from '../../wording.ts';
 import type { MissingWrite } from '../loss/loss.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
 import { buildPhrases, type Detail, type Phrases } from './phrases.ts';

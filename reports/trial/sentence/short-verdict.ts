@@ -4,14 +4,16 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
+import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
+import { joinWithAnd, truncate } from '../../../runtime/text.ts';
 import { fieldOf } from '../../json-field.ts';
-import { capitalize, joinWithAnd, truncate, truncateMiddle } from '../../wording.ts';
-import { listActiveFaults, showsNoEffect } from '../faults/describe.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
+import { capitalize, truncateMiddle } from '../../wording.ts';
+import { listActiveFaults } from '../faults/describe.ts';
 import { describeLossWithFault } from '../loss/describe.ts';
 import { findDroppedCopies } from '../loss/dropped-copies.ts';
 import { type MissingWrite, missingWriteOf } from '../loss/loss.ts';
-import { primaryAnomalyOf } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
 import { describeLatestFault } from './circumstances.ts';

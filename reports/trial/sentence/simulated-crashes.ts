@@ -5,9 +5,9 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
+import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { fieldOf } from '../../json-field.ts';
 import { formatTime } from '../../times.ts';
-import { joinWithAnd, pluralize } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const NAMED_MAX = 2;

@@ -4,17 +4,20 @@
  * `impossible`, and the one that it `contradicted`, such as a stale read and the write that it missed.
  */
 
+import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
+import { hasGroups } from '../../../diagnosis/nodes/groups.ts';
+import { deriveKillTimes } from '../../../diagnosis/nodes/kill-times.ts';
+import { findPartitionAt, measureSide } from '../../../diagnosis/nodes/partition-sides.ts';
+import { findServingStates, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
+import { formatCount, joinWithAnd, truncate } from '../../../runtime/text.ts';
 import { fieldOf } from '../../json-field.ts';
 import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
-import { capitalize, formatCount, isRead, joinWithAnd, operationNounOf, spellNumber, truncate } from '../../wording.ts';
-import { faultNameOf, showsNoEffect } from '../faults/describe.ts';
-import { faultPeriodsOf } from '../faults/periods.ts';
-import { hasGroups } from '../nodes/groups.ts';
-import { deriveKillTimes } from '../nodes/kill-times.ts';
-import { findPartitionAt, measureSide } from '../nodes/partition-sides.ts';
-import { findServingStates, nodeStateAt, sortNodeNames } from '../nodes/timeline.ts';
+import { capitalize, isRead, operationNounOf, spellNumber } from '../../wording.ts';
+import { faultNameOf } from '../faults/describe.ts';
+import { sortNodeNames } from '../nodes/describe.ts';
 import { type SentenceContext, type Witnesses, witnessesOf } from './context.ts';
 
 /** Readers can't take in more facts than this at a glance. */

@@ -3,24 +3,17 @@
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
 import { findBuiltInModel } from '../../../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
+import { strikeTimeOf } from '../../../diagnosis/faults/periods.ts';
+import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
+import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
-import {
-  capitalize,
-  formatCount,
-  formatKeyName,
-  joinWithAnd,
-  nameProcessesAsClients,
-  pluralize,
-  truncate,
-} from '../../wording.ts';
+import { capitalize, formatKeyName, nameProcessesAsClients } from '../../wording.ts';
 import { describeAnomalyCrashPoint } from '../faults/crash-points.ts';
-import { strikeTimeOf } from '../faults/periods.ts';
 import { describeRelatedExceptions } from '../log/exceptions.ts';
 import { describeLossCount } from '../loss/describe.ts';
 import { lossOf, lostWritesOf, missingWriteOf } from '../loss/loss.ts';
-import { primaryAnomalyOf } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
 import { describeKeyGroup } from './context.ts';

@@ -3,7 +3,7 @@
 import { callOfSite, isRecoverySite } from '../../../history/crash-sites.ts';
 import { type CrashCounts, countCrashes, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
-import { pluralize } from '../../../reports/wording.ts';
+import { pluralize } from '../../../runtime/text.ts';
 import type { Tally } from '../../tally.ts';
 import type { Hunt } from '../hunt.ts';
 

@@ -8,7 +8,7 @@ import { because } from '../../../history/reasons/reason.ts';
 import { type Measurements, NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { pluralize } from '../../../reports/wording.ts';
+import { pluralize } from '../../../runtime/text.ts';
 import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';

@@ -5,7 +5,7 @@
 
 import { because } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
-import { formatCount, pluralize } from '../../../reports/wording.ts';
+import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
 import { formatSeedRerun } from '../../hunt/hunt.ts';
 import {

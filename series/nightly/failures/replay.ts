@@ -12,8 +12,8 @@ import type { NightlyItem, Replay } from '../../../history/store/nightly-run.ts'
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
 import { type FailureHistory, isCommit, rankExamples } from '../../../reports/nightly/failure-history.ts';
-import { truncate } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { type LoadedTrial, loadTrial } from '../../../trial/project/recorded.ts';
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';

@@ -1,8 +1,8 @@
 /** Says where a debugged replay stops if the user names no event. */
 
+import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { fieldOf } from '../../../reports/json-field.ts';
-import { primaryAnomalyOf } from '../../../reports/trial/primary-anomaly.ts';
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
 
 export type DefaultStop =

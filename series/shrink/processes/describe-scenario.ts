@@ -7,7 +7,8 @@ import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { fieldOf } from '../../../reports/json-field.ts';
-import { capitalize, joinWithAnd, pluralize } from '../../../reports/wording.ts';
+import { capitalize } from '../../../reports/wording.ts';
+import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import type { CandidateRuns } from './search.ts';
 
 const STEPS_MAX = 6;

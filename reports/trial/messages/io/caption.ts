@@ -14,18 +14,12 @@ import {
   type WriteEvent,
 } from '../../../../history/io-events.ts';
 import { isReadOnly } from '../../../../history/operation-names.ts';
+import { formatCount, pluralize, truncate } from '../../../../runtime/text.ts';
 import { type Content, html, type Markup } from '../../../escape.ts';
 import { formatFrame, selectOwnFrames } from '../../../log/io-text.ts';
 import { renderCopyableCommand, renderParagraph } from '../../../parts.ts';
 import { formatDuration } from '../../../times.ts';
-import {
-  describeRequest,
-  formatCount,
-  formatOperationLabel,
-  pluralize,
-  truncate,
-  truncateMiddle,
-} from '../../../wording.ts';
+import { describeRequest, formatOperationLabel, truncateMiddle } from '../../../wording.ts';
 import type { TrialData } from '../../trial-data.ts';
 import type { EventFocus } from './choose.ts';
 import type { ValueMatch } from './encodings.ts';

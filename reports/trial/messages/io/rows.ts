@@ -3,10 +3,10 @@
  * Events are ordered by number, because their times may be slightly out of order.
  */
 
+import type { DiagramFocus } from '../../../../diagnosis/focus.ts';
 import { CLIENT_NODE, type IoEvent } from '../../../../history/io-events.ts';
 import { html } from '../../../escape.ts';
 import type { ReportContext } from '../../sentence/context.ts';
-import type { DiagramFocus } from '../focus.ts';
 import { buildAnomalyRows, buildClientRows, buildFaultRows, buildStateRows, type DiagramRow } from '../rows.ts';
 import { renderEventCaption } from './caption.ts';
 import type { EventFocus } from './choose.ts';

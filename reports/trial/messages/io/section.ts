@@ -1,19 +1,19 @@
 /** Renders the report's section that follows a violation's values through the I/O events of simulated servers. */
 
 import type { Anomaly } from '../../../../checker/verdict.ts';
+import { showsNoEffect } from '../../../../diagnosis/faults/nearby.ts';
+import { faultPeriodsOf } from '../../../../diagnosis/faults/periods.ts';
+import { chooseDiagramFocus, type DiagramFocus } from '../../../../diagnosis/focus.ts';
 import { CLIENT_NODE, type IoEvent, type IoRecord } from '../../../../history/io-events.ts';
 import { endTimeOf } from '../../../../history/operation.ts';
 import { isReadOnly } from '../../../../history/operation-names.ts';
+import { formatCount, pluralize } from '../../../../runtime/text.ts';
 import { type Content, html, type Markup } from '../../../escape.ts';
 import { describeOmissions } from '../../../log/io-text.ts';
 import { renderCollapsed, renderParagraph, renderSection } from '../../../parts.ts';
 import { SECONDS, withDecimals } from '../../../times.ts';
-import { formatCount, pluralize } from '../../../wording.ts';
-import { showsNoEffect } from '../../faults/describe.ts';
-import { faultPeriodsOf } from '../../faults/periods.ts';
 import { lossOf } from '../../loss/loss.ts';
 import type { ReportContext } from '../../sentence/context.ts';
-import { chooseDiagramFocus, type DiagramFocus } from '../focus.ts';
 import { chooseLanes, renderSequence } from '../sequence.ts';
 import { traceProofCalls } from './calls.ts';
 import { chooseEvents, type EventFocus } from './choose.ts';

@@ -4,7 +4,8 @@
  */
 
 import type { IoEvent } from '../../../../history/io-events.ts';
-import { describeRequest, formatValue, joinWithAnd } from '../../../wording.ts';
+import { joinWithAnd } from '../../../../runtime/text.ts';
+import { describeRequest, formatValue } from '../../../wording.ts';
 import type { TracedCall } from './calls.ts';
 import type { EventFocus } from './choose.ts';
 import { isDistinctive } from './encodings.ts';

@@ -1,9 +1,9 @@
 /** Bands and sentences use a fault's periods, so these must equal what the nodes and links were seen to do. */
 
 import { expect, it } from 'vitest';
+import { faultPeriodsOf } from '../../../../diagnosis/faults/periods.ts';
+import { buildNodeSpans } from '../../../../diagnosis/nodes/timeline.ts';
 import { fieldOf } from '../../../../reports/json-field.ts';
-import { faultPeriodsOf } from '../../../../reports/trial/faults/periods.ts';
-import { buildNodeSpans } from '../../../../reports/trial/nodes/timeline.ts';
 import { parseSpec } from '../../../../trial/spec/spec.ts';
 import { fault, MS } from '../../cluster-model.ts';
 import { simulateSpec } from '../../simulated.ts';

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
+import { findFaultBeforeRestart } from '../../../../diagnosis/faults/failed-restart.ts';
+import { faultPeriodsOf } from '../../../../diagnosis/faults/periods.ts';
+import { deriveKillTimes } from '../../../../diagnosis/nodes/kill-times.ts';
 import { chooseTimeScale } from '../../../../reports/times.ts';
 import { describeAnomalyCrashPoint } from '../../../../reports/trial/faults/crash-points.ts';
-import { faultPeriodsOf } from '../../../../reports/trial/faults/periods.ts';
 import { selectFaultsToDraw } from '../../../../reports/trial/faults/selection.ts';
 import { renderFaultTable } from '../../../../reports/trial/faults/table.ts';
-import { deriveKillTimes } from '../../../../reports/trial/nodes/kill-times.ts';
 import { computeChartSeries } from '../../../../reports/trial/page-data/series.ts';
 import { describeLastFaults, describeLatestFault } from '../../../../reports/trial/sentence/circumstances.ts';
 import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
-import { findFaultBeforeRestart } from '../../../../reports/trial/sentence/failed-restart.ts';
 import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss.ts';
 import { describeSituation } from '../../../../reports/trial/sentence/situation.ts';
 import { anomaly, event, fault, operation, read, textOf, trialWith } from '../../records.ts';

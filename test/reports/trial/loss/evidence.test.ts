@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { rankAnomalies } from '../../../../diagnosis/ranking.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import {
   findLostAppends,
@@ -8,7 +9,6 @@ import {
 import { buildLossEvidence } from '../../../../reports/trial/loss/evidence.ts';
 import { lostWritesOf, mayBeLost, missingWriteOf } from '../../../../reports/trial/loss/loss.ts';
 import { findLostRegisterWrites } from '../../../../reports/trial/loss/registers.ts';
-import { rankAnomalies } from '../../../../reports/trial/primary-anomaly.ts';
 import { buildHeadline } from '../../../../reports/trial/sentence/verdict.ts';
 import { anomaly, event, fault, operation, read, status, trialWith } from '../../records.ts';
 

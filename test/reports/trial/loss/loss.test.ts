@@ -4,10 +4,10 @@
  */
 
 import { expect, it } from 'vitest';
+import { rankAnomalies } from '../../../../diagnosis/ranking.ts';
 import type { Operation } from '../../../../history/operation.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { lossOf, lostWritesOf } from '../../../../reports/trial/loss/loss.ts';
-import { rankAnomalies } from '../../../../reports/trial/primary-anomaly.ts';
 import { anomalyTitleOf, buildHeadline, describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../../reports/trial/trial-data.ts';
 import { draws } from '../../../../seed/draw.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import { chooseDiagramFocus } from '../../../../diagnosis/focus.ts';
 import { chooseMessages } from '../../../../reports/trial/messages/choose.ts';
 import { carriesEntry } from '../../../../reports/trial/messages/content.ts';
 import { findDecisiveMessages } from '../../../../reports/trial/messages/decisive.ts';
-import { chooseDiagramFocus } from '../../../../reports/trial/messages/focus.ts';
 import { buildDiagramRows } from '../../../../reports/trial/messages/rows.ts';
 import { renderRaftLogs } from '../../../../reports/trial/raft/logs.ts';
 import { createReportContext } from '../../../../reports/trial/sentence/context.ts';

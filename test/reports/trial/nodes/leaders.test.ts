@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { findConcurrentLeaders } from '../../../../reports/trial/nodes/concurrent-leaders.ts';
-import { groupOf } from '../../../../reports/trial/nodes/groups.ts';
+import { findConcurrentLeaders } from '../../../../diagnosis/nodes/concurrent-leaders.ts';
+import { groupOf } from '../../../../diagnosis/nodes/groups.ts';
+import { measureSide } from '../../../../diagnosis/nodes/partition-sides.ts';
+import { buildNodeSpans } from '../../../../diagnosis/nodes/timeline.ts';
 import { findMinorityLeaders } from '../../../../reports/trial/nodes/minority-leaders.ts';
-import { measureSide } from '../../../../reports/trial/nodes/partition-sides.ts';
-import { buildNodeSpans } from '../../../../reports/trial/nodes/timeline.ts';
 import { createReportContext } from '../../../../reports/trial/sentence/context.ts';
 import { event, fault, operation, read, status, trialWith } from '../../records.ts';
 

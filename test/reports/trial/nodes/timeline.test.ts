@@ -1,13 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { buildNodeSpans, nodeStateAt } from '../../../../diagnosis/nodes/timeline.ts';
 import type { Operation } from '../../../../history/operation.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { buildFaultClause, buildFaultSentence, faultNameOf } from '../../../../reports/trial/faults/describe.ts';
-import {
-  buildNodeSpans,
-  describeNodeState,
-  describeServingNode,
-  nodeStateAt,
-} from '../../../../reports/trial/nodes/timeline.ts';
+import { describeNodeState, describeServingNode } from '../../../../reports/trial/nodes/describe.ts';
 import { fault } from '../../cluster-model.ts';
 import { editFault } from '../../records.ts';
 

@@ -2,12 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Coverage } from '../../../../checker/verdict.ts';
+import { faultPeriodsOf } from '../../../../diagnosis/faults/periods.ts';
+import { primaryAnomalyOf } from '../../../../diagnosis/ranking.ts';
 import type { WriteEvent } from '../../../../history/io-events.ts';
 import type { Json } from '../../../../history/operation.ts';
 import { toFaultEntries } from '../../../../reports/log/entries.ts';
 import { chooseTimeScale } from '../../../../reports/times.ts';
-import { faultPeriodsOf } from '../../../../reports/trial/faults/periods.ts';
-import { primaryAnomalyOf } from '../../../../reports/trial/primary-anomaly.ts';
 import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
 import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss.ts';
 import { summarizeVerdict } from '../../../../reports/trial/sentence/short-verdict.ts';

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../../../checker/verdict.ts';
+import { findPartitionAt } from '../../../../diagnosis/nodes/partition-sides.ts';
+import { rankAnomalies } from '../../../../diagnosis/ranking.ts';
 import { parseFault } from '../../../../history/fault-record.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../../history/trial-records.ts';
 import { SECONDS } from '../../../../reports/times.ts';
 import { describeMinorityLeader, findSplitBrain } from '../../../../reports/trial/nodes/minority-leaders.ts';
-import { findPartitionAt } from '../../../../reports/trial/nodes/partition-sides.ts';
-import { rankAnomalies } from '../../../../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../../../../reports/trial/report.ts';
 import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
 import { chooseAnomalyScale } from '../../../../reports/trial/sentence/precision.ts';

@@ -1,11 +1,12 @@
 import { inflateRawSync } from 'node:zlib';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../../../checker/verdict.ts';
+import { staleAnswerOf } from '../../../../diagnosis/stale-answer.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import { renderCore } from '../../../../reports/trial/core/standalone.ts';
+import { explainStaleAnswer } from '../../../../reports/trial/explanation.ts';
 import type { PageRecord } from '../../../../reports/trial/page-data/page-data.ts';
 import { renderReport } from '../../../../reports/trial/report.ts';
-import { explainStaleAnswer, staleAnswerOf } from '../../../../reports/trial/sentence/stale-answer.ts';
 import { anomalyTitleOf, buildAnomalySentence } from '../../../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../../../reports/trial/trial-data.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';

@@ -1,13 +1,13 @@
 /** Picks the most convincing anomaly to open the report with. The checker itself does not rank anomalies. */
 
-import type { Anomaly } from '../../checker/verdict.ts';
-import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { showsNoEffect } from './faults/describe.ts';
+import type { Anomaly } from '../checker/verdict.ts';
+import { endTimeOf, type Operation } from '../history/operation.ts';
+import { findVanishedWrite, lossOf } from '../reports/trial/loss/loss.ts';
+import { createSentenceContext, type SentenceContext, witnessesOf } from '../reports/trial/sentence/context.ts';
+import type { TrialData } from '../reports/trial/trial-data.ts';
+import { showsNoEffect } from './faults/nearby.ts';
 import { faultPeriodsOf, isStall } from './faults/periods.ts';
-import { findVanishedWrite, lossOf } from './loss/loss.ts';
 import { findServingStates } from './nodes/timeline.ts';
-import { createSentenceContext, type SentenceContext, witnessesOf } from './sentence/context.ts';
-import type { TrialData } from './trial-data.ts';
 
 /** Both kinds of anomaly mean that an acknowledged write is missing. Only these are ranked. */
 const MISSING_WRITE: ReadonlySet<Anomaly['shape']> = new Set(['stale-read', 'nil-after-write']);

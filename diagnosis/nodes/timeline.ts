@@ -1,14 +1,13 @@
 /**
  * Reconstructs each node's state over time from the recorded node events (its role, its term, and whether it was up or
- * paused), and describes that state for reports.
+ * paused).
  */
 
-import { groupBy } from '../../../history/lists.ts';
-import { isRecord, type Operation } from '../../../history/operation.ts';
-import { MS } from '../../../history/time-units.ts';
-import { isPolledStatus, type NodeEvent, STATUS_POLL_INTERVAL_MS } from '../../../history/trial-records.ts';
-import { textFieldOf } from '../../json-field.ts';
-import { truncate } from '../../wording.ts';
+import { groupBy } from '../../history/lists.ts';
+import { isRecord, type Operation } from '../../history/operation.ts';
+import { MS } from '../../history/time-units.ts';
+import { isPolledStatus, type NodeEvent, STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
+import { textFieldOf } from '../../reports/json-field.ts';
 
 /** A node's last reported state at some time. */
 export interface ReportedNodeState {
@@ -32,7 +31,7 @@ export interface NodeSpan extends ReportedNodeState {
 }
 
 /** The role shown for a node that is serving but never reports a role. */
-const RUNNING = 'running';
+export const RUNNING = 'running';
 
 /** How long before its record a polled change may have happened: one interval, and the time that an answer takes. */
 const POLL_GAP_NS = (STATUS_POLL_INTERVAL_MS + 50) * MS;
@@ -129,26 +128,6 @@ export function nodeStateAt(
   return spans.get(node)?.findLast(({ from }) => from <= at) ?? null;
 }
 
-/**
- * Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the node
- * has reported nothing.
- */
-export function describeNodeState(state: ReportedNodeState | null, isShort = false): string {
-  if (state === null) return '';
-  if (!state.up) return 'down';
-  if (state.isChanging) return isShort ? '?' : 'role unknown';
-  if (state.role === null || (state.paused && state.role === RUNNING)) return state.paused ? 'paused' : '';
-  const leaderSuffix = state.leader === null || isShort ? '' : ` of ${truncate(state.leader, 16)}`;
-  const term = state.term === null ? '' : `${isShort ? ' t' : ', term '}${state.term}`;
-  return `${state.paused ? 'paused ' : ''}${truncate(state.role, 20)}${leaderSuffix}${term}`;
-}
-
-/** Like `describeNodeState`, but omits "running", which is obvious for a node that served an operation. */
-export function describeServingRole(state: ReportedNodeState | null, isShort = false): string {
-  const description = describeNodeState(state, isShort);
-  return description === RUNNING ? '' : description;
-}
-
 /** The state of an operation's node at the call, and at the answer (or when the client gave up). */
 export interface ServingStates {
   readonly call: ReportedNodeState | null;
@@ -176,43 +155,6 @@ export function findServingStates(
     call?.paused !== true &&
     (spans.get(node) ?? []).some((span) => span.paused && span.from < until && span.to > invokedAt);
   return { call, end, pausedMeanwhile };
-}
-
-/**
- * An operation's node and its role: "n2, follower of n1, term 4". A node that became leader before answering is shown
- * as leader. After any other change, both states are shown: "n2, leader, term 4 at the call; follower, term 5 at the
- * answer". Empty if the node is unknown.
- */
-export function describeServingNode(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): string {
-  if (operation.node === null) return '';
-  const { call, end, pausedMeanwhile } = findServingStates(spans, operation);
-  const roleAtCall = describeServingRole(call);
-  const roleAtEnd = describeServingRole(end);
-  const node = truncate(operation.node, 24);
-  const pause = pausedMeanwhile ? ', paused meanwhile' : '';
-  const ok = operation.outcome === 'ok';
-  // An answer may still be on its way when its node stops.
-  if (ok && roleAtCall === '' && end?.up === false) return `${node}${pause}`;
-  if (ok && roleAtEnd === '' && call?.up === false) return `${node}, down at the call${pause}`;
-  const singleRole =
-    roleAtEnd === '' || roleAtCall === roleAtEnd
-      ? roleAtCall
-      : roleAtCall === '' || (ok && end?.role === 'leader' && !call?.isChanging)
-        ? roleAtEnd
-        : null;
-  if (singleRole === null)
-    return `${node}, ${roleAtCall} at the call${pause}; ${roleAtEnd} at the ${ok ? 'answer' : 'end'}`;
-  return `${node}${singleRole === '' ? '' : `, ${singleRole}`}${pause}`;
-}
-
-/** Sorts node names so that n2 comes before n10. */
-export function sortNodeNames(nodes: readonly string[]): readonly string[] {
-  return [...nodes].sort(compareNodeNames);
-}
-
-/** Sorts n2 before n10, regardless of locale. */
-function compareNodeNames(a: string, b: string): number {
-  return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
 }
 
 /**

@@ -5,17 +5,18 @@
  * record for many attacks (strikes). If a fault stalls syncs before it stops the nodes, the stall is a period too.
  */
 
-import { groupBy } from '../../../history/lists.ts';
-import { didDisksHang } from '../../../history/reasons/legacy-sentences.ts';
-import { cutsLink, type Strike, strikesOf } from '../../../history/strikes.ts';
-import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { NO_FAULT_DETAILS } from '../../../history/trial-records.ts';
-import { traitsOf } from '../../../world/traits.ts';
-import { fieldOf, numberFieldOf } from '../../json-field.ts';
-import { joinWithAnd } from '../../wording.ts';
-import { sortNodeNames } from '../nodes/timeline.ts';
-import type { TrialData } from '../trial-data.ts';
-import { describeFaultRecord, findFaultsDuring, showsNoEffect } from './describe.ts';
+import { groupBy } from '../../history/lists.ts';
+import { didDisksHang } from '../../history/reasons/legacy-sentences.ts';
+import { cutsLink, type Strike, strikesOf } from '../../history/strikes.ts';
+import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
+import { NO_FAULT_DETAILS } from '../../history/trial-records.ts';
+import { fieldOf, numberFieldOf } from '../../reports/json-field.ts';
+import { describeFaultRecord } from '../../reports/trial/faults/describe.ts';
+import { sortNodeNames } from '../../reports/trial/nodes/describe.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { joinWithAnd } from '../../runtime/text.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { findFaultsDuring, showsNoEffect } from './nearby.ts';
 
 /** A period keeps the `index` of its fault. For a strike, `kind` is what the strike did, such as "kill". */
 export interface FaultPeriod extends FaultRecord {

@@ -3,10 +3,10 @@
  * nodes serve again, so the report would otherwise say that the node crashed during the fault.
  */
 
-import type { Anomaly } from '../../../checker/verdict.ts';
-import { fieldOf, textFieldOf } from '../../json-field.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
-import type { TrialData } from '../trial-data.ts';
+import type { Anomaly } from '../../checker/verdict.ts';
+import { fieldOf, textFieldOf } from '../../reports/json-field.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { type FaultPeriod, faultPeriodsOf } from './periods.ts';
 
 /** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
 export function findFaultBeforeRestart(data: TrialData, { shape, facts, at }: Anomaly): FaultPeriod | undefined {

@@ -3,10 +3,9 @@
  * history lacks the answer. It is reconstructed from the facts that the simulator reports.
  */
 
-import { ANOMALY_KINDS } from '../../../checker/explain/kinds.ts';
-import type { Anomaly } from '../../../checker/verdict.ts';
-import type { Json, Operation } from '../../../history/operation.ts';
-import type { TrialData } from '../trial-data.ts';
+import type { Anomaly } from '../checker/verdict.ts';
+import type { Json, Operation } from '../history/operation.ts';
+import type { TrialData } from '../reports/trial/trial-data.ts';
 
 export interface StaleAnswer {
   /** The answering node, with the role and term that it reported. */
@@ -111,14 +110,4 @@ export function findMissedAcknowledgedWrite({ read, change }: StaleAnswer): Oper
   const write = change?.operation ?? null;
   if (read === null || write?.outcome !== 'ok' || write.completedAt === null) return null;
   return write.completedAt <= read.invokedAt ? write : null;
-}
-
-/** Explains which guarantee was broken, and whether clients could have noticed. */
-export function explainStaleAnswer(stale: StaleAnswer): string {
-  const rule = 'A node may answer a read only after applying every entry that was committed when the read arrived.';
-  if (stale.correctAnswer === undefined)
-    return `${rule} The record does not show whether this answer was wrong; it is the same bug as a stale read.`;
-  if (!isWrongAnswer(stale)) return `${rule} This answer was right by luck; it is the same bug as a stale read.`;
-  if (findMissedAcknowledgedWrite(stale) !== null) return ANOMALY_KINDS['stale-read'].meaning;
-  return `${rule} No client had seen the newer value yet, so clients could not notice. A moment later they would have: it is the same bug as a stale read.`;
 }

@@ -3,7 +3,7 @@
  * later.
  */
 
-import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
+import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
 import { stallNsOf, strikeTimeOf } from '../faults/periods.ts';
 
 export interface KillTimes {

@@ -1,12 +1,12 @@
 /** Works out which nodes could reach each other at a given time, using a partition's recorded evidence. */
 
-import type { Json } from '../../../history/operation.ts';
-import { parsePartitionSides } from '../../../history/reasons/legacy-sentences.ts';
-import type { FaultRecord } from '../../../history/trial-records.ts';
-import { fieldOf } from '../../json-field.ts';
-import { showsNoEffect } from '../faults/describe.ts';
+import type { Json } from '../../history/operation.ts';
+import { parsePartitionSides } from '../../history/reasons/legacy-sentences.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { fieldOf } from '../../reports/json-field.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { showsNoEffect } from '../faults/nearby.ts';
 import { faultPeriodsOf } from '../faults/periods.ts';
-import type { TrialData } from '../trial-data.ts';
 import { groupOf } from './groups.ts';
 
 /** A partition that splits all nodes into groups that cannot reach each other. */

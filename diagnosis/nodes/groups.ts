@@ -3,9 +3,9 @@
  * storage) or shards. Reports count leaders and majorities within such a group.
  */
 
-import { groupOfEvent } from '../../../history/trial-records.ts';
-import { fieldOf } from '../../json-field.ts';
-import type { TrialData } from '../trial-data.ts';
+import { groupOfEvent } from '../../history/trial-records.ts';
+import { fieldOf } from '../../reports/json-field.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
 
 /** The nodes that have the same role and shard as `node`, itself included. A node that reports no shard matches any. */
 export function groupOf({ trial, nodeEvents }: TrialData, node: string): readonly string[] {

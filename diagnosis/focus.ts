@@ -3,13 +3,13 @@
  * operations, elections and log entry that led to it. choose.ts then selects the messages around these.
  */
 
-import type { Anomaly, RaftClue } from '../../../checker/verdict.ts';
-import type { Operation } from '../../../history/operation.ts';
-import type { NodeEvent } from '../../../history/trial-records.ts';
-import { rankAnomalies } from '../primary-anomaly.ts';
-import { staleAnswerOf } from '../sentence/stale-answer.ts';
-import type { TrialData } from '../trial-data.ts';
-import { fieldsOf } from './content.ts';
+import type { Anomaly, RaftClue } from '../checker/verdict.ts';
+import type { Operation } from '../history/operation.ts';
+import type { NodeEvent } from '../history/trial-records.ts';
+import { fieldsOf } from '../reports/trial/messages/content.ts';
+import type { TrialData } from '../reports/trial/trial-data.ts';
+import { rankAnomalies } from './ranking.ts';
+import { staleAnswerOf } from './stale-answer.ts';
 
 export interface DiagramFocus {
   readonly anomaly: Anomaly | null;
@@ -25,6 +25,12 @@ export interface DiagramFocus {
   /** The rules that messages broke, each with those messages. */
   readonly clues: readonly RaftClue[];
 }
+
+/** The most messages that are stored or shown around these moments. */
+export const MESSAGES_MAX = 12_000;
+
+/** Everything this close to an anomaly is kept. */
+export const NEAR_NS = 2e9;
 
 const OPERATIONS_MAX = 4;
 const ELECTIONS_MAX = 3;

@@ -1,0 +1,63 @@
+/** Describes a node's role, term and liveness for reports. */
+
+import type { NodeSpan, ReportedNodeState } from '../../../diagnosis/nodes/timeline.ts';
+import { findServingStates, RUNNING } from '../../../diagnosis/nodes/timeline.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { truncate } from '../../../runtime/text.ts';
+
+/**
+ * Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the node
+ * has reported nothing.
+ */
+export function describeNodeState(state: ReportedNodeState | null, isShort = false): string {
+  if (state === null) return '';
+  if (!state.up) return 'down';
+  if (state.isChanging) return isShort ? '?' : 'role unknown';
+  if (state.role === null || (state.paused && state.role === RUNNING)) return state.paused ? 'paused' : '';
+  const leaderSuffix = state.leader === null || isShort ? '' : ` of ${truncate(state.leader, 16)}`;
+  const term = state.term === null ? '' : `${isShort ? ' t' : ', term '}${state.term}`;
+  return `${state.paused ? 'paused ' : ''}${truncate(state.role, 20)}${leaderSuffix}${term}`;
+}
+
+/** Like `describeNodeState`, but omits "running", which is obvious for a node that served an operation. */
+export function describeServingRole(state: ReportedNodeState | null, isShort = false): string {
+  const description = describeNodeState(state, isShort);
+  return description === RUNNING ? '' : description;
+}
+
+/**
+ * An operation's node and its role: "n2, follower of n1, term 4". A node that became leader before answering is shown
+ * as leader. After any other change, both states are shown: "n2, leader, term 4 at the call; follower, term 5 at the
+ * answer". Empty if the node is unknown.
+ */
+export function describeServingNode(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): string {
+  if (operation.node === null) return '';
+  const { call, end, pausedMeanwhile } = findServingStates(spans, operation);
+  const roleAtCall = describeServingRole(call);
+  const roleAtEnd = describeServingRole(end);
+  const node = truncate(operation.node, 24);
+  const pause = pausedMeanwhile ? ', paused meanwhile' : '';
+  const ok = operation.outcome === 'ok';
+  // An answer may still be on its way when its node stops.
+  if (ok && roleAtCall === '' && end?.up === false) return `${node}${pause}`;
+  if (ok && roleAtEnd === '' && call?.up === false) return `${node}, down at the call${pause}`;
+  const singleRole =
+    roleAtEnd === '' || roleAtCall === roleAtEnd
+      ? roleAtCall
+      : roleAtCall === '' || (ok && end?.role === 'leader' && !call?.isChanging)
+        ? roleAtEnd
+        : null;
+  if (singleRole === null)
+    return `${node}, ${roleAtCall} at the call${pause}; ${roleAtEnd} at the ${ok ? 'answer' : 'end'}`;
+  return `${node}${singleRole === '' ? '' : `, ${singleRole}`}${pause}`;
+}
+
+/** Sorts node names so that n2 comes before n10. */
+export function sortNodeNames(nodes: readonly string[]): readonly string[] {
+  return [...nodes].sort(compareNodeNames);
+}
+
+/** Sorts n2 before n10, regardless of locale. */
+function compareNodeNames(a: string, b: string): number {
+  return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
+}
