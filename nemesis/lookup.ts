@@ -8,6 +8,9 @@ import { type FaultTraits, NO_TRAITS } from './traits.ts';
 /** A fault, its name (perhaps with a role, as in "kill:cache"), an entry of a schedule, or a record. */
 export type NamedFault = string | Fault | { readonly kind: string };
 
+/** Whether a fault does something, such as `crashesNodes`. */
+export type FaultPredicate = (fault: NamedFault) => boolean;
+
 /** A custom fault has no traits, and neither has a stored one that this version does not know. */
 export function faultTraits(fault: NamedFault): FaultTraits {
   if (typeof fault === 'string') return BUILT_IN_FAULTS.get(fault.replace(/:.*/, ''))?.traits ?? NO_TRAITS;
@@ -24,11 +27,17 @@ export const delaysMessages = (fault: NamedFault): boolean => faultTraits(fault)
 export const losesMessages = (fault: NamedFault): boolean => faultTraits(fault).messages === 'lost';
 export const filtersMessages = (fault: NamedFault): boolean => faultTraits(fault).messages === 'filtered';
 export const changesMembers = (fault: NamedFault): boolean => faultTraits(fault).members !== null;
+export const resizesCluster = (fault: NamedFault): boolean => faultTraits(fault).members === 'resized';
+export const handsOver = (fault: NamedFault): boolean => faultTraits(fault).handsOver;
 export const shiftsClocks = (fault: NamedFault): boolean => faultTraits(fault).shiftsClocks;
 export const strikesRepeatedly = (fault: NamedFault): boolean => faultTraits(fault).strikesRepeatedly;
 export const followsCluster = (fault: NamedFault): boolean => faultTraits(fault).targeting === 'follows-cluster';
 /** The processes end, but their machines keep running. */
 export const crashesOnly = (fault: NamedFault): boolean => crashesNodes(fault) && !dropsUnsynced(fault);
+
+/** Whether the name confines the fault to a part of the system, as "kill:cache" and "slow:clients" do. */
+export const isConfined = (name: string): boolean => name.includes(':');
+export const delaysAnyLink = (name: string): boolean => delaysMessages(name) && !isConfined(name);
 
 /** The usual fault that does something, for when the user has named none that does. */
 export function findBuiltInFault(does: (fault: Fault) => boolean): Fault {

@@ -43,6 +43,15 @@ export function draws(seed: number, purpose: string): Draw {
   return (a = 0, b = 0, c = 0) => absorbInteger(absorbInteger(absorbInteger(base, a), b), c) >>> 0;
 }
 
+/**
+ * Like `draws`, with a name for each choice, so that two choices cannot share a number by mistake. A name's position is
+ * its key: add new ones at the end. `index` tells apart the repetitions of a choice.
+ */
+export function namedDraws<Name extends string>(seed: number, purpose: string, names: readonly Name[]) {
+  const draw = draws(seed, purpose);
+  return (name: Name, index?: number): number => draw(names.indexOf(name), index);
+}
+
 /** Maps a 32-bit draw to 0..count-1. The bias is at most count / 2^32. `count` must be between 1 and 2^32. */
 export function below(drawn: number, count: number): number {
   return Math.floor((drawn * count) / 4294967296);

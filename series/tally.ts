@@ -9,7 +9,7 @@
 
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
-import { DEFAULT_FAULTS } from '../nemesis/lists.ts';
+import { blocksLinks, crashesOnly, delaysMessages, freezesNodes, isConfined, shiftsClocks } from '../nemesis/lookup.ts';
 import { isAlsoVacuous } from '../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../world/traits.ts';
 import { CoverageGaps } from './coverage-gaps.ts';
@@ -219,8 +219,10 @@ export class Tally {
   get untested(): string[] {
     // A default fault need not be drawn. But if it was, and never had an effect, it may be unable to reach the system.
     // If no node reached another, the same goes for delays, which may be all that a short hunt has drawn.
-    const needed = this.peersConnected === false ? [...DEFAULT_FAULTS, 'slow'] : DEFAULT_FAULTS;
-    const neverEffective = needed.filter((name) => this.ineffectiveFaults.has(name) && !this.#effective.has(name));
+    const needed = [blocksLinks, crashesOnly, freezesNodes, shiftsClocks];
+    if (this.peersConnected === false) needed.push(delaysMessages);
+    const ineffective = [...this.ineffectiveFaults].filter((name) => !isConfined(name) && !this.#effective.has(name));
+    const neverEffective = needed.flatMap((does) => ineffective.filter(does));
     return [...new Set([...this.requested, ...neverEffective])].filter((name) => !this.tested.has(name));
   }
 

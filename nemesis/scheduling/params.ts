@@ -3,7 +3,7 @@
 import { faultParamsSchema } from '../../history/schemas/faults.ts';
 import { keepValidFields } from '../../history/schemas/fields.ts';
 import type { FaultParams } from '../../history/trial-records.ts';
-import type { Draw } from '../../seed/draw.ts';
+import { type Draw, draws } from '../../seed/draw.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import type { Hop } from '../faults/chase/hops.ts';
@@ -16,6 +16,26 @@ export const hopsOf = (planned: ScheduledFault): Hop[] => (paramsOf(planned).hop
 
 export const drawParams = (fault: Fault, draw: Draw, occurrence: number, nodes: readonly NodeId[]): FaultParams =>
   fault.draw(draw, occurrence, nodes) as FaultParams;
+
+/** Draws from the fault's own stream of the seed, as a single trial does. */
+export const drawSeedParams = (fault: Fault, seed: number, occurrence: number, nodes: readonly NodeId[]): FaultParams =>
+  drawParams(fault, draws(seed, `nemesis.${fault.name}`), occurrence, nodes);
+
+export const canAim = ({ traits: { targeting } }: Fault): boolean =>
+  targeting === 'any-nodes' || targeting === 'one-node';
+
+/** Overrides drawn parameters so that the fault hits these nodes. Empty if the fault cannot be aimed. */
+export function buildAimParams(fault: Fault, target: 'one' | 'leader' | 'others' | 'all'): FaultParams {
+  if (!canAim(fault)) return {};
+  return fault.traits.messages === 'blocked' ? { shape: target } : { target };
+}
+
+/** All parameters of a fault that stops or cuts off the leader. If no node reports that it leads, the first is hit. */
+export const buildLeaderOutageParams = (fault: Fault, nodes: readonly NodeId[]): FaultParams => ({
+  ...buildAimParams(fault, 'leader'),
+  ...(fault.traits.messages === 'blocked' && { mode: 'drop' }),
+  order: [...nodes],
+});
 
 export function planFault(kind: string, at: number, durationNs: number, params: FaultParams): ScheduledFault {
   return { kind, at, durationNs, asked: params };

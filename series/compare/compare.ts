@@ -3,6 +3,9 @@
  * schedule and cluster size.
  */
 
+import type { Fault } from '../../nemesis/fault.ts';
+import { blocksLinks, findBuiltInFault } from '../../nemesis/lookup.ts';
+import { buildLeaderOutageParams, planFault } from '../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { OptionOverrides } from '../../trial/project/project.ts';
@@ -35,10 +38,17 @@ export function buildComparisonSpecs(systems: readonly SpecFields[], common: Par
     throw new InputError('these systems have different roles, so they cannot share a schedule');
   const [roleNodeNames] = nodeNameLists;
   const nodes = common.nodes ?? Math.min(...specs.map((spec) => spec.nodes));
-  const faults = findSharedFaults(specs, nodes, common.faults ?? (specs.every(canBePartitioned) ? ['partition'] : []));
+  const partition = findBuiltInFault(blocksLinks);
+  const faults = findSharedFaults(
+    specs,
+    nodes,
+    common.faults ?? (specs.every(canBePartitioned) ? [partition.name] : []),
+  );
   const timeMs = Math.max(...specs.map((spec) => spec.timeMs));
   let schedule =
-    common.faults === undefined && faults.length > 0 && !roleNodeNames ? [buildLeaderPartition(timeMs, nodes)] : null;
+    common.faults === undefined && faults.length > 0 && !roleNodeNames
+      ? [buildLeaderPartition(partition, timeMs, nodes)]
+      : null;
   return systems.map((systemFields) => {
     const spec = parseSpec({
       readers: true,
@@ -74,11 +84,10 @@ function findSharedFaults(specs: readonly CompleteSpec[], nodes: number, names: 
 }
 
 const canBePartitioned = (spec: CompleteSpec): boolean =>
-  listSupportedFaults(systemOf(spec), spec.world).includes('partition');
+  listSupportedFaults(systemOf(spec), spec.world).includes(findBuiltInFault(blocksLinks).name);
 
 /** Cuts off the leader long enough for the others to elect a new one, even if that takes two attempts. */
-function buildLeaderPartition(timeMs: number, nodes: number): ScheduledFault {
-  const parameters = { shape: 'leader', mode: 'drop', order: nodeNames(nodes) };
+function buildLeaderPartition(partition: Fault, timeMs: number, nodes: number): ScheduledFault {
   const timeNs = timeMs * 1_000_000;
-  return { kind: 'partition', at: timeNs / 4, durationNs: timeNs / 2, asked: parameters };
+  return planFault(partition.name, timeNs / 4, timeNs / 2, buildLeaderOutageParams(partition, nodeNames(nodes)));
 }

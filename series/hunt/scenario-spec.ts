@@ -4,6 +4,7 @@
  * settings, and copies it into a spec.
  */
 
+import { crashesOnly, resizesCluster, strikesRepeatedly } from '../../nemesis/lookup.ts';
 import { namedSystem, workloadOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -37,11 +38,11 @@ export function buildScenarioSpec(seed: number, options: ScenarioOptions): Compl
   const isBuiltIn = system.selfTest !== undefined;
   const general = drawScenario(seed, target.faults ?? supportedFaults, isBuiltIn);
   // Only the built-in cluster supports membership changes.
-  const fitted = supportedFaults.includes('membership') ? general : adaptToUserNode(general, system.size.usual);
+  const fitted = supportedFaults.some(resizesCluster) ? general : adaptToUserNode(general, system.size.usual);
   const timeMs = Math.max(100, Math.round(options.timeMs * fitted.timeShare));
   const scenario = avoidVacuousTrial(fitted, timeMs);
   // A small cluster that loses a node needs a spare one.
-  const spares = supportedFaults.includes('membership') ? Math.max(1, scenario.spares) : 0;
+  const spares = supportedFaults.some(resizesCluster) ? Math.max(1, scenario.spares) : 0;
   const drawn = target.nodes === undefined ? scenario : { ...scenario, memberCount: target.nodes, spares };
   const { reads, maxClockDriftPpm, snapshotThresholdBytes, ...replica } = drawn.replica;
   const { network, disk, process, clock, clientsAfterMs } = drawn;
@@ -52,7 +53,8 @@ export function buildScenarioSpec(seed: number, options: ScenarioOptions): Compl
   const padding = isBuiltIn && chooseHostedWorkloads({}).includes(workload) ? drawPadding(drawn) : undefined;
   const learners = isBuiltIn && drawLearners(seed, nodeNames(drawn.memberCount + drawn.spares));
   // A user who leaves out kills may have a node that does not promise to survive them.
-  const mayCrash = isBuiltIn || (target.faults ?? supportedFaults).some((name) => ['kill', 'chase'].includes(name));
+  const mayCrash =
+    isBuiltIn || (target.faults ?? supportedFaults).some((name) => crashesOnly(name) || strikesRepeatedly(name));
   return parseSpec({
     ...target,
     workload,

@@ -4,6 +4,7 @@
  */
 
 import { groupBy } from '../../history/lists.ts';
+import { crashesOnly, freezesNodes } from '../../nemesis/lookup.ts';
 import { describeGaps } from '../../reports/shared-gaps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
@@ -70,7 +71,7 @@ function findUntested(hunt: Hunt, tally: Tally): string[] {
 
 /** Adds the roles that faults which stop nodes should each have hit: "kill", and "kill:cache". */
 function withRoles(faults: readonly string[], system: TrialSystem): string[] {
-  const stopping = system.roles === undefined ? [] : faults.filter((name) => name === 'kill' || name === 'pause');
+  const stopping = system.roles === undefined ? [] : faults.filter((name) => crashesOnly(name) || freezesNodes(name));
   return [...faults, ...stopping.flatMap((name) => listRoleFaultNames(system, name))];
 }
 

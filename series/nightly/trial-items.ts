@@ -5,6 +5,7 @@
 
 import { groupBy } from '../../history/lists.ts';
 import { NIGHTLY_ITEMS_MAX } from '../../history/store/nightly-run.ts';
+import { blocksLinks, crashesOnly } from '../../nemesis/lookup.ts';
 import { below, draws, shuffle } from '../../seed/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -15,7 +16,7 @@ import { hashOf, requireUniqueIds, SEED_LIMIT, SLACK_MS } from './build-items.ts
 import { estimateTrialMs, longestRealMs, type MatrixCell } from './matrix.ts';
 import type { TrialItem } from './plan-item.ts';
 
-const HARSH_FAULTS = ['partition', 'kill'];
+const HARSH_FAULTS = Object.entries({ blocksLinks, crashesOnly });
 /** A shortened trial still has a round for each default fault, and can hold a fault until a failover. */
 const SHORT_TRIAL = { minMs: 8000, failovers: 3 };
 
@@ -72,9 +73,8 @@ const leastMsOf = ({ spec, estimateMs }: MatrixCell): number => Math.min(spec.ti
 
 const isReal = ({ matrix }: MatrixCell): boolean => traitsOf(matrix).hasRealTime;
 
-/** A fault's name may include a role, as "kill:cache" does. */
 const listHarshFaults = ({ spec: { faults = [] } }: MatrixCell): string[] =>
-  HARSH_FAULTS.filter((kind) => faults.some((name) => name === 'all' || name.split(':')[0] === kind));
+  HARSH_FAULTS.flatMap(([effect, does]) => (faults.includes('all') || faults.some(does) ? effect : []));
 
 /**
  * Each set of faults gets a turn, the harshest first, before any gets another with a different workload or size. So

@@ -9,7 +9,8 @@
  */
 
 import { MS } from '../../history/time-units.ts';
-import { crashesNodes } from '../../nemesis/lookup.ts';
+import { crashesNodes, strikesRepeatedly } from '../../nemesis/lookup.ts';
+import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
@@ -90,8 +91,8 @@ export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { ta
  */
 export function findRecordedFailoverMs({ spec, failoverMs }: TimedScenario): number | undefined {
   if (failoverMs !== undefined || !canMeasureFailover(spec) || spec.simulation === null) return failoverMs;
-  const { lookNs } = Object(spec.schedule.find(({ kind }) => kind === 'chase')?.asked);
-  return typeof lookNs === 'number' ? Math.round((lookNs * POLLS_PER_ELECTION) / MS) : undefined;
+  const lookNs = spec.schedule.filter(strikesRepeatedly).map(paramsOf)[0]?.lookNs;
+  return lookNs && Math.round((lookNs * POLLS_PER_ELECTION) / MS);
 }
 
 /** Scales the entry's times to the current failover time. Returns the entry's spec itself if no scaling is needed. */

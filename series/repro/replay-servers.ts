@@ -6,7 +6,7 @@
 
 import { MS } from '../../history/time-units.ts';
 import { addCrashPoints } from '../../nemesis/crash-point.ts';
-import { crashesNodes } from '../../nemesis/lookup.ts';
+import { crashesNodes, delaysAnyLink } from '../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { draws } from '../../seed/draw.ts';
@@ -39,7 +39,7 @@ export function buildServerCandidate(recorded: CompleteSpec, suspects: readonly 
   const base = trimToFaults({ ...recorded, seed, world: 'simulator' }, suspects.slice(0, style.faults));
   const hasCrashPoints = style.hasCrashPoints && base.schedule.some(crashesNodes);
   const schedule = addCrashPoints(base.schedule, seed, hasCrashPoints ? 1_000_000 : 0).map((fault) =>
-    fault.kind === 'slow' ? fault : { ...fault, rushNs: RUSH_NS },
+    delaysAnyLink(fault.kind) ? fault : { ...fault, rushNs: RUSH_NS },
   );
   // Without a sudden fault, only the load can bring the failure about.
   const isBusy = style.isBusy || (number > 0 && schedule.every(({ rushNs }) => rushNs === undefined));

@@ -3,15 +3,17 @@
  * changed. A field keeps its old value if the scaled one would exceed the limits of a spec.
  */
 
+import { hopsOf, paramsOf, withParams } from '../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
 import type { InclusiveRange } from '../../world/simulator/options.ts';
 
-/**
- * The fault parameters (in `asked`) that are waits, and are scaled. Others, such as a clock's offset, set the fault's
- * strength, and stay.
- */
-const WAIT_PARAMETERS = ['patienceNs', 'holdNs'];
+/** Scales the parameters that are waits. Others, such as a clock's offset, set the fault's strength, and stay. */
+function scaleWaits(fault: ScheduledFault, scaleNs: (ns: number) => number): ScheduledFault {
+  const { holdNs } = paramsOf(fault);
+  const hops = hopsOf(fault).map((hop) => ({ ...hop, patienceNs: scaleNs(hop.patienceNs) }));
+  return withParams(fault, { ...(holdNs && { holdNs: scaleNs(holdNs) }), ...(hops.length > 0 && { hops }) });
+}
 
 function scaleField(spec: CompleteSpec, name: 'timeMs' | 'operationTimeoutMs' | 'ratePerSecond', factor: number) {
   return specSchema.shape[name].safeParse(Math.ceil(spec[name] * factor)).data ?? spec[name];
@@ -23,13 +25,10 @@ export function stretchSchedule(spec: CompleteSpec, factor: number): CompleteSpe
   const scaleNs = (ns: number): number => Math.round(ns * (timeMs / spec.timeMs));
   const schedule = spec.schedule.map(
     (fault): ScheduledFault => ({
-      ...fault,
+      ...scaleWaits(fault, scaleNs),
       at: scaleNs(fault.at),
       durationNs: scaleNs(fault.at + fault.durationNs) - scaleNs(fault.at),
       ...(fault.lingerNs !== undefined && { lingerNs: scaleNs(fault.lingerNs) }),
-      asked: JSON.parse(JSON.stringify(fault.asked), (name, value) =>
-        WAIT_PARAMETERS.includes(name) ? scaleNs(value) : value,
-      ),
     }),
   );
   const script = spec.script?.map((call) => ({ ...call, at: scaleNs(call.at) }));

@@ -4,6 +4,8 @@
  */
 
 import type { Fault } from '../../../nemesis/fault.ts';
+import { blocksLinks, crashesNodes, crashesOnly, stopsNodes, strikesRepeatedly } from '../../../nemesis/lookup.ts';
+import { canAim } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { draws, shuffle } from '../../../seed/draw.ts';
 
@@ -16,33 +18,21 @@ export interface FaultPair {
   readonly target: PairTarget;
 }
 
-const ONE_NODE: readonly PairTarget[] = ['same', 'leader'];
-const ANY_NODES: readonly PairTarget[] = [...ONE_NODE, 'others', 'all'];
+/** Faults that act on links or have their own limits keep the targets that they draw. */
+function listTargets(fault: Fault): PairTarget[] {
+  if (!canAim(fault)) return ['any'];
+  return fault.traits.targeting === 'one-node' ? ['same', 'leader'] : ['same', 'leader', 'others', 'all'];
+}
 
-/** Other kinds keep the targets that they draw, because they act on links or have their own limits. */
-const TARGETS_BY_KIND = new Map([
-  ['kill', ANY_NODES],
-  ['power', ANY_NODES],
-  ['pause', ANY_NODES],
-  ['partition', ONE_NODE],
-  ['clock', ONE_NODE],
-  ['disk', ONE_NODE],
-  ['compact', ONE_NODE],
-]);
-
-/** Without the role: "kill" for "kill:cache". */
-export const kindOf = ({ kind, name }: Fault): string => kind ?? name;
-export const canAim = (fault: Fault): boolean => TARGETS_BY_KIND.has(kindOf(fault));
-export const isCrash = (fault: Fault): boolean => ['kill', 'power'].includes(kindOf(fault));
-const cutsPeers = (fault: Fault): boolean => kindOf(fault) === 'partition' && fault.uses !== 'client-proxy';
+const cutsPeers = (fault: Fault): boolean => blocksLinks(fault) && fault.uses !== 'client-proxy';
 /** Whether the fault takes its node away from the others, and so can force a failover. */
-export const isOutage = (fault: Fault): boolean => isCrash(fault) || cutsPeers(fault) || kindOf(fault) === 'pause';
+export const isOutage = (fault: Fault): boolean => stopsNodes(fault) || cutsPeers(fault);
 
 /** Every pair has an outage. The chase fault is left out, because it is a series of faults itself. */
 export function listFaultPairs(faults: readonly Fault[], nodes: number): FaultPair[] {
-  const kinds = faults.filter((fault) => kindOf(fault) !== 'chase');
+  const kinds = faults.filter((fault) => !strikesRepeatedly(fault));
   const combine = (first: Fault, second: Fault): FaultPair[] =>
-    (TARGETS_BY_KIND.get(kindOf(second)) ?? (['any'] as const))
+    listTargets(second)
       .filter((target) => nodes > 1 || target === 'same' || target === 'any')
       .flatMap((target) => (['during', 'after'] as const).map((when) => ({ first, second, when, target })));
   return kinds
@@ -56,7 +46,7 @@ function isMeaningful({ first, second, when, target }: FaultPair, nodes: number)
   const hitsFirstNode = target === 'same' || target === 'all' || nodes === 1;
   if (when === 'after' || !hitsFirstNode) return true;
   // Nothing more can happen to a node that is down, and a paused one can only crash.
-  return cutsPeers(first) ? !cutsPeers(second) : !isCrash(first) && isCrash(second);
+  return cutsPeers(first) ? !cutsPeers(second) : !crashesNodes(first) && crashesNodes(second);
 }
 
 /**
@@ -66,7 +56,7 @@ function isMeaningful({ first, second, when, target }: FaultPair, nodes: number)
 export function isLikely({ first, second, when, target }: FaultPair): boolean {
   if (!cutsPeers(first)) return false;
   if (when === 'after') return target === 'leader' && second.leaderParams !== undefined;
-  return target === 'others' ? isCrash(second) : target === 'same' && kindOf(second) === 'kill';
+  return target === 'others' ? crashesNodes(second) : target === 'same' && crashesOnly(second);
 }
 
 /**

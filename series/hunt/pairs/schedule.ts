@@ -6,10 +6,12 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
+import { crashesNodes, filtersMessages } from '../../../nemesis/lookup.ts';
+import { buildAimParams, drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, chance, type Draw, draws, pick } from '../../../seed/draw.ts';
 import { drawLogUniform } from '../scenarios/ranges.ts';
-import { canAim, type FaultPair, isCrash, isLikely, isOutage, kindOf, type PairTarget } from './catalogue.ts';
+import { type FaultPair, isLikely, isOutage } from './catalogue.ts';
 
 export interface PairTiming {
   /** How long the system takes to replace a leader. */
@@ -66,22 +68,20 @@ function drawPair(pair: FaultPair, index: number, startMs: number, context: Pair
   const { firstLength, secondLength, offsetMs } = drawTimes(pair, startsAtLeader && isOutage(first), draw, context);
   // An open connection would deliver its backlog at the heal, and tell the old leader what the others have forgotten.
   const connections = isLikely(pair) && target === 'others' && { mode: 'cut' };
+  const firstAim = buildAimParams(first, startsAtLeader ? 'leader' : 'one');
+  const secondAim = target !== 'any' && buildAimParams(second, target === 'same' ? 'one' : target);
   const serviceWait = serviceWaitMs !== undefined && { awaitServiceNs: serviceWaitMs * MS };
   return {
     schedule: [
       {
-        kind: first.name,
-        at: startMs * MS,
-        asked: { ...firstParams, ...connections, ...buildAim(first, startsAtLeader ? 'leader' : 'same') },
-        ...firstLength.fields,
+        ...planFault(first.name, startMs * MS, firstLength.ms * MS, { ...firstParams, ...connections, ...firstAim }),
+        ...firstLength.failoverWait,
         ...(index > 0 && serviceWait),
       },
       {
-        kind: second.name,
-        at: (startMs + offsetMs) * MS,
-        asked: { ...secondParams, ...buildAim(second, target) },
+        ...planFault(second.name, (startMs + offsetMs) * MS, secondLength.ms * MS, { ...secondParams, ...secondAim }),
         paired: target,
-        ...secondLength.fields,
+        ...secondLength.failoverWait,
         ...(endsInFailover(pair) && serviceWait),
       },
     ],
@@ -98,11 +98,11 @@ function drawTimes(pair: FaultPair, deposesLeader: boolean, draw: Draw, timing: 
   const { servingMs } = timing;
   const outageMs = outageMsOf(timing);
   // The rare types of message are sent just as an outage begins or ends.
-  if (kindOf(second) === 'message-type') {
+  if (filtersMessages(second)) {
     const offsetMs = 1 + (when === 'during' ? 0 : outageMs);
     return { firstLength: fixLength(outageMs), secondLength: fixLength(outageMs + servingMs), offsetMs };
   }
-  const isRestart = isCrash(second) && !endsInFailover(pair);
+  const isRestart = crashesNodes(second) && !endsInFailover(pair);
   const secondLength = isRestart
     ? fixLength(Math.ceil(servingMs / 2))
     : drawLength(endsInFailover(pair), 0, draw, timing);
@@ -122,10 +122,10 @@ function drawTimes(pair: FaultPair, deposesLeader: boolean, draw: Draw, timing: 
 interface FaultLength {
   /** On the schedule's clock, which stands still while a fault waits for a failover. */
   readonly ms: number;
-  readonly fields: Pick<ScheduledFault, 'durationNs' | 'until' | 'withoutStatusNs' | 'lingerNs'>;
+  readonly failoverWait?: Pick<ScheduledFault, 'durationNs' | 'until' | 'withoutStatusNs' | 'lingerNs'>;
 }
 
-const fixLength = (ms: number): FaultLength => ({ ms, fields: { durationNs: ms * MS } });
+const fixLength = (ms: number): FaultLength => ({ ms });
 
 /**
  * A length that lets a new leader serve, plus `extraMs`. Longer is not better: a node that stays away raises its term,
@@ -137,23 +137,21 @@ function drawLength(deposesLeader: boolean, extraMs: number, draw: Draw, timing:
   if (!deposesLeader || failoverWaitMs === undefined) return fixLength(ms + extraMs);
   return {
     ms: extraMs,
-    fields: { until: 'failover', durationNs: failoverWaitMs * MS, withoutStatusNs: ms * MS, lingerNs: extraMs * MS },
+    failoverWait: {
+      until: 'failover',
+      durationNs: failoverWaitMs * MS,
+      withoutStatusNs: ms * MS,
+      lingerNs: extraMs * MS,
+    },
   };
 }
 
 /** In a system with roles, the second fault takes the role of the first if it can. */
 function drawParameters({ first, second }: FaultPair, index: number, { seed, nodes }: PairContext) {
   const drawFor = (fault: Fault, offset: number) =>
-    fault.draw(draws(seed, `nemesis.${fault.name}`), index * OCCURRENCES_PER_FAULT + offset, nodes) as {
-      readonly order?: string[];
-    };
+    drawSeedParams(fault, seed, index * OCCURRENCES_PER_FAULT + offset, nodes);
   const firstParams = drawFor(first, 0);
   const candidates = Array.from({ length: OCCURRENCES_PER_FAULT - 1 }, (_, offset) => drawFor(second, offset + 1));
   const inSameRole = candidates.find(({ order }) => firstParams.order?.every((node) => order?.includes(node)));
   return [firstParams, inSameRole ?? candidates[0]] as const;
-}
-
-function buildAim(fault: Fault, target: PairTarget): { readonly [parameter: string]: string } {
-  if (!canAim(fault)) return {};
-  return { [kindOf(fault) === 'partition' ? 'shape' : 'target']: target === 'same' ? 'one' : target };
 }

@@ -5,6 +5,8 @@
  */
 
 import { z } from 'zod';
+import { HUNT_FAULTS } from '../../../nemesis/lists.ts';
+import { blocksLinks, delaysMessages, filtersMessages, freezesNodes, isConfined } from '../../../nemesis/lookup.ts';
 import { hasPrivateNetwork } from '../../../runtime/process/private-network.ts';
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS, type SpecNames, systemOf } from '../../../trial/spec/definitions.ts';
@@ -48,8 +50,6 @@ export interface HuntPlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 's
 }
 
 export const OPT_IN_FAULT_REASON = 'this kind of system gets it only if --faults names it';
-/** Faults that only change timing, which no store may rely on. */
-const TIMING_FAULTS = ['slow', 'pause'];
 
 /** The simulator if the system is sure to run there, and otherwise real processes. */
 export function chooseDefaultWorld({
@@ -93,7 +93,6 @@ function isWorkloadFixed({ workload }: HuntTarget, baseSpec: CompleteSpec): bool
 
 /** Chooses the faults if the user named none. Adds the others to `leftOut`, with the reason. */
 function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>): string[] {
-  const possible = listPossibleFaults(spec);
   const system = systemOf(spec);
   for (const [name, why] of explainExcludedFaults(spec)) {
     const isUnsupported = faultsOf(system, spec.world)
@@ -101,15 +100,18 @@ function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>
       ?.needs.some((need) => !system.worlds[spec.world]?.has(need));
     leftOut[name] = isUnsupported && spec.nodes > 1 && !hasPrivateNetwork() ? 'not supported by this system' : why;
   }
-  // If the system declares which faults it survives, use those. Timing faults are added unless it declares none.
+  // If the system declares which faults it survives, use those.
   const declared = system.faults?.(spec.workload);
-  if (declared === undefined) return possible;
-  const implied = [
-    ...(declared.length > 0 ? TIMING_FAULTS : []),
-    // Whatever survives partitions must survive lost and late messages.
-    ...(declared.includes('partition') ? ['message-type'] : []),
-  ];
-  const selected = possible.filter((name) => declared.includes(name) || implied.includes(name));
+  if (declared === undefined) return listPossibleFaults(spec);
+  const unconfined = declared.filter((name) => !isConfined(name));
+  // A declaration adds faults that are no default of hunts, but does not opt in to those that must be named.
+  const unlisted = unconfined.filter((name) => !HUNT_FAULTS.includes(name));
+  const possible = listPossibleFaults(spec, unlisted);
+  // No store may rely on timing, and whatever survives partitions must survive lost and late messages.
+  const isImplied = (name: string): boolean =>
+    (declared.length > 0 && (delaysMessages(name) || freezesNodes(name))) ||
+    (unconfined.some(blocksLinks) && filtersMessages(name));
+  const selected = possible.filter((name) => declared.includes(name) || isImplied(name));
   for (const name of possible.filter((fault) => !selected.includes(fault))) leftOut[name] = OPT_IN_FAULT_REASON;
   return selected;
 }

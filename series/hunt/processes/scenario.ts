@@ -8,6 +8,7 @@
  */
 
 import type { Fault } from '../../../nemesis/fault.ts';
+import { changesMembers, delaysAnyLink, resizesCluster } from '../../../nemesis/lookup.ts';
 import { chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import type { TrialSystem } from '../../../systems/running-system.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
@@ -25,7 +26,6 @@ import { drawFaultSequence } from './schedule.ts';
 import { buildStandardTrial, isStandardSeed, STANDARD_SEED_PERIOD } from './standard/seeds.ts';
 import { type FailoverInfo, hotKeyRace, mixedFaults, type ScenarioTemplate, TEMPLATE_ROTATION } from './templates.ts';
 
-const MEMBERSHIP_FAULTS = ['membership', 'wipe', 'flip'];
 /** A change of members comes late in a trial, which then lasts this much longer. */
 const MEMBERSHIP_EXTRA_MS = 2000;
 const GUESSED_FAILOVER_MS = 1000;
@@ -57,7 +57,7 @@ export function buildProcessSpec(
  * trial.
  */
 export const allowsDelaysOnly = ({ faults }: HuntTarget, plan: ProcessPlan): boolean =>
-  faults === undefined || plan.faults.includes('slow');
+  faults === undefined || plan.faults.some(delaysAnyLink);
 
 export interface PlannedHunt {
   readonly hunted: HuntTarget;
@@ -139,17 +139,18 @@ function drawTemplateFaults(seed: number, template: ScenarioTemplate, choices: F
   const kinds = drawFaultKinds(seed, template, possible);
   const baseSpec = specWith(kinds);
   const { nodes, spares } = baseSpec;
-  const canDelay = plan.faults.includes('slow');
+  const delayFault = plan.faults.find(delaysAnyLink);
   // If the hunt allows no faults, the trial need not be as long as its template's faults would make it.
   const timingTemplate = kinds.length === 0 && template.faults !== 'none' ? hotKeyRace : template;
   const { trialMs, ...faultTiming } = timingTemplate.faultTiming(failover);
-  const timeMs = plan.timeMs ?? trialMs + (kinds.some(({ name }) => name === 'membership') ? MEMBERSHIP_EXTRA_MS : 0);
+  const timeMs = plan.timeMs ?? trialMs + (kinds.some(resizesCluster) ? MEMBERSHIP_EXTRA_MS : 0);
   const context = { seed, nodes: nodesOf({ ...baseSpec, nodes, schedule: null }), timeMs };
-  const hasDelays = canDelay && nodes > 1 && (kinds.length === 0 || chance(draw(4), template.delayedPpm));
+  const hasDelays =
+    delayFault !== undefined && nodes > 1 && (kinds.length === 0 || chance(draw(4), template.delayedPpm));
   const delayMaxMs = hasDelays ? pick(draw(5), template.delaysMaxMs) : 0;
   // The pattern of delays changes from one period of the trial to the next.
   const periods = kinds.length === 0 ? 5 : 2;
-  const delays = hasDelays ? template.delays(context, periods, delayMaxMs) : [];
+  const delays = hasDelays ? template.delays({ ...context, kind: delayFault, periods, delayMaxMs }) : [];
   const schedule = [...delays, ...drawFaultSequence(context, kinds, faultTiming)].sort((a, b) => a.at - b.at);
   return { schedule, timeMs, spares, delayMaxMs };
 }
@@ -160,16 +161,16 @@ function drawFaultKinds(seed: number, template: ScenarioTemplate, possible: read
   const draw = draws(seed, 'hunt.kinds');
   const drawn = shuffle(draw, 0, possible);
   // One change of members excludes the next, so a short trial has room for only one such kind.
-  const membershipFaults = drawn.filter(({ name }) => MEMBERSHIP_FAULTS.includes(name));
+  const membershipFaults = drawn.filter(changesMembers);
   const all = drawn.filter((fault) => !membershipFaults.slice(1).includes(fault));
   const leaderFaults = all.filter(({ leaderParams }) => leaderParams !== undefined);
   if (template.faults === 'any' || leaderFaults.length === 0)
     return all.slice(0, pick(draw(1), mixedFaults.faultKindCounts));
   const preferred = chance(draw(2), template.preferredFaultPpm ?? 0)
-    ? all.filter((fault) => (fault.kind ?? fault.name) === template.preferredFault)
+    ? all.filter((fault) => template.preferredFault?.(fault))
     : [];
   const chosen = [...new Set([...preferred, ...leaderFaults])].slice(0, pick(draw(3), template.faultKindCounts));
-  const others = all.filter((fault) => !leaderFaults.includes(fault) && fault.name !== 'slow');
+  const others = all.filter((fault) => !leaderFaults.includes(fault) && !delaysAnyLink(fault.name));
   return chance(draw(4), template.extraFaultPpm ?? 0) ? [...chosen, ...others.slice(0, 1)] : chosen;
 }
 

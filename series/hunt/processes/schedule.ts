@@ -1,7 +1,6 @@
 /**
  * Draws the nemesis schedule for one trial of a hunt on real processes or simulated servers: a sequence of faults, and
- * background network delays. A fault's `asked` field holds its parameters. A `movable` one may switch to other links if
- * its own carry no traffic.
+ * background network delays. A `movable` fault may switch to other links if its own carry no traffic.
  *
  * `draw(index, n)` is a pure function of the seed and its arguments, so each independent choice needs its own n.
  * Probabilities are in parts per million.
@@ -9,6 +8,8 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
+import { resizesCluster } from '../../../nemesis/lookup.ts';
+import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { isNetworkFault } from '../../../nemesis/targets/roles/aims.ts';
 import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
@@ -19,6 +20,13 @@ export interface ScheduleContext {
   readonly seed: number;
   readonly nodes: readonly string[];
   readonly timeMs: number;
+}
+
+interface DelayContext extends ScheduleContext {
+  /** The name of a fault that delays messages. */
+  readonly kind: string;
+  readonly periods: number;
+  readonly delayMaxMs: number;
 }
 
 export interface FaultTiming {
@@ -44,7 +52,7 @@ export function drawFaultSequence(
   const draw = draws(seed, 'hunt.sequence');
   const schedule: ScheduledFault[] = [];
   // Stores such as etcd refuse to change their members just after they have started.
-  const lateFaults = kinds.filter(({ name }) => name === 'membership');
+  const lateFaults = kinds.filter(resizesCluster);
   const earliestStartMs = new Map(lateFaults.map((fault) => [fault, Math.floor(timeMs / 3)]));
   const firstRound = [...kinds.filter((fault) => !lateFaults.includes(fault)), ...lateFaults];
   const endMs = Math.floor(timeMs * 0.92);
@@ -55,12 +63,10 @@ export function drawFaultSequence(
     const lengthMs = Math.min(drawLogUniform(draw(index, 2), ...timing.lengthMs), endMs - atMs);
     if (index > 0 && lengthMs < timing.lengthMs[0]) break;
     const occurrence = schedule.filter(({ kind }) => kind === fault.name).length;
-    const drawn = fault.draw(draws(seed, `nemesis.${fault.name}`), occurrence, nodes);
+    const drawn = drawSeedParams(fault, seed, occurrence, nodes);
     const targetsLeader = fault.leaderParams !== undefined && chance(draw(index, 3), timing.atLeaderPpm);
-    const parameters = (
-      targetsLeader ? { ...(drawn as object), ...fault.leaderParams } : drawn
-    ) as ScheduledFault['asked'];
-    const planned = { kind: fault.name, at: atMs * MS, durationNs: lengthMs * MS, asked: parameters };
+    const params = { ...drawn, ...(targetsLeader && fault.leaderParams) };
+    const planned = planFault(fault.name, atMs * MS, lengthMs * MS, params);
     const gapMs = between(draw(index, 4), ...timing.gapMs);
     schedule.push({ ...planned, ...(isNetworkFault(fault) && { movable: true }) });
     earliestStartMs.set(fault, atMs + lengthMs + 1);
@@ -77,13 +83,9 @@ export function drawFaultSequence(
  * Delays some links and not others, so that a message which usually comes first comes last. The pattern changes every
  * few seconds. Delays stay below `delayMaxMs`, so that operations still succeed.
  */
-export function drawUnevenDelays(
-  { seed, nodes, timeMs }: ScheduleContext,
-  periods: number,
-  delayMaxMs: number,
-): ScheduledFault[] {
+export function drawUnevenDelays(context: DelayContext): ScheduledFault[] {
+  const { seed, nodes, periods, delayMaxMs } = context;
   const draw = draws(seed, 'hunt.delays');
-  const periodMs = Math.floor(timeMs / periods);
   return Array.from({ length: 2 * periods }, (_, index): ScheduledFault[] => {
     // Half of the periods have a second pattern on top of the first.
     const period = Math.floor(index / 2);
@@ -104,7 +106,7 @@ export function drawUnevenDelays(
     ]);
     const totalNs = drawLogUniform(draw(index, 3), Math.ceil(delayMaxMs / 4), delayMaxMs) * MS;
     const jitterNs = links.length === all.length ? totalNs : pick(draw(index, 4), [0, totalNs, totalNs]);
-    return [buildSlowLinksFault(nodes, links, period, periodMs, totalNs - jitterNs, jitterNs)];
+    return [buildSlowLinksFault(context, links, period, totalNs - jitterNs, jitterNs)];
   }).flat();
 }
 
@@ -112,29 +114,26 @@ export function drawUnevenDelays(
  * In each period, one node's messages are late by random amounts, so that they overtake each other while all other
  * nodes go on.
  */
-export function drawStragglerDelays(
-  { seed, nodes, timeMs }: ScheduleContext,
-  periods: number,
-  delayMaxMs: number,
-): ScheduledFault[] {
+export function drawStragglerDelays(context: DelayContext): ScheduledFault[] {
+  const { seed, nodes, periods, delayMaxMs } = context;
   const draw = draws(seed, 'hunt.delays');
   return Array.from({ length: periods }, (_, period) => {
     const node = pick(draw(period), nodes);
     const links = allLinks(nodes).filter(({ from }) => from === node);
-    return buildSlowLinksFault(nodes, links, period, Math.floor(timeMs / periods), 0, delayMaxMs * MS);
+    return buildSlowLinksFault(context, links, period, 0, delayMaxMs * MS);
   });
 }
 
 function buildSlowLinksFault(
-  nodes: readonly string[],
+  { kind, nodes, timeMs, periods }: DelayContext,
   links: readonly DirectedLink[],
   period: number,
-  periodMs: number,
   delayNs: number,
   jitterNs: number,
 ): ScheduledFault {
   const parameters = { delayNs, jitterNs, reorderPpm: jitterNs > 0 ? 200_000 : 0, bytesPerSecond: 0 };
   const plain = links.map(({ from, to }) => ({ from, to }));
-  const asked = { target: { target: 'all', order: [...nodes] }, links: plain, parameters };
-  return { kind: 'slow', at: period * periodMs * MS, durationNs: periodMs * MS, asked, movable: true };
+  const target = { target: 'all', order: [...nodes] };
+  const periodNs = Math.floor(timeMs / periods) * MS;
+  return { ...planFault(kind, period * periodNs, periodNs, { target, links: plain, parameters }), movable: true };
 }

@@ -5,6 +5,7 @@
  * parts per million.
  */
 
+import { blocksLinks, crashesOnly, dropsUnsynced, type FaultPredicate } from '../../../nemesis/lookup.ts';
 import { HOT_KEY_LOAD, type LoadChoices, READ_MOSTLY_LOAD, SPARSE_LOAD } from './load.ts';
 import { drawStragglerDelays, drawUnevenDelays, type FaultTiming } from './schedule.ts';
 
@@ -20,8 +21,8 @@ export interface ScenarioTemplate extends LoadChoices {
   readonly hasPairs?: boolean;
   /** Which faults to draw. `none`: only network delays. `removing`: those that can take the leader away. */
   readonly faults: 'none' | 'any' | 'removing';
-  /** A fault that is chosen first, with the probability `preferredFaultPpm`. */
-  readonly preferredFault?: string;
+  /** Which faults are chosen first, with the probability `preferredFaultPpm`. */
+  readonly preferredFault?: FaultPredicate;
   readonly preferredFaultPpm?: number;
   /** How many different kinds of fault a trial has. */
   readonly faultKindCounts: readonly number[];
@@ -42,7 +43,7 @@ const BASE_TRIAL_MS = 5000;
 /** Many brief faults, for what goes wrong as one begins or ends. Only a restart shows what a node forgets. */
 const briefFaults: ScenarioTemplate = {
   faults: 'removing',
-  preferredFault: 'kill',
+  preferredFault: crashesOnly,
   preferredFaultPpm: 500_000,
   faultKindCounts: [1, 2],
   extraFaultPpm: 600_000,
@@ -64,7 +65,7 @@ const briefFaults: ScenarioTemplate = {
  */
 const powerCuts: ScenarioTemplate = {
   ...briefFaults,
-  preferredFault: 'power',
+  preferredFault: dropsUnsynced,
   preferredFaultPpm: 1_000_000,
   faultKindCounts: [1],
   extraFaultPpm: 0,
@@ -117,7 +118,7 @@ export const mixedFaults: ScenarioTemplate = {
 const returningLeader: ScenarioTemplate = {
   ...briefFaults,
   // Only a partition leaves the old leader serving its clients.
-  preferredFault: 'partition',
+  preferredFault: blocksLinks,
   preferredFaultPpm: 600_000,
   faultKindCounts: [1],
   extraFaultPpm: 0,
@@ -147,7 +148,7 @@ const faultPairs: ScenarioTemplate = {
 /** Faults that outlast long timeouts and leases. */
 const longOutage: ScenarioTemplate = {
   ...briefFaults,
-  preferredFault: 'partition',
+  preferredFault: blocksLinks,
   extraFaultPpm: 0,
   hasReaders: true,
   faultTiming({ failoverMs, isStated }) {

@@ -6,6 +6,8 @@
 
 import { z } from 'zod';
 import { MS } from '../../../history/time-units.ts';
+import { findBuiltInFault, freezesNodes, strikesRepeatedly } from '../../../nemesis/lookup.ts';
+import { buildLeaderOutageParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { Calibration, type CalibrationOptions, CannotSimulateError } from '../../confirm/calibration.ts';
@@ -54,10 +56,10 @@ export async function planProgramHunt(
     world: 'simulator',
     nodes: processPlan.sizes[0] ?? 3,
   } as const;
-  const possible = listPossibleFaults(fields);
+  const possible = listPossibleFaults(fields, target.faults);
   const faults = [...(target.faults ?? processPlan.faults)];
   const optInFaults =
-    target.faults === undefined ? possible.filter((name) => !faults.includes(name) && name !== 'chase') : [];
+    target.faults === undefined ? possible.filter((name) => !faults.includes(name) && !strikesRepeatedly(name)) : [];
   const leftOut = Object.fromEntries(optInFaults.map((name) => [name, OPT_IN_FAULT_REASON]));
   const sizes = processPlan.sizes.length > 1 ? [3, 4, 5] : processPlan.sizes;
   const plan = {
@@ -131,7 +133,8 @@ function buildLeaderPauseSpec(fields: HuntTarget, timeMs: number, pauseTimesNs: 
     faults: [],
     ratePerSecond: Math.ceil((1000 * CALIBRATION_OPERATIONS) / timeMs),
   });
-  const parameters = { target: 'leader', order: nodesOf(faultFree) };
-  const schedule = pauseTimesNs.map((at) => ({ kind: 'pause', at, durationNs, asked: parameters }));
-  return parseSpec({ ...faultFree, faults: ['pause'], schedule });
+  const pause = findBuiltInFault(freezesNodes);
+  const params = buildLeaderOutageParams(pause, nodesOf(faultFree));
+  const schedule = pauseTimesNs.map((at) => planFault(pause.name, at, durationNs, params));
+  return parseSpec({ ...faultFree, faults: undefined, schedule });
 }

@@ -7,6 +7,7 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
+import { changesMembers } from '../../../nemesis/lookup.ts';
 import { between, chance, draws, pick } from '../../../seed/draw.ts';
 import { roundTripNs } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
@@ -49,10 +50,6 @@ export function adaptToUserNode(scenario: Scenario, usualSize: number): Scenario
 }
 
 /**
- * Each of these holds the lock on membership changes until it has healed, so in a short trial one starves the others.
- */
-const MEMBERSHIP_FAULTS = ['membership', 'wipe', 'flip'];
-/**
  * The number of concurrent pairs of operations to aim for. It is several times what a pass needs, because faults keep
  * clients waiting.
  */
@@ -63,7 +60,8 @@ const CLIENT_TRIP_NS = MS / 2;
 export function avoidVacuousTrial(scenario: Scenario, timeMs: number): Scenario {
   const { seed, faults, network, disk, clients } = scenario;
   const draw = draws(seed, 'swarm.effective');
-  const conflicting = faults.filter((name) => MEMBERSHIP_FAULTS.includes(name));
+  // Each holds the lock on membership changes until it has healed, so in a short trial one starves the others.
+  const conflicting = faults.filter(changesMembers);
   // A few seeds keep them all, so that their combinations are still tried.
   const kept = conflicting.length < 2 || chance(draw(0), 150_000) ? conflicting : [pick(draw(1), conflicting)];
 

@@ -4,24 +4,27 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
+import type { FaultParams } from '../../../history/trial-records.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
-import { messageType } from '../../../nemesis/faults/message-type.ts';
+import { blocksLinks, crashesOnly, filtersMessages, handsOver, resizesCluster } from '../../../nemesis/lookup.ts';
+import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import type { Scenario } from './scenario.ts';
 import { drawGentle } from './targeted.ts';
 
 /** These make nodes elect a leader, hand over, change members or catch up. */
-const TRIGGER_FAULTS = ['partition', 'kill', 'transfer', 'membership'];
+const TRIGGER_FAULTS = [blocksLinks, crashesOnly, handsOver, resizesCluster];
 /** The times of one round, in election timeouts. The cluster recovers in the rest of it. */
 const ROUND = { trigger: 3, filter: 4, length: 8 };
 const ROUNDS_MIN = TRIGGER_FAULTS.length;
 const FIRST_ROUND_AT_NS = 50 * MS;
 
-export function drawMessageTypes(seed: number, faults: readonly string[]): Scenario {
+/** `filter` is the name of the fault on one type of message. */
+export function drawMessageTypes(seed: number, filter: string, faults: readonly string[]): Scenario {
   const base = drawGentle(seed, faults);
   const draw = draws(seed, 'swarm.message types');
-  const allowed = TRIGGER_FAULTS.filter((name) => faults.includes(name));
+  const allowed = TRIGGER_FAULTS.flatMap((does) => faults.filter(does));
   const triggers = shuffle(draw, 0, allowed);
   return {
     ...base,
@@ -29,8 +32,8 @@ export function drawMessageTypes(seed: number, faults: readonly string[]): Scena
     timeShare: 0.7,
     attemptTimeoutMs: 40,
     operationTimeoutMs: 120,
-    spares: triggers.includes('membership') ? 1 : 0,
-    faults: [...triggers, messageType.name],
+    spares: triggers.some(resizesCluster) ? 1 : 0,
+    faults: [...triggers, filter],
     replica: {
       ...base.replica,
       // Short timeouts make room for many rounds.
@@ -52,23 +55,22 @@ export function drawMessageTypeRounds(
   windowNs: number,
 ): ScheduledFault[] {
   const draw = draws(seed, 'nemesis.message types');
-  const triggers = kinds.filter((fault) => fault !== messageType);
+  const filter = kinds.find(filtersMessages) as Fault;
+  const triggers = kinds.filter((fault) => fault !== filter);
   const usableNs = windowNs - FIRST_ROUND_AT_NS;
   const unitNs = Math.min(electionNs, Math.floor(usableNs / (ROUNDS_MIN * ROUND.length)));
   const drawRound = (round: number): ScheduledFault[] => {
-    const plan = (fault: Fault, offset: number, length: number, overrides?: object): ScheduledFault => ({
-      kind: fault.name,
-      at: FIRST_ROUND_AT_NS + (round * ROUND.length + offset) * unitNs,
-      durationNs: length * unitNs,
-      asked: { ...(fault.draw(draws(seed, `nemesis.${fault.name}`), round, nodes) as object), ...overrides },
-    });
+    const plan = (fault: Fault, offset: number, length: number, overrides?: FaultParams): ScheduledFault => {
+      const at = FIRST_ROUND_AT_NS + (round * ROUND.length + offset) * unitNs;
+      return planFault(fault.name, at, length * unitNs, { ...drawSeedParams(fault, seed, round, nodes), ...overrides });
+    };
     const trigger = triggers[round % triggers.length];
-    if (trigger === undefined) return [plan(messageType, 0, ROUND.filter)];
+    if (trigger === undefined) return [plan(filter, 0, ROUND.filter)];
     // A node that returns from a partition or a kill has to catch up.
     const startsAtHeal = trigger.leaderParams !== undefined && chance(draw(round), 300_000);
     return [
       plan(trigger, 0, ROUND.trigger, trigger.leaderParams),
-      plan(messageType, startsAtHeal ? ROUND.trigger : 0, ROUND.filter),
+      plan(filter, startsAtHeal ? ROUND.trigger : 0, ROUND.filter),
     ];
   };
   return Array.from({ length: Math.floor(usableNs / (ROUND.length * unitNs)) }, (_, round) => drawRound(round)).flat();

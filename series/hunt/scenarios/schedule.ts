@@ -1,16 +1,16 @@
 /**
  * Draws the nemesis schedule for a scenario of a simulated hunt. Most faults start and heal at random times. In
- * targeted scenarios, one long chase (nemesis/faults/chase.ts) also attacks each new leader in turn.
+ * targeted scenarios, one long chase (nemesis/faults/chase/) also attacks each new leader in turn.
  */
 
-import { chase } from '../../../nemesis/faults/chase/chase.ts';
 import {
   drawHops,
   MEMBERSHIP_CHANGE_SCENARIOS,
   SNAPSHOT_INSTALL_SCENARIOS,
 } from '../../../nemesis/faults/chase/hops.ts';
-import { hostedPower } from '../../../nemesis/faults/machine/power.ts';
-import { FAULTS } from '../../../nemesis/registry.ts';
+import { strikesRepeatedly } from '../../../nemesis/lookup.ts';
+import { BUILT_IN_FAULTS } from '../../../nemesis/registry.ts';
+import { drawParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { below, draws } from '../../../seed/draw.ts';
 import { nodeNames } from '../../../trial/spec/spec.ts';
@@ -29,26 +29,20 @@ export function drawScenarioSchedule(scenario: Scenario, timeMs: number): Schedu
   const { seed, faults, memberCount, spares, pace, kind } = scenario;
   const nodes = nodeNames(memberCount + spares);
   const windowNs = timeMs * 1_000_000;
-  const hasLongChase = kind !== 'broad' && faults.includes('chase');
-  const timedFaults = faults.filter((name) => !hasLongChase || name !== 'chase');
-  const kinds = timedFaults.flatMap((name) => (name === hostedPower.name ? hostedPower : (FAULTS.get(name) ?? [])));
+  const kinds = faults.flatMap((name) => BUILT_IN_FAULTS.get(name) ?? []);
   if (kind === 'message-types') return drawMessageTypeRounds(scenario, kinds, nodes, windowNs);
-  const schedule = drawSchedule(
-    seed,
-    kinds,
-    nodes,
-    hasLongChase ? Math.floor(windowNs * OTHERS_END_AT) : windowNs,
-    pace,
-  );
-  if (!hasLongChase) return schedule;
+  const chase = kinds.find(strikesRepeatedly);
+  if (chase === undefined || kind === 'broad') return drawSchedule(seed, kinds, nodes, windowNs, pace);
+  const others = kinds.filter((fault) => fault !== chase);
+  const schedule = drawSchedule(seed, others, nodes, Math.floor(windowNs * OTHERS_END_AT), pace);
   const draw = draws(seed, 'nemesis.chase');
   // `hops` are the chase's attacks. Two kinds of scenario replace the random ones with attacks on their own subject.
   const parameters = {
-    ...(chase.draw(draw, 0, nodes) as object),
+    ...drawParams(chase, draw, 0, nodes),
     ...(kind === 'installs' && { hops: drawHops(draw, 0, SNAPSHOT_INSTALL_SCENARIOS) }),
     ...(kind === 'changes' && { hops: drawHops(draw, 0, MEMBERSHIP_CHANGE_SCENARIOS) }),
   };
   // The chase starts within the first 8 % of the trial.
   const at = Math.floor((below(draws(seed, 'nemesis.chase.time')(), 100) * windowNs) / 1250);
-  return [{ kind: 'chase', at, durationNs: Math.floor(windowNs * CHASE_ENDS_AT) - at, asked: parameters }, ...schedule];
+  return [planFault(chase.name, at, Math.floor(windowNs * CHASE_ENDS_AT) - at, parameters), ...schedule];
 }

@@ -8,6 +8,7 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
+import { compactsLogs } from '../../../nemesis/lookup.ts';
 import { between, draws, pick } from '../../../seed/draw.ts';
 import type { Scenario } from './scenario.ts';
 import { drawGentle } from './targeted.ts';
@@ -22,7 +23,7 @@ export function drawRetries(seed: number, faults: readonly string[]): Scenario {
     clients: 8,
     ratePerSecond: 400,
     // The request to compact is sent only once, and its reply would often be lost.
-    faults: base.faults.filter((name) => name !== 'compact'),
+    faults: base.faults.filter((name) => !compactsLogs(name)),
     operationTimeoutMs: 6 * base.attemptTimeoutMs,
     network: { ...base.network, clientLossPpm },
   };

@@ -3,12 +3,23 @@
  * generators for a seed. All build on `drawChased`, and none is specific to any planted bug. Probabilities are in parts
  * per million.
  *
- * In "chased" scenarios and their variants, the nemesis attacks each leader in turn (nemesis/faults/chase.ts), and
+ * In "chased" scenarios and their variants, the nemesis attacks each leader in turn (nemesis/faults/chase/), and
  * network faults hit only a few message types (`troubledFrames`), but hard. A trial has dozens of elections instead of
  * a few, which exposes bugs that need several leader changes in the right order.
  */
 
 import { MS, US } from '../../../history/time-units.ts';
+import {
+  blocksLinks,
+  changesMembers,
+  compactsLogs,
+  crashesOnly,
+  freezesNodes,
+  handsOver,
+  resizesCluster,
+  shiftsClocks,
+  strikesRepeatedly,
+} from '../../../nemesis/lookup.ts';
 import { below, between, chance, type Draw, draws, pick, shuffle } from '../../../seed/draw.ts';
 import {
   FAULT_FREE_DISK,
@@ -37,7 +48,7 @@ const FRAME_TYPES = [
 const FREQUENT_SNAPSHOT_BYTES = 5_000;
 
 /** Faults that do not slow down links or disks. */
-const GENTLE_FAULTS = ['partition', 'kill', 'pause', 'clock', 'membership', 'transfer', 'compact'];
+const GENTLE_FAULTS = [blocksLinks, crashesOnly, freezesNodes, shiftsClocks, resizesCluster, handsOver, compactsLogs];
 
 /**
  * Scenarios in which single nodes are isolated, stopped or removed for a long time and then return. This must not
@@ -46,7 +57,9 @@ const GENTLE_FAULTS = ['partition', 'kill', 'pause', 'clock', 'membership', 'tra
 export function drawGentle(seed: number, faults: readonly string[]): Scenario {
   const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.gentle');
-  const chosen = faults.filter((name, index) => GENTLE_FAULTS.includes(name) && chance(draw(0, index), 400_000));
+  const chosen = faults.filter(
+    (name, index) => GENTLE_FAULTS.some((does) => does(name)) && chance(draw(0, index), 400_000),
+  );
   const usesLeases = base.replica.reads === 'lease';
   const syncMaxNs = pick(draw(1), [100 * US, 500 * US]);
   return {
@@ -54,8 +67,8 @@ export function drawGentle(seed: number, faults: readonly string[]): Scenario {
     kind: 'gentle',
     timeShare: 0.5,
     clientsAfterMs: null,
-    spares: chosen.includes('membership') ? between(draw(2), 1, 2) : 0,
-    faults: usesLeases ? chosen.filter((name) => name !== 'clock') : chosen,
+    spares: chosen.some(resizesCluster) ? between(draw(2), 1, 2) : 0,
+    faults: usesLeases ? chosen.filter((name) => !shiftsClocks(name)) : chosen,
     pace: pick(draw(3), [1, 2, 4]),
     network: { ...FAULT_FREE_NETWORK, latencyNs: { min: 100 * US, max: pick(draw(4), [200 * US, 500 * US]) } },
     disk: { ...FAULT_FREE_DISK, syncNs: { min: Math.floor(syncMaxNs / 2), max: syncMaxNs } },
@@ -152,7 +165,7 @@ export function drawSnapshotInstalls(seed: number, faults: readonly string[]): S
     ratePerSecond: 300,
     attemptTimeoutMs,
     operationTimeoutMs: 3 * attemptTimeoutMs,
-    faults: ['chase'],
+    faults: faults.filter(strikesRepeatedly),
     replica: { ...base.replica, snapshotThresholdBytes: pick(draw(1), [2_000, 4_000_000]), snapshotChunkBytes: 40 },
     network: { ...FAULT_FREE_NETWORK, latencyNs: { min: 50 * US, max: 200 * US } },
     disk: { ...base.disk, keptSectorPpm: 300_000, tornSectorPpm: 300_000 },
@@ -170,7 +183,7 @@ export function drawSnapshotInstalls(seed: number, faults: readonly string[]): S
  */
 export function drawMembershipChanges(seed: number, faults: readonly string[]): Scenario {
   const base = drawChased(seed, faults);
-  if (!faults.includes('membership')) return base;
+  if (!faults.some(resizesCluster)) return base;
   return {
     ...base,
     kind: 'changes',
@@ -180,7 +193,7 @@ export function drawMembershipChanges(seed: number, faults: readonly string[]): 
     ratePerSecond: 600,
     attemptTimeoutMs: 60,
     operationTimeoutMs: 240,
-    faults: ['chase'],
+    faults: faults.filter(strikesRepeatedly),
     replica: {
       ...base.replica,
       tickNs: 2 * MS,
@@ -209,7 +222,7 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
   const usesLeases = chance(draw(6), 300_000);
   const snapshotThresholdBytes = pick(draw(18), [1_000, 2_000, 5_000, 4_000_000]);
   const driftPpm = pick(draw(7), [1_000, 20_000]);
-  const otherFaults = faults.filter((name, index) => name !== 'chase' && chance(draw(8, index), 150_000));
+  const otherFaults = faults.filter((name, index) => !strikesRepeatedly(name) && chance(draw(8, index), 150_000));
   const processDraw = drawsFor('process');
   const clockDraw = drawsFor('clock');
   const syncMaxNs = pick(drawsFor('disk')(0), [100 * US, MS, 3 * MS]);
@@ -227,9 +240,7 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
     spares:
       // Give clusters of even size a spare node. Adding one node and removing one then yield configurations with
       // disjoint majorities.
-      memberCount % 2 === 0 ||
-      chance(draw(11), 500_000) ||
-      otherFaults.some((name) => ['membership', 'wipe', 'flip'].includes(name))
+      memberCount % 2 === 0 || chance(draw(11), 500_000) || otherFaults.some(changesMembers)
         ? between(draw(12), 1, 2)
         : 0,
     clients: pick(draw(13), [3, 5, 8, 12]),
@@ -237,7 +248,10 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
     ratePerSecond: pick(draw(15), [50, 100, 200, 400]),
     attemptTimeoutMs,
     operationTimeoutMs: attemptTimeoutMs * between(draw(16), 2, 6),
-    faults: ['chase', ...(usesLeases ? otherFaults.filter((name) => name !== 'clock') : otherFaults)],
+    faults: [
+      ...faults.filter(strikesRepeatedly),
+      ...(usesLeases ? otherFaults.filter((name) => !shiftsClocks(name)) : otherFaults),
+    ],
     pace: pick(draw(17), [4, 8, 16]),
     replica: {
       tickNs,

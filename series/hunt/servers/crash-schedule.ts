@@ -8,7 +8,8 @@ import { MS } from '../../../history/time-units.ts';
 import { withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { type CrashCounts, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
-import { crashesNodes } from '../../../nemesis/lookup.ts';
+import { compactsLogs, crashesNodes, dropsUnsynced } from '../../../nemesis/lookup.ts';
+import { buildAimParams, drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -43,12 +44,12 @@ export function drawCrashSchedule(
   // Each wait for service includes the previous crash's wait for its site.
   const awaitServiceNs = spec.recoveryMs * MS + limitNs;
   const kinds = faults.filter(crashesNodes);
-  const compaction = compacts ? faults.find(({ name, kind = name }) => kind === 'compact') : undefined;
+  const compaction = compacts ? faults.find(compactsLogs) : undefined;
   const schedule: ScheduledFault[] = [];
   const addCompaction = (at: number): void => {
     if (compaction === undefined) return;
-    const asked = { ...drawParameters(spec, compaction, schedule.length), target: 'all' };
-    schedule.push({ kind: compaction.name, at, durationNs: 0, asked });
+    const drawn = drawSeedParams(compaction, spec.seed, schedule.length, nodesOf(spec));
+    schedule.push(planFault(compaction.name, at, 0, { ...drawn, ...buildAimParams(compaction, 'all') }));
   };
   const addCrash = (at: number, point: Parameters<typeof withCrashPoint>[1]): void => {
     const earlier = schedule.filter(({ rushNs }) => rushNs !== undefined).length;
@@ -79,18 +80,17 @@ export function drawCrashSchedule(
   return schedule;
 }
 
-const drawParameters = (spec: CompleteSpec, fault: Fault, occurrence: number) =>
-  Object(fault.draw(draws(spec.seed, `nemesis.${fault.name}`), occurrence, nodesOf(spec)));
-
 /** The kinds take turns. A survivor can repair the other nodes, so many crashes hit them all. */
-function drawCrash(spec: CompleteSpec, kinds: readonly Fault[], number: number): Omit<ScheduledFault, 'at'> {
+function drawCrash(spec: CompleteSpec, kinds: readonly Fault[], number: number): ScheduledFault {
   const draw = draws(spec.seed, 'hunt.crashes');
   const fault = kinds[(draw(0, DRAW_KEY.kind) + number) % kinds.length] as Fault;
   const occurrence = Math.floor(number / kinds.length);
-  const { holdNs: _, ...asked } = drawParameters(spec, fault, occurrence);
-  if (chance(draw(number, DRAW_KEY.allNodes), CHANCE_PPM.allNodes)) asked.target = 'all';
-  // The first power cut loses all that is unsynced, which is the surest test for a missing sync.
-  if ('tearSeed' in asked && occurrence > 0)
-    asked.tearSeed = chance(draw(number, DRAW_KEY.torn), CHANCE_PPM.torn) ? draw(number, DRAW_KEY.tearSeed) : null;
-  return { kind: fault.name, durationNs: between(draw(number, DRAW_KEY.downtime), 20, 200) * MS, asked };
+  const { holdNs: _, ...drawn } = drawSeedParams(fault, spec.seed, occurrence, nodesOf(spec));
+  const tearSeed = chance(draw(number, DRAW_KEY.torn), CHANCE_PPM.torn) ? draw(number, DRAW_KEY.tearSeed) : null;
+  return planFault(fault.name, 0, between(draw(number, DRAW_KEY.downtime), 20, 200) * MS, {
+    ...drawn,
+    ...(chance(draw(number, DRAW_KEY.allNodes), CHANCE_PPM.allNodes) && buildAimParams(fault, 'all')),
+    // The first power cut loses all that is unsynced, which is the surest test for a missing sync.
+    ...(dropsUnsynced(fault) && occurrence > 0 && { tearSeed }),
+  });
 }

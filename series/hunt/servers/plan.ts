@@ -4,7 +4,7 @@
  * Nodes that send each other datagrams also get the fault `lossy`.
  */
 
-import { lossy } from '../../../nemesis/faults/lossy-links.ts';
+import { findBuiltInFault, losesMessages } from '../../../nemesis/lookup.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -60,8 +60,8 @@ export async function planServerHunt(
 
 const mayAddLossy = ({ faults = ['all'] }: HuntTarget, spec: CompleteSpec, plan: ProcessPlan): boolean =>
   faults.includes('all') &&
-  !plan.faults.includes(lossy.name) &&
-  listPossibleFaults(spec, [lossy.name]).includes(lossy.name);
+  !plan.faults.some(losesMessages) &&
+  listPossibleFaults(spec, [findBuiltInFault(losesMessages).name]).some(losesMessages);
 
 /** Nodes that used UDP in the brief trial, but not with each other, get a longer one. */
 async function sendsDatagrams(spec: CompleteSpec, brief: TrialSummary | null, check: Calibration): Promise<boolean> {
@@ -70,6 +70,7 @@ async function sendsDatagrams(spec: CompleteSpec, brief: TrialSummary | null, ch
 }
 
 function withLossy(plan: ProcessPlan): ProcessPlan {
-  const { [lossy.name]: _, ...leftOut } = plan.leftOut;
-  return { ...plan, faults: [...plan.faults, lossy.name], leftOut };
+  const { name } = findBuiltInFault(losesMessages);
+  const { [name]: _, ...leftOut } = plan.leftOut;
+  return { ...plan, faults: [...plan.faults, name], leftOut };
 }

@@ -9,6 +9,7 @@ import { isRecoverySite } from '../../../history/crash-sites.ts';
 import { MS } from '../../../history/time-units.ts';
 import { addCrashPoints } from '../../../nemesis/crash-point.ts';
 import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
+import { delaysAnyLink } from '../../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws, pick } from '../../../seed/draw.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
@@ -113,7 +114,7 @@ function isApplicable({ faults, suits }: ServerTemplate, { hunted: target, plan 
 }
 
 function withRushes(schedule: readonly ScheduledFault[]): ScheduledFault[] {
-  const abruptFaults = schedule.filter(({ kind }) => kind !== 'slow');
+  const abruptFaults = schedule.filter(({ kind }) => !delaysAnyLink(kind));
   return schedule.map((planned) =>
     abruptFaults.includes(planned)
       ? { ...planned, rushNs: planned === abruptFaults[0] ? RUSH_NS.first : RUSH_NS.later }

@@ -4,7 +4,7 @@
  * tenth of a second of idle time, so clients are few and slow, and faults may be long.
  */
 
-import { crashesNodes } from '../../../nemesis/lookup.ts';
+import { blocksLinks, compactsLogs, crashesNodes, losesMessages } from '../../../nemesis/lookup.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { drawStragglerDelays, drawUnevenDelays } from '../processes/schedule.ts';
 import type { ScenarioTemplate } from '../processes/templates.ts';
@@ -22,9 +22,6 @@ export interface ServerTemplate extends ScenarioTemplate {
 }
 
 const hasPeers = ({ sizes }: ProcessPlan): boolean => sizes[0] !== 1;
-/** The fault may hit all nodes ("kill") or one role ("kill:cache"). */
-const allowsFault = ({ faults }: ProcessPlan, kind: string): boolean =>
-  faults.some((name) => name.split(':')[0] === kind);
 const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(crashesNodes);
 /** A `--time` leaves no room to wait for rare sites. */
 const mayWaitForSites = (plan: ProcessPlan): boolean => allowsCrashes(plan) && plan.timeMs === null;
@@ -98,13 +95,13 @@ const largeValues: ServerTemplate = {
 
 const compactions: ServerTemplate = {
   ...crashes,
-  suits: (plan) => mayWaitForSites(plan) && allowsFault(plan, 'compact'),
+  suits: (plan) => mayWaitForSites(plan) && plan.faults.some(compactsLogs),
   crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 10 : 4, choose: 'rare', waitMs: 2000, compacts: true }),
 };
 
 const baseTemplate: ServerTemplate = {
   ...briefFaults,
-  preferredFault: 'partition',
+  preferredFault: blocksLinks,
   hasReaders: true,
   keys: [1, 2, 4],
   clients: [6, 9],
@@ -147,8 +144,8 @@ const longOutage: ServerTemplate = {
 /** Datagrams are lost and duplicated, and often reordered too. It takes seconds, because gossip is sparse. */
 const lossyDatagrams: ServerTemplate = {
   ...briefFaults,
-  suits: (plan) => allowsFault(plan, 'lossy'),
-  preferredFault: 'lossy',
+  suits: (plan) => plan.faults.some(losesMessages),
+  preferredFault: losesMessages,
   faultKindCounts: [1, 1, 2],
   faultTiming: () => ({ trialMs: 10_000, lengthMs: [2500, 5000], gapMs: [200, 500], atLeaderPpm: 300_000 }),
   awaitsService: false,

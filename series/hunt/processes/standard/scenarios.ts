@@ -5,7 +5,21 @@
  */
 
 import { MS } from '../../../../history/time-units.ts';
+import type { FaultParams } from '../../../../history/trial-records.ts';
 import type { Fault } from '../../../../nemesis/fault.ts';
+import {
+  blocksLinks,
+  crashesOnly,
+  dropsUnsynced,
+  type FaultPredicate,
+  isConfined,
+} from '../../../../nemesis/lookup.ts';
+import {
+  buildAimParams,
+  buildLeaderOutageParams,
+  drawParams,
+  planFault,
+} from '../../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
 import { draws } from '../../../../seed/draw.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
@@ -24,12 +38,9 @@ export interface ScenarioCluster {
   readonly faults: readonly Fault[];
 }
 
-/** A fault without a start time. Its `asked` field holds its parameters. */
-export type UntimedFault = Omit<ScheduledFault, 'at'>;
-
 interface StandardScenario {
   /** Null if the system or the hunt's faults rule the scenario out. */
-  buildFaults(cluster: ScenarioCluster): UntimedFault[] | null;
+  buildFaults(cluster: ScenarioCluster): ScheduledFault[] | null;
   readonly load: LoadChoices;
   /**
    * The workload to use if the hunt includes it, instead of the hunt's first one. If it is also the first, the trial
@@ -83,7 +94,7 @@ export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardS
     },
   },
   'restart of all nodes': {
-    buildFaults: (cluster) => buildTotalOutages(cluster, 'kill', {}),
+    buildFaults: (cluster) => buildTotalOutages(cluster, crashesOnly, {}),
     // Mostly reads, because the first write after a restart may overwrite the damage.
     load: {
       ...STEADY_LOAD,
@@ -93,31 +104,29 @@ export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardS
     },
   },
   'power cut': {
-    buildFaults: (cluster) => buildTotalOutages(cluster, 'power', { holdNs: SYNCS_HANG_NS, tearSeed: null }),
+    buildFaults: (cluster) => buildTotalOutages(cluster, dropsUnsynced, { holdNs: SYNCS_HANG_NS, tearSeed: null }),
     load: STEADY_LOAD,
   },
 };
 
-function buildLeaderPartition({ system, nodes, faults }: ScenarioCluster): UntimedFault[] | null {
+function buildLeaderPartition({ system, nodes, faults }: ScenarioCluster): ScheduledFault[] | null {
   const { roles, failoverMs, hasStatus } = system;
   // In a system with several roles, partition one that replicates data, preferably the one that clients talk to. The
   // fault's `aim` names that role.
   const replicated = roles?.filter((role) => role.keepsData && role.nodes.length > 1);
   const role = replicated?.find(({ takesClients }) => takesClients) ?? replicated?.at(-1);
-  // `order` lists the candidate nodes. If none reports itself as the leader, the first is cut off.
   const order = roles === undefined ? nodes : (role?.nodes ?? []);
-  const fault = faults.find(({ name }) => name === 'partition' || name === `partition:${role?.name}`);
+  const fault = faults
+    .filter(blocksLinks)
+    .find(({ name, kind }) => !isConfined(name) || name === `${kind}:${role?.name}`);
   if (fault === undefined || order.length < 2) return null;
-  const partition = {
-    kind: fault.name,
-    asked: { shape: 'leader', mode: 'drop', order: [...order], ...(role && { aim: role.name }) },
-  };
+  const params = { ...buildLeaderOutageParams(fault, order), ...(role && { aim: role.name }) };
   const limitNs = holdLimitMs(system) * MS;
   const withoutStatusNs = failoverMs === undefined ? limitNs : (2 * failoverMs + SERVING_MS) * MS;
-  if (!hasStatus || failoverMs === 0) return [{ ...partition, durationNs: withoutStatusNs }];
+  if (!hasStatus || failoverMs === 0) return [planFault(fault.name, 0, withoutStatusNs, params)];
   // Hold the partition until a new leader is reported. A fallback duration is still needed: a client program says only
   // at its start whether it implements `status`, and the status may cover only other roles.
-  return [{ ...partition, durationNs: limitNs, until: 'failover', withoutStatusNs }];
+  return [{ ...planFault(fault.name, 0, limitNs, params), until: 'failover', withoutStatusNs }];
 }
 
 /**
@@ -126,15 +135,16 @@ function buildLeaderPartition({ system, nodes, faults }: ScenarioCluster): Untim
  */
 function buildTotalOutages(
   { seed, nodes, faults }: ScenarioCluster,
-  kind: string,
-  parameters: object,
-): UntimedFault[] | null {
-  const roleFaults = faults.filter((fault) => fault.kind === kind);
-  const isTotal = faults.some(({ name }) => name === kind);
-  if (!isTotal && roleFaults.length === 0) return null;
+  isWanted: FaultPredicate,
+  params: FaultParams,
+): ScheduledFault[] | null {
+  const wanted = faults.filter(isWanted);
+  if (wanted.length === 0) return null;
+  const total = wanted.find(({ name }) => !isConfined(name));
+  const roleFaults = wanted.filter(({ name }) => isConfined(name));
   return Array.from({ length: Math.max(RESTARTS, roleFaults.length) }, (_, index) => {
-    const fault = isTotal ? undefined : roleFaults[index % roleFaults.length];
-    const drawn = (fault?.draw(draws(seed, 'hunt.classic'), index, nodes) ?? { order: [...nodes] }) as object;
-    return { kind: fault?.name ?? kind, durationNs: DOWN_NS, asked: { ...drawn, ...parameters, target: 'all' } };
+    const fault = total ?? (roleFaults[index % roleFaults.length] as Fault);
+    const drawn = total ? { order: [...nodes] } : drawParams(fault, draws(seed, 'hunt.classic'), index, nodes);
+    return planFault(fault.name, 0, DOWN_NS, { ...drawn, ...params, ...buildAimParams(fault, 'all') });
   });
 }

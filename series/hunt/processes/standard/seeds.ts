@@ -12,7 +12,7 @@ import { faultsOf } from '../../../../trial/spec/system-faults.ts';
 import type { HuntTarget } from '../../target.ts';
 import { drawLoad } from '../load.ts';
 import type { ProcessPlan } from '../plan.ts';
-import { STANDARD_SCENARIOS, type StandardScenarioName, type UntimedFault } from './scenarios.ts';
+import { STANDARD_SCENARIOS, type StandardScenarioName } from './scenarios.ts';
 
 /**
  * The period is coprime to the number of templates in ../templates.ts, so standard scenarios displace each template
@@ -94,7 +94,7 @@ export function buildStandardTrial(
 }
 
 /** `heldMs` is the longest time for which the schedule may stand still, waiting for a failover. */
-function scheduleSequentially(faults: readonly UntimedFault[], recoveryMs: number) {
+function scheduleSequentially(faults: readonly ScheduledFault[], recoveryMs: number) {
   const schedule: ScheduledFault[] = [];
   let atMs = FAULT_FREE_MS;
   let heldMs = 0;
