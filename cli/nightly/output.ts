@@ -59,7 +59,7 @@ function writeErrorSummary(out: string, problem: string, hasResults: boolean): v
 
 /** Prints a finished nightly run. On GitHub Actions, also writes annotations and the step summary. */
 export function printNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): void {
-  const { night: nightlyRun } = page;
+  const { run: nightlyRun } = page;
   const outcome = nightlyOutcomeOf(nightlyRun);
   if (flags.json) {
     const { id, date, plan, commit } = nightlyRun;
@@ -77,7 +77,7 @@ export function printNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): v
       sentence,
       failures,
       gone: page.gone,
-      untested: page.untested,
+      untested: page.open,
       gaps: page.gaps,
       out: flags.out,
     });

@@ -3,13 +3,11 @@
  * checks) that failed in the same way share a fingerprint, and get one annotation.
  */
 
-import { DEFAULT_OUT } from './default-out.ts';
-import { describeExpected } from './expected.ts';
-import { describeFailure } from './failure-text.ts';
-import { buildItemReproCommand, effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
+import { capitalize } from '../wording.ts';
+import { effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
+import { outlineFailure } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
-import { describeRecurrence } from './trends.ts';
 
 /** GitHub shows at most ten errors and ten warnings per step. */
 const SHOWN_MAX = 10;
@@ -20,20 +18,19 @@ const MESSAGE_CHARS_MAX = 1500;
  * there are too many of either, the last line says how many were left out.
  */
 export function formatAnnotations(page: NightlyPage): string[] {
-  const { night: run, failures } = page;
+  const { run, failures } = page;
   const outcome = nightlyOutcomeOf(run);
   const isGreen = outcome === 'pass' && !run.interrupted;
   const errors = isGreen ? [] : [formatWorkflowCommand('error', `Ordeal: ${outcome}`, formatNightlyHeadline(run))];
   const warnings: string[] = [];
   for (const failure of failures) {
-    const { items, memory: recurrence, expected } = failure;
-    const { example, name, headline } = describeFailure(failure);
+    const { example, name, headline, expectation, repro, details, sightings } = outlineFailure(run, failure);
     const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(example));
-    const othersNote = items.length === 1 ? '' : ` (and ${items.length - 1} more like it)`;
-    const reproCommand = buildItemReproCommand(DEFAULT_OUT, example);
-    const reproLine = reproCommand === null ? '' : `\nAgain: ${reproCommand}`;
-    const note = expected === null ? '' : `; ${describeExpected(expected)}`;
-    const text = `${example.id}: ${headline}${othersNote}\n${describeRecurrence(recurrence)}${note}${reproLine}`;
+    const othersNote = sightings.length === 1 ? '' : ` (and ${sightings.length - 1} more like it)`;
+    const lines = [`${example.id}: ${headline}${othersNote}`, expectation, repro && `Again: ${repro}`];
+    const text = [...lines.filter(Boolean), ...details.map(([label, line]) => `${capitalize(label)}: ${line}`)].join(
+      '\n',
+    );
     (isError ? errors : warnings).push(formatWorkflowCommand(isError ? 'error' : 'warning', name, text));
   }
   return [...limitAnnotations(errors, 'error'), ...limitAnnotations(warnings, 'warning')];

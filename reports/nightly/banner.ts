@@ -9,14 +9,13 @@ import { type Content, html, type Markup } from '../escape.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } from '../parts.ts';
 import { capitalize } from '../wording.ts';
-import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
-import { describeExpected } from './expected.ts';
-import { describeFailure } from './failure-text.ts';
+import { HOW_TO_BISECT } from './commit-range.ts';
 import { listNightlyNotes, type NightlyNote } from './notes.ts';
 import { nightlyOutcomeOf } from './outcome.ts';
+import { outlineFailure } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
-import { describeRecurrence, failureStateOf, isExcused, type NightlyFailure } from './trends.ts';
+import { isExcused, type NightlyFailure } from './trends.ts';
 
 /** Links that differ between the index file and the service. Each is null if the reader cannot reach its target. */
 export interface NightlyLinks {
@@ -34,7 +33,7 @@ const ITEMS_MAX = 200;
 
 /** `origin` stands beside the outcome, before the commit. */
 export function renderNightlyBanner(page: NightlyPage, links: NightlyLinks, origin: Content): Markup {
-  const { night: run } = page;
+  const { run } = page;
   const outcome = nightlyOutcomeOf(run);
   const commit = run.commit && ` · commit ${truncate(run.commit, 20)}`;
   const planted = run.bugs.length === 0 ? null : ` · planted in every trial: ${run.bugs.join(', ')}`;
@@ -47,62 +46,48 @@ ${renderNotesAndFailures(page, links)}
 
 export function renderNotesAndFailures(page: NightlyPage, links: NightlyLinks): Content {
   const unexpected = page.failures.filter((failure) => !isExcused(failure));
-  return [
-    listNightlyNotes(page).map(renderNote),
-    unexpected.map((failure) => renderFailure(page.night, failure, links)),
-  ];
+  return [listNightlyNotes(page).map(renderNote), unexpected.map((failure) => renderFailure(page.run, failure, links))];
 }
 
+const renderLabelled = (label: string, text: string): Markup => html`<b>${capitalize(label)}:</b> ${text}`;
+
 function renderNote({ label, line, details }: NightlyNote): Markup | null {
-  const text = html`<b>${capitalize(label)}:</b> ${line}`;
+  const text = renderLabelled(label, line);
   return renderCollapsed(text, renderList(details), 'run-note') ?? renderParagraph(text, 'run-note');
 }
 
 export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyLinks): Markup {
-  const { fingerprint, items, memory: recurrence, expected, aliases } = failure;
-  const { example, place, name, headline, steps } = describeFailure(failure);
+  const outline = outlineFailure(run, failure);
+  const { id, name, place, state, headline, expectation, example, steps, details, bisect, sightings } = outline;
   const report = links.report(example);
-  const state = failureStateOf(failure);
-  const renderItem = (item: NightlyItem): Content => [
-    renderItemName(item, links),
-    item.sentence.endsWith(headline) ? null : `: ${truncate(item.sentence, 1500)}`,
-    renderFileLinks(item, links),
-    item === example ? null : links.renderRepro(item),
-  ];
+  const items = sightings
+    .slice(0, ITEMS_MAX)
+    .map(({ item, sentence }) => [
+      renderItemName(item, links),
+      sentence && `: ${truncate(sentence, 1500)}`,
+      renderFileLinks(item, links),
+      item === example ? null : links.renderRepro(item),
+    ]);
   const script = steps.length === 0 ? null : html`<pre tabindex="0">${steps.join('\n')}</pre>`;
-  const details = [
-    renderParagraph(`${capitalize(describeRecurrence(recurrence))}.`),
-    aliases.length === 0 ? null : renderParagraph(`Also seen as: ${aliases.join('; ')}`),
-    renderCommitRange(run, failure),
-    renderList(items.slice(0, ITEMS_MAX).map(renderItem)),
+  const folded = [
+    details.map(([label, text]) => renderParagraph(renderLabelled(label, text))),
+    bisect && [renderCopyableCommand(bisect, `bisect ${id}`), renderParagraph(HOW_TO_BISECT, 'note')],
+    renderList(items),
   ];
-  return html`<article class="failure ${fingerprint.outcome}" id="failure-${fingerprint.id}">
+  return html`<article class="failure ${failure.fingerprint.outcome}" id="failure-${id}">
 <div class="failure-line"><h2>${report === null ? name : html`<a href="${report}">${name}</a>`}</h2>
-<span class="failure-state is-${state}">${state}</span> <small>in ${place} · <code>${fingerprint.id}</code></small></div>
+<span class="failure-state is-${state}">${state}</span> <small>in ${place} · <code>${id}</code></small></div>
 ${renderParagraph(headline)}
-${expected?.hasExpired ? renderParagraph(`It ${describeExpected(expected)}`) : null}
+${renderParagraph(expectation && capitalize(expectation))}
 ${links.renderRepro(example)}
 ${renderCollapsed('Script', script)}
-${renderCollapsed('Details', details)}</article>`;
+${renderCollapsed('Details', folded)}</article>`;
 }
 
 function renderFileLinks({ log, nodeFiles, original }: NightlyItem, { file }: NightlyLinks): Markup | null {
   const named = Object.entries({ 'Whole log': log, 'Nodes’ files': nodeFiles, 'Report before shrinking': original });
   const links = named.map(([name, path]) => (path && file ? html`<a href="${file(path)}">${name}</a>` : null));
   return renderParagraph(links, 'note file-links');
-}
-
-function renderCommitRange(run: NightlyRun, failure: NightlyFailure): Content {
-  if (failure.range === null) return null;
-  const bisect = buildBisectCommand(run, failure);
-  const bisectHelp = bisect && [
-    renderCopyableCommand(bisect, `bisect ${failure.fingerprint.id}`),
-    renderParagraph(HOW_TO_BISECT, 'note'),
-  ];
-  return [
-    renderParagraph(`It ${describeRange(failure.range)}.${bisect === null ? '' : ' To find the commit:'}`),
-    bisectHelp,
-  ];
 }
 
 export function renderItemName(item: NightlyItem, links: NightlyLinks): Content {

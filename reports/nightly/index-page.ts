@@ -26,7 +26,7 @@ const RELATIVE_LINKS: NightlyLinks = {
 };
 
 export function renderIndex(page: NightlyPage): string {
-  const title = html`${formatNightlyHeadline(page.night)} · Ordeal`;
+  const title = html`${formatNightlyHeadline(page.run)} · Ordeal`;
   const body = html`<main>${renderNightlyBody(page, RELATIVE_LINKS)}</main>`;
   return renderStaticPage(title, loadPageStyle('night'), body, loadNightlyScript());
 }

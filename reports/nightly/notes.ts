@@ -30,7 +30,7 @@ const NO_CANARY_ADVICE =
   'No canary ran, so nothing shows that the checker works. To run one, add this line to the configuration: ' +
   'canaries: [{ bug: follower-read }]';
 
-export function listNightlyNotes({ night: run, failures, untested: open, closed, gaps }: NightlyPage): NightlyNote[] {
+export function listNightlyNotes({ run, failures, open, closed, gaps }: NightlyPage): NightlyNote[] {
   // An interrupted item, for example, has no fingerprint, and so is not among the failures.
   const withoutVerdict = selectCountedItems(run.items)
     .filter(({ fingerprint, outcome, isExpected }) => !fingerprint && outcome && outcome !== 'pass' && !isExpected)

@@ -47,7 +47,7 @@ const ITEM_SECTIONS = [
 ] as const;
 
 export function renderNightlyBody(page: NightlyPage, links: NightlyLinks): Markup {
-  const { night: run, failures } = page;
+  const { run, failures } = page;
   const excused = failures.filter(isExcused).map((failure) => renderFailure(run, failure, links));
   return html`${renderNightlyBanner(page, links, 'Ordeal')}
 <div class="run-details">
@@ -59,7 +59,7 @@ ${renderAbout(run)}
 ${renderTrends(page, links)}`;
 }
 
-function renderTrends({ strip: recentOutcomes, trends }: NightlyPage, links: NightlyLinks): Markup | null {
+function renderTrends({ recentOutcomes, trends }: NightlyPage, links: NightlyLinks): Markup | null {
   if (recentOutcomes.length < 2) return null;
   const measured = trends.filter(({ points }) => points.some(({ value }) => value !== null));
   return renderSection(

@@ -20,18 +20,18 @@ import {
 const TREND_RUNS = 60;
 
 export interface NightlyPage {
-  readonly night: NightlyRun;
+  readonly run: NightlyRun;
   readonly failures: readonly NightlyFailure[];
   /** Earlier failures that have been shown to be gone. */
   readonly gone: readonly EarlierFailure[];
   /** Those of them that this run has closed. Only these are announced. */
   readonly closed: readonly EarlierFailure[];
   /** Earlier violations that may still be there. */
-  readonly untested: readonly EarlierFailure[];
+  readonly open: readonly EarlierFailure[];
   /** Sentences about what the run did not put to the test. */
   readonly gaps: readonly string[];
   /** The outcomes of recent runs, oldest first. Like each trend, they end with this run. */
-  readonly strip: readonly OutcomeStripCell[];
+  readonly recentOutcomes: readonly OutcomeStripCell[];
   readonly trends: readonly Trend[];
 }
 
@@ -48,13 +48,13 @@ export function buildNightlyPage(
     .slice(-TREND_RUNS);
   const gone = findGoneFailures(run, earlier, lookback);
   return {
-    night: run,
+    run,
     failures: groupFailures(run, earlier, lookback),
     gone,
     closed: gone.filter(({ closedBy }) => closedBy === run.id),
-    untested: findOpenFailures(run, earlier, lookback),
+    open: findOpenFailures(run, earlier, lookback),
     gaps: describeNightlyGaps(run, comparableRuns),
-    strip: [...comparableRuns, run].map(toStripCell),
+    recentOutcomes: [...comparableRuns, run].map(toStripCell),
     trends: computeTrends([...comparableRuns, run]),
   };
 }

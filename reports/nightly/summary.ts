@@ -3,19 +3,16 @@
  * Everything else is folded.
  */
 
-import { NIGHTLY_ITEM_KINDS, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
+import { NIGHTLY_ITEM_KINDS, type NightlyItem } from '../../history/store/nightly-run.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { truncate } from '../../runtime/text.ts';
 import { escapeMarkdown } from '../escape.ts';
 import { formatDuration } from '../times.ts';
 import { capitalize } from '../wording.ts';
-import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
+import { HOW_TO_BISECT } from './commit-range.ts';
 import { DEFAULT_OUT } from './default-out.ts';
-import { describeExpected } from './expected.ts';
-import { describeFailure } from './failure-text.ts';
 import { listNightlyNotes } from './notes.ts';
 import {
-  buildItemReproCommand,
   buildNightlyCommand,
   HOW_TO_REPRODUCE,
   nightlyExitCodeOf,
@@ -24,17 +21,11 @@ import {
   selectCountedItems,
   tallyItems,
 } from './outcome.ts';
+import { type FailureOutline, outlineFailure } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
 import { formatNightlyHeadline } from './sentence.ts';
 import { systemsOf } from './systems.ts';
-import {
-  describeRecurrence,
-  failureStateOf,
-  formatTrendValue,
-  isExcused,
-  type NightlyFailure,
-  type Trend,
-} from './trends.ts';
+import { formatTrendValue, type Trend } from './trends.ts';
 
 /** GitHub allows summaries of up to 1 MiB, but nobody reads that much. */
 const SUMMARY_CHARS_MAX = 60_000;
@@ -56,26 +47,27 @@ export function renderProblem(problem: string): string {
 
 /** `out` is where the reader has the run's results. */
 export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
-  const { night: run, failures } = page;
-  const state = run.interrupted ? ' (interrupted)' : run.endedAt === null ? ' so far' : '';
+  const { run } = page;
+  const failures = page.failures.map((failure) => outlineFailure(run, failure, out));
+  const progress = run.interrupted ? ' (interrupted)' : run.endedAt === null ? ' so far' : '';
   const notes = listNightlyNotes(page);
-  const unexpected = failures.filter((failure) => !isExcused(failure));
+  const unexpected = failures.filter(({ state }) => state !== 'expected');
   const parts = [
-    `${SUMMARY_HEAD}${nightlyOutcomeOf(run).toUpperCase()}${state}`,
+    `${SUMMARY_HEAD}${nightlyOutcomeOf(run).toUpperCase()}${progress}`,
     escapeMarkdown(formatNightlyHeadline(run)),
-    ...notes.map(({ label, line }) => `**${capitalize(label)}:** ${formatCodeSpan(line)}`),
-    ...formatFailures(run, unexpected, out),
-    unexpected.some(({ items }) => items.some(({ bundle }) => bundle !== null))
+    ...notes.map(({ label, line }) => formatLabelled(label, line)),
+    ...formatFailures(unexpected),
+    unexpected.some(({ sightings }) => sightings.some(({ item }) => item.bundle !== null))
       ? `Run the commands in the project, with these results in ${formatCodeSpan(out)}.`
       : '',
     ...fold('All results', [
       formatTallyTable(page),
-      ...formatFailures(run, failures.filter(isExcused), out),
+      ...formatFailures(failures.filter(({ state }) => state === 'expected')),
       ...notes.map(({ label, details }) => formatQuotedList(capitalize(label), details)),
       formatCanaries(page),
       formatTrends(page),
       failures.length === 0 ? '' : HOW_TO_REPRODUCE,
-      failures.some((failure) => buildBisectCommand(run, failure) !== null) ? HOW_TO_BISECT : '',
+      failures.some(({ bisect }) => bisect !== null) ? HOW_TO_BISECT : '',
       formatFooter(page),
     ]),
   ];
@@ -85,7 +77,7 @@ export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
   return `${cut}\n\n… cut off here; \`index.html\` has everything.\n`;
 }
 
-function formatTallyTable({ night: run }: NightlyPage): string {
+function formatTallyTable({ run }: NightlyPage): string {
   const rows = NIGHTLY_ITEM_KINDS.flatMap((kind) => {
     const items = selectCountedItems(run.items).filter((item) => item.kind === kind);
     if (items.length === 0) return [];
@@ -107,40 +99,30 @@ function fold(summary: string, paragraphs: readonly string[]): string[] {
   return [`<details><summary>${summary}</summary>`, ...paragraphs, '</details>'];
 }
 
-function formatFailures(run: NightlyRun, failures: readonly NightlyFailure[], out: string): string[] {
-  const paragraphs = failures.slice(0, FAILURES_MAX).flatMap((failure) => formatFailure(run, failure, out));
+function formatFailures(failures: readonly FailureOutline[]): string[] {
+  const paragraphs = failures.slice(0, FAILURES_MAX).flatMap(formatFailure);
   if (failures.length > FAILURES_MAX) paragraphs.push(`… and ${failures.length - FAILURES_MAX} more failures.`);
   return paragraphs;
 }
 
-function formatFailure(run: NightlyRun, failure: NightlyFailure, out: string): string[] {
-  const { fingerprint, items, memory: recurrence } = failure;
-  const { example, place, name, headline, steps } = describeFailure(failure);
-  const repro = buildItemReproCommand(out, example);
+function formatFailure(outline: FailureOutline): string[] {
+  const { id, name, place, state, headline, expectation, repro, steps, details, bisect, sightings } = outline;
   return [
-    `#### ${escapeMarkdown(`${name} in ${place}`)} · ${failureStateOf(failure)} · \`${fingerprint.id}\``,
+    `#### ${escapeMarkdown(`${name} in ${place}`)} · ${state} · \`${id}\``,
     formatCodeSpan(headline),
+    expectation === null ? '' : `**${escapeMarkdown(capitalize(expectation))}**`,
     repro === null ? '' : formatCodeLine(repro),
     ...(steps.length === 0 ? [] : fold('Script', [steps.map(formatCodeLine).join('\n')])),
     ...fold('Details', [
-      `${capitalize(describeRecurrence(recurrence))}.`,
-      ...formatFailureContext(run, failure, out),
-      ...items.slice(0, ITEMS_OF_FAILURE_MAX).map((item) => formatItem(item, headline)),
-      items.length > ITEMS_OF_FAILURE_MAX ? `* and ${items.length - ITEMS_OF_FAILURE_MAX} more` : '',
+      ...details.map(([label, text]) => formatLabelled(label, text)),
+      ...(bisect === null ? [] : ['To find the commit:', formatCodeLine(bisect)]),
+      ...sightings.slice(0, ITEMS_OF_FAILURE_MAX).map(({ item, sentence }) => formatItem(item, sentence)),
+      sightings.length > ITEMS_OF_FAILURE_MAX ? `* and ${sightings.length - ITEMS_OF_FAILURE_MAX} more` : '',
     ]),
   ];
 }
 
-function formatFailureContext(run: NightlyRun, failure: NightlyFailure, out: string): string[] {
-  const { expected, aliases, range } = failure;
-  const bisect = buildBisectCommand(run, failure, out);
-  return [
-    expected && `**${escapeMarkdown(capitalize(describeExpected(expected)))}**`,
-    aliases.length === 0 ? null : `Also seen as ${aliases.map(formatCodeSpan).join(', ')}.`,
-    range && `It ${escapeMarkdown(describeRange(range))}.${bisect === null ? '' : ' To find the commit:'}`,
-    bisect && formatCodeLine(bisect),
-  ].filter((paragraph) => paragraph !== null);
-}
+const formatLabelled = (label: string, text: string): string => `**${capitalize(label)}:** ${formatCodeSpan(text)}`;
 
 const formatCodeLine = (text: string): string => `    ${escapeInvisible(text.replace(/\s/g, ' '))}`;
 
@@ -154,20 +136,20 @@ function formatCodeSpan(text: string): string {
   return `${fence} ${line} ${fence}`;
 }
 
-function formatItem(item: NightlyItem, headline: string): string {
+function formatItem(item: NightlyItem, sentence: string | null): string {
   const files = [item.report, item.bundle, item.log, item.nodeFiles].flatMap((file) =>
     file ? `\`${escapeInvisible(file)}\`` : [],
   );
   const report = files.length === 0 ? '' : ` (${files.join(', ')})`;
-  const sentence = item.sentence.endsWith(headline) ? '' : `: ${formatCodeSpan(truncate(item.sentence, 1000))}`;
-  return `* **${escapeMarkdown(item.id)}**${report}${sentence}`;
+  const quote = sentence === null ? '' : `: ${formatCodeSpan(truncate(sentence, 1000))}`;
+  return `* **${escapeMarkdown(item.id)}**${report}${quote}`;
 }
 
 function formatQuotedList(title: string, texts: readonly string[]): string {
   return texts.length === 0 ? '' : [`### ${title}`, '', ...texts.map((text) => `* ${formatCodeSpan(text)}`)].join('\n');
 }
 
-function formatCanaries({ night: run }: NightlyPage): string {
+function formatCanaries({ run }: NightlyPage): string {
   const items = run.items.filter(({ kind }) => kind === 'canary');
   if (items.length === 0) return '';
   const lines = items.map((item) => {
@@ -184,7 +166,7 @@ function formatCanaries({ night: run }: NightlyPage): string {
   ].join('\n');
 }
 
-function formatTrends({ strip: recentOutcomes, trends }: NightlyPage): string {
+function formatTrends({ recentOutcomes, trends }: NightlyPage): string {
   const runs = recentOutcomes.slice(-TREND_POINTS);
   if (runs.length < 2) return '';
   const row = (trend: Trend): string =>
@@ -203,7 +185,7 @@ function formatTrends({ strip: recentOutcomes, trends }: NightlyPage): string {
   ].join('\n');
 }
 
-function formatFooter({ night: run }: NightlyPage): string {
+function formatFooter({ run }: NightlyPage): string {
   const took = run.endedAt === null ? 'not ended' : `took ${formatDuration((run.endedAt - run.startedAt) * 1e6)}`;
   const bugs = run.bugs.length === 0 ? '' : `, with the bug ${run.bugs.join(' and ')} planted in every trial`;
   const text =

@@ -26,7 +26,7 @@ export interface NightlyFailure {
   /** In the order of the plan. */
   readonly items: readonly NightlyItem[];
   /** How often earlier runs had this failure. */
-  readonly memory: FailureRecurrence;
+  readonly recurrence: FailureRecurrence;
   /** The titles of its other symptoms. */
   readonly aliases: readonly string[];
   readonly range: CommitRange | null;
@@ -74,7 +74,7 @@ export function groupFailures(
     return {
       fingerprint,
       items: last.items,
-      memory: measureRecurrence(history, selectEarlierRuns(run, earlier, history.system), lookback),
+      recurrence: measureRecurrence(history, selectEarlierRuns(run, earlier, history.system), lookback),
       aliases: otherSymptoms.map(({ id, title }) => `${title} [${id}]`),
       range: findCommitRange(history, runs),
       expected: fingerprint.outcome === 'violation' ? expected : null,
@@ -157,13 +157,13 @@ export const isExcused = ({ items }: NightlyFailure): boolean => items.every(({ 
 export function failureStateOf(failure: NightlyFailure): 'new' | 'open' | 'expected' | 'expired' {
   if (isExcused(failure)) return 'expected';
   if (failure.expected?.hasExpired) return 'expired';
-  return failure.memory.seenOn === 0 ? 'new' : 'open';
+  return failure.recurrence.seenOn === 0 ? 'new' : 'open';
 }
 
 /** Says whether a failure is new or known, e.g. "seen in 3 of the last 14 nightly runs, first on 2026-11-08". */
 export function describeRecurrence({ nights, seenOn, first }: FailureRecurrence): string {
-  if (nights === 0) return 'new: there is no earlier nightly run to compare with';
-  if (seenOn === 0) return `new: not seen in the last ${nights === 1 ? 'nightly run' : `${nights} nightly runs`}`;
+  if (nights === 0) return 'new, with no earlier nightly run to compare with';
+  if (seenOn === 0) return `new, not seen in the last ${nights === 1 ? 'nightly run' : `${nights} nightly runs`}`;
   if (nights === 1) return `also seen in the previous nightly run, on ${first}`;
   return `seen in ${seenOn} of the last ${nights} nightly runs, first on ${first}`;
 }

@@ -141,12 +141,12 @@ export function writeOnlySummary(directory: string, summary: string, hasResults:
 
 /** A failure as it appears in JSON output. `out` is the path of the output directory, for the bisect command. */
 export function buildFailureJson(run: NightlyRun, failure: NightlyFailure, out?: string) {
-  const { fingerprint, memory, items, expected, range } = failure;
+  const { fingerprint, recurrence, items, expected, range } = failure;
   const bisect = buildBisectCommand(run, failure, out);
   return {
     ...fingerprint,
     new: memory.seenOn === 0,
-    memory,
+    memory: recurrence,
     expected,
     range,
     bisect,
@@ -159,7 +159,7 @@ export function buildFailureJson(run: NightlyRun, failure: NightlyFailure, out?:
  * others exist.
  */
 export function writeNightlyOutput(directory: string, page: NightlyPage): void {
-  const { night: run, failures, gone, untested, gaps } = page;
+  const { run, failures, gone, open, gaps } = page;
   const result = {
     outcome: nightlyOutcomeOf(run),
     exitCode: nightlyExitCodeOf(run),
@@ -167,7 +167,7 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
     failures: failures.map((failure) => buildFailureJson(run, failure)),
     gaps,
     gone,
-    untested,
+    untested: open,
     night: run,
   };
   const files: readonly (readonly [name: string, text: string])[] = [

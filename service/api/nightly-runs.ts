@@ -77,7 +77,7 @@ export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: Tria
       responses: { 200: { description: 'The nightly run.', json: nightlyRunSchema } },
       handle({ params }) {
         const { run, earlier } = nightlyRuns.getWithEarlier(params.night);
-        const groups = groupFailures(run, earlier).map(({ fingerprint, memory: recurrence, items }) => ({
+        const groups = groupFailures(run, earlier).map(({ fingerprint, recurrence, items }) => ({
           fingerprint,
           // `seenOn` counts the earlier nightly runs that had this failure.
           new: recurrence.seenOn === 0,

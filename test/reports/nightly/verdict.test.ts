@@ -139,13 +139,13 @@ describe('with several systems', () => {
 
   it('a night is compared only with others that share a system', () => {
     const tonight = buildNightlyRun(9, [etcd]);
-    const { strip, untested } = buildNightlyPage(tonight, [
+    const { recentOutcomes, open } = buildNightlyPage(tonight, [
       buildNightlyRun(7, [etcd, buildItem()]),
       buildNightlyRun(8, [stale]),
       tonight,
     ]);
-    expect(strip.map(({ date }) => date)).toEqual(['2026-11-07', '2026-11-09']);
-    expect(untested).toEqual([]);
+    expect(recentOutcomes.map(({ date }) => date)).toEqual(['2026-11-07', '2026-11-09']);
+    expect(open).toEqual([]);
   });
 
   it('a failure ages only on nights of its system that do not replay it', () => {
@@ -215,7 +215,7 @@ describe('an earlier failure', () => {
   });
 
   it('is not taken from a later night', () => {
-    expect(groupFailures(buildNightlyRun(8, [stale]), [buildNightlyRun(9, [stale])])[0]?.memory.seenOn).toBe(0);
+    expect(groupFailures(buildNightlyRun(8, [stale]), [buildNightlyRun(9, [stale])])[0]?.recurrence.seenOn).toBe(0);
   });
 
   it('prefers an example that has recurred, and needs its trial', () => {

@@ -48,7 +48,7 @@ describe('a failure', () => {
             .map((one) => known.identify(showing(one), 'raft'));
           const tonight = buildNightlyRun(day + 1, [first, ...again].map(buildItem));
           expect(buildNightlyPage(tonight, nights)).toMatchObject({
-            failures: [{ memory: { seenOn: day } }],
+            failures: [{ recurrence: { seenOn: day } }],
             gone: [],
           });
           nights.push(tonight);
@@ -83,9 +83,9 @@ describe('a failure', () => {
     fc.assert(
       fc.property(fc.array(kind, { maxLength: 10 }), (kinds) => {
         const nights = [days.fails(1), ...kinds.map((name, at) => days[name](at + 2))];
-        const { gone, untested } = buildNightlyPage(days.missed(20), nights);
+        const { gone, open } = buildNightlyPage(days.missed(20), nights);
         const isGone = kinds.lastIndexOf('cleared') > kinds.findLastIndex((name) => name.startsWith('fails'));
-        expect([gone.length, untested.length]).toEqual(isGone ? [1, 0] : [0, 1]);
+        expect([gone.length, open.length]).toEqual(isGone ? [1, 0] : [0, 1]);
       }),
     );
   });
@@ -142,7 +142,7 @@ describe('the commits of a failure', () => {
   const failed = { ...showing(stale), bundle: 'bundles/a.ordeal', again: 'npx ordeal repro bundles/a.ordeal' };
   const commandAfter = (...nights: NightlyRun[]) => {
     const page = buildNightlyPage(buildNightlyRun(9, [failed], { commit: 'ff' }), nights);
-    return page.failures.map((failure) => buildBisectCommand(page.night, failure))[0];
+    return page.failures.map((failure) => buildBisectCommand(page.run, failure))[0];
   };
   const green = buildNightlyRun(1, [buildItem()], { commit: 'aa' });
 

@@ -133,8 +133,8 @@ describe('the summary', () => {
         earlier,
       ),
     );
-    expect(text).toContain('Seen in 1 of the last 2 nightly runs');
-    expect(text).toContain('New: not seen in the last 2 nightly runs');
+    expect(text).toContain('seen in 1 of the last 2 nightly runs');
+    expect(text).toContain('new, not seen in the last 2 nightly runs');
     expect(text).toMatch(/Closed:.*old .*last seen on 2026-11-01/);
   });
 
@@ -186,7 +186,7 @@ describe('a night whose hunt found violations', () => {
 
   it('stands out in the trends of the next night', () => {
     const page = buildNightlyPage(buildNightlyRun(2, [buildItem(), hunt]), [red]);
-    expect(page.strip).toMatchObject([
+    expect(page.recentOutcomes).toMatchObject([
       { outcome: 'violation', failures: 1 },
       { outcome: 'pass', failures: 0 },
     ]);

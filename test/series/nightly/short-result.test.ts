@@ -118,7 +118,7 @@ it.each([
   ['theirs', 0],
 ])('a failure of the store %s leaves %i open', (storeKey, count) => {
   const run = buildNightlyRun(2, [buildItem({ storeKey: 'mine' })]);
-  expect(buildNightlyPage(run, [buildNightlyRun(1, [{ ...lost, storeKey }])]).untested).toHaveLength(count);
+  expect(buildNightlyPage(run, [buildNightlyRun(1, [{ ...lost, storeKey }])]).open).toHaveLength(count);
 });
 
 it('a full line counts the entries that it leaves out', () => {

@@ -23,11 +23,11 @@ describe('the comparison with earlier nights', () => {
       buildNightlyRun(4, [stale]),
     ];
     const [seen, fresh] = groupFailures(buildNightlyRun(5, [crash, stale]), earlier);
-    expect(seen?.memory).toEqual({ nights: 4, seenOn: 2, first: '2026-11-02', last: '2026-11-04' });
-    expect(describeRecurrence(seen?.memory as never)).toBe('seen in 2 of the last 4 nightly runs, first on 2026-11-02');
-    expect(describeRecurrence(fresh?.memory as never)).toBe('new: not seen in the last 4 nightly runs');
-    expect(describeRecurrence(groupFailures(buildNightlyRun(5, [stale]), [])[0]?.memory as never)).toMatch(
-      /^new: there is no earlier/,
+    expect(seen?.recurrence).toEqual({ nights: 4, seenOn: 2, first: '2026-11-02', last: '2026-11-04' });
+    expect(describeRecurrence(seen?.recurrence as never)).toBe('seen in 2 of the last 4 nightly runs, first on 2026-11-02');
+    expect(describeRecurrence(fresh?.recurrence as never)).toBe('new, not seen in the last 4 nightly runs');
+    expect(describeRecurrence(groupFailures(buildNightlyRun(5, [stale]), [])[0]?.recurrence as never)).toMatch(
+      /^new, with no earlier/,
     );
   });
 
@@ -39,8 +39,8 @@ describe('the comparison with earlier nights', () => {
       buildNightlyRun(6, [stale]),
     ];
     const tonight = buildNightlyRun(5, [stale]);
-    expect(groupFailures(tonight, [...earlier, tonight], 2)[0]?.memory).toMatchObject({ nights: 2, seenOn: 0 });
-    expect(groupFailures(tonight, earlier, 3)[0]?.memory).toMatchObject({ nights: 3, seenOn: 1 });
+    expect(groupFailures(tonight, [...earlier, tonight], 2)[0]?.recurrence).toMatchObject({ nights: 2, seenOn: 0 });
+    expect(groupFailures(tonight, earlier, 3)[0]?.recurrence).toMatchObject({ nights: 3, seenOn: 1 });
   });
 
   it('counts a failure once, however many trials had it', () => {

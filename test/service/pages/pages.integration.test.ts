@@ -162,7 +162,7 @@ describe.skipIf(lacks('chromium'))('the overview', () => {
     expect(await page.locator('header.verdict').textContent()).toContain('Violation');
     const text = (await page.locator('main').textContent()) ?? '';
     expect(text).toContain('Nightly run of 2026-11-20 on ');
-    expect(text).toContain('New: not seen in the last');
+    expect(text).toContain('new, not seen in the last');
     expect(text).toContain('an old one');
     const drawn = await page.evaluate<boolean[]>(DRAWN);
     expect(drawn.length).toBeGreaterThan(1);
