@@ -80,6 +80,10 @@ export function renderCopyableCommand(text: string, name: string): Markup {
   return html`<span class="command"><code>${code}</code>${button}</span>`;
 }
 
+/** Two forms of one picture. The style sheet shows the one that fits the screen. */
+export const renderResponsive = (wide: Markup | null, narrow: Markup | null): Markup | null =>
+  wide && html`<div class="wide-only">${wide}</div><div class="narrow-only">${narrow}</div>`;
+
 /** Renders as nothing if there is no value. */
 export function renderAttribute(name: string, value: string | undefined): Markup | null {
   return value === undefined ? null : html` ${name}="${value}"`;

@@ -4,12 +4,14 @@
  */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { formatCount, formatPercent, pluralize, stripTrailingZeros, truncate } from '../../runtime/text.ts';
+import { formatCount, formatPercent, pluralize, truncate } from '../../runtime/text.ts';
 import { loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup, renderScrollBox } from '../escape.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import { renderCollapsed, renderFacts, renderParagraph, renderSection } from '../parts.ts';
 import { renderStaticPage } from '../static-page.ts';
+import { renderTimeline } from '../static-timeline/picture.ts';
+import type { Lane } from '../static-timeline/timeline.ts';
 import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../times.ts';
 import { faultNameOf } from '../trial/faults/describe.ts';
 import type { SystemResult } from './compared-trial.ts';
@@ -26,9 +28,6 @@ export interface ComparisonPage {
   readonly command: string;
 }
 
-/** The size of one bar, before the picture is stretched to the width of the page. */
-const CHART_HEIGHT = 48;
-const BAR_WIDTH = 6;
 const TENTHS_OF_SECOND: TimeScale = { unit: 's', decimals: 1 };
 
 export function renderComparison(comparison: ComparisonPage): string {
@@ -38,11 +37,11 @@ export function renderComparison(comparison: ComparisonPage): string {
   const body = html`<main class="comparison">
 <header><p class="brand">Ordeal comparison</p><h1>${sentence}</h1>${renderIntroduction(comparison)}</header>
 <div class="systems">${trials.map(renderSystemCard)}</div>
-${renderTimelines(comparison)}
+${renderAnswers(comparison)}
 ${renderFaultTable(trials)}
 ${renderSection('Run it yourself', [renderParagraph(html`<code>${command}</code>`), renderParagraph(sameSeed, 'note')])}
 </main>`;
-  return renderStaticPage(html`${truncate(sentence, 90)} · Ordeal`, loadPageStyle('comparison'), body);
+  return renderStaticPage(html`${truncate(sentence, 90)} · Ordeal`, loadPageStyle('picture', 'comparison'), body);
 }
 
 function renderIntroduction({ trials, nodes, clients, timeMs, workload }: ComparisonPage): Markup {
@@ -117,42 +116,28 @@ function explainOutcome({ outcome, lost, answeredWrongly }: SystemResult): strin
   }
 }
 
-/** One row of bars per system, all on the same axes. */
-function renderTimelines({ trials, timeMs }: ComparisonPage): Markup {
+/** One lane for each system, all on the same axes. */
+function renderAnswers({ trials, timeMs }: ComparisonPage): Markup | null {
+  const title = 'Answers over time';
   const peak = Math.max(1, ...trials.flatMap(({ bins }) => bins.map(({ kept, lost }) => kept + lost)));
-  const tickLabels = [0, 1, 2, 3, 4].map(
-    (quarter) => `${stripTrailingZeros(((timeMs / 4000) * quarter).toFixed(2))} s`,
-  );
-  const lostLegend = trials.every(({ lost }) => lost === null)
-    ? null
-    : html`<span class="swatch lost"></span>confirmed, and lost later `;
-  return html`<section><h2>Answers over time</h2>
-<p class="keys"><span class="swatch kept"></span>answered ${lostLegend}<span class="swatch fault"></span>a fault</p>
-<div class="timelines">${trials.map((trial) => html`<h3>${formatSystemName(trial.system)}</h3>${renderBarChart(trial, peak)}`)}
-<p class="axis">${tickLabels.map((tickLabel) => html`<span>${tickLabel}</span>`)}</p></div>
-<p class="note">All nodes shared one machine and one disk, so compare the lost writes rather than the speed.</p></section>`;
+  const lanes = trials.map((trial) => buildLane(trial, peak));
+  const note =
+    'Faults are shaded. All nodes shared one machine and one disk, so compare the lost writes rather than the speed.';
+  const picture = renderTimeline({ title, lanes, times: { from: 0, to: timeMs * 1e6 }, scale: TENTHS_OF_SECOND });
+  return renderSection(title, [picture, renderParagraph(note, 'note')]);
 }
 
-function renderBarChart(
-  { system, bins, faults, periods = faults, beganAt, lengthNs }: SystemResult,
-  peak: number,
-): Markup {
-  const width = bins.length * BAR_WIDTH;
-  const x = (at: number): number => Math.round(Math.min(1, Math.max(0, (at - beganAt) / lengthNs)) * width);
-  const heightOf = (value: number): number => Math.round((value / peak) * CHART_HEIGHT * 10) / 10;
-  const shades = periods.map(({ startedAt, endedAt }) => {
-    const from = x(startedAt);
-    return html`<rect class="fault" x="${from}" y="0" width="${x(endedAt ?? beganAt + lengthNs) - from}" height="${CHART_HEIGHT}"/>`;
-  });
-  const bars = bins.map(({ kept, lost }, bin) => {
-    const renderBar = (name: string, value: number, below: number): Markup | null =>
-      value === 0
-        ? null
-        : html`<rect class="${name}" x="${bin * BAR_WIDTH}" y="${CHART_HEIGHT - heightOf(below + value)}" width="${BAR_WIDTH - 1}" height="${heightOf(value)}"/>`;
-    return html`${renderBar('lost', lost, 0)}${renderBar('kept', kept, lost)}`;
-  });
-  return html`<svg class="bars" viewBox="0 0 ${width} ${CHART_HEIGHT}" preserveAspectRatio="none"
-role="img" aria-label="Answers of ${formatSystemName(system)} over time">${shades}${bars}</svg>`;
+function buildLane({ system, lost, bins, faults, periods = faults, beganAt }: SystemResult, peak: number): Lane {
+  const losses = { style: 'lost', label: 'confirmed, and lost later', counts: bins.map((bin) => bin.lost) } as const;
+  const answers = { style: 'ok', label: 'answered', counts: bins.map((bin) => bin.kept) } as const;
+  return {
+    histogram: { title: formatSystemName(system), layers: lost ? [losses, answers] : [answers], peak },
+    shades: periods.map(({ startedAt, endedAt }) => ({
+      from: startedAt - beganAt,
+      to: endedAt === null ? null : endedAt - beganAt,
+      style: 'fault',
+    })),
+  };
 }
 
 function renderFaultTable(trials: readonly SystemResult[]): Markup | null {

@@ -145,7 +145,7 @@ export function buildFailureJson(run: NightlyRun, failure: NightlyFailure, out?:
   const bisect = buildBisectCommand(run, failure, out);
   return {
     ...fingerprint,
-    new: memory.seenOn === 0,
+    new: recurrence.seenOn === 0,
     memory: recurrence,
     expected,
     range,

@@ -10,12 +10,12 @@ import { escapeInvisible } from '../../../runtime/escape-invisible.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import { loadPictureStyle } from '../../browser-bundle.ts';
 import { escapeMarkdown, html, type Markup, trustMarkup } from '../../escape.ts';
+import { wrapText } from '../../static-timeline/layout.ts';
+import { renderTimelineSvg } from '../../static-timeline/picture.ts';
 import { formatTime, type TimeScale } from '../../times.ts';
 import { describeKey, formatClient, formatOperationLabel, letterOf, nameProcessesAsClients } from '../../wording.ts';
 import { buildTransactionGraph } from '../cycle/graph.ts';
 import { renderCyclePicture } from '../cycle/picture.ts';
-import { wrapText } from '../lanes/layout.ts';
-import { renderLanesPicture } from '../lanes/picture.ts';
 import { buildStory } from '../lanes/story.ts';
 import { describeServingNode } from '../nodes/describe.ts';
 import { describeMinorityLeader, findSplitBrain } from '../nodes/minority-leaders.ts';
@@ -60,7 +60,7 @@ function renderCoreSvg(data: TrialData): string {
 function renderAnomalyPicture(context: ReportContext, anomaly: Anomaly): Markup | null {
   const graph = buildTransactionGraph(context, anomaly);
   if (graph !== null) return renderCyclePicture(graph, 'row');
-  return renderLanesPicture(buildStory({ ...context, anomaly }), WIDTH);
+  return renderTimelineSvg(buildStory({ ...context, anomaly }), WIDTH);
 }
 
 function renderCoreMarkdown(data: TrialData): string {

@@ -5,17 +5,21 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { type FaultPeriod, faultPeriodsOf, findBandsDuring } from '../../../diagnosis/faults/periods.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { faultPeriodsOf, findBandsDuring, isStall } from '../../../diagnosis/faults/periods.ts';
 import { pluralize } from '../../../runtime/text.ts';
+import type { Band } from '../../static-timeline/timeline.ts';
+import { capitalize } from '../../wording.ts';
 import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
 import { describeLatestFault } from '../sentence/circumstances.ts';
 import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
+import { faultNameOf } from './describe.ts';
 
 /** Faults that the headline does not name are added up to this total. */
 const PREFERRED_BAND_COUNT = 3;
 
-export interface DrawnFaults {
+interface DrawnFaults {
   /** In order of their start. One that the headline names may lie outside the picture's time range. */
   readonly faults: readonly FaultPeriod[];
   /** Says how many were left out; null if none was. */
@@ -68,3 +72,15 @@ const coversPeriod = (band: FaultPeriod, { index, kind, strike, targets }: Fault
   band.kind === kind &&
   band.strike === strike &&
   targets.every((node) => band.targets.includes(node));
+
+/** Without a label, as for the shade behind a lane. */
+export const toBand = (period: FaultPeriod): Band => ({
+  from: period.startedAt,
+  to: period.endedAt,
+  style: isStall(period) ? 'stall' : 'fault',
+});
+
+export const toNamedBand = (period: FaultPeriod): Band => ({
+  ...toBand(period),
+  label: capitalize(faultNameOf(period)) + (showsNoEffect(period) ? ' (no effect seen)' : ''),
+});

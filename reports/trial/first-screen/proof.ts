@@ -4,12 +4,13 @@
  */
 
 import { html, type Markup } from '../../escape.ts';
-import { renderParagraph } from '../../parts.ts';
+import { renderParagraph, renderResponsive } from '../../parts.ts';
+import { renderTimeline } from '../../static-timeline/picture.ts';
+import type { StaticTimeline } from '../../static-timeline/timeline.ts';
 import { selectShownCore } from '../core/selection.ts';
 import { buildTransactionGraph, type TransactionGraph } from '../cycle/graph.ts';
 import { renderCyclePicture } from '../cycle/picture.ts';
-import { renderLanesPicture } from '../lanes/picture.ts';
-import { buildStory, type Story } from '../lanes/story.ts';
+import { buildStory } from '../lanes/story.ts';
 import { describeLossCount } from '../loss/describe.ts';
 import { renderLossHistogram } from '../loss/histogram.ts';
 import { lossOf } from '../loss/loss.ts';
@@ -18,9 +19,6 @@ import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 import { describePowerLoss } from '../sentence/power-loss.ts';
 import { buildHeadline } from '../sentence/verdict.ts';
-
-const WIDE_PIXELS = 1038;
-const NARROW_PIXELS = 364;
 
 /** Renders the proof's pictures, and below them the evidence that the headline omits. */
 export function renderProofSection(context: SentenceContext): Markup {
@@ -43,7 +41,7 @@ export function renderProofPictures(context: SentenceContext): Markup {
   const figures = [
     graph && renderCycleFigure(graph),
     // A graph has no time axis on which to show faults.
-    graph === null || story.faults.length > 0 ? renderLanesFigure(context, story) : null,
+    graph === null || story.bands.length > 0 ? renderLanesFigure(context, story) : null,
     html`<div id="proof-details"></div>`,
     renderFigure(
       renderRaftLogs(anomaly),
@@ -57,10 +55,6 @@ export function renderProofPictures(context: SentenceContext): Markup {
 const renderFigure = (picture: Markup | null, caption: Markup | string): Markup | null =>
   picture && html`<figure>${picture}<figcaption>${caption}</figcaption></figure>`;
 
-/** The style sheet shows the one that fits the screen. */
-const renderResponsive = (wide: Markup | null, narrow: Markup | null): Markup | null =>
-  wide && html`<div class="wide-only">${wide}</div><div class="narrow-only">${narrow}</div>`;
-
 function renderCycleFigure(graph: TransactionGraph): Markup | null {
   const isCycle = graph.arrows.length > 1;
   const aside =
@@ -69,23 +63,20 @@ function renderCycleFigure(graph: TransactionGraph): Markup | null {
   return renderFigure(renderResponsive(renderCyclePicture(graph, 'row'), renderCyclePicture(graph, 'column')), caption);
 }
 
-function renderLanesFigure({ data, anomaly, byIndex }: SentenceContext, story: Story): Markup | null {
+function renderLanesFigure({ data, anomaly, byIndex }: SentenceContext, story: StaticTimeline): Markup | null {
   const { operations, total } = selectShownCore(byIndex, anomaly);
-  const marks = story.lanes.flatMap((lane) => lane.marks).filter(({ operation }) => operation !== undefined);
+  const marks = story.lanes.flatMap((lane) => lane.marks ?? []).filter(({ operation }) => operation !== undefined);
   const sentences = [
     operations.length < total && `${operations.length} of ${total} operations of the proof, nearest to the anomaly.`,
     data.timeless === true
       ? 'The axis has the positions of these events in the file, which has no times.'
       : 'Time is not to scale.',
-    story.lanes.some(({ spans }) => spans.some(({ role }) => role?.endsWith('candidate'))) &&
+    story.lanes.some(({ spans }) => spans?.some(({ role }) => role?.endsWith('candidate'))) &&
       'A yellow role is a candidate.',
     marks.length > 0 && 'A bar runs from the call to the answer.',
     marks.some(({ operation }) => operation?.f === 'cas') && '“cas” is a compare-and-set.',
     marks.some(({ label }) => /\bnil\b/.test(label)) && '“nil” means no value.',
   ];
   const hint = marks.length === 0 ? null : html` <span class="js-only">Click an operation for its details.</span>`;
-  return renderFigure(
-    renderResponsive(renderLanesPicture(story, WIDE_PIXELS), renderLanesPicture(story, NARROW_PIXELS)),
-    html`${sentences.filter(Boolean).join(' ')}${hint}`,
-  );
+  return renderFigure(renderTimeline(story), html`${sentences.filter(Boolean).join(' ')}${hint}`);
 }

@@ -3,26 +3,17 @@
 import { staleAnswerOf } from '../../../diagnosis/stale-answer.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isReadOnly } from '../../../history/operation-names.ts';
+import type { Mark } from '../../static-timeline/timeline.ts';
 import { formatClient, formatValue, letterOf } from '../../wording.ts';
 import { formatCoreLabel, isCulprit, selectShownCore } from '../core/selection.ts';
 import { lossOf } from '../loss/loss.ts';
 import { type SentenceContext, witnessesOf } from '../sentence/context.ts';
 
-/** A bar in a lane: an operation, or a finding such as a crash. */
-export interface Mark {
+export interface LaneMark extends Mark {
   readonly lane: string;
-  readonly from: number;
-  /** Null if the operation may have taken effect at any later time. */
-  readonly to: number | null;
-  readonly label: string;
-  readonly note: string;
-  readonly isWrong: boolean;
-  readonly operation?: Operation;
-  /** The operation's name in the steps of the proof. */
-  readonly letter?: string;
 }
 
-export function listOperationMarks(context: SentenceContext): Mark[] {
+export function listOperationMarks(context: SentenceContext): LaneMark[] {
   const { data, anomaly, byIndex } = context;
   // The simulator sees a stale answer inside the node, and ends the trial before the client has it.
   const stale = staleAnswerOf(data, anomaly);
@@ -31,7 +22,7 @@ export function listOperationMarks(context: SentenceContext): Mark[] {
   const operations = hasCore
     ? selectShownCore(byIndex, anomaly).operations
     : named.filter((operation) => operation != null);
-  return operations.map((operation, position): Mark => {
+  return operations.map((operation, position): LaneMark => {
     const { index, node, process, invokedAt: from, completedAt, outcome } = operation;
     const client = formatClient(operation, data.notation);
     const isStale = operation === stale?.read;

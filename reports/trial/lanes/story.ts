@@ -7,39 +7,17 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { blockedLinksOf, findPartitionSides } from '../../../diagnosis/nodes/partition-sides.ts';
-import type { NodeSpan } from '../../../diagnosis/nodes/timeline.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { fieldOf } from '../../json-field.ts';
-import type { TimeScale } from '../../times.ts';
-import { type DrawnFaults, listNamedFaults, selectFaultsToDraw } from '../faults/selection.ts';
+import type { Band, Lane, StaticTimeline } from '../../static-timeline/timeline.ts';
+import { listNamedFaults, selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
 import { anomalyTitleOf } from '../sentence/verdict.ts';
 import type { TrialData } from '../trial-data.ts';
-import { listOperationMarks, type Mark } from './marks.ts';
-
-export interface Story extends DrawnFaults {
-  readonly lanes: readonly StoryLane[];
-  /** The times that the axis keeps apart, the most important first. */
-  readonly times: readonly number[];
-  readonly scale: TimeScale;
-}
-
-export interface StoryLane {
-  readonly name: string;
-  readonly marks: readonly Mark[];
-  readonly spans: readonly NodeSpan[];
-  readonly hits: readonly FaultHit[];
-  readonly restarts: readonly number[];
-}
-
-/** What a fault did to one node. `effect` is empty if the fault's name says it all. */
-interface FaultHit {
-  readonly fault: FaultPeriod;
-  readonly effect: string;
-}
+import { type LaneMark, listOperationMarks } from './marks.ts';
 
 /** Nodes that have no part in the anomaly are added up to this many lanes. */
 const NODES_MAX = 9;
@@ -54,7 +32,7 @@ const FAULT_EFFECTS: ReadonlyMap<string, string> = new Map([
   ['stall', 'syncs stalled'],
 ]);
 
-export function buildStory(context: SentenceContext): Story {
+export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const { data, anomaly, spans } = context;
   const operationMarks = listOperationMarks(context);
   const hasProof = anomaly.core.length > 0 || operationMarks.some(({ isWrong }) => isWrong);
@@ -70,22 +48,23 @@ export function buildStory(context: SentenceContext): Story {
   const { faults, note } = selectFaultsToDraw(data, anomaly, from, to);
   const marksByLane = groupBy(marks, ({ lane }) => lane);
   const { names, omittedCount } = chooseLaneNames(context, [...marksByLane.keys()]);
-  const lanes = names.map((name): StoryLane => {
+  const lanes = names.map((name): Lane => {
     const allSpans = spans.get(name) ?? [];
     const restarts = allSpans.filter(({ up }, position) => up && allSpans[position - 1]?.up === false);
     return {
       name,
       marks: marksByLane.get(name) ?? [],
       spans: allSpans.filter((span) => span.to >= from && span.from <= to),
-      hits: faults.flatMap((fault) => findHit(data, fault, name) ?? []),
+      shades: faults.flatMap((fault) => findHit(data, fault, name) ?? []),
       restarts: restarts.map((span) => span.from).filter(isShown),
     };
   });
   const faultTimes = faults.flatMap(({ startedAt, endedAt }) => [startedAt, endedAt]);
   const notes = [note, omittedCount > 0 && `Not drawn: ${pluralize(omittedCount, 'other node')}`];
   return {
+    title: 'What happened, in order of time',
+    bands: faults.map(toNamedBand),
     lanes,
-    faults,
     note: notes.filter(Boolean).join('. ') || null,
     times: [...new Set([from, to, ...markTimes, ...faultTimes, ...listRoleChanges(lanes)].filter(isShown))],
     scale: chooseAnomalyScale(data, anomaly),
@@ -93,7 +72,7 @@ export function buildStory(context: SentenceContext): Story {
 }
 
 /** Marks a crash or a broken invariant at its time, and an outage for as long as Ordeal waited, on the nodes named. */
-function listFindingMarks(data: TrialData, anomaly: Anomaly): Mark[] {
+function listFindingMarks(data: TrialData, anomaly: Anomaly): LaneMark[] {
   const { healedAt, waitedNs, sinceNs, withinNs, nodes, detail, invariant } = anomaly.facts;
   const from = Number(healedAt ?? sinceNs ?? anomaly.at);
   const to = from + Number(waitedNs ?? withinNs ?? 0);
@@ -121,9 +100,11 @@ function chooseLaneNames(
 }
 
 /** A partition hits the nodes whose links it cut, except a side with a majority. Any other fault hits its targets. */
-function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: string): FaultHit | null {
+function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: string): Band | null {
   if (showsNoEffect(fault)) return null;
-  const ofTarget = fault.targets.includes(node) ? { fault, effect: FAULT_EFFECTS.get(fault.kind) ?? '' } : null;
+  const ofTarget = fault.targets.includes(node)
+    ? { ...toBand(fault), label: FAULT_EFFECTS.get(fault.kind) ?? '' }
+    : null;
   if (fault.kind !== 'partition') return ofTarget;
   const side = findPartitionSides(fault, nodes)?.find((members) => members.includes(node));
   if (side !== undefined && 2 * side.length > nodes.length) return null;
@@ -131,13 +112,13 @@ function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: stri
   const others = nodes.filter((other) =>
     side === undefined ? links.has(`${node}>${other}`) && links.has(`${other}>${node}`) : !side.includes(other),
   );
-  return others.length === 0 ? ofTarget : { fault, effect: `cut off from ${joinWithAnd(others)}` };
+  return others.length === 0 ? ofTarget : { ...toBand(fault), label: `cut off from ${joinWithAnd(others)}` };
 }
 
 /** When the latest leaders took over, and when each node entered the state in which it ended a mark. */
-function listRoleChanges(lanes: readonly StoryLane[]): number[] {
-  const leaders = lanes.flatMap(({ spans }) => spans.filter(({ role }) => role === 'leader'));
-  const underMarks = lanes.flatMap(({ marks, spans }) =>
+function listRoleChanges(lanes: readonly Lane[]): number[] {
+  const leaders = lanes.flatMap(({ spans = [] }) => spans.filter(({ role }) => role === 'leader'));
+  const underMarks = lanes.flatMap(({ marks = [], spans = [] }) =>
     marks.flatMap(({ from, to }) => spans.findLast((span) => span.from <= (to ?? from)) ?? []),
   );
   return [...leaders.sort((a, b) => b.from - a.from).slice(0, ELECTIONS_MAX), ...underMarks].map(({ from }) => from);

@@ -24,7 +24,9 @@ describe('the comparison with earlier nights', () => {
     ];
     const [seen, fresh] = groupFailures(buildNightlyRun(5, [crash, stale]), earlier);
     expect(seen?.recurrence).toEqual({ nights: 4, seenOn: 2, first: '2026-11-02', last: '2026-11-04' });
-    expect(describeRecurrence(seen?.recurrence as never)).toBe('seen in 2 of the last 4 nightly runs, first on 2026-11-02');
+    expect(describeRecurrence(seen?.recurrence as never)).toBe(
+      'seen in 2 of the last 4 nightly runs, first on 2026-11-02',
+    );
     expect(describeRecurrence(fresh?.recurrence as never)).toBe('new, not seen in the last 4 nightly runs');
     expect(describeRecurrence(groupFailures(buildNightlyRun(5, [stale]), [])[0]?.recurrence as never)).toMatch(
       /^new, with no earlier/,

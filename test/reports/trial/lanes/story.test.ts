@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { renderLanesPicture } from '../../../../reports/trial/lanes/picture.ts';
+import { renderTimelineSvg } from '../../../../reports/static-timeline/picture.ts';
 import { buildStory } from '../../../../reports/trial/lanes/story.ts';
 import { renderLossHistogram } from '../../../../reports/trial/loss/histogram.ts';
 import { selectIoEntries } from '../../../../reports/trial/page-data/io-entries.ts';
@@ -27,23 +27,24 @@ test('the picture runs from the write to the read, with the faults, roles and re
       ],
     }),
   );
-  expect([Math.min(...story.times), Math.max(...story.times)]).toEqual([2e9, 9.1e9]);
+  const times = story.times as number[];
+  expect([Math.min(...times), Math.max(...times)]).toEqual([2e9, 9.1e9]);
   expect(story.lanes).toMatchObject([
     {
       name: 'n1',
       marks: [{ label: 'write 1', isWrong: false }],
-      hits: [{ effect: 'syncs stalled' }, { effect: 'power cut' }],
+      shades: [{ label: 'syncs stalled' }, { label: 'power cut' }],
       restarts: [5e9],
     },
-    { name: 'n2', marks: [{ label: 'read → nothing', isWrong: true }], hits: [{ effect: 'cut off from n1 and n3' }] },
+    { name: 'n2', marks: [{ label: 'read → nothing', isWrong: true }], shades: [{ label: 'cut off from n1 and n3' }] },
   ]);
-  expect(textOf(renderLanesPicture(story, 1000))).toMatch(/Sync stall of n1.*down.*restarted.*leader, term 2/);
+  expect(textOf(renderTimelineSvg(story, 1000))).toMatch(/Sync stall of n1.*down.*restarted.*leader, term 2/);
 });
 
 test('a kill is drawn on its node even if the trial ended before the fault did', async () => {
   const nodeEvents = [event(4.5, 'n1', 'exited'), event(5, 'n1', 'started')];
   const data = await trialWith({ nodeEvents, faults: [fault('kill', 4.5, null, { bit: false })] });
-  expect(storyOf(data, anomaly(5)).lanes.at(-1)?.hits).toMatchObject([{ effect: 'killed' }]);
+  expect(storyOf(data, anomaly(5)).lanes.at(-1)?.shades).toMatchObject([{ label: 'killed' }]);
 });
 
 test('operations without a node get the lanes of their clients', async () => {
@@ -61,7 +62,7 @@ test.each([
 
 test('endless elections are drawn as one stretch', async () => {
   const nodeEvents = Array.from({ length: 500 }, (_, term) => status(4 + term / 500, 'n1', 'candidate', term + 1));
-  const picture = renderLanesPicture(storyOf(await trialWith({ nodeEvents }), anomaly(5)), 1000);
+  const picture = renderTimelineSvg(storyOf(await trialWith({ nodeEvents }), anomaly(5)), 1000);
   expect(textOf(picture)).toMatch(/\d+ changes: /);
   expect(picture?.markup.length).toBeLessThan(5000);
 });

@@ -1,6 +1,6 @@
-/** The geometry of the picture of lanes, in pixels: its time axis, the width of texts, and rows that avoid overlaps. */
+/** The geometry of a timeline, in pixels: its time axis, the width of texts, and rows that avoid overlaps. */
 
-import { countLeading } from '../../../history/lists.ts';
+import { countLeading } from '../../history/lists.ts';
 
 export interface Extent {
   readonly left: number;
@@ -10,6 +10,11 @@ export interface Extent {
 export interface TimeAxis extends Extent {
   /** A time before the first or after the last maps to the edge. */
   readonly x: (at: number) => number;
+}
+
+export function buildLinearAxis(from: number, to: number, { left, right }: Extent): TimeAxis {
+  const shareOf = (at: number): number => Math.min(1, Math.max(0, (at - from) / Math.max(1, to - from)));
+  return { left, right, x: (at) => Math.round(10 * (left + (right - left) * shareOf(at))) / 10 };
 }
 
 /** The share of the width before the first time and after the last, which shows the states at those times. */
@@ -79,3 +84,6 @@ export function wrapText(text: string, max: number): string[] {
   lines.push(line);
   return lines;
 }
+
+export const wrapWithin = ({ left, right }: Extent, text: string, font: keyof typeof CHARACTER_WIDTHS): string[] =>
+  wrapText(text, (right - left) / CHARACTER_WIDTHS[font]);

@@ -1,7 +1,6 @@
-/** The SVG elements of the picture of lanes. `style` is a class of picture.css. */
+/** The SVG elements of a timeline. `style` is a class of picture.css. */
 
-import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
-import { type Content, html, type Markup } from '../../escape.ts';
+import { type Content, html, type Markup } from '../escape.ts';
 import type { Extent, TimeAxis } from './layout.ts';
 
 /** A horizontal slice of the picture, drawn from y = 0. */
@@ -25,6 +24,13 @@ export const createSpacer = (height: number): Slice => ({ height, content: null 
 export const renderText = (style: string, x: number, y: number, text: string): Markup =>
   html`<text class="${style}" x="${Math.round(x)}" y="${y}">${text}</text>`;
 
+export const LINE_HEIGHT = 16;
+
+export const drawLine = (style: string, x: number, text: string): Slice => ({
+  height: LINE_HEIGHT + 2,
+  content: renderText(style, x, 11, text),
+});
+
 export const renderBox = (style: string, { left, right }: Extent, y: number, height: number): Markup =>
   html`<rect class="${style}" x="${left}" y="${y}" width="${Math.max(1, right - left).toFixed(1)}" height="${height}"/>`;
 
@@ -35,5 +41,3 @@ const BAR_WIDTH_MIN = 5;
 export function locateInterval({ x }: TimeAxis, from: number, to: number | null): Extent {
   return { left: x(from), right: Math.max(x(from) + BAR_WIDTH_MIN, x(to ?? Infinity)) };
 }
-
-export const faultStyleOf = ({ kind }: FaultPeriod): string => (kind === 'stall' ? 'stall' : 'fault');

@@ -1,10 +1,10 @@
 /** Draws a node's states over time as a strip: its role and term, or that it was down or paused. */
 
-import type { NodeSpan } from '../../../diagnosis/nodes/timeline.ts';
-import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
-import { html, type Markup } from '../../escape.ts';
-import { formatTimeRange, type TimeScale } from '../../times.ts';
-import { describeNodeState } from '../nodes/describe.ts';
+import type { NodeSpan } from '../../diagnosis/nodes/timeline.ts';
+import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
+import { html, type Markup } from '../escape.ts';
+import { formatTimeRange, type TimeScale } from '../times.ts';
+import { describeNodeState } from '../trial/nodes/describe.ts';
 import { type Extent, measureText, type TimeAxis } from './layout.ts';
 import { renderBox, renderText, type Slice } from './shapes.ts';
 

@@ -1,44 +1,37 @@
-/** Draws one lane, from the top: its operations, the node's roles as a strip, and what the faults did to it. */
+/** Draws one lane, such as a node's: its operations, its roles as a strip, and what the faults did to it. */
 
-import { truncate } from '../../../runtime/text.ts';
-import { html, type Markup } from '../../escape.ts';
-import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import { truncate } from '../../runtime/text.ts';
+import { html, type Markup } from '../escape.ts';
+import { formatTime, formatTimeRange, type TimeScale } from '../times.ts';
+import { drawHistogram } from './histogram.ts';
 import { CHARACTER_WIDTHS, type Extent, measureText, packRows, placeWithin, type TimeAxis } from './layout.ts';
-import type { Mark } from './marks.ts';
 import { drawRoles } from './roles.ts';
-import {
-  createSpacer,
-  faultStyleOf,
-  locateInterval,
-  renderBox,
-  renderText,
-  type Slice,
-  stackSlices,
-} from './shapes.ts';
-import type { StoryLane } from './story.ts';
+import { createSpacer, LINE_HEIGHT, locateInterval, renderBox, renderText, type Slice, stackSlices } from './shapes.ts';
+import type { Band, Lane, Mark } from './timeline.ts';
 
-const LINE_HEIGHT = 16;
 const BAR_HEIGHT = 11;
+const BLOCK_HEIGHT = 16;
 const BADGE_WIDTH = 21;
 const PADDING = 6;
 const LABEL_CHARACTERS_MAX = 48;
 /** Captions that fit into none of these rows are left out. The strip still shows each stop. */
 const CAPTION_ROWS_MAX = 2;
 
-export function drawLane(lane: StoryLane, axis: TimeAxis, scale: TimeScale): Slice {
-  const markRows = packRows(lane.marks.map((mark) => placeMark(mark, axis)));
+export function drawLane(lane: Lane, axis: TimeAxis, scale: TimeScale): Slice {
+  const { name = '', histogram, blocks, marks = [], spans = [], shades = [] } = lane;
+  const renderBands = (kind: string, bands: readonly Band[], height: number): Markup[] =>
+    bands.map(({ from, to, style }) => renderBox(`${kind} ${style}`, locateInterval(axis, from, to), 0, height));
   const upper = stackSlices([
     createSpacer(PADDING),
-    ...markRows.map((row) => drawMarkRow(row, scale)),
-    drawRoles(lane.spans, axis, scale),
+    ...(histogram === undefined ? [] : drawHistogram(histogram, axis)),
+    ...(blocks === undefined ? [] : [{ height: BLOCK_HEIGHT, content: renderBands('block', blocks, BLOCK_HEIGHT) }]),
+    ...packRows(marks.map((mark) => placeMark(mark, axis))).map((row) => drawMarkRow(row, scale)),
+    drawRoles(spans, axis, scale),
   ]);
   const { height, content } = stackSlices([upper, ...drawCaptions(lane, axis), createSpacer(PADDING)]);
-  const shades = lane.hits.map(({ fault }) =>
-    renderBox(`shade ${faultStyleOf(fault)}`, locateInterval(axis, fault.startedAt, fault.endedAt), 0, height),
-  );
-  const nameStyle = lane.marks.some(({ isWrong }) => isWrong) ? 'lane-name wrong' : 'lane-name';
-  const name = renderText(nameStyle, 8, upper.height - 4, lane.name);
-  return { height, content: html`${shades}<path class="rule" d="M0 0H${axis.right}"/>${name}${content}` };
+  const nameStyle = marks.some(({ isWrong }) => isWrong) ? 'lane-name wrong' : 'lane-name';
+  const frame = html`<path class="rule" d="M0 0H${axis.right}"/>${renderText(nameStyle, 8, upper.height - 4, name)}`;
+  return { height, content: [renderBands('shade', shades, height), frame, content] };
 }
 
 /** The extent covers both the bar and its text. */
@@ -84,26 +77,22 @@ function renderMark(mark: PlacedMark, barY: number, scale: TimeScale): Markup {
 }
 
 /** Each caption has an arrow at its time, and extends to the left if the right has no room. */
-function drawCaptions({ hits, restarts }: StoryLane, axis: TimeAxis): Slice[] {
-  const captions = [
-    ...hits.map(({ fault, effect }) => ({ at: fault.startedAt, words: effect, style: faultStyleOf(fault) })),
-    ...restarts.map((at) => ({ at, words: 'restarted', style: 'remark' })),
-  ];
-  const placed = captions
-    .filter(({ words }) => words !== '')
-    .map(({ at, words, style }) => {
-      const x = axis.x(at);
-      const text = truncate(words, Math.floor((axis.right - axis.left) / CHARACTER_WIDTHS.plain) - 2);
-      const width = measureText(text) + 8;
-      const fitsRight = x + width <= axis.right;
-      const extent = placeWithin(axis, fitsRight ? x : x - width, width);
-      const hasArrow = x > axis.left && (fitsRight || x - width >= axis.left);
-      const arrow = hasArrow ? html`<path class="pointer" d="M${x} 3l4 9h-8z"/>` : null;
-      const caption = fitsRight
-        ? renderText(style, x + 8, 13, text)
-        : renderText(`${style} end`, extent.right - 8, 13, text);
-      return { ...extent, content: [arrow, caption] };
-    });
+function drawCaptions({ shades = [], restarts = [] }: Lane, axis: TimeAxis): Slice[] {
+  const captions = [...shades, ...restarts.map((from) => ({ from, label: 'restarted', style: 'remark' }))];
+  const placed = captions.flatMap(({ from, label, style }) => {
+    if (!label) return [];
+    const x = axis.x(from);
+    const text = truncate(label, Math.floor((axis.right - axis.left) / CHARACTER_WIDTHS.plain) - 2);
+    const width = measureText(text) + 8;
+    const fitsRight = x + width <= axis.right;
+    const extent = placeWithin(axis, fitsRight ? x : x - width, width);
+    const hasArrow = x > axis.left && (fitsRight || x - width >= axis.left);
+    const arrow = hasArrow ? html`<path class="pointer" d="M${x} 3l4 9h-8z"/>` : null;
+    const caption = fitsRight
+      ? renderText(style, x + 8, 13, text)
+      : renderText(`${style} end`, extent.right - 8, 13, text);
+    return { ...extent, content: [arrow, caption] };
+  });
   return packRows(placed)
     .slice(0, CAPTION_ROWS_MAX)
     .map((row) => ({ height: LINE_HEIGHT - 1, content: row.map(({ content }) => content) }));

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { buildTimeAxis, packRows } from '../../../../reports/trial/lanes/layout.ts';
+import { buildTimeAxis, packRows } from '../../../reports/static-timeline/layout.ts';
 
 test('the axis keeps its times visibly apart and in order, however uneven they are', () => {
   fc.assert(
