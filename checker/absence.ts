@@ -30,6 +30,9 @@ export function findQuiescenceTime(operations: readonly Operation[]): number {
 export const findFinalReadsStart = (operations: readonly Operation[], { cutShort }: JudgeOptions): number =>
   cutShort ? Infinity : findQuiescenceTime(operations);
 
+/** The kinds of anomaly in which a final read lacks something that a client stored. */
+export const LOSS_KINDS: readonly string[] = ['lost-element', 'never-taken', 'lost-message', 'job-never-done'];
+
 /** Whether the anomaly rests on what a final read lacks, so that more time might have avoided it. */
 export const isAbsence = ({ facts }: Anomaly): boolean => facts.isFinal === true;
 
@@ -44,7 +47,7 @@ export function describeRecoveryWait({
 }: Pick<Anomaly, 'shape' | 'facts'>): string | null {
   if (typeof waitedMs !== 'number') return null;
   if (anomalyKind === 'job-never-done') return `Ordeal had waited ${waitedMs / 1000} s (--recovery-time).`;
-  const isLoss = ['lost-element', 'lost-message', 'lost-commit', 'never-taken'].includes(anomalyKind);
+  const isLoss = LOSS_KINDS.includes(anomalyKind) || anomalyKind === 'lost-commit';
   const state = isLoss ? 'not there' : 'wrong';
   return `It was still ${state} after ${waitedMs / 1000} s (--recovery-time).`;
 }

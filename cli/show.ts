@@ -1,13 +1,14 @@
 /** `ordeal show`: list the trials in the results folder, or print one. */
 
 import { Command } from 'commander';
-import { faultPeriodsOf } from '../diagnosis/faults/periods.ts';
+import { findFaultPeriods } from '../diagnosis/faults/find-periods.ts';
 import { formatExactJson } from '../history/formats/writers/json-number.ts';
 import { describeHistoryChange } from '../history/store/changed-history.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem, formatSystemLabel } from '../reports/tested-system.ts';
 import { formatDuration } from '../reports/times.ts';
+import { faultNameOf } from '../reports/trial/faults/describe.ts';
 import { formatScriptSteps } from '../reports/trial/script-steps.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
@@ -109,7 +110,7 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
   else printVerdict(loadTrialData(database, trial.id));
   for (const { text } of buildShrinkLinks(database, trial)) print(`  ${escapeToOneLine(text)}\n`);
   print(`  operations ${database.countOperations(trial.id)}\n`);
-  for (const fault of faultPeriodsOf({
+  for (const fault of findFaultPeriods({
     trial,
     faults: database.readFaults(trial.id),
     nodeEvents: database.readNodeEvents(trial.id),
@@ -117,7 +118,7 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
     const from = (fault.startedAt / 1e9).toFixed(2).padStart(7);
     const to = fault.endedAt === null ? '   …' : (fault.endedAt / 1e9).toFixed(2).padStart(7);
     const effectNote = fault.tookEffect ? '' : fault.endedAt === null ? '  (still in force)' : '  (no effect seen)';
-    print(`  ${from} to ${to} s  ${escapeToOneLine(fault.words)}${effectNote}\n`);
+    print(`  ${from} to ${to} s  ${escapeToOneLine(faultNameOf(fault))}${effectNote}\n`);
   }
   print(`  spec       ${formatSpec(trial.spec as Partial<CompleteSpec> | null)}\n`);
   if (trial.reportPath !== null) print(`  report     ${database.directory}/${trial.reportPath}\n`);

@@ -1,15 +1,14 @@
 /**
  * Chooses what a report's sequence diagram of messages is about: the time of the first anomaly, and the nodes,
- * operations, elections and log entry that led to it. choose.ts then selects the messages around these.
+ * operations, elections and log entry that led to it.
  */
 
 import type { Anomaly, RaftClue } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import type { NodeEvent } from '../history/trial-records.ts';
-import { fieldsOf } from '../reports/trial/messages/content.ts';
-import type { TrialData } from '../reports/trial/trial-data.ts';
-import { rankAnomalies } from './ranking.ts';
-import { staleAnswerOf } from './stale-answer.ts';
+import type { AnomalyDiagnosis } from './anomaly.ts';
+import type { TrialRecord } from './record.ts';
+import { listFailingNodes } from './record.ts';
 
 export interface DiagramFocus {
   readonly anomaly: Anomaly | null;
@@ -39,43 +38,41 @@ const ELECTIONS_MAX = 3;
  */
 const REACTION_NS = 1e9;
 
-export function chooseDiagramFocus(data: TrialData): DiagramFocus {
-  const [anomaly] = rankAnomalies(data);
-  if (anomaly === undefined) {
-    const { durationNs, nodes } = data.trial;
+export function chooseDiagramFocus(record: TrialRecord, first: AnomalyDiagnosis | undefined): DiagramFocus {
+  if (first === undefined) {
+    const { durationNs, nodes } = record.trial;
     const at = Math.min(
       durationNs,
-      (data.faults.find(({ tookEffect }) => tookEffect)?.startedAt ?? durationNs / 2) + REACTION_NS,
+      (record.faults.find(({ tookEffect }) => tookEffect)?.startedAt ?? durationNs / 2) + REACTION_NS,
     );
-    const elections = findElectionsUntil(data, at).slice(0, 1);
+    const elections = findElectionsUntil(record, at).slice(0, 1);
     return { anomaly: null, at, sinceAt: null, nodes, operations: [], elections, logIndex: null, clues: [] };
   }
+  const { anomaly, staleAnswer: stale } = first;
   const { facts, core, culprit } = anomaly;
-  const stale = staleAnswerOf(data, anomaly);
   // The impossible answer, the operation that an invariant names, the write that a stale node had not applied, and the
   // end of the minimal violating subhistory.
   const operationIndexes = [culprit, facts.operation, stale?.change?.operation?.index, ...core.slice(-OPERATIONS_MAX)];
-  const operations = data.operations.filter(({ index }) => operationIndexes.includes(index));
+  const operations = record.operations.filter(({ index }) => operationIndexes.includes(index));
   const answers = core.length === 0 ? [] : operations.filter(({ outcome }) => outcome === 'ok');
   const at = Math.max(anomaly.at, ...answers.map(({ completedAt }) => completedAt ?? 0));
-  const named = [facts.nodes, fieldsOf(facts.detail).node, operations.map(({ node }) => node)].flat();
-  const nodes = [...new Set(named.filter((node) => typeof node === 'string'))];
+  const nodes = [...new Set([...listFailingNodes(anomaly), ...operations.flatMap(({ node }) => node ?? [])])];
   // `facts` holds the anomaly's details by name. Elections in a term that they mention rank first, then those of an
   // involved node.
   const terms = Object.entries(facts).flatMap(([name, fact]) => (/term/i.test(name) ? fact : []));
   const relevance = ({ node, term }: NodeEvent): number => 2 * +terms.includes(term) + +nodes.includes(node);
-  const [latest, ...earlier] = findElectionsUntil(data, at);
+  const [latest, ...earlier] = findElectionsUntil(record, at);
   const elections = latest === undefined ? [] : [latest, ...earlier.sort((a, b) => relevance(b) - relevance(a))];
   const index = stale?.change?.index ?? facts.index;
   return {
     anomaly,
     at,
     sinceAt: typeof facts.sinceAt === 'number' ? facts.sinceAt : null,
-    nodes: nodes.length > 0 ? nodes : data.trial.nodes,
+    nodes: nodes.length > 0 ? nodes : record.trial.nodes,
     operations,
     elections: elections.slice(0, ELECTIONS_MAX),
     logIndex: typeof index === 'number' ? index : null,
-    clues: cluesOf(data, anomaly),
+    clues: cluesOf(record, anomaly),
   };
 }
 
@@ -83,14 +80,13 @@ export function chooseDiagramFocus(data: TrialData): DiagramFocus {
  * Returns the verdict's clues. If the anomaly itself names messages, it is added as the first clue, with no text,
  * because the diagram already has a row for the anomaly.
  */
-export function cluesOf({ verdict }: TrialData, { at, facts }: Anomaly): RaftClue[] {
+export function cluesOf({ verdict }: TrialRecord, { at, facts }: Anomaly): RaftClue[] {
   const anomalyClue = Array.isArray(facts.messages) ? [{ text: '', at, nodes: [], messages: facts.messages }] : [];
   return [...(anomalyClue as RaftClue[]), ...(verdict.clues ?? [])];
 }
 
 /** The times around which the diagram needs the messages. */
-export function listDiagramTimes(data: TrialData): number[] {
-  const { at, sinceAt, operations, elections, clues } = chooseDiagramFocus(data);
+export function listMoments({ at, sinceAt, operations, elections, clues }: DiagramFocus): number[] {
   return [
     at,
     sinceAt ?? at,
@@ -101,7 +97,7 @@ export function listDiagramTimes(data: TrialData): number[] {
 }
 
 /** Latest first. */
-function findElectionsUntil({ nodeEvents }: TrialData, at: number): NodeEvent[] {
+function findElectionsUntil({ nodeEvents }: TrialRecord, at: number): NodeEvent[] {
   const elections = new Map<string, NodeEvent>();
   for (const event of nodeEvents) {
     const name = `${event.node} ${event.term}`;

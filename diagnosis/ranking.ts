@@ -1,13 +1,17 @@
 /** Picks the most convincing anomaly to open the report with. The checker itself does not rank anomalies. */
 
+import { mayShowLoss, proveMissingWrite } from '../checker/loss/fate.ts';
+import type { ExaminedHistory } from '../checker/loss/losses.ts';
+import { isRegisterWrite } from '../checker/loss/registers.ts';
 import type { Anomaly } from '../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../history/operation.ts';
-import { findVanishedWrite, lossOf } from '../reports/trial/loss/loss.ts';
-import { createSentenceContext, type SentenceContext, witnessesOf } from '../reports/trial/sentence/context.ts';
-import type { TrialData } from '../reports/trial/trial-data.ts';
+import type { AnomalyDiagnosis } from './anomaly.ts';
 import { showsNoEffect } from './faults/nearby.ts';
-import { faultPeriodsOf, isStall } from './faults/periods.ts';
+import type { FaultPeriod } from './faults/periods.ts';
+import { isStall } from './faults/periods.ts';
+import type { NodeSpan } from './nodes/timeline.ts';
 import { findServingStates } from './nodes/timeline.ts';
+import type { TrialRecord } from './record.ts';
 
 /** Both kinds of anomaly mean that an acknowledged write is missing. Only these are ranked. */
 const MISSING_WRITE: ReadonlySet<Anomaly['shape']> = new Set(['stale-read', 'nil-after-write']);
@@ -18,32 +22,45 @@ const FAULT_MARGIN_NS = 50e6;
 /** Only this many anomalies are ranked; further ones are unlikely to be better. */
 const RANKED_MAX = 200;
 
-const rankingCache = new WeakMap<TrialData, readonly Anomaly[]>();
-
-/** The anomaly that stands for the trial in every output. Undefined unless the outcome is a violation. */
-export const primaryAnomalyOf = (data: TrialData): Anomaly | undefined =>
-  data.trial.outcome === 'violation' ? rankAnomalies(data)[0] : undefined;
-
-/**
- * Moves the most convincing anomaly to the front. A script's own calls go before Ordeal's probes, and then a proved
- * loss goes before a write that was only not found.
- */
-export function rankAnomalies(data: TrialData): readonly Anomaly[] {
-  const cached = rankingCache.get(data);
-  if (cached !== undefined) return cached;
-  const { anomalies } = data.verdict;
-  const scripted = anomalies.filter(
-    ({ core }) => core.length === 0 || core.some((index) => isScriptedCall(data, index)),
-  );
-  const candidates = scripted.some(({ core }) => core.length > 0) ? scripted : anomalies;
-  const loss = chooseAnomaly(data, candidates, lossOf);
-  const primary = loss && lossOf(data, loss) ? loss : chooseAnomaly(data, candidates, findVanishedWrite);
-  const order = primary === undefined ? anomalies : [primary, ...anomalies.filter((anomaly) => anomaly !== primary)];
-  rankingCache.set(data, order);
-  return order;
+interface RankingInput {
+  readonly record: TrialRecord;
+  readonly periods: readonly FaultPeriod[];
+  readonly reportedSpans: ReadonlyMap<string, readonly NodeSpan[]>;
+  readonly history: ExaminedHistory | null;
+  readonly examineAnomaly: (anomaly: Anomaly) => AnomalyDiagnosis;
 }
 
-export function isScriptedCall({ verdict }: TrialData, index: number): boolean {
+/**
+ * Moves the most convincing anomaly to the front. A script's own calls go before Ordeal's, and then a proved loss goes
+ * before a write that was only not found.
+ */
+export function rankAnomalies(input: RankingInput): readonly Anomaly[] {
+  const { record, history, examineAnomaly } = input;
+  const prove = (write: Operation | undefined): Anomaly | undefined =>
+    history && write ? proveMissingWrite(history, write) : undefined;
+  const anomalies = record.verdict.anomalies.flatMap((anomaly, rank) => {
+    const proof = rank < RANKED_MAX && prove(examineAnomaly(anomaly).missingLater);
+    return proof ? [proof, anomaly] : [anomaly];
+  });
+  const scripted = anomalies.filter(
+    ({ core }) => core.length === 0 || core.some((index) => isScriptedCall(record, index)),
+  );
+  const candidates = scripted.some(({ core }) => core.length > 0) ? scripted : anomalies;
+  const loss = chooseAnomaly(input, candidates, 'loss');
+  const primary = loss && examineAnomaly(loss).loss ? loss : chooseAnomaly(input, candidates, 'missing');
+  const hidden = prove(findUnmentionedWrite(input, anomalies));
+  return [...new Set([primary, ...anomalies, hidden])].filter((anomaly) => anomaly !== undefined);
+}
+
+/** A register's write that went missing behind stale reads, if no anomaly shows as much. */
+function findUnmentionedWrite({ history, examineAnomaly }: RankingInput, anomalies: readonly Anomaly[]) {
+  if (history === null || !anomalies.some(mayShowLoss)) return undefined;
+  const write = [...history.lost, ...history.notFound].find(isRegisterWrite);
+  const shows = write && history.lost.has(write) ? 'loss' : 'missing';
+  return write && anomalies.every((anomaly) => examineAnomaly(anomaly)[shows] === null) ? write : undefined;
+}
+
+export function isScriptedCall({ verdict }: TrialRecord, index: number): boolean {
   const { firstScripted = Infinity, ran = 0 } = verdict.coverage?.load ?? {};
   return index >= firstScripted && index < firstScripted + ran;
 }
@@ -55,19 +72,19 @@ export function isScriptedCall({ verdict }: TrialData, index: number): boolean {
  * 3. If the first anomaly is a missing write, the best missing write wins.
  */
 function chooseAnomaly(
-  data: TrialData,
+  input: RankingInput,
   anomalies: readonly Anomaly[],
-  findLoss: typeof findVanishedWrite,
+  shows: 'loss' | 'missing',
 ): Anomaly | undefined {
   const [first] = anomalies;
   if (first?.violation !== 'linearizability' || anomalies.length === 1) return first;
   const considered = anomalies.slice(0, RANKED_MAX);
-  const losses = considered.filter((anomaly) => findLoss(data, anomaly) !== null);
+  const losses = considered.filter((anomaly) => input.examineAnomaly(anomaly)[shows] !== null);
   if (losses[0] === first && !MISSING_WRITE.has(first.shape)) return first;
   const candidates = losses.length > 0 ? losses : MISSING_WRITE.has(first.shape) ? considered : [];
   const scored = candidates
     .filter(({ shape }) => MISSING_WRITE.has(shape))
-    .map((anomaly) => ({ anomaly, weight: scoreAnomaly(data, anomaly) }));
+    .map((anomaly) => ({ anomaly, weight: scoreAnomaly(input, anomaly) }));
   // The sort is stable, so ties keep the checker's order.
   scored.sort((a, b) => compareScores(b.weight, a.weight));
   return scored[0]?.anomaly ?? losses[0] ?? first;
@@ -79,13 +96,12 @@ function chooseAnomaly(
  * acknowledged well before any fault; no node changed state during a call; the gap between write and read is long, in
  * powers of two; a leader answered.
  */
-function scoreAnomaly(data: TrialData, anomaly: Anomaly): readonly number[] {
-  const context = createSentenceContext(data, anomaly);
-  const witnesses = witnessesOf(context);
+function scoreAnomaly(input: RankingInput, anomaly: Anomaly): readonly number[] {
+  const { witnesses } = input.examineAnomaly(anomaly);
   if (witnesses === null || witnesses.contradicted === null) return [];
   const { impossible, contradicted } = witnesses;
   const acknowledgedAt = endTimeOf(contradicted);
-  const isClearOfFaults = !faultPeriodsOf(data).some(
+  const isClearOfFaults = !input.periods.some(
     (fault) =>
       !showsNoEffect(fault) &&
       !isStall(fault) &&
@@ -93,13 +109,13 @@ function scoreAnomaly(data: TrialData, anomaly: Anomaly): readonly number[] {
       fault.startedAt - acknowledgedAt < FAULT_MARGIN_NS,
   );
   const gapNs = Math.max(1, impossible.invokedAt - acknowledgedAt);
-  const { call, end } = findServingStates(context.reportedSpans, impossible);
+  const { call, end } = findServingStates(input.reportedSpans, impossible);
   const size = anomaly.core.length;
   return [
     Number(anomaly.confirmedBy !== null),
     Number(size <= SMALL_CORE_MAX),
     Number(isClearOfFaults),
-    -countStateChanges(context, impossible) - countStateChanges(context, contradicted),
+    -countStateChanges(input, impossible) - countStateChanges(input, contradicted),
     Math.floor(Math.log2(gapNs)),
     Number(call?.role === 'leader' || end?.role === 'leader'),
     -size,
@@ -108,7 +124,7 @@ function scoreAnomaly(data: TrialData, anomaly: Anomaly): readonly number[] {
 }
 
 /** Scores how much a node changed during an operation. A new role, a new term and a pause each add to the score. */
-function countStateChanges({ reportedSpans }: SentenceContext, operation: Operation): number {
+function countStateChanges({ reportedSpans }: RankingInput, operation: Operation): number {
   const { call, end, pausedMeanwhile } = findServingStates(reportedSpans, operation);
   const pauses = Number(pausedMeanwhile || call?.paused === true);
   // A node that was still starting had not reported a role yet.

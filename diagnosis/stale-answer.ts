@@ -5,7 +5,8 @@
 
 import type { Anomaly } from '../checker/verdict.ts';
 import type { Json, Operation } from '../history/operation.ts';
-import type { TrialData } from '../reports/trial/trial-data.ts';
+import type { TrialRecord } from './record.ts';
+import { findOperation } from './record.ts';
 
 export interface StaleAnswer {
   /** The answering node, with the role and term that it reported. */
@@ -39,25 +40,14 @@ export interface MissingChange {
   readonly value: Json;
 }
 
-const staleAnswerCache = new WeakMap<Anomaly, StaleAnswer | null>();
-
 /** Null for any other anomaly, or if too few facts were recorded. */
-export function staleAnswerOf(data: TrialData, anomaly: Anomaly): StaleAnswer | null {
-  const cached = staleAnswerCache.get(anomaly);
-  if (cached !== undefined) return cached;
-  const stale = parseStaleAnswer(data, anomaly);
-  staleAnswerCache.set(anomaly, stale);
-  return stale;
-}
-
-function parseStaleAnswer(data: TrialData, { facts, at }: Anomaly): StaleAnswer | null {
+export function parseStaleAnswer(record: TrialRecord, { facts, at }: Anomaly): StaleAnswer | null {
   if (facts.invariant !== 'current reads') return null;
   const { key, answer, wouldBe, appliedIndex, committedBefore, nodes, operation } = facts;
   const node = Array.isArray(nodes) ? nodes[0] : undefined;
   if (typeof key !== 'string' || typeof node !== 'string' || answer === undefined) return null;
   if (typeof appliedIndex !== 'number' || typeof committedBefore !== 'number') return null;
-  const pendingRead =
-    typeof operation === 'number' ? data.operations.find(({ index }) => index === operation) : undefined;
+  const pendingRead = findOperation(record, operation);
   return {
     node,
     role: typeof facts.role === 'string' ? facts.role : null,
@@ -67,11 +57,11 @@ function parseStaleAnswer(data: TrialData, { facts, at }: Anomaly): StaleAnswer 
     correctAnswer: wouldBe,
     unappliedCount: committedBefore - appliedIndex,
     read: pendingRead === undefined ? null : { ...pendingRead, node, outcome: 'ok', result: answer, completedAt: at },
-    change: parseMissingChange(data, facts, key),
+    change: parseMissingChange(record, facts, key),
   };
 }
 
-function parseMissingChange(data: TrialData, facts: Anomaly['facts'], key: string): MissingChange | null {
+function parseMissingChange(record: TrialRecord, facts: Anomaly['facts'], key: string): MissingChange | null {
   const { change, changeIndex, changeBy, changeTerm } = facts;
   if (typeof changeIndex !== 'number' || change === null || typeof change !== 'object' || Array.isArray(change))
     return null;
@@ -80,7 +70,7 @@ function parseMissingChange(data: TrialData, facts: Anomaly['facts'], key: strin
   const argument = f === 'cas' ? [expected ?? null, value ?? null] : (value ?? null);
   const names = f === 'put' ? ['put', 'write'] : [f];
   const argumentJson = JSON.stringify(argument);
-  const [operation, another] = data.operations.filter(
+  const [operation, another] = record.operations.filter(
     (candidate) =>
       candidate.key === key &&
       candidate.outcome !== 'fail' &&

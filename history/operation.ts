@@ -69,3 +69,7 @@ export function sortByInvocation(operations: MutableOperation[]): void {
     operation.index = index;
   });
 }
+
+/** A transaction's micro-operations as invoked, each [f, key, value]. Only some models repeat them in the result. */
+export const requestedStepsOf = ({ value }: Operation): readonly (readonly Json[])[] =>
+  Array.isArray(value) ? value.filter(Array.isArray) : [];

@@ -35,6 +35,7 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
       'seed',
     ],
   ],
+  ['diagnosis', ['world/traits.ts', 'history', 'checker', 'nemesis']],
   ['reports', ['diagnosis', 'nemesis', 'world/traits.ts', 'history', 'checker', 'seed', 'runtime']],
   [
     'trial',

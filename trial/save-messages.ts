@@ -4,12 +4,13 @@
  */
 
 import type { Verdict } from '../checker/verdict.ts';
-import { listDiagramTimes, MESSAGES_MAX } from '../diagnosis/focus.ts';
+import { diagnose } from '../diagnosis/diagnose.ts';
+import { MESSAGES_MAX } from '../diagnosis/focus.ts';
+import { buildRecord } from '../diagnosis/record.ts';
 import { keepLowestRanked } from '../history/lists.ts';
 import type { Operation } from '../history/operation.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { maskData } from '../runtime/secrets/mask.ts';
 import { takeJournal } from '../world/processes/network/messages/journal.ts';
 
@@ -25,12 +26,8 @@ export function saveMessages(
 ): void {
   try {
     const messages = takeJournal(directory, (lines) => {
-      const history = trialOfHistory(id, operations, verdict, {}, []);
-      const moments = listDiagramTimes({
-        ...history,
-        faults: database.readFaults(id),
-        nodeEvents: database.readNodeEvents(id),
-      });
+      const recording = { operations, faults: database.readFaults(id), nodeEvents: database.readNodeEvents(id) };
+      const { moments } = diagnose(buildRecord(recording, verdict));
       const max = verdict.outcome === 'violation' ? MESSAGES_MAX : SAMPLE_SIZE;
       return keepLowestRanked(lines, max, ({ sentAt }) =>
         Math.min(...moments.map((moment) => Math.abs(moment - sentAt))),

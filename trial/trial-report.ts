@@ -6,8 +6,9 @@
 import { basename, join, resolve } from 'node:path';
 import { isBuiltInModel } from '../checker/models/registry.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import { listDiagramTimes, MESSAGES_MAX } from '../diagnosis/focus.ts';
-import { primaryAnomalyOf } from '../diagnosis/ranking.ts';
+import { diagnose } from '../diagnosis/diagnose.ts';
+import { MESSAGES_MAX } from '../diagnosis/focus.ts';
+import { normaliseAsJudged } from '../diagnosis/record.ts';
 import { createLocators, describeLocation } from '../history/formats/file-history.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
@@ -17,12 +18,7 @@ import type { TrialRow } from '../history/store/stored-trial.ts';
 import { listTimesOfInterest } from '../reports/trial/page-data/selection.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { anomalyTitleOf } from '../reports/trial/sentence/anomaly-sentence.ts';
-import {
-  buildImportFields,
-  normaliseAsJudged,
-  type SuggestedCommand,
-  type TrialData,
-} from '../reports/trial/trial-data.ts';
+import { buildImportFields, type SuggestedCommand, type TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX_HINT } from '../runtime/shell-quoting.ts';
 import { relativePath } from '../runtime/slashes.ts';
 import { traitsOf } from '../world/traits.ts';
@@ -107,7 +103,7 @@ export function loadTrialData(database: ResultsDatabase, id: string, bundle: str
   const data = related.length === 0 ? record : { ...record, related };
   if (messages.length === total) return data;
   // The diagram also looks back at elections and operations, which may lie far from any anomaly.
-  const all = [...messages, ...database.readMessagesNear(id, listDiagramTimes(data), MESSAGES_MAX).messages];
+  const all = [...messages, ...database.readMessagesNear(id, diagnose(data).moments, MESSAGES_MAX).messages];
   return {
     ...data,
     messages: [...new Map(all.map((message) => [`${message.id} ${message.arrivedAt}`, message])).values()],
@@ -116,7 +112,7 @@ export function loadTrialData(database: ResultsDatabase, id: string, bundle: str
 
 /** The anomaly that a violation's report is titled with; null for other outcomes. */
 export function titleOf(data: TrialData): string | null {
-  const first = primaryAnomalyOf(data);
+  const first = diagnose(data).primary;
   return first === undefined ? null : anomalyTitleOf(data, first);
 }
 

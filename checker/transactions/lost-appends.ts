@@ -8,6 +8,8 @@ import { everyStep } from '../../history/formats/builder/packed-steps.ts';
 import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { formatList } from '../explain/describe-isolation.ts';
+import type { MissedElement } from '../loss/last-reads.ts';
+import { LastReads } from '../loss/last-reads.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
 import { normaliseStepName } from './steps.ts';
 
@@ -18,8 +20,7 @@ interface Read {
   readonly length: number;
 }
 
-interface Append {
-  readonly operation: Operation;
+interface Append extends MissedElement {
   readonly key: string;
   readonly element: string;
 }
@@ -50,7 +51,7 @@ const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): A
 export const isRealTimeLevel = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
 
 const findLostAppend = (operations: readonly Operation[]): Anomaly | null => {
-  const missed = findMissedByLastRead(operations);
+  const missed = findMissedAppends(operations);
   if (missed.length === 0) return null;
   const reads = new Map(missed.map(({ key }): [string, Read[]] => [key, []]));
   forEachCommittedStep(operations, 'r', (operation, key, list, length) =>
@@ -58,30 +59,29 @@ const findLostAppend = (operations: readonly Operation[]): Anomaly | null => {
   );
   const lastReaders = new Map<string, ReadonlyMap<string, Operation>>();
   // An append is not lost if some read that began after it did see it.
-  const lost = missed.filter(({ key, element, operation }) => {
+  const lost = missed.filter(({ key, element, write }) => {
     const keyReads = reads.get(key) ?? [];
     if (!lastReaders.has(key)) lastReaders.set(key, indexLastReaders(keyReads));
     const reader = lastReaders.get(key)?.get(element);
-    return reader === undefined || !isAfter(reader, operation);
+    return reader === undefined || !isAfter(reader, write);
   });
   const [first] = lost;
-  const read = first && reads.get(first.key)?.find(({ operation }) => isAfter(operation, first.operation));
+  const read = first && reads.get(first.key)?.find(({ operation }) => isAfter(operation, first.write));
   return first === undefined || read === undefined ? null : buildAnomaly(first, read, lost.length);
 };
 
 /** The appends that their key's last read lacks, although it began after them. Most histories have none. */
-const findMissedByLastRead = (operations: readonly Operation[]): Append[] => {
-  const lastReads = new Map<string, Read>();
-  forEachCommittedStep(operations, 'r', (operation, key, list, length) =>
-    lastReads.set(key, createRead(operation, list, length)),
-  );
-  const lastFound = new Map([...lastReads].map(([key, read]) => [key, new Set(elementsOf(read).map(toSetKey))]));
+export const findMissedAppends = (operations: readonly Operation[]): Append[] => {
+  const lastReads = new Map<string, LastReads>();
+  forEachCommittedStep(operations, 'r', (operation, key, list, length) => {
+    if (!lastReads.has(key)) lastReads.set(key, new LastReads());
+    lastReads.get(key)?.add(operation, list, length);
+  });
   const missed: Append[] = [];
   forEachCommittedStep(operations, 'append', (operation, key, value, length) => {
-    const last = lastReads.get(key);
     const element = Array.isArray(value) ? value.slice(0, length) : value;
-    if (last !== undefined && isAfter(last.operation, operation) && !lastFound.get(key)?.has(toSetKey(element)))
-      missed.push({ operation, key, element: JSON.stringify(element) });
+    const append = lastReads.get(key)?.findMissed(operation, element);
+    if (append) missed.push({ ...append, key, element: JSON.stringify(element) });
   });
   return missed;
 };
@@ -115,14 +115,12 @@ const createRead = (operation: Operation, list: Json, length: number): Read => (
 
 const elementsOf = ({ list, length }: Read): readonly Json[] => list.slice(0, length);
 
-const toSetKey = (element: Json): number | string => (typeof element === 'number' ? element : JSON.stringify(element));
-
 const isAfter = (later: Operation, earlier: Operation): boolean =>
   earlier.completedAt !== null && later.invokedAt > earlier.completedAt;
 
 /** `shape` is the kind of anomaly, `argument` its proof in sentences, and `facts` the values for its message. */
 const buildAnomaly = (
-  { operation: writer, key, element }: Append,
+  { write: writer, key, element }: Append,
   { operation, list, length }: Read,
   lostCount: number,
 ): Anomaly => ({

@@ -4,29 +4,30 @@
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
-import { fieldOf, textFieldOf } from '../../reports/json-field.ts';
-import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { type FaultPeriod, faultPeriodsOf } from './periods.ts';
+import type { TrialRecord } from '../record.ts';
+import { listFailingNodes } from '../record.ts';
+import type { FaultPeriod } from './periods.ts';
 
 /** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
-export function findFaultBeforeRestart(data: TrialData, { shape, facts, at }: Anomaly): FaultPeriod | undefined {
-  const node = textFieldOf(facts.detail ?? null, 'node');
-  if (shape !== 'crash' || node === null) return undefined;
-  const lastStartupEvent = data.nodeEvents.findLast(
+export function findFaultBeforeRestart(
+  record: TrialRecord,
+  periods: readonly FaultPeriod[],
+  anomaly: Anomaly,
+): FaultPeriod | undefined {
+  const { shape, at } = anomaly;
+  const node = listFailingNodes(anomaly).at(-1);
+  if (shape !== 'crash' || node === undefined) return undefined;
+  const lastStartupEvent = record.nodeEvents.findLast(
     (event) => event.node === node && event.at <= at && (event.kind === 'started' || event.kind === 'serving'),
   );
   // The node must have started, but not yet begun to serve.
   if (lastStartupEvent?.kind !== 'started') return undefined;
-  const fault = data.faults.findLast(({ targets, startedAt, endedAt, raw: { effect: evidence } }) => {
-    const restarts = fieldOf(fieldOf(evidence, 'whileItLasted'), 'restarted');
-    const hasFailedRestart =
-      Array.isArray(restarts) && restarts.some((restart) => fieldOf(restart, 'served') === false);
-    return (
-      hasFailedRestart &&
+  const fault = record.faults.findLast(
+    ({ targets, startedAt, endedAt, evidence }) =>
+      evidence.restarted?.some(({ served }) => served === false) &&
       targets.includes(node) &&
       startedAt <= lastStartupEvent.at &&
-      lastStartupEvent.at <= (endedAt ?? at)
-    );
-  });
-  return faultPeriodsOf(data).findLast(({ index, targets }) => index === fault?.index && targets.includes(node));
+      lastStartupEvent.at <= (endedAt ?? at),
+  );
+  return periods.findLast(({ index, targets }) => index === fault?.index && targets.includes(node));
 }

@@ -4,15 +4,14 @@
  */
 
 import { groupOfEvent } from '../../history/trial-records.ts';
-import { fieldOf } from '../../reports/json-field.ts';
-import type { TrialData } from '../../reports/trial/trial-data.ts';
+import type { TrialRecord } from '../record.ts';
 
 /** The nodes that have the same role and shard as `node`, itself included. A node that reports no shard matches any. */
-export function groupOf({ trial, nodeEvents }: TrialData, node: string): readonly string[] {
+export function groupOf({ trial, nodeEvents }: TrialRecord, node: string): readonly string[] {
   const roles = Object.values(trial.provenance.roles ?? {}).filter(Array.isArray);
   const sameRole: readonly string[] = roles.find((nodes) => nodes.includes(node)) ?? trial.nodes;
   const reportedGroups = new Map(
-    nodeEvents.filter(({ detail }) => fieldOf(detail, 'group')).map((event) => [event.node, groupOfEvent(event)]),
+    nodeEvents.filter(({ detail }) => detail?.group).map((event) => [event.node, groupOfEvent(event)]),
   );
   return sameRole.filter(
     (other) =>
@@ -20,5 +19,5 @@ export function groupOf({ trial, nodeEvents }: TrialData, node: string): readonl
   );
 }
 
-export const hasGroups = (data: TrialData): boolean =>
-  groupOf(data, data.trial.nodes[0] ?? '').length < data.trial.nodes.length;
+export const hasGroups = (record: TrialRecord): boolean =>
+  groupOf(record, record.trial.nodes[0] ?? '').length < record.trial.nodes.length;

@@ -4,7 +4,7 @@
  */
 
 import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
-import { stallNsOf, strikeTimeOf } from '../faults/periods.ts';
+import { stallNsOf } from '../faults/find-periods.ts';
 
 export interface KillTimes {
   /** A lower bound: no node was killed before this time. */
@@ -28,7 +28,7 @@ export function deriveKillTimes(fault: FaultRecord, events: readonly NodeEvent[]
   const dueAt = startedAt + stallNsOf(fault);
   const diedWhenDue = exits.length > 0 && exits.every((at) => at >= dueAt);
   return {
-    killedAt: strikeTimeOf(fault) ?? (diedWhenDue ? dueAt : startedAt),
+    killedAt: fault.facts.struckAt ?? (diedWhenDue ? dueAt : startedAt),
     deadBy: exits.length === 0 ? null : Math.max(...exits),
   };
 }

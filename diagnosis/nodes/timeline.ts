@@ -7,7 +7,6 @@ import { groupBy } from '../../history/lists.ts';
 import { isRecord, type Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { isPolledStatus, type NodeEvent, STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
-import { textFieldOf } from '../../reports/json-field.ts';
 
 /** A node's last reported state at some time. */
 export interface ReportedNodeState {
@@ -89,7 +88,7 @@ export function buildReportedSpans(
  */
 function applyEvent(state: ReportedNodeState | null, event: NodeEvent): ReportedNodeState {
   const before: ReportedNodeState = state ?? { up: true, paused: false, role: null, term: null, leader: null };
-  const group = textFieldOf(event.detail, 'group');
+  const group = event.detail?.group ?? null;
   switch (event.kind) {
     case 'exited':
       return { up: false, paused: false, role: null, term: null, leader: null };
@@ -108,7 +107,7 @@ function applyEvent(state: ReportedNodeState | null, event: NodeEvent): Reported
         paused: before.paused,
         role: event.role,
         term: event.term,
-        leader: event.role === 'follower' ? textFieldOf(event.detail, 'leader') : null,
+        leader: event.role === 'follower' ? (event.detail?.leader ?? null) : null,
         ...(group !== null && { group }),
       };
   }

@@ -1,6 +1,7 @@
 /** Describes an operation, a fault, a node or a message in words, for the details pane. */
 
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
+import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { nodeStateAt } from '../../diagnosis/nodes/timeline.ts';
 import { countLeading } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
@@ -8,10 +9,10 @@ import type { MessageRecord } from '../../history/trial-records.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { fieldOf } from '../json-field.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, refineToDistinguish } from '../times.ts';
+import { faultNameOf } from '../trial/faults/describe.ts';
 import { describeUndelivered } from '../trial/messages/content.ts';
 import { describeNodeState, describeServingNode } from '../trial/nodes/describe.ts';
 import { interpolateOffset } from '../trial/page-data/clocks.ts';
-import type { PageFault } from '../trial/page-data/page-data.ts';
 import { describeRequest, formatClient, formatValue, isRead } from '../wording.ts';
 import { findTimedOrder } from './linearization-points.ts';
 import { sourceLocationOf, type TimelineModel } from './model.ts';
@@ -108,11 +109,11 @@ function describeOrderStep(model: TimelineModel, operation: Operation): string |
  */
 function describeFault(
   { scale, end }: TimelineModel,
-  first: PageFault,
-  others: readonly PageFault[],
+  first: FaultPeriod,
+  others: readonly FaultPeriod[],
 ): SelectionDetails {
   const periods = [first, ...others];
-  const formatPeriod = ({ startedAt, endedAt }: PageFault): string =>
+  const formatPeriod = ({ startedAt, endedAt }: FaultPeriod): string =>
     endedAt === null ? `from ${formatTime(startedAt, scale)} to the end` : formatTimeRange(startedAt, endedAt, scale);
   const isSinglePeriod = others.length === 0;
   const times: DetailRow[] = isSinglePeriod
@@ -120,7 +121,9 @@ function describeFault(
         ['time', formatPeriod(first)],
         ['lasted', formatDuration((first.endedAt ?? end) - first.startedAt)],
       ]
-    : periods.slice(0, PERIODS_MAX).map((period, i) => [`period ${i + 1}`, `${period.words}, ${formatPeriod(period)}`]);
+    : periods
+        .slice(0, PERIODS_MAX)
+        .map((period, i) => [`period ${i + 1}`, `${faultNameOf(period)}, ${formatPeriod(period)}`]);
   const effect = periods.every(showsNoEffect)
     ? '✗ none was seen'
     : 'not known: it was still active when the record ended';
@@ -132,7 +135,7 @@ function describeFault(
   ];
   return {
     title: isSinglePeriod
-      ? first.words
+      ? faultNameOf(first)
       : `${joinWithAnd([...new Set(periods.map(({ kind }) => kind))])}: ${pluralize(periods.length, 'period')}`,
     rows,
     raw: { asked: first.asked, effect: first.effect },

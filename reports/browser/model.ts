@@ -3,6 +3,7 @@
  * (rows) and node states in spans, both sorted for binary search. Times are nanoseconds since the trial began.
  */
 
+import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { findConcurrentLeaders, type LeaderOverlap } from '../../diagnosis/nodes/concurrent-leaders.ts';
 import { buildNodeSpans, type NodeSpan } from '../../diagnosis/nodes/timeline.ts';
 import { countLeading, groupBy } from '../../history/lists.ts';
@@ -10,7 +11,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { chooseTimeScale, refineToDistinguish, type TimeScale } from '../times.ts';
 import { unpackLocation } from '../trial/page-data/locations.ts';
-import type { PageData, PageFault } from '../trial/page-data/page-data.ts';
+import type { PageData } from '../trial/page-data/page-data.ts';
 import { letterOf } from '../wording.ts';
 
 /** Maximum number of lanes. Any further clients share the last one. */
@@ -65,7 +66,7 @@ export interface TimelineModel {
   readonly messageTypes: readonly string[];
   readonly keys: readonly string[];
   /** The periods in which faults were active, sorted by start. Each is drawn as a band. */
-  readonly bands: readonly PageFault[];
+  readonly bands: readonly FaultPeriod[];
   readonly faultKinds: readonly string[];
 }
 

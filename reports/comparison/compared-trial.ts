@@ -1,12 +1,12 @@
 /** Summarises a trial for a comparison of systems: lost writes, longest outage and latency. */
 
-import { faultPeriodsOf } from '../../diagnosis/faults/periods.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
+import { changesState } from '../../history/operation-names.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { computeChartSeries } from '../trial/page-data/series.ts';
 import { describeTrialVerdict } from '../trial/sentence/verdict.ts';
 import type { TrialData } from '../trial/trial-data.ts';
-import { findAcknowledgedWrites } from './lost-writes.ts';
 
 /** Number of bars in the chart over time. */
 export const BIN_COUNT = 120;
@@ -25,7 +25,7 @@ export interface SystemResult {
   readonly report: string | null;
   /** How many writes the system acknowledged. */
   readonly confirmed: number;
-  /** How many confirmed writes were lost; null if the workload cannot show that. */
+  /** How many confirmed writes were lost; null if the history does not show that. */
   readonly lost: number | null;
   readonly operations: number;
   /** How many operations were refused or never answered. */
@@ -52,13 +52,16 @@ export function summarizeForComparison(
   lengthNs: number,
 ): SystemResult {
   const { operations, faults, trial } = data;
-  const { writes, lost } = findAcknowledgedWrites(operations);
+  const writes = operations.filter(({ f, outcome }) => outcome === 'ok' && changesState(f));
+  const { lost, notFound } = diagnose(data).losses;
+  // In a register, a later write hides the loss of an earlier one.
+  const showsEveryLoss = writes.length > 0 && writes.every(({ f }) => f === 'add' || f === 'enqueue');
   const answered = operations.filter(({ outcome }) => outcome === 'ok');
   const beganAt = operations.reduce((first, { invokedAt }) => Math.min(first, invokedAt), trial.durationNs);
   const bins = Array.from({ length: BIN_COUNT }, () => ({ kept: 0, lost: 0 }));
   for (const operation of answered) {
     const bin = bins[Math.floor(((endTimeOf(operation) - beganAt) / lengthNs) * BIN_COUNT)];
-    if (bin !== undefined) bin[lost?.has(operation.index) ? 'lost' : 'kept']++;
+    if (bin !== undefined) bin[lost.has(operation) ? 'lost' : 'kept']++;
   }
   return {
     system,
@@ -69,7 +72,7 @@ export function summarizeForComparison(
     answeredWrongly: data.verdict.anomalies.some(({ violation }) => violation === 'linearizability'),
     report,
     confirmed: writes.length,
-    lost: lost?.size ?? null,
+    lost: showsEveryLoss && (lost.size > 0 || notFound.size === 0) ? lost.size : null,
     operations: operations.length,
     unanswered: operations.length - answered.length,
     silenceNs: findLongestOutageNs(answered, beganAt, beganAt + lengthNs),
@@ -78,7 +81,11 @@ export function summarizeForComparison(
     lengthNs,
     durationNs: trial.durationNs,
     faults,
-    periods: faultPeriodsOf(data).map((period) => ({ ...period, evidence: {}, raw: { ...period.raw, effect: null } })),
+    periods: diagnose(data).periods.map((period) => ({
+      ...period,
+      evidence: {},
+      raw: { ...period.raw, effect: null },
+    })),
     bins,
   };
 }

@@ -3,6 +3,7 @@
  * system's lost writes, outages and latency, in a single file without scripts.
  */
 
+import { toPeriod } from '../../diagnosis/faults/find-periods.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { formatCount, formatPercent, pluralize, truncate } from '../../runtime/text.ts';
 import { loadPageStyle } from '../browser-bundle.ts';
@@ -153,7 +154,8 @@ function renderFaultTable(trials: readonly SystemResult[]): Markup | null {
     const cells = trials.map((trial) => {
       const periods = (trial.periods ?? trial.faults).filter((period) => period.index === index);
       const lines = periods.map(
-        (fault) => html`<div>${faultNameOf(fault)}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
+        (fault) =>
+          html`<div>${faultNameOf(toPeriod(fault))}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
       );
       return html`<td>${lines.length === 0 ? '–' : lines}</td>`;
     });

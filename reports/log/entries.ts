@@ -4,6 +4,7 @@
  */
 
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
+import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { clockOffsetOf } from '../../diagnosis/nodes/timeline.ts';
 import { IO_EVENT_KINDS, type IoEvent } from '../../history/io-events.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
@@ -12,8 +13,9 @@ import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible
 import { truncate } from '../../runtime/text.ts';
 import { fieldOf, textFieldOf } from '../json-field.ts';
 import { formatDuration } from '../times.ts';
+import { faultNameOf } from '../trial/faults/describe.ts';
 import { contentOf, describeUndelivered, timeOf } from '../trial/messages/content.ts';
-import type { PageAnomaly, PageFault } from '../trial/page-data/page-data.ts';
+import type { PageAnomaly } from '../trial/page-data/page-data.ts';
 import { describeKey, describeRequest, formatClient, isRead } from '../wording.ts';
 import { prefixLevel } from './structured.ts';
 
@@ -102,10 +104,11 @@ export function toAnomalyEntry({ at, title, key }: Pick<PageAnomaly, 'at' | 'tit
   return key === null ? entry : { ...entry, text: `${title} (${describeKey(key)})`, keys: key.split(', ') };
 }
 
-export function toFaultEntries(periods: readonly PageFault[]): TrialLogEntry[] {
+export function toFaultEntries(periods: readonly FaultPeriod[]): TrialLogEntry[] {
   const entry = (at: number, text: string): TrialLogEntry => ({ at, kind: 'fault', node: null, text });
   const entries = periods.flatMap((period) => {
-    const { kind, startedAt, endedAt, words: description } = period;
+    const { kind, startedAt, endedAt } = period;
+    const description = faultNameOf(period);
     if (endedAt === null) return [{ ...entry(startedAt, description), endsAt: Infinity }];
     const effect = showsNoEffect(period) ? ' (no effect seen)' : '';
     const start = {

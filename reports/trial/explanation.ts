@@ -5,9 +5,10 @@
 
 import { ANOMALY_KINDS } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { rankAnomalies } from '../../diagnosis/ranking.ts';
+import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
+import { findSplitBrain } from '../../diagnosis/nodes/minority-leaders.ts';
 import type { StaleAnswer } from '../../diagnosis/stale-answer.ts';
-import { findMissedAcknowledgedWrite, isWrongAnswer, staleAnswerOf } from '../../diagnosis/stale-answer.ts';
+import { findMissedAcknowledgedWrite, isWrongAnswer } from '../../diagnosis/stale-answer.ts';
 import { groupBy } from '../../history/lists.ts';
 import { formatCount, truncate } from '../../runtime/text.ts';
 import { type Content, html, type Markup } from '../escape.ts';
@@ -22,10 +23,10 @@ import {
 } from '../wording.ts';
 import { isCulprit, type ShownCore, selectShownCore } from './core/selection.ts';
 import { renderLogExcerpt } from './log/quote.ts';
-import { describeMinorityLeader, findSplitBrain } from './nodes/minority-leaders.ts';
 import { describeAnomaly, displayedKindOf } from './sentence/anomaly-sentence.ts';
 import { describeKeyGroup, isElement, type ReportContext, type SentenceContext } from './sentence/context.ts';
 import { chooseAnomalyScale } from './sentence/precision.ts';
+import { describeMinorityLeader } from './sentence/situation.ts';
 import {
   anomalyTitleOf,
   buildHeadedAnomaly,
@@ -42,8 +43,8 @@ const OTHERS_MAX = 20;
 const LETTERS_MAX = 8;
 
 export function renderExplanation(context: SentenceContext): Markup | null {
-  const { data, byIndex, anomaly } = context;
-  const core = selectShownCore(byIndex, anomaly);
+  const { data, anomaly } = context;
+  const core = selectShownCore(data, anomaly);
   const scale = chooseAnomalyScale(data, anomaly);
   const { lead, faultSentence } = describeAnomaly(data, anomaly, 'brief');
   const account = [capitalize(lead), faultSentence, describeConfirmation(anomaly)];
@@ -58,7 +59,9 @@ export function renderExplanation(context: SentenceContext): Markup | null {
           ...describeUndecidedKeys(data.verdict),
         ].map((note) => renderParagraph(note, 'meaning')),
     anomaly.core.length === 0 ? renderSystemAnomaly(data, anomaly) : renderProofSteps(data, anomaly, core),
-    findSplitBrain(context).map((leader) => renderParagraph(describeMinorityLeader(leader, scale), 'meaning grave')),
+    findSplitBrain(context.data, context.witnesses).map((leader) =>
+      renderParagraph(describeMinorityLeader(leader, scale), 'meaning grave'),
+    ),
     data.verdict.isolation === undefined ? renderConsistencyLevels(data) : null,
     renderCollapsed('In more detail', renderParagraph(account.filter(Boolean).join(' '), 'meaning')),
     renderLogExcerpt(data, anomaly),
@@ -78,7 +81,7 @@ function renderKeyName(data: TrialData, { key }: Anomaly): Markup | null {
 }
 
 function explainAnomalyKind(data: TrialData, anomaly: Anomaly): string {
-  const stale = staleAnswerOf(data, anomaly);
+  const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
   if (stale !== null) return explainStaleAnswer(stale);
   return displayedKindOf(data, anomaly).meaning;
 }
@@ -108,12 +111,12 @@ const describeConfirmation = ({ confirmedBy }: Anomaly): string | null =>
 
 /** Groups by title all anomalies except the one at the top of the report. */
 function groupOtherAnomalies(data: TrialData): (readonly [string, readonly Anomaly[]])[] {
-  const others = rankAnomalies(data).slice(data.trial.outcome === 'violation' ? 1 : 0);
+  const others = diagnose(data).anomalies.slice(data.trial.outcome === 'violation' ? 1 : 0);
   return [...groupBy(others, (anomaly) => anomalyTitleOf(data, anomaly))];
 }
 
 function renderOtherAnomaliesLink(data: TrialData): Markup | null {
-  const others = data.verdict.anomalies.length - 1;
+  const others = diagnose(data).anomalies.length - 1;
   if (others === 0) return null;
   const kinds = groupOtherAnomalies(data).map(([title, group]) => `${formatCount(group.length)} × ${title}`);
   const link = html`<a href="#others">${others === 1 ? 'One other anomaly' : `${formatCount(others)} other anomalies`}</a>`;
@@ -125,9 +128,9 @@ function renderOtherAnomaliesLink(data: TrialData): Markup | null {
 
 /** Lists the remaining anomalies, with one sentence for each. */
 export function renderOtherAnomalies(context: ReportContext): Markup | null {
-  const { data, byIndex } = context;
+  const { data } = context;
   const renderItem = (anomaly: Anomaly): Content => {
-    const core = selectShownCore(byIndex, anomaly);
+    const core = selectShownCore(data, anomaly);
     const { body } = buildHeadedAnomaly(data, anomaly);
     return renderCollapsed(body, renderProofSteps(data, anomaly, core)) ?? body;
   };

@@ -1,5 +1,5 @@
+import { diagnose } from '../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
-import { faultPeriodsOf } from '../../diagnosis/faults/periods.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { Markup } from '../escape.ts';
 import { renderTimeline } from '../static-timeline/picture.ts';
@@ -22,12 +22,14 @@ export function hasRates(data: TrialData): boolean {
 /** Null if the record has no usable times. */
 export function renderOverview(data: TrialData, series: ChartSeries): Markup | null {
   if (!hasRates(data)) return null;
-  const faults = [...groupBy(faultPeriodsOf(data).slice(0, FAULTS_MAX), ({ kind }) => kind)].map(([name, periods]) => ({
-    name,
-    blocks: periods.map(
-      (period): Band => ({ ...toBand(period), ...(showsNoEffect(period) && { style: 'no-effect' }) }),
-    ),
-  }));
+  const faults = [...groupBy(diagnose(data).periods.slice(0, FAULTS_MAX), ({ kind }) => kind)].map(
+    ([name, periods]) => ({
+      name,
+      blocks: periods.map(
+        (period): Band => ({ ...toBand(period), ...(showsNoEffect(period) && { style: 'no-effect' }) }),
+      ),
+    }),
+  );
   const layers = (['ok', 'info', 'fail'] as const).map((style) => ({ style, label: style, counts: series[style] }));
   const blocks = data.verdict.anomalies
     .slice(0, ANOMALIES_MAX)

@@ -1,9 +1,7 @@
 /** Renders a trial's report as one self-contained HTML file. The same trial always gives the same bytes. */
 
 import { deflateRawSync } from 'node:zlib';
-import { faultPeriodsOf } from '../../diagnosis/faults/periods.ts';
-import { rankAnomalies } from '../../diagnosis/ranking.ts';
-import { staleAnswerOf } from '../../diagnosis/stale-answer.ts';
+import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import { truncate } from '../../runtime/text.ts';
 import { loadPageScript, loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup, trustMarkup } from '../escape.ts';
@@ -38,7 +36,7 @@ import {
 import { type ChartSeries, computeChartSeries, computeDensity } from './page-data/series.ts';
 import { renderScriptSection } from './script-section.ts';
 import { renderCoverageSection, renderProvenanceSection } from './sections.ts';
-import { createReportContext, trialIndexesOf } from './sentence/context.ts';
+import { createReportContext, createSentenceContext } from './sentence/context.ts';
 import { chooseAnomalyScale } from './sentence/precision.ts';
 import { anomalyTitleOf, buildHeadedAnomaly, describeTrialVerdict } from './sentence/verdict.ts';
 import { isImportedHistory, type TrialData } from './trial-data.ts';
@@ -56,8 +54,8 @@ export function renderReport(data: TrialData): string {
   const series = computeChartSeries(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
   const diagram = renderMessageDiagram(context);
   const eventDiagram = renderEventDiagram(context);
-  const [anomaly] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
-  const violation = anomaly && { ...context, anomaly };
+  const [anomaly] = data.trial.outcome === 'violation' ? diagnose(data).anomalies : [];
+  const violation = anomaly && createSentenceContext(context.data, anomaly);
   // A trial that broke before its clients began has nothing to draw or count.
   const hasHistory = data.operations.length > 0 || anomaly !== undefined;
   const pageRecord = hasHistory ? buildPageRecord(data, series) : null;
@@ -140,7 +138,7 @@ function buildPageRecord(data: TrialData, series: ChartSeries): PageRecord {
   const messages = selectMessages(data);
   const logs = selectLogs(data);
   const events = selectNodeEvents(data);
-  const first = rankAnomalies(data)[0];
+  const first = diagnose(data).anomalies[0];
   return {
     trial: {
       id: data.trial.id,
@@ -152,17 +150,14 @@ function buildPageRecord(data: TrialData, series: ChartSeries): PageRecord {
       ...(data.notation && { notation: data.notation }),
       spec: data.trial.spec,
     },
-    letters:
-      first === undefined
-        ? []
-        : selectShownCore(trialIndexesOf(data).byIndex, first).operations.map(({ index }) => index),
+    letters: first === undefined ? [] : selectShownCore(data, first).operations.map(({ index }) => index),
     scale: first === undefined ? chooseTimeScale(data.trial.durationNs, data) : chooseAnomalyScale(data, first),
-    anomalies: rankAnomalies(data)
-      .slice(0, ANOMALIES_MAX)
+    anomalies: diagnose(data)
+      .anomalies.slice(0, ANOMALIES_MAX)
       .map((anomaly) => {
         // An anomaly that the simulator found inside a node has no core (minimal violating subhistory). For a stale
         // answer, highlight the read and the write that it missed instead.
-        const stale = staleAnswerOf(data, anomaly);
+        const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
         const staleOperations = [stale?.change?.operation?.index, stale?.read?.index].filter(
           (index) => index !== undefined,
         );
@@ -179,7 +174,7 @@ function buildPageRecord(data: TrialData, series: ChartSeries): PageRecord {
         };
       }),
     keys: data.verdict.keys.filter((key) => key.valid !== true).map((key) => key.key),
-    faults: faultPeriodsOf(data),
+    faults: diagnose(data).periods,
     nodeEvents: events.shown,
     messages: messages.shown,
     io: selectIoEntries(data),

@@ -5,8 +5,9 @@
  */
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
-import { type FaultPeriod, faultPeriodsOf, isStall } from '../../diagnosis/faults/periods.ts';
-import { isScriptedCall, rankAnomalies } from '../../diagnosis/ranking.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
+import { type FaultPeriod, isStall } from '../../diagnosis/faults/periods.ts';
+import { isScriptedCall } from '../../diagnosis/ranking.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { isReadOnly, returnsFoundValue } from '../../history/operation-names.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
@@ -17,6 +18,7 @@ import { describeTrialSystem } from '../tested-system.ts';
 import { formatTime } from '../times.ts';
 import { formatClient } from '../wording.ts';
 import { describeCrashMoment } from './faults/crash-points.ts';
+import { faultNameOf } from './faults/describe.ts';
 import type { TrialData } from './trial-data.ts';
 
 interface TimedStep {
@@ -37,7 +39,7 @@ const STOP_VERBS: { readonly [kind: string]: readonly [begin: string, end: strin
 /** One line for each step. Empty if the trial has no script. */
 export function formatScriptSteps(data: TrialData): string[] {
   if (data.verdict.coverage?.load?.firstScripted === undefined) return [];
-  const [anomaly] = rankAnomalies(data);
+  const [anomaly] = diagnose(data).anomalies;
   const isScripted = ({ index }: Operation): boolean => isScriptedCall(data, index);
   const isNeeded = (operation: Operation): boolean =>
     isScripted(operation) || !!anomaly?.core.includes(operation.index);
@@ -65,7 +67,7 @@ export function formatScriptSteps(data: TrialData): string[] {
       text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}${padding}`,
     },
     ...calls,
-    ...faultPeriodsOf(data).flatMap((period) => describeFault(period, data)),
+    ...diagnose(data).periods.flatMap((period) => describeFault(period, data)),
     ...(anomaly && finding ? [{ at: anomaly.at, text: truncate(finding, 200), note: '  ← wrong' }] : []),
   ].sort((a, b) => a.at - b.at);
   // What follows the last call of the proof only cleans up.
@@ -92,7 +94,8 @@ function describeAnswer({ f, outcome, result, error }: Operation): string {
 }
 
 function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
-  const { kind, targets, words, startedAt, endedAt } = period;
+  const { kind, targets, startedAt, endedAt } = period;
+  const words = faultNameOf(period);
   if (targets.length === 0 && !period.tookEffect) return [];
   if (isStall(period)) return [{ at: startedAt, text: `stall the syncs of ${joinWithAnd(targets.toSorted())}` }];
   const [begin, end] = STOP_VERBS[kind]?.map((verb) => `${verb} ${joinWithAnd(targets.toSorted())}`) ?? [];

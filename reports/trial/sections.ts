@@ -1,11 +1,11 @@
 /** The sections at the end of a report: how much the trial tested, and where the record came from. */
 
+import { requestedStepsOf } from '../../history/operation.ts';
 import { formatCount, formatPercent, pluralize, truncate } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
 import { type Fact, renderCollapsed, renderFacts, renderFoldedSection } from '../parts.ts';
 import { formatDuration, hasTimeUnit } from '../times.ts';
 import { renderFaultTable } from './faults/table.ts';
-import { requestedStepsOf } from './loss/collections.ts';
 import { hasRates } from './overview.ts';
 import type { ChartSeries } from './page-data/series.ts';
 import { formatPerformanceRows } from './performance-figures.ts';

@@ -4,7 +4,8 @@
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
-import { isWrongAnswer, staleAnswerOf } from '../../diagnosis/stale-answer.ts';
+import { diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
+import { isWrongAnswer } from '../../diagnosis/stale-answer.ts';
 import type { Json } from '../../history/operation.ts';
 import { truncate } from '../../runtime/text.ts';
 import type { Content } from '../escape.ts';
@@ -39,7 +40,7 @@ export function renderSystemAnomaly(data: TrialData, anomaly: Anomaly): Content 
 export function listProofSteps(data: TrialData, anomaly: Anomaly): string[] {
   const { facts, argument: proofSteps } = anomaly;
   // Set if the simulator saw a node answer a read before it had applied a committed log entry (`change`).
-  const stale = staleAnswerOf(data, anomaly);
+  const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
   if (stale === null) {
     const stripFullStop = (text: unknown): string => String(text).replace(/[.\s]+$/, '');
     const alreadyShown = [facts.summary, facts.reason].map(stripFullStop);
@@ -69,7 +70,7 @@ function describeClientImpact(data: TrialData, anomaly: Anomaly): string | null 
   const { verdict } = data;
   const { event: simulatorEventNumber } = anomaly.facts;
   if (typeof simulatorEventNumber !== 'number') return null;
-  const reader = staleAnswerOf(data, anomaly)?.read ?? null;
+  const reader = diagnoseAnomaly(data, anomaly).staleAnswer?.read ?? null;
   const clientAnomalies = verdict.anomalies.filter(({ violation }) => violation === 'linearizability').length;
   const early = reader === null ? '' : ` before ${formatClient(reader)} received the answer`;
   const detection = `The simulator saw this inside the nodes, and ended the trial${early}.`;

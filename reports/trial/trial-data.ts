@@ -4,16 +4,14 @@
  * nanoseconds since the start of the trial.
  */
 
-import { separateMalformed } from '../../checker/malformed.ts';
-import { normaliseRefusedCas } from '../../checker/models/mismatch.ts';
-import { findBuiltInModel } from '../../checker/models/registry.ts';
 import type { Verdict } from '../../checker/verdict.ts';
+import type { TrialRecord } from '../../diagnosis/record.ts';
+import { buildRecord } from '../../diagnosis/record.ts';
 import type { IoRecord } from '../../history/io-events.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
-import { hasReason } from '../../history/reasons/reason.ts';
-import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../../history/trial-records.ts';
+import type { LogLine, MessageRecord, TrialOutcome } from '../../history/trial-records.ts';
 
 /** The record's origin, for the page footer. Names and values are shown unchanged, in this order. */
 export type ReportProvenance = { readonly [name: string]: Json };
@@ -52,13 +50,8 @@ export interface SuggestedCommand {
   readonly expect: string | null;
 }
 
-export interface TrialData {
+export interface TrialData extends TrialRecord {
   readonly trial: ReportedTrial;
-  readonly verdict: Verdict;
-  /** In order of `index`. */
-  readonly operations: readonly Operation[];
-  readonly faults: readonly FaultRecord[];
-  readonly nodeEvents: readonly NodeEvent[];
   readonly messages: readonly MessageRecord[];
   /** The total number of recorded messages. Set when `messages` holds only those that the page shows. */
   readonly messageTotal?: number;
@@ -116,47 +109,25 @@ export function trialOfHistory(
   notes: readonly string[] = [],
   notation?: Notation,
 ): TrialData {
-  let durationNs = 0;
-  const nodes = new Set<string>();
-  for (const operation of operations) {
-    durationNs = Math.max(durationNs, operation.completedAt ?? operation.invokedAt);
-    if (operation.node !== null) nodes.add(operation.node);
-  }
+  const record = buildRecord({ operations, faults: [], nodeEvents: [] }, verdict);
   return {
+    ...record,
     trial: {
+      ...record.trial,
       id,
       spec: null,
       seed: null,
       system: null,
-      world: null,
       workload: null,
-      nodes: [...nodes].sort(),
       startedAt: null,
-      durationNs,
       provenance,
       traceHash: null,
-      outcome: verdict.outcome,
       exitCode: exitCodeOf(verdict.outcome),
     },
-    verdict,
-    operations: normaliseAsJudged(operations, verdict),
-    faults: [],
-    nodeEvents: [],
     messages: [],
     logs: [],
     marks: {},
     repeat,
     ...buildImportFields(notes, notation),
   };
-}
-
-/**
- * A report shows operations as the checker took them. A malformed answer has an unknown outcome, and the answer as its
- * error. A refused compare-and-set has failed, however it was recorded.
- */
-export function normaliseAsJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
-  const model = findBuiltInModel(verdict.model);
-  if (model === undefined) return operations;
-  const hasMalformed = hasReason(verdict, 'answer-malformed');
-  return (hasMalformed ? separateMalformed(model, operations).wellFormed : operations).map(normaliseRefusedCas);
 }

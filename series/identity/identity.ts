@@ -7,21 +7,19 @@
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
-import { rankAnomalies } from '../../diagnosis/ranking.ts';
-import { trialIndexesOf } from '../../reports/trial/sentence/context.ts';
-import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
+import type { TrialRecord } from '../../diagnosis/record.ts';
+import { findOperation } from '../../diagnosis/record.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
 import { crashReasonOf, identifyCrash, identifySanitizerReport } from './crash.ts';
 import { formatFormerDetail } from './former.ts';
-import {
-  hasLostRegisterWrite,
-  identifyMissedWrite,
-  LOST_ELEMENT,
-  LOST_WRITE,
-  STALE_OR_LOST,
-  STALE_READ,
-} from './missed-write.ts';
 import { type FindOperation, isMissedWrite, listCoreNames, normalizeShape } from './shape.ts';
+
+export const STALE_READ = 'linearizability: write-seen-late';
+const LOST_WRITE = 'linearizability: write-lost';
+const LOST_ELEMENT = 'linearizability: lost-element';
+/** The trial stopped before the final reads, which would have told the two apart. */
+export const STALE_OR_LOST = 'linearizability: write-missed';
 
 export interface IdentifiedAnomaly {
   readonly identity: string;
@@ -29,15 +27,22 @@ export interface IdentifiedAnomaly {
 }
 
 /** The anomaly that the report opens with comes first. `further` are anomalies that the verdict omits. */
-export function identifyAnomalies(data: TrialData, further: readonly Anomaly[] = []): IdentifiedAnomaly[] {
-  const { byIndex } = trialIndexesOf(data);
-  const anomalies = [...rankAnomalies(data), ...further];
-  const identified = anomalies.map((anomaly) => ({
+export function identifyAnomalies(data: TrialRecord, further: readonly Anomaly[] = []): IdentifiedAnomaly[] {
+  return [...diagnose(data).anomalies, ...further].map((anomaly) => ({
     anomaly,
-    identity: identifyMissedWrite(data, anomaly) ?? identifyAnomaly(anomaly, (index) => byIndex.get(index)),
+    identity: identifyByFate(data, anomaly) ?? identifyAnomaly(anomaly, (index) => findOperation(data, index)),
   }));
-  const miss = anomalies.findLast(isMissedWrite);
-  return miss && hasLostRegisterWrite(data) ? [...identified, { identity: LOST_WRITE, anomaly: miss }] : identified;
+}
+
+/** Null if the anomaly's own identity stands. */
+function identifyByFate(data: TrialRecord, anomaly: Anomaly): string | null {
+  const { fate, missing } = diagnoseAnomaly(data, anomaly);
+  if (missing?.isOfRegister || fate === 'forgotten') return LOST_WRITE;
+  if (missing?.write.f === 'add') return LOST_ELEMENT;
+  if (fate === 'late' || !isMissedWrite(anomaly)) return null;
+  // A miss whose fate is unknown is no symptom of its own beside the loss that the report opens with.
+  if (diagnoseAnomaly(data, diagnose(data).primary ?? anomaly).missing?.isOfRegister) return LOST_WRITE;
+  return data.verdict.judging?.cutShort ? STALE_OR_LOST : null;
 }
 
 /** The identity as far as the anomaly alone shows it. Only the whole history can show a missed write to be lost. */
@@ -66,7 +71,7 @@ export const listSymptoms = (identified: readonly IdentifiedAnomaly[]): string[]
   ...new Set(identified.map(({ identity }) => identity)),
 ];
 
-const isLoss = (identity: string | undefined): boolean => identity === LOST_WRITE || identity === LOST_ELEMENT;
+export const isLoss = (identity: string | undefined): boolean => identity === LOST_WRITE || identity === LOST_ELEMENT;
 
 /** One bug often gives several kinds of wrong answer. Crashes, sanitizers' reports and losses are kept apart. */
 export const standsAlone = (identity: string): boolean => identity.startsWith('crash') || isLoss(identity);

@@ -3,8 +3,9 @@
  * and its identity (see ../identity/). Other outcomes hash their system and reason. The title is for readers only.
  */
 
-import { ANOMALY_KINDS, kindOf } from '../../checker/explain/kinds.ts';
+import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { findOperation } from '../../diagnosis/record.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { computeFailureId, stablePartsOf } from '../../history/reasons/failure-id.ts';
@@ -14,23 +15,24 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { formatSystemLabel } from '../../reports/tested-system.ts';
-import { LOSS_TITLES } from '../../reports/trial/sentence/anomaly-sentence.ts';
-import { trialIndexesOf } from '../../reports/trial/sentence/context.ts';
+import { anomalyTitleOf, LOSS_TITLES } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
-import { listedTitle, loadTrialHistory, titleOf } from '../../trial/trial-report.ts';
+import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
 import { crashReasonOf } from '../identity/crash.ts';
 import { computeFormerId, findEquivalentIds } from '../identity/former.ts';
-import { type IdentifiedAnomaly, identifyAnomalies, identifyAnomaly, standsAlone } from '../identity/identity.ts';
-import { LOST_ELEMENT, LOST_WRITE, STALE_OR_LOST, STALE_READ } from '../identity/missed-write.ts';
+import {
+  type IdentifiedAnomaly,
+  identifyAnomalies,
+  identifyAnomaly,
+  isLoss,
+  STALE_OR_LOST,
+  STALE_READ,
+  standsAlone,
+} from '../identity/identity.ts';
 
 const MESSAGE_CHARS_MAX = 160;
-/** The checker may have called a loss a stale read. */
-const TITLE_OF_LOSS = new Map([
-  [LOST_WRITE, LOSS_TITLES.proved],
-  [LOST_ELEMENT, ANOMALY_KINDS['lost-element'].title],
-]);
 
 export interface FingerprintContext {
   /** The system's name, such as "raft"; null for an imported history. */
@@ -56,7 +58,7 @@ export function fingerprintOfTrial(database: ResultsDatabase, trial: TrialRow): 
   const { systemName, storeKey } = trial.provenance;
   const title = listedTitle(database, trial);
   // A list has hundreds of trials, so a history is loaded only if it may show a loss.
-  if (storeKey !== undefined && [LOSS_TITLES.unproved, ...TITLE_OF_LOSS.values()].includes(title ?? ''))
+  if (storeKey !== undefined && LOSS_TITLES.includes(title ?? ''))
     return symptomsOf(loadTrialHistory(database, trial))[0] ?? null;
   return fingerprintOf(verdict, { system: trial.system, storeKey, systemName, operation, title });
 }
@@ -82,19 +84,21 @@ export function symptomsOf(data: TrialData, identified = identifyAnomalies(data)
   const context = buildFingerprintContext(data);
   return dedupeSymptoms(
     identified.map((one, index) =>
-      fingerprintOfAnomaly(one, { ...context, title: index === 0 ? titleOf(data) : null }),
+      fingerprintOfAnomaly(one, {
+        ...context,
+        title: index === 0 || isLoss(one.identity) ? anomalyTitleOf(data, one.anomaly) : null,
+      }),
     ),
   );
 }
 
 export function buildFingerprintContext(data: TrialData): FingerprintContext {
   const { system, provenance } = data.trial;
-  const { byIndex } = trialIndexesOf(data);
   return {
     system,
     storeKey: provenance.storeKey,
     systemName: provenance.systemName,
-    operation: (index) => byIndex.get(index),
+    operation: (index) => findOperation(data, index),
   };
 }
 
@@ -128,7 +132,7 @@ export function fingerprintOfAnomaly(
   { anomaly, identity }: IdentifiedAnomaly,
   context: FingerprintContext,
 ): Fingerprint {
-  const name = context.title ?? TITLE_OF_LOSS.get(identity) ?? kindOf(anomaly).title;
+  const name = context.title ?? kindOf(anomaly).title;
   const reason = findCrashMessage(anomaly);
   // Without evidence of a loss, a missed write is listed as a stale read.
   const parts = (identity === STALE_OR_LOST ? STALE_READ : identity).split(': ');

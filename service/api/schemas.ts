@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import { outcomeSchema, statisticsSchema } from '../../checker/verdict-schema.ts';
+import { toPeriod } from '../../diagnosis/faults/find-periods.ts';
 import type { TrialLine } from '../../history/store/trial-listing.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { faultNameOf } from '../../reports/trial/faults/describe.ts';
@@ -79,7 +80,7 @@ export const faultSchema = z
 export function toFaultJson(fault: FaultRecord): z.output<typeof faultSchema> {
   return {
     kind: fault.kind,
-    summary: faultNameOf(fault),
+    summary: faultNameOf(toPeriod(fault)),
     targets: [...fault.targets],
     fromMs: fault.startedAt / 1e6,
     toMs: fault.endedAt === null ? null : fault.endedAt / 1e6,

@@ -1,12 +1,12 @@
 /** Describes a trial's verdict in one sentence, loading as little of its record as possible. */
 
+import { normaliseAsJudged } from '../../diagnosis/record.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { buildHeadedVerdict, type HeadedSentence } from '../../reports/trial/sentence/verdict.ts';
-import { normaliseAsJudged } from '../../reports/trial/trial-data.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { loadTrialSummary } from '../../trial/trial-report.ts';
 

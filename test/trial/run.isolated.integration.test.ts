@@ -6,10 +6,10 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 const asked = vi.hoisted(() => ({ times: 0 }));
-vi.mock('../../diagnosis/focus.ts', () => ({
-  listDiagramTimes() {
+vi.mock('../../diagnosis/diagnose.ts', () => ({
+  diagnose() {
     asked.times++;
-    throw new Error('a mistake in the report');
+    throw new Error('a mistake in the diagnosis');
   },
 }));
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
+import { findLostRegisterWrites } from '../../checker/loss/registers.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { findLostRegisterWrites } from '../../reports/trial/loss/registers.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';

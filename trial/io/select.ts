@@ -1,8 +1,9 @@
 /** Chooses which I/O events of a long trial are stored: the kills, and the events nearest in time to its proof. */
 
-import { listDiagramTimes, NEAR_NS } from '../../diagnosis/focus.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
+import { NEAR_NS } from '../../diagnosis/focus.ts';
+import { buildRecord } from '../../diagnosis/record.ts';
 import { type IoEvent, sizeOfEvent } from '../../history/io-events.ts';
-import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import type { SimulatedTrial } from '../simulated.ts';
 
 type JudgedRecording = Pick<SimulatedTrial, 'verdict' | 'recording'>;
@@ -28,10 +29,10 @@ export function selectIoEvents(events: readonly IoEvent[], trial: JudgedRecordin
 }
 
 /** The times of the proof's operations, and of the faults and heals among them or shortly before. */
-function listDecisiveTimes({ verdict, recording: { operations, faults, nodeEvents } }: JudgedRecording): number[] {
-  const proofTimes = listDiagramTimes({ ...trialOfHistory('', operations, verdict, {}, []), faults, nodeEvents });
+function listDecisiveTimes({ verdict, recording }: JudgedRecording): number[] {
+  const proofTimes = diagnose(buildRecord(recording, verdict)).moments;
   const from = Math.min(...proofTimes) - NEAR_NS;
   const to = Math.max(...proofTimes);
-  const faultTimes = faults.flatMap(({ startedAt, endedAt }) => [startedAt, endedAt ?? startedAt]);
+  const faultTimes = recording.faults.flatMap(({ startedAt, endedAt }) => [startedAt, endedAt ?? startedAt]);
   return [...proofTimes, ...faultTimes.filter((at) => at >= from && at <= to)];
 }

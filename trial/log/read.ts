@@ -1,6 +1,6 @@
 /** Merges the records of a stored trial into one log. Lines and messages are never all in memory. */
 
-import { faultPeriodsOf } from '../../diagnosis/faults/periods.ts';
+import { findFaultPeriods } from '../../diagnosis/faults/find-periods.ts';
 import { CLIENT_NODE, IO_EVENT_KINDS, type IoRecord } from '../../history/io-events.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -81,7 +81,7 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
   }
   // In the simulator, a cause and its effect often have the same time, so causes come first.
   const entries = mergeByTime([
-    filterByTime(toFaultEntries(faultPeriodsOf({ trial, nodeEvents, faults: database.readFaults(id) }))),
+    filterByTime(toFaultEntries(findFaultPeriods({ trial, nodeEvents, faults: database.readFaults(id) }))),
     streamEntries('client', records.invocations, toInvocationEntry),
     streamEntries('message', records.messages, toMessageEntry),
     filterByTime(toIoEntries(io, query)),

@@ -8,6 +8,7 @@ import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { numberFieldOf } from '../../json-field.ts';
 import { formatDuration } from '../../times.ts';
+import { faultNameOf } from '../../trial/faults/describe.ts';
 import { describeNodeState } from '../../trial/nodes/describe.ts';
 import type { TimelineModel } from '../model.ts';
 import { shadeFaults } from './fault-bands.ts';
@@ -70,7 +71,7 @@ export function drawFaultRow(pen: Pen, row: TimelineRow & { readonly kind: 'faul
     context.fillStyle = showsNoEffect(fault) ? palette.ink : palette['fault-ink'];
     // The next band is drawn over this one if they overlap.
     const maxTextWidth = Math.min(width, pen.x(labels[i + 1]?.startedAt ?? Number.POSITIVE_INFINITY) - x) - 10;
-    const { words: faultName } = fault;
+    const faultName = faultNameOf(fault);
     const text = truncateToWidth(
       context,
       showsNoEffect(fault) ? `${faultName} (no effect shown)` : faultName,

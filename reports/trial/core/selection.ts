@@ -4,9 +4,11 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { findOperation } from '../../../diagnosis/record.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { describeKey, formatOperationLabel } from '../../wording.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
+import type { TrialData } from '../trial-data.ts';
 import { trimToRelevantSteps } from './transaction-steps.ts';
 
 /** More operations than this are unreadable; only those nearest to the anomaly are drawn. */
@@ -21,8 +23,8 @@ export interface ShownCore {
 }
 
 /** Looks up a core's operations. If there are too many to draw, keeps those nearest in time to the anomaly. */
-export function selectShownCore(byIndex: ReadonlyMap<number, Operation>, anomaly: Anomaly): ShownCore {
-  const all = anomaly.core.map((index) => byIndex.get(index)).filter((operation) => operation !== undefined);
+export function selectShownCore(data: TrialData, anomaly: Anomaly): ShownCore {
+  const all = anomaly.core.map((index) => findOperation(data, index)).filter((operation) => operation !== undefined);
   const nearest = [...all].sort(
     (a, b) => distanceFromAnomaly(a, anomaly) - distanceFromAnomaly(b, anomaly) || a.index - b.index,
   );

@@ -4,7 +4,8 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { rankAnomalies } from '../../../diagnosis/ranking.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
+import { findSplitBrain } from '../../../diagnosis/nodes/minority-leaders.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { escapeInvisible } from '../../../runtime/escape-invisible.ts';
 import { pluralize } from '../../../runtime/text.ts';
@@ -18,10 +19,9 @@ import { buildTransactionGraph } from '../cycle/graph.ts';
 import { renderCyclePicture } from '../cycle/picture.ts';
 import { buildStory } from '../lanes/story.ts';
 import { describeServingNode } from '../nodes/describe.ts';
-import { describeMinorityLeader, findSplitBrain } from '../nodes/minority-leaders.ts';
 import { createReportContext, createSentenceContext, type ReportContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
-import { describeSituation } from '../sentence/situation.ts';
+import { describeMinorityLeader, describeSituation } from '../sentence/situation.ts';
 import { describeTrialVerdict } from '../sentence/verdict.ts';
 import { listProofSteps } from '../system-anomaly.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
@@ -39,7 +39,7 @@ const LINE_CHARACTERS_MAX = 128;
 
 function renderCoreSvg(data: TrialData): string {
   const context = createReportContext(data);
-  const anomaly = rankAnomalies(data)[0];
+  const anomaly = diagnose(data).anomalies[0];
   const lines = wrapText(describeTrialVerdict(data), LINE_CHARACTERS_MAX);
   const picture = anomaly === undefined ? null : renderAnomalyPicture(context, anomaly);
   const innerSvg = picture === null ? '' : picture.markup;
@@ -60,13 +60,13 @@ function renderCoreSvg(data: TrialData): string {
 function renderAnomalyPicture(context: ReportContext, anomaly: Anomaly): Markup | null {
   const graph = buildTransactionGraph(context, anomaly);
   if (graph !== null) return renderCyclePicture(graph, 'row');
-  return renderTimelineSvg(buildStory({ ...context, anomaly }), WIDTH);
+  return renderTimelineSvg(buildStory(createSentenceContext(context.data, anomaly)), WIDTH);
 }
 
 function renderCoreMarkdown(data: TrialData): string {
   const context = createReportContext(data);
   const { trial } = data;
-  const anomaly = rankAnomalies(data)[0];
+  const anomaly = diagnose(data).anomalies[0];
   const lines = [`**${escapeMarkdown(describeTrialVerdict(data))}**`, ''];
   const setup = [trial.system, trial.world, trial.workload].filter((part) => part !== null).join(', ');
   const seed = trial.seed === null ? '' : `, seed ${trial.seed}`;
@@ -78,11 +78,11 @@ function renderCoreMarkdown(data: TrialData): string {
     const anomalyContext = createSentenceContext(data, anomaly);
     const scale = chooseAnomalyScale(data, anomaly);
     const situation = [
-      ...findSplitBrain(anomalyContext).map((leader) => describeMinorityLeader(leader, scale)),
+      ...findSplitBrain(data, anomalyContext.witnesses).map((leader) => describeMinorityLeader(leader, scale)),
       ...describeSituation(anomalyContext, scale),
     ];
     if (situation.length > 0) lines.push(escapeMarkdown(situation.join(' ')), '');
-    const core = selectShownCore(context.byIndex, anomaly);
+    const core = selectShownCore(context.data, anomaly);
     const letters = new Map(core.operations.map((operation, i) => [operation.index, letterOf(i)]));
     const proofSteps =
       core.operations.length > 0

@@ -6,6 +6,7 @@
 
 import { listRelevantSteps, stepsOf, transactionsOf } from '../../../checker/explain/describe-isolation.ts';
 import type { Anomaly, IsolationVerdict } from '../../../checker/verdict.ts';
+import { findOperation } from '../../../diagnosis/record.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
 import { formatClient, letterOf } from '../../wording.ts';
@@ -64,16 +65,16 @@ const VALUE_CHARACTERS_MAX = 11;
 const BOXES_MAX = 36;
 
 /** Null unless the isolation checker found this anomaly. */
-export function buildTransactionGraph({ data, byIndex }: ReportContext, anomaly: Anomaly): TransactionGraph | null {
+export function buildTransactionGraph({ data }: ReportContext, anomaly: Anomaly): TransactionGraph | null {
   // `facts.example` is an index into the isolation checker's anomalies. Those named 'no-order' have no cycle to draw.
   const isolationAnomaly = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   if (isolationAnomaly === undefined || isolationAnomaly.name === 'no-order') return null;
-  const relevantSteps = listRelevantSteps(isolationAnomaly, (index) => byIndex.get(index));
+  const relevantSteps = listRelevantSteps(isolationAnomaly, (index) => findOperation(data, index));
   const edges = findEdges(isolationAnomaly, relevantSteps);
   const order = [...new Set([...edges.flatMap(({ from, to }) => [from, to]), ...transactionsOf(isolationAnomaly)])];
-  const transactions = order.flatMap((index) => byIndex.get(index) ?? []);
+  const transactions = order.flatMap((index) => findOperation(data, index) ?? []);
   if (transactions.length !== order.length || order.length === 0 || order.length > BOXES_MAX) return null;
-  const lettered = selectShownCore(byIndex, anomaly).operations.map(({ index }) => index);
+  const lettered = selectShownCore(data, anomaly).operations.map(({ index }) => index);
   const shorten = createShortener(transactions);
   const boxes = transactions.map((operation): TransactionBox => {
     // The transaction's location in an imported file, such as "line 5", or else its node.

@@ -5,8 +5,7 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { faultPeriodsOf, strikeTimeOf } from '../../../diagnosis/faults/periods.ts';
-import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { isRecoverySite } from '../../../history/crash-sites.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
@@ -52,11 +51,11 @@ export function describeCrashMoment(period: FaultRecord, data: TrialData, prefer
   // A client may silently use another node, so name one only if the node was seen to answer, or is the only node.
   const answers =
     crashedAfterReply || data.trial.nodes.length === 1
-      ? findAnswersInFlight(data, node, strikeTimeOf(period) ?? 0)
+      ? findAnswersInFlight(data, node, period.facts.struckAt ?? 0)
       : [];
   const answer = answers.find((operation) => operation === preferredAnswer) ?? answers.at(-1);
   const answering = answer && `just after ${subject} answered ${formatClient(answer, data.notation)}`;
-  const dropped = findDroppedCopies(data, primaryAnomalyOf(data)).filter(
+  const dropped = findDroppedCopies(data, diagnose(data).primary).filter(
     (copy) => copy.node === node && copy.stop.index === period.index,
   );
   const clauses = [
@@ -113,8 +112,8 @@ const formatPath = (path: string): string =>
 export function describeAnomalyCrashPoint(data: TrialData, { core, at }: Anomaly, lostWrite?: Operation): string[] {
   const coreIndexes = new Set(core);
   const from = (lostWrite ?? data.operations.find(({ index }) => coreIndexes.has(index)))?.invokedAt ?? 0;
-  const crashes = faultPeriodsOf(data)
-    .filter((fault) => ['kill', 'power'].includes(fault.kind) && fault.targets.length > 0)
+  const crashes = diagnose(data)
+    .periods.filter((fault) => ['kill', 'power'].includes(fault.kind) && fault.targets.length > 0)
     .filter(({ startedAt }) => startedAt >= from && startedAt <= at);
   const nearest = crashes.at(lostWrite === undefined ? -1 : 0);
   if (nearest === undefined) return [];

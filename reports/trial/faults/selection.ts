@@ -4,15 +4,15 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { findBandsDuring } from '../../../diagnosis/faults/find-periods.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
-import { faultPeriodsOf, findBandsDuring, isStall } from '../../../diagnosis/faults/periods.ts';
+import { isStall } from '../../../diagnosis/faults/periods.ts';
+import { findOperation } from '../../../diagnosis/record.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import type { Band } from '../../static-timeline/timeline.ts';
 import { capitalize } from '../../wording.ts';
-import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
-import { describeLatestFault } from '../sentence/circumstances.ts';
-import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { faultNameOf } from './describe.ts';
 
@@ -26,24 +26,14 @@ interface DrawnFaults {
   readonly note: string | null;
 }
 
-/** The faults that the anomaly's sentences name, each with the stall of syncs that led up to it. */
-export function listNamedFaults(data: TrialData, anomaly: Anomaly): readonly FaultPeriod[] {
-  const { faults } = describeAnomaly(data, anomaly, 'brief');
-  const named = faults.every(showsNoEffect) ? [...faults, ...describeLatestFault(data, anomaly.at).faults] : faults;
-  const stalls = faultPeriodsOf(data).filter(
-    ({ kind, index }) => kind === 'stall' && named.some((fault) => fault.index === index),
-  );
-  return [...stalls, ...named];
-}
-
 export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to: number): DrawnFaults {
-  const bands = findBandsDuring(data, from, to);
-  const named = listNamedFaults(data, anomaly);
+  const bands = findBandsDuring(diagnose(data).periods, from, to);
+  const named = diagnoseAnomaly(data, anomaly).faults.relevant;
   const drawn = new Set(named.map((period) => bands.find((band) => coversPeriod(band, period)) ?? period));
   const distance = ({ startedAt, endedAt }: FaultPeriod): number =>
     Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
   // Prefer crashes of the nodes that served the anomaly's operations.
-  const servingNodes = anomaly.core.map((index) => trialIndexesOf(data).byIndex.get(index)?.node);
+  const servingNodes = anomaly.core.map((index) => findOperation(data, index)?.node);
   const crashesServingNode = ({ kind, targets }: FaultPeriod): boolean =>
     (kind === 'kill' || kind === 'power') && targets.some((node) => servingNodes.includes(node));
   const ranked = bands.toSorted(

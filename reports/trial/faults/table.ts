@@ -3,8 +3,9 @@
  * and how quickly the system recovered.
  */
 
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { type FaultPeriod, faultPeriodsOf, strikeTimeOf } from '../../../diagnosis/faults/periods.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import type { Json } from '../../../history/operation.ts';
 import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
@@ -15,6 +16,7 @@ import type { ChartSeries } from '../page-data/series.ts';
 import { describeNodeLosses, describeSparedFiles } from '../sentence/power-loss.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { describeCrashPoint } from './crash-points.ts';
+import { faultNameOf } from './describe.ts';
 
 const ROWS_MAX = 200;
 const EVIDENCE_FIELDS_MAX = 6;
@@ -24,12 +26,13 @@ const NOTE =
   'The system counts as recovered once ok answers reach half their usual rate for half a second.';
 
 export function renderFaultTable(data: TrialData, series: ChartSeries): Content {
-  const periods = faultPeriodsOf(data);
+  const { periods } = diagnose(data);
   if (periods.length === 0) return isImportedHistory(data.trial) ? null : renderParagraph('No faults were recorded.');
   const recoveries = new Map(series.recoveries.map((recovery) => [recovery.fault, recovery]));
   const lastOfFault = new Map(periods.map((period) => [period.index, period]));
   const rows = periods.slice(0, ROWS_MAX).map((period) => {
-    const { index, words: description, startedAt, endedAt } = period;
+    const { index, startedAt, endedAt } = period;
+    const description = faultNameOf(period);
     const recovery = lastOfFault.get(index) === period ? recoveries.get(index) : undefined;
     const afterNs = recovery?.recoveredAfterNs;
     return [
@@ -101,7 +104,7 @@ function describeEffect(period: FaultPeriod, data: TrialData): string {
     case 'kill':
     case 'power': {
       const losses = [...describeNodeLosses(period), ...describeSparedFiles(period)];
-      const wasMissed = strikeTimeOf(period) !== null && fieldOf(period.raw.asked, 'crashPoint') === null;
+      const wasMissed = period.facts.struckAt !== undefined && fieldOf(period.raw.asked, 'crashPoint') === null;
       const point = wasMissed ? 'The crash point was not reached' : describeCrashPoint(period, data);
       if (point !== null) return [`${point}.`, ...losses].join(' ');
       return losses.join(' ') || (period.tookEffect ? 'seen to stop' : '');

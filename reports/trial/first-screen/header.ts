@@ -3,7 +3,7 @@
  * next command. The trial's settings and the other commands are collapsed.
  */
 
-import { rankAnomalies } from '../../../diagnosis/ranking.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
 import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
@@ -45,7 +45,7 @@ ${renderNextCommand(data)}
 
 /** Renders reasons to doubt a violation: signs that the history or the setup is at fault, and not the system. */
 function renderCaveats(data: TrialData): (Markup | null)[] {
-  const [first] = data.trial.outcome === 'violation' ? rankAnomalies(data) : [];
+  const [first] = data.trial.outcome === 'violation' ? diagnose(data).anomalies : [];
   if (first === undefined) return [];
   // An empty answer in the anomaly may only mean that the file did not record the result.
   const missingResultsNote = data.notation?.traits?.untold;

@@ -3,6 +3,7 @@
  * which has a graph. Raft logs and a histogram of many losses are added where they show more.
  */
 
+import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { html, type Markup } from '../../escape.ts';
 import { renderParagraph, renderResponsive } from '../../parts.ts';
 import { renderTimeline } from '../../static-timeline/picture.ts';
@@ -13,7 +14,6 @@ import { renderCyclePicture } from '../cycle/picture.ts';
 import { buildStory } from '../lanes/story.ts';
 import { describeLossCount } from '../loss/describe.ts';
 import { renderLossHistogram } from '../loss/histogram.ts';
-import { lossOf } from '../loss/loss.ts';
 import { renderRaftLogs } from '../raft/logs.ts';
 import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
 import type { SentenceContext } from '../sentence/context.ts';
@@ -23,7 +23,7 @@ import { buildHeadline } from '../sentence/verdict.ts';
 /** Renders the proof's pictures, and below them the evidence that the headline omits. */
 export function renderProofSection(context: SentenceContext): Markup {
   const { data, anomaly } = context;
-  const loss = lossOf(data, anomaly);
+  const { loss } = diagnoseAnomaly(data, anomaly);
   const { faultSentence } = describeAnomaly(data, anomaly, 'brief');
   const sentences = [
     ...(loss !== null && loss.count > 1 ? [describeLossCount(loss)] : []),
@@ -63,8 +63,8 @@ function renderCycleFigure(graph: TransactionGraph): Markup | null {
   return renderFigure(renderResponsive(renderCyclePicture(graph, 'row'), renderCyclePicture(graph, 'column')), caption);
 }
 
-function renderLanesFigure({ data, anomaly, byIndex }: SentenceContext, story: StaticTimeline): Markup | null {
-  const { operations, total } = selectShownCore(byIndex, anomaly);
+function renderLanesFigure({ data, anomaly }: SentenceContext, story: StaticTimeline): Markup | null {
+  const { operations, total } = selectShownCore(data, anomaly);
   const marks = story.lanes.flatMap((lane) => lane.marks ?? []).filter(({ operation }) => operation !== undefined);
   const sentences = [
     operations.length < total && `${operations.length} of ${total} operations of the proof, nearest to the anomaly.`,

@@ -1,26 +1,26 @@
 /** Turns the operations of a proof into labelled bars, each with a note on its part in the anomaly. */
 
-import { staleAnswerOf } from '../../../diagnosis/stale-answer.ts';
+import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { findOperation } from '../../../diagnosis/record.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { isReadOnly } from '../../../history/operation-names.ts';
 import type { Mark } from '../../static-timeline/timeline.ts';
 import { formatClient, formatValue, letterOf } from '../../wording.ts';
 import { formatCoreLabel, isCulprit, selectShownCore } from '../core/selection.ts';
-import { lossOf } from '../loss/loss.ts';
-import { type SentenceContext, witnessesOf } from '../sentence/context.ts';
+import type { SentenceContext } from '../sentence/context.ts';
 
 export interface LaneMark extends Mark {
   readonly lane: string;
 }
 
 export function listOperationMarks(context: SentenceContext): LaneMark[] {
-  const { data, anomaly, byIndex } = context;
+  const { data, anomaly } = context;
   // The simulator sees a stale answer inside the node, and ends the trial before the client has it.
-  const stale = staleAnswerOf(data, anomaly);
-  const named = [stale?.change?.operation, stale?.read ?? byIndex.get(Number(anomaly.facts.operation ?? -1))];
+  const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
+  const named = [stale?.change?.operation, stale?.read ?? findOperation(data, anomaly.facts.operation)];
   const hasCore = anomaly.core.length > 0;
   const operations = hasCore
-    ? selectShownCore(byIndex, anomaly).operations
+    ? selectShownCore(data, anomaly).operations
     : named.filter((operation) => operation != null);
   return operations.map((operation, position): LaneMark => {
     const { index, node, process, invokedAt: from, completedAt, outcome } = operation;
@@ -43,11 +43,11 @@ export function listOperationMarks(context: SentenceContext): LaneMark[] {
 function describePart(context: SentenceContext, { index, f, outcome }: Operation): string {
   const { data, anomaly } = context;
   if (outcome !== 'ok') return outcome === 'fail' ? 'failed' : 'outcome unknown';
-  const loss = lossOf(data, anomaly);
+  const { loss } = diagnoseAnomaly(data, anomaly);
   if (index === loss?.write.index) return 'acknowledged, then lost';
   // The label of a long set cannot show what is missing.
   if (index === loss?.read?.index && loss.write.f === 'add') return `lacks ${formatValue(loss.write.value)}`;
   if (isCulprit(anomaly, index)) return 'impossible answer';
   if (anomaly.shape === 'lease-held-twice') return 'holds the lease';
-  return index === witnessesOf(context)?.contradicted?.index && !isReadOnly(f) ? 'acknowledged' : '';
+  return index === context.witnesses?.contradicted?.index && !isReadOnly(f) ? 'acknowledged' : '';
 }

@@ -4,14 +4,15 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
-import { blockedLinksOf, findPartitionSides } from '../../../diagnosis/nodes/partition-sides.ts';
+import { findPartitionSides } from '../../../diagnosis/nodes/partition-sides.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { fieldOf } from '../../json-field.ts';
 import type { Band, Lane, StaticTimeline } from '../../static-timeline/timeline.ts';
-import { listNamedFaults, selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
+import { selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
@@ -40,7 +41,7 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const markTimes = marks
     .toSorted((a, b) => Number(b.isWrong) - Number(a.isWrong))
     .flatMap(({ from, to }) => [to ?? from, from]);
-  const bounds = [...markTimes, ...listNamedFaults(data, anomaly).map(({ startedAt }) => startedAt)];
+  const bounds = [...markTimes, ...diagnoseAnomaly(data, anomaly).faults.relevant.map(({ startedAt }) => startedAt)];
   if (!hasProof) bounds.push(Math.max(0, Math.min(anomaly.at - LEAD_IN_NS, Number(anomaly.facts.sinceAt ?? Infinity))));
   const from = Math.min(...bounds);
   const to = Math.max(...bounds);
@@ -108,7 +109,7 @@ function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: stri
   if (fault.kind !== 'partition') return ofTarget;
   const side = findPartitionSides(fault, nodes)?.find((members) => members.includes(node));
   if (side !== undefined && 2 * side.length > nodes.length) return null;
-  const links = new Set(blockedLinksOf(fault.raw.effect));
+  const links = new Set(fault.evidence.blockedLinks);
   const others = nodes.filter((other) =>
     side === undefined ? links.has(`${node}>${other}`) && links.has(`${other}>${node}`) : !side.includes(other),
   );

@@ -4,7 +4,7 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { keepLowestRanked } from '../../../history/lists.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { traitsOf } from '../../../world/traits.ts';
@@ -40,7 +40,7 @@ export function renderLogExcerpt(data: TrialData, anomaly: Anomaly): Markup | nu
     .map((entry, position) => ({ ...entry, text: `${entry.text} (${letterOf(position)})` }));
   const entries = [...lines.map(toLineEntry), ...answers];
   const until = Math.max(anomaly.at, ...entries.map(({ at }) => at));
-  const faults = toFaultEntries(faultPeriodsOf(data)).filter(({ at }) => at <= until);
+  const faults = toFaultEntries(diagnose(data).periods).filter(({ at }) => at <= until);
   const leaders = toNodeEntries(data.nodeEvents).filter(({ at, isLeader }) => isLeader && at <= until);
   const context = [...keepLowestRanked(faults, FAULTS_MAX, distance), ...leaders.slice(-LEADERS_MAX)];
   const nodes = sortNodeNames([...new Set(quoted.map(({ node }) => node))]);

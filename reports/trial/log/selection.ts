@@ -6,8 +6,7 @@
 
 import { deflateRawSync } from 'node:zlib';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { rankAnomalies } from '../../../diagnosis/ranking.ts';
-import { staleAnswerOf } from '../../../diagnosis/stale-answer.ts';
+import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { countLeading, groupBy, keepLowestRanked } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
@@ -19,7 +18,6 @@ import { describeLine } from '../../log/structured.ts';
 import { selectShownCore } from '../core/selection.ts';
 import { collectScalars } from '../messages/content.ts';
 import { createDistanceMeasure, type Selected } from '../page-data/selection.ts';
-import { trialIndexesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findLoggedExceptions } from './exceptions.ts';
 import { findLinesNearAnomaly, startUpEndOf } from './nearby.ts';
@@ -43,8 +41,8 @@ export interface AnomalyTopic {
 }
 
 export function buildAnomalyTopic(data: TrialData, anomaly: Anomaly): AnomalyTopic {
-  const { operations } = selectShownCore(trialIndexesOf(data).byIndex, anomaly);
-  const key = staleAnswerOf(data, anomaly)?.key ?? anomaly.key;
+  const { operations } = selectShownCore(data, anomaly);
+  const key = diagnoseAnomaly(data, anomaly).staleAnswer?.key ?? anomaly.key;
   const keys = [...new Set([...(key?.split(', ') ?? []), ...operations.flatMap(keysOf)])];
   const values = operations
     .flatMap(({ value, result }) => [...collectScalars(value), ...(typeof result === 'object' ? [] : [result])])
@@ -120,7 +118,7 @@ function createBannerMatcher(data: TrialData): (line: LogLine) => boolean {
 /** The lines for the page's searchable log, in order of time. */
 export function selectLogs(data: TrialData): Selected<LogLine> {
   const { logs } = data;
-  const [anomaly] = rankAnomalies(data);
+  const [anomaly] = diagnose(data).anomalies;
   const distanceOf = createDistanceMeasure(data);
   const keepNearest = (lines: readonly LogLine[]): LogLine[] =>
     keepLowestRanked(lines, PAGE_LIMITS.forEachReason, ({ at }) => distanceOf(at));

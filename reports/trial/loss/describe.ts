@@ -1,12 +1,15 @@
 /** Writes a report's sentences about missing writes. They give the order of events, and never claim a cause. */
 
+import type { DataLoss, MissingWrite } from '../../../checker/loss/fate.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import { crashesNodes } from '../../../nemesis/lookup.ts';
 import { pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration } from '../../times.ts';
 import { capitalize, describeKey, describeRequest, formatValue, isRead, operationNounOf } from '../../wording.ts';
+import { faultNameOf } from '../faults/describe.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
-import type { DataLoss, MissingWrite } from './loss.ts';
 
 const NOUNS: { readonly [f: string]: string } = {
   add: 'element',
@@ -28,20 +31,19 @@ export function describeLossCount(loss: Pick<DataLoss, 'write' | 'count' | 'isEx
   return `${capitalize(amount)} ${loss.count === 1 ? 'was' : 'were'} ${fate}.`;
 }
 
-const CRASH_VERBS: { readonly [kind: string]: string } = { power: 'lost power', kill: 'was killed' };
-
 /** How the node that acknowledged the write stopped afterwards: "lost power 24 ms later". Null if it did not. */
-export function describeWriterCrash({ write, fault }: MissingWrite): string | null {
-  const crashVerb = fault?.targets.includes(write.node ?? '') ? CRASH_VERBS[fault.kind] : undefined;
-  if (fault === null || crashVerb === undefined || fault.startedAt <= write.invokedAt) return null;
+export function describeWriterCrash({ write }: MissingWrite, fault: FaultPeriod | undefined): string | null {
+  if (!fault?.targets.includes(write.node ?? '') || !crashesNodes(fault) || fault.startedAt <= write.invokedAt)
+    return null;
+  const crashVerb = fault.traits.words?.happened;
   if (fault.startedAt < endTimeOf(write)) return `${crashVerb} while the answer was on its way`;
   return `${crashVerb} ${formatDuration(fault.startedAt - endTimeOf(write))} later`;
 }
 
 /** "n1 acknowledged the write of 23 to k5, lost power 24 ms later, and returned 9 after its restart" */
-export function describeLoss(missing: MissingWrite, anomaly: Anomaly): string {
+export function describeLoss(missing: MissingWrite, fault: FaultPeriod | undefined, anomaly: Anomaly): string {
   const { acknowledgement, answer, miss } = buildClauses(missing, anomaly);
-  const stopped = describeWriterCrash(missing);
+  const stopped = describeWriterCrash(missing, fault);
   if (stopped === null) return `${acknowledgement}, but ${miss}`;
   return missing.write.node === missing.read?.node
     ? `${acknowledgement}, ${stopped}, and ${answer} after its restart`
@@ -49,10 +51,15 @@ export function describeLoss(missing: MissingWrite, anomaly: Anomaly): string {
 }
 
 /** "n1 acknowledged the write of 23 to k5 before the kill of n1, but n2 later found nothing" */
-export function describeLossWithFault(missing: MissingWrite, anomaly: Anomaly, faultName: string): string {
-  const { write, fault } = missing;
+export function describeLossWithFault(
+  missing: MissingWrite,
+  fault: FaultPeriod,
+  anomaly: Anomaly,
+  faultName: string,
+): string {
+  const { write } = missing;
   const { acknowledgement, miss } = buildClauses(missing, anomaly);
-  const isBefore = (fault?.startedAt ?? 0) >= endTimeOf(write) || describeWriterCrash(missing) !== null;
+  const isBefore = fault.startedAt >= endTimeOf(write) || describeWriterCrash(missing, fault) !== null;
   return `${acknowledgement} ${isBefore ? 'before' : 'during'} ${faultName}, but ${miss}`;
 }
 
@@ -79,12 +86,11 @@ function describeOlderValue(read: Operation): string {
   return `${read.f === 'cas' ? 'had' : 'returned'} the older value ${formatValue(found)}`;
 }
 
-/** "The write was acknowledged 24 ms before the power cut of n1." Empty if no fault was near. */
-export function describeLossFault(loss: MissingWrite): string {
-  const { write, fault } = loss;
-  if (fault === null) return '';
-  const { words: faultName } = fault;
-  if (describeWriterCrash(loss) !== null && fault.startedAt < endTimeOf(write))
+/** "The write was acknowledged 24 ms before the power cut of n1." */
+export function describeLossFault(loss: MissingWrite, fault: FaultPeriod): string {
+  const { write } = loss;
+  const faultName = faultNameOf(fault);
+  if (describeWriterCrash(loss, fault) !== null && fault.startedAt < endTimeOf(write))
     return `The acknowledgement was on its way at the ${faultName}.`;
   const when =
     fault.startedAt >= endTimeOf(write) ? `${formatDuration(fault.startedAt - endTimeOf(write))} before` : 'during';

@@ -4,14 +4,15 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
+import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import type { WriteEvent } from '../../../history/io-events.ts';
+import { crashesNodes, dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { trimToRelevantSteps } from '../core/transaction-steps.ts';
 import { createCallFinder, listWrittenValues } from '../messages/io/calls.ts';
 import { type ByteRange, isDistinctive, overlaps } from '../messages/io/encodings.ts';
 import { CLOCK_SLACK_NS } from '../messages/io/event-index.ts';
 import type { TrialData } from '../trial-data.ts';
-import { missingWriteOf } from './loss.ts';
 
 export interface DroppedCopy {
   readonly node: string;
@@ -22,15 +23,15 @@ export interface DroppedCopy {
 
 /** Leaves out a node that kept another copy, as in a log beside a lost index. */
 export function findDroppedCopies(data: TrialData, anomaly: Anomaly | undefined): DroppedCopy[] {
-  const missing = anomaly && missingWriteOf(data, anomaly);
+  const missing = anomaly && diagnoseAnomaly(data, anomaly).missing;
   if (!missing || data.io === undefined) return [];
   const { write, read } = missing;
   const values = listWrittenValues(trimToRelevantSteps(write, anomaly));
   if (!values.some((value) => write.key !== null || isDistinctive(value))) return [];
   const findValue = createCallFinder(write.key, values);
   const fileWrites = data.io.events.filter((event) => event.kind === 'write');
-  const stops = faultPeriodsOf(data)
-    .filter(({ kind }) => kind === 'power' || kind === 'kill')
+  const stops = diagnose(data)
+    .periods.filter(crashesNodes)
     .filter(({ startedAt }) => startedAt >= write.invokedAt && startedAt <= (read?.completedAt ?? Infinity));
   return data.trial.nodes.flatMap((node) => {
     const stop = stops.find(({ targets }) => targets.includes(node));
@@ -46,6 +47,6 @@ export function findDroppedCopies(data: TrialData, anomaly: Anomaly | undefined)
 
 function wasDropped({ end, lost, offset }: WriteEvent, range: ByteRange, stop: FaultPeriod): boolean {
   if (end === null) return true;
-  if (lost === undefined || stop.kind !== 'power') return false;
+  if (lost === undefined || !dropsUnsynced(stop)) return false;
   return lost.ranges.some(([from, to]) => overlaps(range, { from: from - offset, to: to - offset }));
 }

@@ -1,6 +1,10 @@
 /** Renders many losses as a histogram of the acknowledged writes, with the lost ones marked, below the faults. */
 
+import type { DataLoss } from '../../../checker/loss/fate.ts';
+import { isAcknowledgedWrite } from '../../../checker/loss/losses.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { formatCount } from '../../../runtime/text.ts';
@@ -10,16 +14,15 @@ import { chooseTimeScale, formatGap } from '../../times.ts';
 import { selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
 import type { TrialData } from '../trial-data.ts';
 import { lostNounOf } from './describe.ts';
-import { type DataLoss, isAcknowledgedWrite, lossOf } from './loss.ts';
 
 const BINS = 60;
 /** Fewer losses show no pattern, and the first picture has an example. */
 const LOSSES_MIN = 10;
 
 export function renderLossHistogram(data: TrialData, anomaly: Anomaly): Markup | null {
-  const loss = lossOf(data, anomaly);
+  const { loss } = diagnoseAnomaly(data, anomaly);
   if (loss === null || loss.lost.size < LOSSES_MIN) return null;
-  const { from, to } = chooseWindow(loss, data.trial.durationNs);
+  const { from, to } = chooseWindow(loss, diagnoseAnomaly(data, anomaly).faults.nearWrite, data.trial.durationNs);
   const binNs = (to - from) / BINS;
   const scale = chooseTimeScale(data.trial.durationNs, data);
   const { faults, note } = selectFaultsToDraw(data, anomaly, from, to);
@@ -51,7 +54,8 @@ export function renderLossHistogram(data: TrialData, anomaly: Anomaly): Markup |
  * dwarf the losses.
  */
 function chooseWindow(
-  { lost, read, fault }: DataLoss,
+  { lost, read }: DataLoss,
+  fault: FaultPeriod | undefined,
   durationNs: number,
 ): { readonly from: number; readonly to: number } {
   const times = [...lost].map(endTimeOf).sort((a, b) => a - b);

@@ -1,6 +1,7 @@
 /** Renders the sequence diagrams of the messages that led to a violation, for nodes that exchange whole messages. */
 
-import { chooseDiagramFocus, type DiagramFocus } from '../../../diagnosis/focus.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
+import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import type { MessageRecord } from '../../../history/trial-records.ts';
 import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { traitsOf } from '../../../world/traits.ts';
@@ -20,7 +21,7 @@ const EXPANDED_MESSAGES_MAX = 60;
 export function renderMessageDiagram(context: ReportContext): Markup | null {
   const { data } = context;
   if (data.messages.length === 0) return null;
-  const focus = chooseDiagramFocus(data);
+  const { focus } = diagnose(data);
   const decisive = findDecisiveMessages(data, focus);
   const [initial = [], expanded = []] = [INITIAL_MESSAGES_MAX, EXPANDED_MESSAGES_MAX].map((max) =>
     chooseMessages(data.messages, data.nodeEvents, focus, max, [...decisive.keys()]),

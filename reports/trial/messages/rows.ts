@@ -3,12 +3,13 @@
  * faults, role changes, log lines and the anomaly. `lanes` are the nodes that the diagram shows.
  */
 
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { findFaultsDuring, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
 import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import { type NodeSpan, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { keepLowestRanked } from '../../../history/lists.ts';
 import type { MessageRecord } from '../../../history/trial-records.ts';
+import { stopsNodes } from '../../../nemesis/lookup.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { describeLine } from '../../log/structured.ts';
@@ -192,8 +193,8 @@ function describeStateChange(before: NodeSpan, now: NodeSpan): string | null {
 
 /** Kills, power cuts and pauses are left out, because they show as states of their nodes. */
 export function selectDiagramFaults({ data }: ReportContext, from: number, to: number) {
-  return findFaultsDuring(faultPeriodsOf(data), from, to).filter(
-    (period) => !showsNoEffect(period) && !['kill', 'power', 'pause'].includes(period.kind),
+  return findFaultsDuring(diagnose(data).periods, from, to).filter(
+    (period) => !showsNoEffect(period) && !stopsNodes(period),
   );
 }
 

@@ -3,10 +3,11 @@
  * Times are nanoseconds since the trial began.
  */
 
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import type { IoEvent } from '../../../history/io-events.ts';
 import type { Notation } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
-import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
+import type { LogLine, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { TimeScale } from '../../times.ts';
 import type { Clocks } from './clocks.ts';
 import type { PackedLocations } from './locations.ts';
@@ -22,9 +23,6 @@ export interface PageAnomaly {
   readonly culprit: number | null;
   readonly at: number;
 }
-
-/** A period in which a fault was active. `words` is its name, such as "kill of n1". */
-export type PageFault = FaultRecord & { readonly words: string };
 
 type PageIoEvent = Pick<IoEvent, 'at' | 'kind' | 'node'> & { readonly text: string };
 
@@ -48,7 +46,7 @@ export interface PageRecord {
   /** Keys that failed or could not be decided. */
   readonly keys: readonly (string | null)[];
   /** The bands to draw. A fault that struck several times has several, all with its index. */
-  readonly faults: readonly PageFault[];
+  readonly faults: readonly FaultPeriod[];
   readonly nodeEvents: readonly NodeEvent[];
   readonly messages: readonly MessageRecord[];
   /** The nodes' I/O events as text, and whether these are all that the trial had. */

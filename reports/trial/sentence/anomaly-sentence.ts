@@ -12,30 +12,23 @@ import { SYSTEM_KINDS } from '../../../checker/explain/kinds/system.ts';
 import { ANOMALY_KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { findFaultBeforeRestart } from '../../../diagnosis/faults/failed-restart.ts';
-import { type FaultPeriod, faultPeriodsOf, isStall } from '../../../diagnosis/faults/periods.ts';
-import {
-  findMissedAcknowledgedWrite,
-  isWrongAnswer,
-  type StaleAnswer,
-  staleAnswerOf,
-} from '../../../diagnosis/stale-answer.ts';
+import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { isStall } from '../../../diagnosis/faults/periods.ts';
+import { findOperation } from '../../../diagnosis/record.ts';
+import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { describeKey, formatKeyName, formatValue, isRead, nameProcessesAsClients, spellNumber } from '../../wording.ts';
-import { buildFaultClause, findMentionedFaults } from '../faults/describe.ts';
+import { buildFaultSentence } from '../faults/describe.ts';
 import { describeLoss, describeLossCount, describeLossFault, describeWriterCrash } from '../loss/describe.ts';
-import { lossOf, type MissingWrite, mayBeLost, missingWriteOf } from '../loss/loss.ts';
 import type { TrialData } from '../trial-data.ts';
 import {
-  type Circumstance,
+  buildCircumstanceClause,
   describeFaultsAt,
-  describeFaultsDuring,
   describeFaultsDuringAnswer,
   describeLastFaults,
   describeLatestFault,
-  NO_CIRCUMSTANCE,
 } from './circumstances.ts';
 import {
   coreOperationsOf,
@@ -60,8 +53,6 @@ export interface VerdictText {
 export interface AnomalyDescription extends VerdictText {
   /** The one of the `details` that is about the faults. */
   readonly faultSentence: string;
-  /** The faults that the sentences name. */
-  readonly faults: readonly FaultPeriod[];
 }
 
 const STALE_OR_LOST = {
@@ -81,21 +72,21 @@ const WRITE_NOT_FOUND = {
     'An acknowledged write must stay until another replaces it. This one was missing, but the final reads do not show whether it was lost or only hidden for a while.',
 };
 
-/** The titles of a register's write that never came back. */
-export const LOSS_TITLES = { proved: LOST_WRITE.title, unproved: WRITE_NOT_FOUND.title };
+/** The titles that a missing write may have. */
+export const LOSS_TITLES = [LOST_WRITE.title, WRITE_NOT_FOUND.title, ANOMALY_KINDS['lost-element'].title];
 
 /** The anomaly's name in every output. */
 export function anomalyTitleOf(data: TrialData, anomaly: Anomaly): string {
-  const stale = staleAnswerOf(data, anomaly);
+  const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
   if (stale !== null && isWrongAnswer(stale)) return 'Stale read';
   return displayedKindOf(data, anomaly).title;
 }
 
 /** The checker's kind, unless the whole record shows that what one read missed stayed missing. */
 export function displayedKindOf(data: TrialData, anomaly: Anomaly): Pick<AnomalyKind, 'title' | 'meaning'> {
-  if (mayBeLost(data, anomaly)) return STALE_OR_LOST;
-  const missing = missingWriteOf(data, anomaly);
-  if (missing?.isOfRegister) return lossOf(data, anomaly) === null ? WRITE_NOT_FOUND : LOST_WRITE;
+  const { fate, missing } = diagnoseAnomaly(data, anomaly);
+  if (fate === 'unread') return STALE_OR_LOST;
+  if (missing?.isOfRegister) return fate === 'lost' ? LOST_WRITE : WRITE_NOT_FOUND;
   return missing?.write.f === 'add' ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
 }
 
@@ -105,44 +96,30 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   const { lead: claim, proof: lead = claim, circumstance } = buildStatement(context, scale, detail);
   const notes = [
     describeRecoveryWait(anomaly) ?? '',
-    mayBeLost(data, anomaly) ? MAY_BE_LOST_NOTE : '',
+    context.fate === 'unread' ? MAY_BE_LOST_NOTE : '',
     data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? WRONG_FAIL_NOTE : '',
   ];
-  const missing = missingWriteOf(data, anomaly);
-  const buildDescription = (first: string, { text, faults }: Circumstance, count = ''): AnomalyDescription => ({
-    lead: first,
-    details: [count, text, ...notes].filter(Boolean),
-    faultSentence: text,
-    faults,
-  });
-  const nearest = circumstance.text === '' && detail === 'brief' ? describeLatestFault(data, anomaly.at) : circumstance;
-  if (missing === null) return buildDescription(`${lead}.`, nearest);
-  const loss = lossOf(data, anomaly);
-  const lossCircumstance = describeMissingWriteFault(data, missing, detail) ?? nearest;
-  if (detail === 'full')
-    return buildDescription(
-      `${lead}.`,
-      lossCircumstance,
-      loss !== null && loss.count > 1 ? describeLossCount(loss) : '',
-    );
+  const { missing, loss, faults } = context;
+  const nearest = circumstance === '' && detail === 'brief' ? describeLatestFault(context) : circumstance;
+  const faultSentence = describeMissingWriteFault(context, detail) ?? nearest;
+  const details = [faultSentence, ...notes].filter(Boolean);
+  if (missing === null || detail === 'full') {
+    const count = loss !== null && loss.count > 1 ? [describeLossCount(loss)] : [];
+    return { lead: `${lead}.`, details: [...count, ...details], faultSentence };
+  }
   const premises = describePremises(context, scale, detail, premisesOfLoss(context, missing));
-  const count = loss === null ? '' : ` ${describeLossCount(loss)}`;
-  return buildDescription(
-    `${describeLoss(missing, anomaly)}${formatCoreLocations(context)}${premises}.${count}`,
-    lossCircumstance,
-  );
+  const story = `${describeLoss(missing, faults.nearWrite, anomaly)}${formatCoreLocations(context)}${premises}.`;
+  return { lead: loss === null ? story : `${story} ${describeLossCount(loss)}`, details, faultSentence };
 }
 
-function describeMissingWriteFault(data: TrialData, missing: MissingWrite, detail: Detail): Circumstance | null {
-  const { fault } = missing;
-  if (fault === null) return null;
-  const isInLead = detail === 'brief' && describeWriterCrash(missing) !== null;
-  const stalls = faultPeriodsOf(data).filter((period) => isStall(period) && period.index === fault.index);
-  const sentences = [
-    ...(isInLead ? [] : [describeLossFault(missing)]),
-    ...stalls.map(({ startedAt }) => `Ordeal had stalled syncs since ${formatTime(startedAt)}.`),
-  ];
-  return { text: sentences.join(' '), faults: [...stalls, fault] };
+function describeMissingWriteFault({ missing, faults }: SentenceContext, detail: Detail): string | null {
+  const { nearWrite, relevant } = faults;
+  if (missing === null || nearWrite === undefined) return null;
+  const isInLead = detail === 'brief' && describeWriterCrash(missing, nearWrite) !== null;
+  return [
+    ...(isInLead ? [] : [describeLossFault(missing, nearWrite)]),
+    ...relevant.filter(isStall).map(({ startedAt }) => `Ordeal had stalled syncs since ${formatTime(startedAt)}.`),
+  ].join(' ');
 }
 
 const MAY_BE_LOST_NOTE = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
@@ -163,7 +140,7 @@ interface Statement {
   /** A longer form of `lead`, if that alone does not show why it is wrong. It may have several sentences. */
   readonly proof?: string;
   /** A sentence about the faults around it. */
-  readonly circumstance: Circumstance;
+  readonly circumstance: string;
 }
 
 /**
@@ -171,28 +148,25 @@ interface Statement {
  * the nodes, the kind's template, a judge's own summary, and finally "no order explains these operations".
  */
 export function buildStatement(context: SentenceContext, scale: TimeScale, detail: Detail): Statement {
-  const { anomaly, data, byIndex } = context;
+  const { anomaly, data, faults, staleAnswer: stale } = context;
   const { roles, sentence, headline = sentence } = kindOf(anomaly);
-  const stale = staleAnswerOf(data, anomaly);
   if (stale !== null) {
-    const during = [stale.read?.invokedAt ?? anomaly.at, anomaly.at] as const;
     const lead = describeStaleAnswer(context, stale, scale, detail);
     return {
       lead,
       proof: lead + describeLuck(stale),
-      circumstance: describeFaultsDuring(data, during, 'the read'),
+      circumstance: buildFaultSentence(faults.nearby, 'the read'),
     };
   }
   const transactionText = describeIsolationAnomaly(context, (ns) => formatGap(ns, scale), detail);
   if (transactionText !== null) {
-    const during = [byIndex.get(anomaly.culprit ?? -1)?.invokedAt ?? anomaly.at, anomaly.at] as const;
     return {
       lead: `${nameProcessesAsClients(transactionText, data.notation)}${formatCoreLocations(context)}`,
-      circumstance: describeFaultsDuring(data, during, 'the transaction'),
+      circumstance: buildFaultSentence(faults.nearby, 'the transaction'),
     };
   }
   if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return buildSystemStatement(context, detail);
-  const operations = roles.map((role) => [role, byIndex.get(Number(anomaly.facts[role] ?? -1))] as const);
+  const operations = roles.map((role) => [role, findOperation(data, anomaly.facts[role])] as const);
   const phrases: { [role: string]: OperationPhrases } = {};
   for (const [role, operation] of operations)
     if (operation !== undefined) phrases[role] = buildPhrases(context, scale, operation, detail);
@@ -211,45 +185,35 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
       circumstance: describeFaultsDuringAnswer(context),
     };
   }
-  if (anomaly.shape === 'judged' && anomaly.core.length === 0)
-    return { lead: String(facts.summary), circumstance: NO_CIRCUMSTANCE };
+  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return { lead: String(facts.summary), circumstance: '' };
   const opening = `The anomaly appears at ${formatTime(anomaly.at, scale)}`;
   return {
     lead: describeImpasse(context, scale, detail) ?? describeUnorderable(context, scale, detail),
-    circumstance: describeFaultsAt(data, anomaly.at, opening),
+    circumstance: describeFaultsAt(faults, opening),
   };
 }
 
 /** Describes a crash, a stall or a broken invariant. These have a time but no operations. */
-function buildSystemStatement({ anomaly, data }: SentenceContext, detail: Detail): Statement {
+function buildSystemStatement({ anomaly, data, faults }: SentenceContext, detail: Detail): Statement {
   const lead = truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
-  const { healedAt, waitedNs, withinNs, sinceNs, boundNs = 0 } = anomaly.facts;
-  const at = typeof sinceNs === 'number' ? sinceNs : anomaly.at;
+  const { healedAt, waitedNs, withinNs } = anomaly.facts;
+  const { at } = faults.nearby;
   const formatDeadline = (ns: Json | undefined, since: string): string =>
     typeof ns === 'number' ? ` within ${formatDuration(ns)} after ${since}` : `, at ${formatTime(at)}`;
   if (typeof healedAt === 'number')
     return detail === 'full'
       ? {
           lead: lead + formatDeadline(waitedNs, `healing had ended at ${formatTime(healedAt)}`),
-          circumstance: NO_CIRCUMSTANCE,
+          circumstance: '',
         }
       : {
           lead: lead + formatDeadline(waitedNs, data.faults.length > 0 ? 'the faults' : 'the workload'),
-          circumstance: describeLastFaults(data),
+          circumstance: describeLastFaults(faults),
         };
-  const faultBeforeRestart = findFaultBeforeRestart(data, anomaly);
-  const clause = faultBeforeRestart
-    ? `, when Ordeal restarted it after the ${faultBeforeRestart.words}`
-    : buildFaultClause(faultPeriodsOf(data), at);
-  const opening = `This was at ${formatTime(at)}`;
-  const circumstance = faultBeforeRestart
-    ? { text: `${opening}${clause}.`, faults: [faultBeforeRestart] }
-    : describeFaultsAt(data, at, opening);
-  // A node that overran a time bound did so during the faults of that whole time.
-  const faults = boundNs ? findMentionedFaults(faultPeriodsOf(data), at - Number(boundNs), at) : circumstance.faults;
   const timed = lead + formatDeadline(withinNs, formatTime(at));
-  if (detail === 'full') return { lead: timed + clause, circumstance: { ...circumstance, text: '' } };
-  return { lead: typeof withinNs === 'number' ? timed : lead, circumstance: { ...circumstance, faults } };
+  if (detail === 'full') return { lead: timed + buildCircumstanceClause(faults), circumstance: '' };
+  const circumstance = describeFaultsAt(faults, `This was at ${formatTime(at)}`);
+  return { lead: typeof withinNs === 'number' ? timed : lead, circumstance };
 }
 
 const LOCATIONS_MAX = 6;
@@ -264,11 +228,11 @@ export function formatCoreLocations({ anomaly: { core }, data }: SentenceContext
 
 /** Describes a violation of an isolation level; null for other anomalies. */
 function describeIsolationAnomaly(
-  { anomaly, data, byIndex }: SentenceContext,
+  { anomaly, data }: SentenceContext,
   formatInterval: (ns: number) => string,
   detail: Detail,
 ): string | null {
-  const operationAt = (index: number): Operation | undefined => byIndex.get(index);
+  const operationAt = (index: number): Operation | undefined => findOperation(data, index);
   // `facts.example` is an index into the isolation checker's anomalies, and `circle` is the dependency cycle.
   const isolationAnomaly = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   if (isolationAnomaly !== undefined && isolationAnomaly.name !== 'no-order') {
@@ -314,7 +278,7 @@ const STATE_CHARACTERS_MAX = 80;
 /** For a core that is too large to list: the answer at which every order fails. Null for other anomalies. */
 function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Detail): string | null {
   const { facts, culprit } = context.anomaly;
-  const operation = context.byIndex.get(culprit ?? -1);
+  const operation = findOperation(context.data, culprit);
   if (operation === undefined || !Array.isArray(facts.possibleStates)) return null;
   const { outcome, result } = operation;
   const hasResult = result !== null || isRead(operation);

@@ -1,55 +1,31 @@
-/**
- * Writes the sentence about the faults around an anomaly, for a report's headline. Each sentence comes with the faults
- * that it names, so that the picture can show the same ones.
- */
+/** Writes the sentences about the faults around an anomaly. Each is empty if there is nothing to say. */
 
-import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { type FaultPeriod, faultPeriodsOf, isStall } from '../../../diagnosis/faults/periods.ts';
-import { endTimeOf } from '../../../history/operation.ts';
-import { joinWithAnd } from '../../../runtime/text.ts';
+import type { AnomalyFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
+import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, operationNounOf } from '../../wording.ts';
-import { buildFaultClause, buildFaultSentence, findMentionedFaults } from '../faults/describe.ts';
-import { isImportedHistory, type TrialData } from '../trial-data.ts';
-import { type SentenceContext, witnessesOf } from './context.ts';
-import { findSimulatedCrashes } from './simulated-crashes.ts';
+import { buildFaultClause, buildFaultSentence, faultNameOf } from '../faults/describe.ts';
+import { isImportedHistory } from '../trial-data.ts';
+import { coreOperationsOf, type SentenceContext } from './context.ts';
 
-export interface Circumstance {
-  /** Empty if there is nothing to say. */
-  readonly text: string;
-  readonly faults: readonly FaultPeriod[];
-}
-
-export const NO_CIRCUMSTANCE: Circumstance = { text: '', faults: [] };
-
-const LAST_FAULTS = 2;
-
-/** "The read ran during the partition …." */
-export function describeFaultsDuring(
-  data: TrialData,
-  time: readonly [number, number],
-  subject: string,
-  ending = 'was answered',
-): Circumstance {
-  return {
-    text: buildFaultSentence(faultPeriodsOf(data), time, subject, ending),
-    faults: findMentionedFaults(faultPeriodsOf(data), ...time),
-  };
-}
+const CRASHES_MAX = 2;
 
 /** Completes an opening such as "This was at 4.420 s", if a fault was near. */
-export function describeFaultsAt(data: TrialData, at: number, opening: string): Circumstance {
-  const clause = buildFaultClause(faultPeriodsOf(data), at);
-  return { text: clause && `${opening}${clause}.`, faults: findMentionedFaults(faultPeriodsOf(data), at) };
+export function describeFaultsAt(faults: AnomalyFaults, opening: string): string {
+  const clause = buildCircumstanceClause(faults);
+  return clause && `${opening}${clause}.`;
 }
+
+export const buildCircumstanceClause = ({ beforeRestart, nearby }: AnomalyFaults): string =>
+  beforeRestart ? `, when Ordeal restarted it after the ${faultNameOf(beforeRestart)}` : buildFaultClause(nearby);
 
 /**
  * Names the faults during the operation whose answer is impossible. If the operation that it contradicts has the same
  * function, the subject tells them apart: "the later read", or "client 3's read".
  */
-export function describeFaultsDuringAnswer(context: SentenceContext): Circumstance {
-  const { impossible, contradicted } = witnessesOf(context) ?? {};
-  if (impossible === undefined) return NO_CIRCUMSTANCE;
+export function describeFaultsDuringAnswer(context: SentenceContext): string {
+  const { impossible, contradicted } = context.witnesses ?? {};
+  if (impossible === undefined) return '';
   const isSameFunction = contradicted != null && contradicted.f === impossible.f;
   const ordinal = contradicted != null && contradicted.invokedAt > impossible.invokedAt ? 'the earlier' : 'the later';
   const determiner = !isSameFunction
@@ -58,35 +34,30 @@ export function describeFaultsDuringAnswer(context: SentenceContext): Circumstan
       ? ordinal
       : `${formatClient(impossible, context.data.notation)}'s`;
   const ending = impossible.outcome === 'ok' ? 'was answered' : 'was over';
-  return describeFaultsDuring(
-    context.data,
-    [impossible.invokedAt, endTimeOf(impossible)],
-    `${determiner} ${operationNounOf(impossible.f)}`,
-    ending,
-  );
+  return buildFaultSentence(context.faults.nearby, `${determiner} ${operationNounOf(impossible.f)}`, ending);
 }
 
 /** Names the last faults that took effect, for a system that did not recover. */
-export function describeLastFaults(data: TrialData): Circumstance {
-  const faults = faultPeriodsOf(data)
-    .filter((period) => period.tookEffect && !isStall(period))
-    .slice(-LAST_FAULTS);
-  const names = joinWithAnd(faults.map(({ words: name }) => `the ${name}`));
-  const text = `The last ${faults.length === 1 ? 'fault was' : 'faults were'} ${names}.`;
-  return faults.length === 0 ? NO_CIRCUMSTANCE : { text, faults };
+export function describeLastFaults({ suspects }: AnomalyFaults): string {
+  const names = joinWithAnd(suspects.map((period) => `the ${faultNameOf(period)}`));
+  return names && `The last ${suspects.length === 1 ? 'fault was' : 'faults were'} ${names}.`;
 }
 
 /** Names the latest earlier fault, for an anomaly that had none nearby. An imported history has no faults to name. */
-export function describeLatestFault(data: TrialData, at: number): Circumstance {
-  if (isImportedHistory(data.trial)) return NO_CIRCUMSTANCE;
-  const when = `This was at ${formatTime(at)}`;
-  const last = faultPeriodsOf(data).findLast((period) => !showsNoEffect(period) && period.startedAt <= at);
-  if (last !== undefined)
-    return {
-      text: `${when}. The latest fault was the ${last.words}, at ${formatTime(last.startedAt)}.`,
-      faults: [last],
-    };
-  if (findSimulatedCrashes(data).some((crash) => crash.at <= at)) return NO_CIRCUMSTANCE;
-  const why = data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect';
-  return { text: `${when}, ${why}.`, faults: [] };
+export function describeLatestFault({ data, anomaly, faults: { latest, simulatedCrashes } }: SentenceContext): string {
+  if (isImportedHistory(data.trial)) return '';
+  const when = `This was at ${formatTime(anomaly.at)}`;
+  if (latest) return `${when}. The latest fault was the ${faultNameOf(latest)}, at ${formatTime(latest.startedAt)}.`;
+  if (simulatedCrashes.length > 0) return '';
+  return `${when}, ${data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect'}.`;
+}
+
+/** Names the simulator's own crashes since the start of the anomaly's proof. */
+export function describeSimulatedCrashes(context: SentenceContext): string[] {
+  const from = coreOperationsOf(context).reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
+  const crashes = context.faults.simulatedCrashes.filter(({ at }) => at >= from);
+  if (crashes.length === 0) return [];
+  const named = crashes.slice(0, CRASHES_MAX).map(({ node, at }) => `${node} at ${formatTime(at)}`);
+  const rest = crashes.length > CRASHES_MAX ? `, among ${pluralize(crashes.length, 'crash', 'crashes')}` : '';
+  return [`Meanwhile, the simulator crashed ${joinWithAnd(named)}${rest}.`];
 }

@@ -19,7 +19,7 @@ import {
   truncateMiddle,
 } from '../../wording.ts';
 import { describeServingNode } from '../nodes/describe.ts';
-import { coreOperationsOf, type SentenceContext, witnessesOf } from './context.ts';
+import { coreOperationsOf, type SentenceContext } from './context.ts';
 import { trimCommonPrefixes } from './long-values.ts';
 
 /** A long value is trimmed so that it differs visibly from those of this many core operations. */
@@ -47,7 +47,7 @@ export function buildPhrases(
     return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
   };
   // Don't repeat the key if the sentence already named it when describing the impossible answer.
-  const impossible = witnessesOf(context)?.impossible;
+  const impossible = context.witnesses?.impossible;
   const isKeyNamedAlready =
     impossible !== undefined && operation.index !== impossible.index && operation.key === impossible.key;
   const call = `${formatClient(operation, notation)}'s ${describeRequest(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;

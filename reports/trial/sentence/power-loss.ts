@@ -5,17 +5,16 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
-import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
+import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { groupBy } from '../../../history/lists.ts';
-import type { Json } from '../../../history/operation.ts';
-import type { FaultRecord } from '../../../history/trial-records.ts';
+import type { FaultRecord, PowerCut } from '../../../history/trial-records.ts';
+import { dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
-import { fieldOf } from '../../json-field.ts';
 import { formatTime } from '../../times.ts';
 import { truncateMiddle } from '../../wording.ts';
 import { findDroppedCopies } from '../loss/dropped-copies.ts';
-import { missingWriteOf } from '../loss/loss.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const NAMED_MAX = 3;
@@ -33,9 +32,9 @@ export const UNSEEN_CALLS_WARNING = `${UNSEEN_CALLS_NOTE}: if the store relies o
  * violation.
  */
 export function describePowerLoss(data: TrialData): string[] {
-  const anomaly = primaryAnomalyOf(data);
+  const anomaly = diagnose(data).primary;
   if (anomaly === undefined) return [];
-  const copies = findDroppedCopies(data, anomaly).filter(({ stop }) => stop.kind === 'power');
+  const copies = findDroppedCopies(data, anomaly).filter(({ stop }) => dropsUnsynced(stop));
   const cut = copies[0]?.stop ?? findLikeliestCut(data, anomaly);
   if (cut === undefined) return [];
   const opening = `The power cut at ${formatTime(cut.startedAt)} dropped unsynced data`;
@@ -49,7 +48,7 @@ export function describePowerLoss(data: TrialData): string[] {
   }
   // The core holds the indexes of the operations that prove the anomaly. It is empty for a crash or an outage.
   const hasCore = anomaly.core.length > 0;
-  const failing = [...asList(anomaly.facts.nodes ?? null), fieldOf(anomaly.facts.detail ?? null, 'node')];
+  const failing = listFailingNodes(anomaly);
   const losses = findNodeLosses(cut).filter(({ node }) => hasCore || failing.includes(node));
   const list = `${opening}, which may be unrelated${losses.length > 0 ? `: ${listLosses(losses)}` : ''}.`;
   const { syncs: declaredSyncs, simulated } = data.trial.provenance;
@@ -64,11 +63,14 @@ function findLikeliestCut(data: TrialData, anomaly: Anomaly): FaultPeriod | unde
   const core = new Set(anomaly.core);
   const proof = data.operations.filter(({ index }) => core.has(index));
   const until = proof.reduce((latest, { completedAt }) => Math.max(latest, completedAt ?? 0), anomaly.at);
-  const cuts = faultPeriodsOf(data).filter((period) => period.startedAt <= until && findNodeLosses(period).length > 0);
-  const { write = proof[0], fault } = missingWriteOf(data, anomaly) ?? {};
+  const cuts = diagnose(data).periods.filter(
+    (period) => period.startedAt <= until && findNodeLosses(period).length > 0,
+  );
+  const { missing, faults } = diagnoseAnomaly(data, anomaly);
+  const write = missing?.write ?? proof[0];
   const later = cuts.filter(({ startedAt }) => startedAt >= (write?.invokedAt ?? Infinity));
   const total = later.find((period) => cutsOf(period).length >= data.trial.nodes.length);
-  return later.find((period) => period === fault) ?? total ?? later[0] ?? cuts.at(-1);
+  return later.find((period) => period === faults.nearWrite) ?? total ?? later[0] ?? cuts.at(-1);
 }
 
 /** What the period's nodes lost. */
@@ -79,11 +81,13 @@ export function describeNodeLosses(period: FaultRecord): string[] {
 
 /** Names the files from which a simulated cut dropped nothing, because they had changed without a report. */
 export function describeSparedFiles(fault: FaultRecord): string[] {
-  const paths = new Set(cutsOf(fault).flatMap((cut) => asList(fieldOf(cut, 'unseen')).map(formatPath)));
+  const paths = new Set(cutsOf(fault).flatMap((cut) => (cut.unseen ?? []).map(formatPath)));
   if (paths.size === 0) return [];
   const names = joinWithAnd(paths.size > 2 ? [...[...paths].slice(0, 2), 'other files'] : [...paths]);
   return [`The cut spared ${names}, because the simulator did not see every write there.`];
 }
+
+type LostData = Required<NonNullable<PowerCut['lost']>>;
 
 interface NodeLoss {
   readonly node: string;
@@ -103,56 +107,46 @@ function listLosses(losses: readonly NodeLoss[]): string {
 
 function findNodeLosses(fault: FaultRecord): NodeLoss[] {
   return cutsOf(fault).flatMap((cut): NodeLoss[] => {
-    const node = String(fieldOf(cut, 'node'));
-    const lost = fieldOf(cut, 'lost');
-    const files = asList(fieldOf(lost, 'files'));
-    const undone = asList(fieldOf(lost, 'undone'));
-    const [change = null] = undone;
-    if (fieldOf(change, 'onlyFileSynced') === true) {
+    const node = String(cut.node);
+    const { files = [], undone = [], directoryChanges: count = 0 } = cut.lost ?? {};
+    const [change] = undone;
+    if (change?.onlyFileSynced) {
       // The next version of the temporary file is lost too, which is harmless.
-      const others = files.filter((file) => fieldOf(file, 'path') !== fieldOf(change, 'path'));
+      const others = files.filter((file) => file.path !== change.path);
       const first = `${describeDirectoryChange(change)} (the file was synced, but not its directory)`;
       return [{ node, what: listFirstFew([first, ...others.map(describeLostBytes)]), usesFsync: true }];
     }
     // Don't mention the undone creation of a file whose lost data is mentioned already.
-    const paths = files.map((file) => fieldOf(file, 'path'));
-    const changes = undone.filter(
-      (entry) => fieldOf(entry, 'kind') !== 'create' || !paths.includes(fieldOf(entry, 'path')),
-    );
+    const paths = files.map((file) => file.path);
+    const changes = undone.filter((entry) => entry.kind !== 'create' || !paths.includes(entry.path));
     const items = [...files.map(describeLostBytes), ...changes.map(describeDirectoryChange)];
     // Older records only count the changes.
-    const count = Number(fieldOf(lost, 'directoryChanges'));
     if (items.length === 0 && count === 0) return [];
     const what = items.length === 0 ? pluralize(count, 'directory change') : listFirstFew(items);
     // A single sync may only belong to the file's creation, so it takes two to show that the store uses fsync.
-    return [{ node, what, usesFsync: Number(fieldOf(files[0] ?? null, 'syncs')) > 1 }];
+    return [{ node, what, usesFsync: (files[0]?.syncs ?? 0) > 1 }];
   });
 }
 
-function describeDirectoryChange(change: Json): string {
-  const to = fieldOf(change, 'to');
-  return `the ${CHANGE_NOUNS[String(fieldOf(change, 'kind'))]} of ${formatPath(fieldOf(change, 'path'))}${to === null ? '' : ` to ${formatPath(to)}`}`;
+function describeDirectoryChange({ kind, path, to }: LostData['undone'][number]): string {
+  return `the ${CHANGE_NOUNS[kind]} of ${formatPath(path)}${to === undefined ? '' : ` to ${formatPath(to)}`}`;
 }
 
 const listFirstFew = (items: readonly string[]): string =>
   joinWithAnd(items.length > NAMED_MAX ? [...items.slice(0, NAMED_MAX), 'more'] : items);
 
-const formatPath = (path: Json): string => truncateMiddle(String(path), 80);
+const formatPath = (path: string): string => truncateMiddle(path, 80);
 
-function cutsOf({ kind, raw: { effect } }: FaultRecord): readonly Json[] {
-  return kind === 'power' ? asList(fieldOf(effect, 'atBegin') ?? effect) : [];
-}
+const cutsOf = (fault: FaultRecord): readonly PowerCut[] => (dropsUnsynced(fault) ? (fault.evidence.cuts ?? []) : []);
 
-const asList = (json: Json): readonly Json[] => (Array.isArray(json) ? json : []);
-
-function describeLostBytes(file: Json): string {
+function describeLostBytes(file: LostData['files'][number]): string {
   // The time of the last sync would mislead, because Ordeal may have stalled a later one.
-  const isUnsynced = fieldOf(file, 'syncs') === 0 && fieldOf(file, 'syncedAgoMs') === null;
+  const isUnsynced = file.syncs === 0 && file.syncedAgoMs === null;
   const notes = [
     ...(isUnsynced ? ['not synced since the start'] : []),
-    ...(fieldOf(file, 'reordered') === true ? ['bytes that were written later survived'] : []),
+    ...(file.reordered === true ? ['bytes that were written later survived'] : []),
   ];
-  return `${formatBytes(Number(fieldOf(file, 'bytes')))} of ${formatPath(fieldOf(file, 'path'))}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
+  return `${formatBytes(file.bytes)} of ${formatPath(file.path)}${notes.length > 0 ? ` (${notes.join('; ')})` : ''}`;
 }
 
 function formatBytes(bytes: number): string {

@@ -1,12 +1,12 @@
 /** Chooses the precision of times around an anomaly, so that a reader can verify the sentence's arithmetic. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { chooseTimeScale, refineToDistinguish, refineToMeasure, type TimeScale } from '../../times.ts';
 import { findPrecedenceArrows } from '../core/precedence.ts';
 import type { TrialData } from '../trial-data.ts';
-import { coreOperationsOf, createSentenceContext, witnessesOf } from './context.ts';
+import { coreOperationsOf, createSentenceContext } from './context.ts';
 
 /**
  * If a fault begins or ends this close to an operation's start or end, more digits are needed to show which came first.
@@ -21,13 +21,13 @@ const ORDERED_MAX = 36;
  */
 export function chooseAnomalyScale(data: TrialData, anomaly: Anomaly): TimeScale {
   const context = createSentenceContext(data, anomaly);
-  const witnesses = witnessesOf(context);
+  const { witnesses } = context;
   let scale = chooseTimeScale(data.trial.durationNs, data);
   const distinguish = (a: number, b: number): void => {
     scale = refineToDistinguish(scale, a, b);
   };
   const distinguishFromFaults = (time: number): void => {
-    for (const { startedAt, endedAt } of faultPeriodsOf(data))
+    for (const { startedAt, endedAt } of diagnose(data).periods)
       for (const at of [startedAt, endedAt]) if (at !== null && Math.abs(at - time) < CLOSE_NS) distinguish(at, time);
   };
   if (witnesses !== null) {

@@ -5,31 +5,30 @@
  */
 
 import { premisesIn } from '../../../checker/explain/detection.ts';
+import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
+import { findOperation } from '../../../diagnosis/record.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import type { TimeScale } from '../../times.ts';
 import { formatValue, isRead } from '../../wording.ts';
-import type { MissingWrite } from '../loss/loss.ts';
-import { type SentenceContext, witnessesOf } from './context.ts';
+import type { SentenceContext } from './context.ts';
 import { buildPhrases, type Detail, type Phrases } from './phrases.ts';
 
 /** Further premises are counted, and left to the picture. */
 const NAMED_MAX = 3;
 
-export const premisesOf = ({ anomaly, byIndex }: SentenceContext): Operation[] =>
-  premisesIn(anomaly.facts).flatMap((index) => byIndex.get(index) ?? []);
+export const premisesOf = ({ anomaly, data }: SentenceContext): Operation[] =>
+  premisesIn(anomaly.facts).flatMap((index) => findOperation(data, index) ?? []);
 
 /**
  * A loss is described by the lost write and a read that returned an older write's value. If the two writes overlap,
  * returns the operations that prove their order.
  */
 export function premisesOfLoss(context: SentenceContext, { write }: MissingWrite): Operation[] {
-  const older = context.byIndex.get(Number(context.anomaly.facts.write ?? -1));
+  const older = findOperation(context.data, context.anomaly.facts.write);
   if (older !== undefined && hasEndedBefore(older, write)) return [];
-  return [...premisesOf(context), witnessesOf(context)?.contradicted ?? write].filter(
-    (operation) => operation !== write,
-  );
+  return [...premisesOf(context), context.witnesses?.contradicted ?? write].filter((operation) => operation !== write);
 }
 
 /** Continues a sentence that has no full stop yet: ". Earlier, client 3's read returned 5". Empty without premises. */
@@ -39,7 +38,7 @@ export function describePremises(
   detail: Detail,
   premises: readonly Operation[],
 ): string {
-  const witnesses = witnessesOf(context);
+  const { witnesses } = context;
   if (premises.length === 0 || witnesses === null) return '';
   const { impossible, contradicted } = witnesses;
   const isEarlier = premises.every(
@@ -60,7 +59,7 @@ export function describePremises(
 export function describeValueFlipFlop(context: SentenceContext, scale: TimeScale, detail: Detail): string | null {
   const { shape, facts } = context.anomaly;
   if (shape !== 'newer-then-older' || facts.write === undefined) return null;
-  const { impossible, contradicted } = witnessesOf(context) ?? {};
+  const { impossible, contradicted } = context.witnesses ?? {};
   const [first, second, third] = [premisesOf(context)[0], contradicted, impossible].map((operation) =>
     operation != null && isRead(operation) ? buildPhrases(context, scale, operation, detail) : null,
   );

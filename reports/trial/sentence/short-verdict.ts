@@ -3,21 +3,21 @@
  * fault. Times, roles, counts and premises are left to the long form in verdict.ts.
  */
 
+import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { type FaultPeriod, faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
-import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { findOperation } from '../../../diagnosis/record.ts';
+import { blocksLinks, dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, truncate } from '../../../runtime/text.ts';
-import { fieldOf } from '../../json-field.ts';
 import { capitalize, truncateMiddle } from '../../wording.ts';
-import { listActiveFaults } from '../faults/describe.ts';
+import { faultNameOf, listActiveFaults } from '../faults/describe.ts';
 import { describeLossWithFault } from '../loss/describe.ts';
 import { findDroppedCopies } from '../loss/dropped-copies.ts';
-import { type MissingWrite, missingWriteOf } from '../loss/loss.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
-import { describeLatestFault } from './circumstances.ts';
-import { createSentenceContext, type SentenceContext, witnessesOf } from './context.ts';
+import { createSentenceContext, type SentenceContext } from './context.ts';
 import { chooseAnomalyScale } from './precision.ts';
 import { buildHeadedVerdict } from './verdict.ts';
 
@@ -29,56 +29,58 @@ export interface ShortVerdict {
 }
 
 export function summarizeVerdict(data: TrialData): ShortVerdict {
-  const anomaly = primaryAnomalyOf(data);
+  const anomaly = diagnose(data).primary;
   if (anomaly === undefined) return { title: null, sentence: buildHeadedVerdict(data).body };
   return summarizeAnomaly(data, anomaly);
 }
 
 export function summarizeAnomaly(data: TrialData, anomaly: Anomaly): ShortVerdict & { readonly title: string } {
   const context = createSentenceContext(data, anomaly);
-  const missing = missingWriteOf(data, anomaly);
-  const text = missing?.fault ? describeMissingWrite(context, missing, missing.fault) : describeWithFault(context);
+  const { missing, faults } = context;
+  const text =
+    missing && faults.nearWrite ? describeMissingWrite(context, missing, faults.nearWrite) : describeWithFault(context);
   return { title: anomalyTitleOf(data, anomaly), sentence: `${capitalize(text)}.` };
 }
 
 /** For a missing write, the fault that matters is the one near the write. The read may come much later. */
 function describeMissingWrite(context: SentenceContext, missing: MissingWrite, fault: FaultPeriod): string {
   const { data, anomaly } = context;
-  const copy = findDroppedCopies(data, anomaly).find(({ stop }) => stop.index === fault.index && stop.kind === 'power');
+  const copy = findDroppedCopies(data, anomaly).find(({ stop }) => stop.index === fault.index && dropsUnsynced(stop));
   const file = copy === undefined ? '' : `; the cut dropped the write from ${truncateMiddle(copy.file, 60)}`;
-  return describeLossWithFault(missing, anomaly, nameWholeFault(data, fault)) + formatCoreLocations(context) + file;
+  return (
+    describeLossWithFault(missing, fault, anomaly, nameWholeFault(data, fault)) + formatCoreLocations(context) + file
+  );
 }
 
 function describeWithFault(context: SentenceContext): string {
-  const { data, anomaly, byIndex } = context;
-  const { lead, circumstance } = buildStatement(context, chooseAnomalyScale(data, anomaly), 'short');
-  const culprit = witnessesOf(context)?.impossible ?? byIndex.get(anomaly.culprit ?? -1);
+  const { data, anomaly } = context;
+  const { lead } = buildStatement(context, chooseAnomalyScale(data, anomaly), 'short');
+  const culprit = context.witnesses?.impossible ?? findOperation(data, anomaly.culprit);
   const node = truncate(culprit?.node ?? '', 24);
   const claim = lead.includes(node) ? lead : `${lead} (seen via ${node})`;
-  const nearby = circumstance.faults.filter((period) => !showsNoEffect(period));
-  const last = nearby.at(-1) ?? describeLatestFault(data, anomaly.at).faults[0];
+  const nearby = context.faults.suspects.filter((period) => !showsNoEffect(period));
+  const last = nearby.at(-1) ?? context.faults.latest;
   if (last === undefined) return claim;
   if (anomaly.facts.healedAt !== undefined) return `${claim}; the last fault was ${nameWholeFault(data, last)}`;
   const { sinceNs = anomaly.at, boundNs = 0 } = anomaly.facts;
   const from = culprit?.invokedAt ?? Number(sinceNs) - Number(boundNs);
   const active = nearby.filter(({ endedAt }) => endedAt === null || endedAt > from);
-  return `${active.length > 0 ? `during ${listActiveFaults(active.map(dropParameters))}` : `after ${nameWholeFault(data, last)}`}, ${claim}`;
+  return `${active.length > 0 ? `during ${listActiveFaults(active, nameBriefly)}` : `after ${nameWholeFault(data, last)}`}, ${claim}`;
 }
 
 /** Names all the nodes that stopped together, although they have different periods if they came back separately. */
 const nameWholeFault = (data: TrialData, { index, kind, strike }: FaultPeriod): string =>
   listActiveFaults(
-    faultPeriodsOf(data)
-      .filter((other) => other.index === index && other.kind === kind && other.strike === strike)
-      .map(dropParameters),
+    diagnose(data).periods.filter((other) => other.index === index && other.kind === kind && other.strike === strike),
+    nameBriefly,
   );
 
 /** "clock fault (clock of n1 jumps …)" becomes "clock fault on n1". */
-function dropParameters(period: FaultPeriod): FaultPeriod {
-  if (fieldOf(fieldOf(period.raw.asked, 'drawn'), 'shape') === 'ring') return { ...period, words: 'ring partition' };
-  const name = period.words.replace(/ \(.*\)$/, '');
-  if (!name.endsWith(' fault')) return { ...period, words: name };
+function nameBriefly(period: FaultPeriod): string {
+  if (blocksLinks(period) && period.params.shape === 'ring') return 'ring partition';
+  const name = faultNameOf(period).replace(/ \(.*\)$/, '');
+  if (!name.endsWith(' fault')) return name;
   // Without its parameters, a partition that has no sides would say nothing.
-  if (period.kind === 'partition' || period.targets.length === 0) return period;
-  return { ...period, words: `${name} on ${joinWithAnd(period.targets)}` };
+  if (blocksLinks(period) || period.targets.length === 0) return faultNameOf(period);
+  return `${name} on ${joinWithAnd(period.targets)}`;
 }

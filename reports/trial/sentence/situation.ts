@@ -4,28 +4,31 @@
  * `impossible`, and the one that it `contradicted`, such as a stale read and the write that it missed.
  */
 
+import type { Witnesses } from '../../../checker/loss/fate.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
+import { toPeriod } from '../../../diagnosis/faults/find-periods.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { faultPeriodsOf } from '../../../diagnosis/faults/periods.ts';
 import { hasGroups } from '../../../diagnosis/nodes/groups.ts';
 import { deriveKillTimes } from '../../../diagnosis/nodes/kill-times.ts';
+import type { MinorityLeader } from '../../../diagnosis/nodes/minority-leaders.ts';
 import { findPartitionAt, measureSide } from '../../../diagnosis/nodes/partition-sides.ts';
 import { findServingStates, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { formatCount, joinWithAnd, truncate } from '../../../runtime/text.ts';
-import { fieldOf } from '../../json-field.ts';
-import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import { blocksLinks, crashesOnly, freezesNodes } from '../../../nemesis/lookup.ts';
+import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
+import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { capitalize, isRead, operationNounOf, spellNumber } from '../../wording.ts';
 import { faultNameOf } from '../faults/describe.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
-import { type SentenceContext, type Witnesses, witnessesOf } from './context.ts';
+import type { SentenceContext } from './context.ts';
 
 /** Readers can't take in more facts than this at a glance. */
 const FACTS_MAX = 4;
 
 /** At most four sentences; empty if nothing is known. `scale` is the time format used throughout this anomaly. */
 export function describeSituation(context: SentenceContext, scale: TimeScale): readonly string[] {
-  const witnesses = witnessesOf(context);
+  const { witnesses } = context;
   if (witnesses === null) return [];
   return [
     ...describePartitionSides(context, witnesses),
@@ -112,20 +115,18 @@ function describeInterveningFaults(
   const sentences: string[] = [];
   const ack = `acknowledged at ${formatTime(acknowledgedAt, scale)}`;
   // A fault that attacks each new leader has one record for all its attacks (strikes), so add those individually.
-  const strikes = faultPeriodsOf(data).filter(({ strike }) => strike !== undefined);
-  for (const fault of [...data.faults, ...strikes]) {
+  const strikes = diagnose(data).periods.filter(({ strike }) => strike !== undefined);
+  for (const fault of [...data.faults.map(toPeriod), ...strikes]) {
     if (showsNoEffect(fault)) continue;
     const { killedAt, deadBy } = deriveKillTimes(fault, data.nodeEvents);
     if (killedAt <= acknowledgedAt || killedAt >= endTimeOf(impossible)) continue;
-    if (fault.kind === 'partition') {
-      const isFirst = !faultPeriodsOf(data).some(
-        ({ kind, startedAt }) => kind === 'partition' && startedAt < fault.startedAt,
-      );
+    if (blocksLinks(fault)) {
+      const isFirst = !diagnose(data).periods.some((other) => blocksLinks(other) && other.startedAt < fault.startedAt);
       if (fault.startedAt <= impossible.invokedAt)
         sentences.push(
           `${isFirst ? 'The' : 'Another'} ${faultNameOf(fault)} began after ${noun} was acknowledged (${ack}, partition at ${formatTime(fault.startedAt, scale)}).`,
         );
-    } else if (fault.kind === 'kill') {
+    } else if (crashesOnly(fault)) {
       const killedAll = data.trial.nodes.length > 1 && data.trial.nodes.every((node) => fault.targets.includes(node));
       const killedWitnessNode = [impossible.node, contradicted.node].some(
         (node) => node !== null && fault.targets.includes(node),
@@ -149,14 +150,9 @@ function describeInterveningFaults(
 }
 
 /** Whether the evidence shows that every killed node served again. If so, `endedAt` is when the last one did. */
-function haveAllRestarted(fault: FaultRecord): boolean {
-  if (fault.kind !== 'kill' || fault.endedAt === null) return false;
-  const restarted = fieldOf(fieldOf(fault.raw.effect, 'whileItLasted'), 'restarted');
-  return (
-    Array.isArray(restarted) &&
-    restarted.length >= fault.targets.length &&
-    restarted.every((restart) => fieldOf(restart, 'served') === true || fieldOf(restart, 'serving') === true)
-  );
+function haveAllRestarted({ endedAt, targets, evidence: { restarted } }: FaultRecord): boolean {
+  if (endedAt === null || restarted === undefined) return false;
+  return restarted.length >= targets.length && restarted.every(({ served, serving }) => served || serving);
 }
 
 function describePauses({ data, spans }: SentenceContext, witnesses: Witnesses, scale: TimeScale): string[] {
@@ -164,9 +160,9 @@ function describePauses({ data, spans }: SentenceContext, witnesses: Witnesses, 
   for (const operation of [witnesses.contradicted, witnesses.impossible]) {
     if (operation === null || operation.node === null) continue;
     const { node } = operation;
-    const pause = faultPeriodsOf(data).find(
+    const pause = diagnose(data).periods.find(
       (fault) =>
-        fault.kind === 'pause' &&
+        freezesNodes(fault) &&
         !showsNoEffect(fault) &&
         fault.targets.includes(node) &&
         fault.startedAt < endTimeOf(operation) &&
@@ -185,4 +181,14 @@ function describePauses({ data, spans }: SentenceContext, witnesses: Witnesses, 
     sentences.push(`${introduceNode(operation, witnesses)} was paused ${when}${roleNote}.`);
   }
   return sentences;
+}
+
+/** Describes a split brain: when the leader was elected, how many voters it could reach, and how many it needed. */
+export function describeMinorityLeader(leader: MinorityLeader, scale: TimeScale): string {
+  const { node, term, electedAt, share, until, acknowledgedWrites } = leader;
+  const needed = Math.floor(share.total / 2) + 1;
+  const name = truncate(node, 24);
+  const elected = `${name} became leader of term ${term} at ${formatTime(electedAt, scale)} with at most ${share.size} of ${share.total} ${share.unit} reachable; ${needed} are needed (split brain).`;
+  if (acknowledgedWrites === 0) return elected;
+  return `${elected} It acknowledged ${pluralize(acknowledgedWrites, 'change')} in the next ${formatDuration(until - electedAt)}.`;
 }

@@ -1,10 +1,10 @@
 /** The verdict of a trial in plain text, for pages, pictures and the command line. */
 
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
+import { isRegisterWrite } from '../../../checker/loss/registers.ts';
 import { findBuiltInModel } from '../../../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
-import { strikeTimeOf } from '../../../diagnosis/faults/periods.ts';
-import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
@@ -13,13 +13,12 @@ import { capitalize, formatKeyName, nameProcessesAsClients } from '../../wording
 import { describeAnomalyCrashPoint } from '../faults/crash-points.ts';
 import { describeRelatedExceptions } from '../log/exceptions.ts';
 import { describeLossCount } from '../loss/describe.ts';
-import { lossOf, lostWritesOf, missingWriteOf } from '../loss/loss.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
-import { describeKeyGroup } from './context.ts';
+import { describeSimulatedCrashes } from './circumstances.ts';
+import { createSentenceContext, describeKeyGroup } from './context.ts';
 import { CONSISTENCY_NAMES } from './levels.ts';
 import { describeRefusedCalls } from './refused-calls.ts';
-import { describeSimulatedCrashes } from './simulated-crashes.ts';
 
 export { anomalyTitleOf };
 
@@ -48,7 +47,7 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
   const { verdict } = data;
   switch (data.trial.outcome) {
     case 'violation': {
-      const first = primaryAnomalyOf(data);
+      const first = diagnose(data).primary;
       if (first === undefined) return addHeading('Violation', joinReasons(verdict.reasons, 'no details were recorded'));
       const { whole, body } = buildHeadedAnomaly(data, first);
       const clues = [
@@ -166,7 +165,7 @@ export function buildHeadedAnomaly(data: TrialData, anomaly: Anomaly): HeadedSen
 
 /** The short form for the top of a report, where a picture has the times and roles. */
 export function buildHeadline(data: TrialData): VerdictText {
-  const first = primaryAnomalyOf(data);
+  const first = diagnose(data).primary;
   if (first === undefined) return { lead: buildHeadedVerdict(data).body, details: [] };
   const { lead, details } = describeAnomaly(data, first, 'brief');
   return { lead: capitalize(lead), details: [...details, ...describeFurtherEvidence(data, first)] };
@@ -180,16 +179,13 @@ const describeClues = ({ clues = [] }: Verdict): string[] =>
  * and real processes compared.
  */
 function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
-  // `verdict.keys` lists only the keys that did not pass.
-  const mayHaveUnmentionedLoss =
-    first.violation === 'linearizability' && data.verdict.keys.length > 0 && lossOf(data, first) === null;
-  const lost = mayHaveUnmentionedLoss
-    ? [...lostWritesOf(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f))
-    : [];
+  const context = createSentenceContext(data, first);
+  const mayHaveUnmentionedLoss = first.violation === 'linearizability' && context.loss === null;
+  const lost = mayHaveUnmentionedLoss ? [...context.losses.lost].filter(isRegisterWrite) : [];
   const [write] = lost;
-  const clues = [...describeSimulatedCrashes(data, first), ...describeClues(data.verdict)];
-  if (data.faults.some((fault) => strikeTimeOf(fault) !== null))
-    clues.unshift(...describeAnomalyCrashPoint(data, first, missingWriteOf(data, first)?.write));
+  const clues = [...describeSimulatedCrashes(context), ...describeClues(data.verdict)];
+  if (data.faults.some((fault) => fault.facts.struckAt !== undefined))
+    clues.unshift(...describeAnomalyCrashPoint(data, first, context.missing?.write));
   clues.push(...describeRelatedExceptions(data, first));
   for (const { code, text } of reasonsOf(data.verdict))
     if (code === 'also-broken') clues.push(capitalize(joinReasons([text], '')));

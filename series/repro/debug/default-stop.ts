@@ -1,6 +1,6 @@
 /** Says where a debugged replay stops if the user names no event. */
 
-import { primaryAnomalyOf } from '../../../diagnosis/ranking.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { fieldOf } from '../../../reports/json-field.ts';
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
@@ -13,7 +13,7 @@ export type DefaultStop =
 
 export function chooseDefaultStop(data: TrialData): DefaultStop {
   const { operations } = data;
-  const anomaly = primaryAnomalyOf(data);
+  const anomaly = diagnose(data).primary;
   if (anomaly === undefined) return { calls: operations };
   const core = new Set(anomaly.core);
   if (core.size > 0) return { calls: operations.filter(({ index }) => core.has(index)) };

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
+import { toPeriod } from '../../../diagnosis/faults/find-periods.ts';
 import { MS } from '../../../history/time-units.ts';
-import { describeFaultRecord } from '../../../reports/trial/faults/describe.ts';
+import { faultNameOf } from '../../../reports/trial/faults/describe.ts';
 import { withRecordedFaults } from '../../../series/repro/rerun-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -22,7 +23,7 @@ it('holding back TimeoutNow shows a lease that returns after an aborted transfer
   expect((await run([])).verdict.anomalies).toEqual([]);
   const { verdict, fault } = await run(['lease-after-aborted-transfer']);
   expect(verdict.outcome).toBe('violation');
-  expect(describeFaultRecord(fault)).toBe('delay of all "timeout-now" messages');
+  expect(faultNameOf(toPeriod(fault))).toBe('delay of all "timeout-now" messages');
 });
 
 it('a leader that steps down for lack of one type of message is not accused', async () => {

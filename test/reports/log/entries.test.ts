@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { toPeriod } from '../../../diagnosis/faults/find-periods.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import {
   formatEntry,
@@ -37,11 +38,11 @@ describe('the log of a trial', () => {
 
   it('tells the end of a fault unless a node event does', () => {
     const faults = [fault('partition', 1, 5), fault('pause', 2, 3, { bit: false }), fault('clock', 4, null)];
-    expect(toFaultEntries(faults.map((one) => ({ ...one, words: one.kind }))).map(({ text }) => text)).toEqual([
-      'partition, for 4 s',
-      'pause, for 1 s (no effect seen)',
-      'clock',
-      'end of the partition',
+    expect(toFaultEntries(faults.map(toPeriod)).map(({ text }) => text)).toEqual([
+      'partition of n1, for 4 s',
+      'pause of n1, for 1 s (no effect seen)',
+      'clock of n1',
+      'end of the partition of n1',
     ]);
   });
 
@@ -74,7 +75,7 @@ describe('the log of a trial', () => {
       ]),
     ),
     otherCall: toInvocationEntry(read(8, 1)),
-    fault: toFaultEntries([{ ...fault('kill', 9, null), words: 'kill' }])[0]!,
+    fault: toFaultEntries([toPeriod(fault('kill', 9, null))])[0]!,
     anomaly: toAnomalyEntry({ at: 10e9, title: 'Write skew', key: 'k2, k3' }),
   };
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { toPeriod } from '../../../diagnosis/faults/find-periods.ts';
 import {
   sortByTime,
   toAnomalyEntry,
@@ -57,7 +58,7 @@ it('a write that three nodes lost in a power cut is told in seven lines', () => 
   const entries = sortByTime([
     ...toNodeEntries(starts.flatMap(({ at, node }) => [event(at, node, 'started'), status(at, node, 'follower', 1)])),
     ...starts.flatMap(({ at, node }) => ['recovered', 'ready'].map((text) => toLineEntry(logLine(at, node, text)))),
-    ...toFaultEntries([1, 4, 8].map((at) => ({ ...fault('power', at, at + 1), words: 'power cut' }))),
+    ...toFaultEntries([1, 4, 8].map((at) => toPeriod(fault('power', at, at + 1)))),
     ...operations.flatMap((one) => [toInvocationEntry(one), toCompletionEntry(one)]),
     toAnomalyEntry({ at: 7e9, title: 'Lost', key: 'k' }),
   ]);

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { LogLine, NodeEvent } from '../../../history/trial-records.ts';
+import { faultTraits } from '../../../nemesis/lookup.ts';
 import { mergeFaultLabels } from '../../../reports/browser/timeline/fault-labels.ts';
 import { sortByTime } from '../../../reports/log/entries.ts';
 import { createWordMatcher } from '../../../reports/log/filter.ts';
@@ -145,10 +146,10 @@ it('the timeline gives the overlapping bands of one kill one label', () => {
     targets: [target],
     startedAt: index,
     endedAt,
-    words: `kill of ${target}`,
+    traits: faultTraits('kill'),
   });
   expect(mergeFaultLabels([band(0, 'n2', 9), band(0, 'n1', 5), band(1, 'n3', 7)])).toMatchObject([
-    { words: 'kill of n1 and n2', endedAt: 9 },
-    { words: 'kill of n3' },
+    { targets: ['n2', 'n1'], endedAt: 9 },
+    { targets: ['n3'] },
   ]);
 });

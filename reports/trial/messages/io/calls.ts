@@ -4,14 +4,14 @@
  */
 
 import type { Anomaly } from '../../../../checker/verdict.ts';
+import { diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
 import { CLIENT_NODE, type IoEvent, type TransferEvent } from '../../../../history/io-events.ts';
 import { groupBy } from '../../../../history/lists.ts';
-import { endTimeOf, type Json, type Operation } from '../../../../history/operation.ts';
+import { endTimeOf, type Json, type Operation, requestedStepsOf } from '../../../../history/operation.ts';
 import { isReadOnly, returnsFoundValue } from '../../../../history/operation-names.ts';
 import { trimToRelevantSteps } from '../../core/transaction-steps.ts';
-import { requestedStepsOf } from '../../loss/collections.ts';
-import { missingWriteOf } from '../../loss/loss.ts';
-import { type ReportContext, witnessesOf } from '../../sentence/context.ts';
+import type { ReportContext } from '../../sentence/context.ts';
+import type { TrialData } from '../../trial-data.ts';
 import { collectScalars } from '../content.ts';
 import { createValueFinder, isDistinctive, type Scalar, type ValueFinder, type ValueMatch } from './encodings.ts';
 import { bytesOf, CLOCK_SLACK_NS, type EventIndex } from './event-index.ts';
@@ -40,8 +40,7 @@ export function traceProofCalls(
   proof: readonly Operation[],
 ): TracedCall[] {
   const addWriter = (operation: Operation): Operation[] => [operation, ...findWriter(context, operation)];
-  const loss = missingWriteOf(context.data, anomaly);
-  const witnesses = witnessesOf({ ...context, anomaly });
+  const { missing: loss, witnesses } = diagnoseAnomaly(context.data, anomaly);
   const missed = loss?.write ?? witnesses?.contradicted;
   const impossible = loss?.read ?? witnesses?.impossible;
   const central = missed ? [...addWriter(missed), ...(impossible ? [impossible] : [])] : [];
@@ -72,10 +71,10 @@ function writtenPartOf(operation: Operation): Json {
 }
 
 /** The latest call that may have written what `reader` returned, if there is one. */
-function findWriter({ byKey }: ReportContext, reader: Operation): Operation[] {
+function findWriter({ data }: ReportContext, reader: Operation): Operation[] {
   const { f, key, result } = reader;
   if (!returnsFoundValue(f) || !isScalar(result)) return [];
-  const writers = (byKey.get(key) ?? []).filter(
+  const writers = selectKey(data, key).filter(
     (other) => other.invokedAt <= endTimeOf(reader) && listWrittenValues(other).includes(result),
   );
   const unrefused = writers.filter(({ outcome }) => outcome !== 'fail');
@@ -87,19 +86,17 @@ function findWriter({ byKey }: ReportContext, reader: Operation): Operation[] {
  * would match the events of other calls, so it is searched for only during its own.
  */
 function findCarriers(
-  { byKey }: ReportContext,
+  { data }: ReportContext,
   { events }: EventIndex,
   operation: Operation,
   values: readonly Scalar[],
 ): Map<IoEvent, ValueMatch[]> {
   const { key, invokedAt } = operation;
   const isIdentifiable = values.some((value) => key !== null || isDistinctive(value));
-  const rewrite = byKey
-    .get(key)
-    ?.find(
-      (other) =>
-        other.invokedAt > endTimeOf(operation) && listWrittenValues(other).some((value) => values.includes(value)),
-    );
+  const rewrite = selectKey(data, key).find(
+    (other) =>
+      other.invokedAt > endTimeOf(operation) && listWrittenValues(other).some((value) => values.includes(value)),
+  );
   const candidates = isIdentifiable
     ? events.filter(({ at }) => at >= invokedAt - CLOCK_SLACK_NS && at < (rewrite?.invokedAt ?? Infinity))
     : events.filter((event) => isDuring(event, operation));
@@ -157,3 +154,6 @@ function findExchange(
 function narrowIfAny<Item>(items: readonly Item[], isPreferred: (item: Item) => boolean): readonly Item[] {
   return items.some(isPreferred) ? items.filter(isPreferred) : items;
 }
+
+const selectKey = ({ operations }: TrialData, name: string | null): Operation[] =>
+  operations.filter(({ key }) => key === name);

@@ -1,9 +1,9 @@
 /** Renders the report's section that follows a violation's values through the I/O events of simulated servers. */
 
 import type { Anomaly } from '../../../../checker/verdict.ts';
+import { diagnose, diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../../../diagnosis/faults/nearby.ts';
-import { faultPeriodsOf } from '../../../../diagnosis/faults/periods.ts';
-import { chooseDiagramFocus, type DiagramFocus } from '../../../../diagnosis/focus.ts';
+import type { DiagramFocus } from '../../../../diagnosis/focus.ts';
 import { CLIENT_NODE, type IoEvent, type IoRecord } from '../../../../history/io-events.ts';
 import { endTimeOf } from '../../../../history/operation.ts';
 import { isReadOnly } from '../../../../history/operation-names.ts';
@@ -12,7 +12,6 @@ import { type Content, html, type Markup } from '../../../escape.ts';
 import { describeOmissions } from '../../../log/io-text.ts';
 import { renderCollapsed, renderParagraph, renderSection } from '../../../parts.ts';
 import { SECONDS, withDecimals } from '../../../times.ts';
-import { lossOf } from '../../loss/loss.ts';
 import type { ReportContext } from '../../sentence/context.ts';
 import { chooseLanes, renderSequence } from '../sequence.ts';
 import { traceProofCalls } from './calls.ts';
@@ -28,7 +27,7 @@ const SCALE = withDecimals(SECONDS, 6);
 export function renderEventDiagram(context: ReportContext): Markup | null {
   const { io, trial, logCommand } = context.data;
   if (io === undefined || trial.outcome !== 'violation') return null;
-  const diagramFocus = chooseDiagramFocus(context.data);
+  const diagramFocus = context.focus;
   if (diagramFocus.anomaly === null) return null;
   const focus = chooseEventFocus(context, io, diagramFocus.anomaly, diagramFocus);
   const { initial, expanded } = chooseEvents(focus);
@@ -64,13 +63,13 @@ function chooseEventFocus(
   const answeredBy = culprit?.answer?.node ?? culprit?.operation.node;
   const answerTimes = calls.flatMap(({ operation }) => (operation.outcome === 'ok' ? endTimeOf(operation) : []));
   // An outage is dated at the start of the recovery, and lasts to the end. So does the absence of a queue's element.
-  const lastsToEnd = anomaly.violation === 'liveness' || lossOf(data, anomaly)?.read === null;
+  const lastsToEnd = anomaly.violation === 'liveness' || diagnoseAnomaly(data, anomaly).loss?.read === null;
   return {
     ...index,
     calls,
     suspects: answeredBy ? [answeredBy] : nodes,
     until: lastsToEnd ? data.trial.durationNs : Math.max(at, ...answerTimes),
-    faults: faultPeriodsOf(data).filter((period) => !showsNoEffect(period)),
+    faults: diagnose(data).periods.filter((period) => !showsNoEffect(period)),
   };
 }
 

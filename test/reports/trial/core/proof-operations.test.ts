@@ -8,13 +8,13 @@ import { anomaly, operation, read, trialWith } from '../../records.ts';
 
 const transaction = (at: number, ...steps: Json[]) => operation(at, 'txn', steps, { key: null, result: steps });
 
-it('a large core keeps the impossible answer and the operations nearest to the anomaly, in order of time', () => {
-  const byIndex = new Map(Array.from({ length: 40 }, (_, index) => [index, { ...read(index, 1), index }]));
-  const core = [...byIndex.keys()];
-  const { operations, total } = selectShownCore(byIndex, anomaly(40, { core, culprit: 0 }));
+it('a large core keeps the impossible answer and the operations nearest to the anomaly, in order of time', async () => {
+  const core = Array.from({ length: 40 }, (_, index) => index);
+  const data = await trialWith({ operations: core.map((at) => read(at, null)) });
+  const { operations, total } = selectShownCore(data, anomaly(40, { core, culprit: 0 }));
   expect({ total, shown: operations.map(({ index }) => index) }).toEqual({ total: 40, shown: [0, ...core.slice(5)] });
   const withStates = anomaly(40, { core, culprit: 39, facts: { possibleStates: ['2'] } });
-  expect(selectShownCore(byIndex, withStates).operations.map(({ index }) => index)).toEqual(core.slice(-8));
+  expect(selectShownCore(data, withStates).operations.map(({ index }) => index)).toEqual(core.slice(-8));
 });
 
 it('a transaction is cut to the steps and the elements that matter', () => {

@@ -1,13 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { findFaultBeforeRestart } from '../../../../diagnosis/faults/failed-restart.ts';
-import { faultPeriodsOf } from '../../../../diagnosis/faults/periods.ts';
+import { diagnose, diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
 import { deriveKillTimes } from '../../../../diagnosis/nodes/kill-times.ts';
 import { chooseTimeScale } from '../../../../reports/times.ts';
 import { describeAnomalyCrashPoint } from '../../../../reports/trial/faults/crash-points.ts';
 import { selectFaultsToDraw } from '../../../../reports/trial/faults/selection.ts';
 import { renderFaultTable } from '../../../../reports/trial/faults/table.ts';
 import { computeChartSeries } from '../../../../reports/trial/page-data/series.ts';
-import { describeLastFaults, describeLatestFault } from '../../../../reports/trial/sentence/circumstances.ts';
 import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
 import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss.ts';
 import { describeSituation } from '../../../../reports/trial/sentence/situation.ts';
@@ -33,16 +31,18 @@ it('a pause ends when its node is killed', async () => {
     faults: [fault('pause', 1, 9)],
     nodeEvents: [event(2, 'n1', 'paused'), event(3, 'n1', 'exited')],
   });
-  expect(faultPeriodsOf(data)).toMatchObject([{ startedAt: 2e9, endedAt: 3e9 }]);
+  expect(diagnose(data).periods).toMatchObject([{ startedAt: 2e9, endedAt: 3e9 }]);
 });
 
 it('sentences and pictures prefer the latest faults that took effect', async () => {
   const data = await trialWith({ faults: [1, 2, 3, 4, 5].map((at) => fault('clock', at, at + 0.5, { bit: at < 5 })) });
   const startsOf = ({ faults }: { faults: readonly { startedAt: number }[] }) =>
     faults.map(({ startedAt }) => startedAt / 1e9);
-  expect(startsOf(describeLastFaults(data))).toEqual([3, 4]);
-  expect(startsOf(describeLatestFault(data, 3.9e9))).toEqual([3]);
-  expect(startsOf(describeLatestFault(data, 9e9))).toEqual([4]);
+  expect(startsOf({ faults: diagnoseAnomaly(data, anomaly(9, { facts: { healedAt: 6e9 } })).faults.suspects })).toEqual(
+    [3, 4],
+  );
+  expect(diagnoseAnomaly(data, anomaly(3.9)).faults.latest?.startedAt).toBe(3e9);
+  expect(diagnoseAnomaly(data, anomaly(9)).faults.latest?.startedAt).toBe(4e9);
   const drawn = selectFaultsToDraw(data, anomaly(6), 0, 6e9);
   expect(startsOf(drawn)).toEqual([2, 3, 4]);
   expect(drawn.note).toContain('2 other faults');
@@ -55,8 +55,8 @@ it('a crash belongs to a restart only until its node serves', async () => {
     nodeEvents: [event(2, 'n1', 'started'), event(4, 'n1', 'serving')],
   });
   const crashAt = (at: number) => anomaly(at, { shape: 'crash', facts: { detail: { node: 'n1' } } });
-  expect(findFaultBeforeRestart(data, crashAt(3))?.kind).toBe('kill');
-  expect(findFaultBeforeRestart(data, crashAt(5))).toBeUndefined();
+  expect(diagnoseAnomaly(data, crashAt(3)).faults.beforeRestart?.kind).toBe('kill');
+  expect(diagnoseAnomaly(data, crashAt(5)).faults.beforeRestart).toBeUndefined();
 });
 
 describe('among several power cuts', () => {

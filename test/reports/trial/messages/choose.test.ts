@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chooseDiagramFocus } from '../../../../diagnosis/focus.ts';
+import { diagnose } from '../../../../diagnosis/diagnose.ts';
 import { chooseMessages } from '../../../../reports/trial/messages/choose.ts';
 import { carriesEntry } from '../../../../reports/trial/messages/content.ts';
 import { findDecisiveMessages } from '../../../../reports/trial/messages/decisive.ts';
@@ -43,7 +43,7 @@ describe('the decisive messages of an election', () => {
       nodeEvents: [status(4, 'n1', 'leader', 3)],
       verdict: { anomalies: [anomaly(4, { facts })] },
     });
-    expect([...findDecisiveMessages(data, chooseDiagramFocus(data)).values()].map(({ note }) => note)).toEqual(notes);
+    expect([...findDecisiveMessages(data, diagnose(data).focus).values()].map(({ note }) => note)).toEqual(notes);
   });
 
   it('stand beside logs that mark the committed entries', () => {
@@ -58,13 +58,11 @@ it('the diagram is about the latest election before the anomaly, then those of i
     nodeEvents: [...nodeEvents, status(4.2, 'n2', 'leader', 4)],
     verdict: { anomalies: [anomaly(4.5, { facts: { term: 1, nodes: ['n1'] } })] },
   });
-  expect(chooseDiagramFocus(data).elections.map(({ at }) => at / 1e9)).toEqual([4, 1, 2]);
+  expect(diagnose(data).focus.elections.map(({ at }) => at / 1e9)).toEqual([4, 1, 2]);
 });
 
 it('without an anomaly, it shows distinct messages until a second after the first effective fault', async () => {
-  const focus = chooseDiagramFocus(
-    await trialWith({ faults: [fault('kill', 1, 2, { bit: false }), fault('kill', 4, 9)] }),
-  );
+  const { focus } = diagnose(await trialWith({ faults: [fault('kill', 1, 2, { bit: false }), fault('kill', 4, 9)] }));
   const heartbeats = [1, 2, 3, 4, 5, 6].map((at) => message(at, 'n1', 'n2', { seq: at }));
   expect(chooseMessages(heartbeats, [], focus, 9)).toEqual([heartbeats[0], heartbeats[4]]);
   expect(chooseMessages(heartbeats, [], focus, 1)).toEqual([heartbeats[4]]);
@@ -80,7 +78,7 @@ it('a reply is shown with the request that has its id', async () => {
     reply,
     message(5, 'n1', 'n2', { msg_id: 1 }),
   ];
-  const focus = chooseDiagramFocus(await trialWith({}));
+  const { focus } = diagnose(await trialWith({}));
   expect(chooseMessages(all, [], focus, 2, [reply])).toEqual([request, reply]);
 });
 
@@ -105,7 +103,7 @@ it('the rows tell duplicates, losses, faults and changes of leader in order of t
     nodeEvents: [status(0, 'n1', 'leader', 3), status(4, 'n1', 'follower', 4)],
   });
   expect(
-    buildDiagramRows(createReportContext(data), chooseDiagramFocus(data), messages, ['n1', 'n2'], new Map()).map(
+    buildDiagramRows(createReportContext(data), diagnose(data).focus, messages, ['n1', 'n2'], new Map()).map(
       ({ caption: words }) => textOf(words),
     ),
   ).toEqual([

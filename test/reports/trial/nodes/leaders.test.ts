@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { findConcurrentLeaders } from '../../../../diagnosis/nodes/concurrent-leaders.ts';
 import { groupOf } from '../../../../diagnosis/nodes/groups.ts';
+import { findMinorityLeaders } from '../../../../diagnosis/nodes/minority-leaders.ts';
 import { measureSide } from '../../../../diagnosis/nodes/partition-sides.ts';
 import { buildNodeSpans } from '../../../../diagnosis/nodes/timeline.ts';
-import { findMinorityLeaders } from '../../../../reports/trial/nodes/minority-leaders.ts';
 import { createReportContext } from '../../../../reports/trial/sentence/context.ts';
 import { event, fault, operation, read, status, trialWith } from '../../records.ts';
 

@@ -2,8 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Coverage } from '../../../../checker/verdict.ts';
-import { faultPeriodsOf } from '../../../../diagnosis/faults/periods.ts';
-import { primaryAnomalyOf } from '../../../../diagnosis/ranking.ts';
+import { diagnose } from '../../../../diagnosis/diagnose.ts';
 import type { WriteEvent } from '../../../../history/io-events.ts';
 import type { Json } from '../../../../history/operation.ts';
 import { toFaultEntries } from '../../../../reports/log/entries.ts';
@@ -56,7 +55,7 @@ it('a proved loss names the trial and stops the debugger', async () => {
     operations: [...unproved.map((call) => ({ ...call, key: 'a' })), ...LOST],
     ...cutPower(),
   });
-  expect(primaryAnomalyOf(data)?.key).toBe('k');
+  expect(diagnose(data).primary?.key).toBe('k');
   expect(symptomsOf(data)[0]?.title).toBe('Acknowledged write lost');
   expect(chooseDefaultStop(data)).toMatchObject({ calls: [{ key: 'k' }, { key: 'k' }] });
 });
@@ -65,7 +64,7 @@ it("a script's own calls go before a loss among Ordeal's probes", async () => {
   const scripted = [operation(10, 'write', 1), read(11, null), read(12, 1)].map((call) => ({ ...call, key: 'a' }));
   const coverage = { load: { firstScripted: LOST.length, ran: scripted.length } } as Coverage;
   const data = await trialWith({ operations: [...LOST, ...scripted], verdict: { coverage } });
-  expect(primaryAnomalyOf(data)?.key).toBe('a');
+  expect(diagnose(data).primary?.key).toBe('a');
 });
 
 it.each([
@@ -87,7 +86,7 @@ it('a power cut has one time, and the stall before it is named', async () => {
   expect(describePowerLoss(data)).toEqual([
     'The power cut at 2.250 s dropped unsynced data, which may be unrelated: n1, n2 and n3 lost 57 bytes of wal.',
   ]);
-  expect(toFaultEntries(faultPeriodsOf(data)).slice(1)).toMatchObject([
+  expect(toFaultEntries(diagnose(data).periods).slice(1)).toMatchObject([
     { at: 2.099e9, text: 'sync stall of n1, n2 and n3, for 151 ms' },
     { at: 2.25e9, text: 'power cut of n1, n2 and n3, for 750 ms' },
   ]);
@@ -125,7 +124,7 @@ it('two partitions are told apart', async () => {
     operations: LOST,
     faults: [partition(1, 3, '{n2} | {n1,n3}'), partition(4, 6, '{n1} | {n2,n3}')],
   });
-  const facts = describeSituation(createSentenceContext(data, primaryAnomalyOf(data)!), chooseTimeScale(20e9, data));
+  const facts = describeSituation(createSentenceContext(data, diagnose(data).primary!), chooseTimeScale(20e9, data));
   expect(summarizeVerdict(data).sentence).toContain('during the partition {n2} | {n1,n3}');
   expect(facts.join()).toContain('Another partition {n1} | {n2,n3} began after the write');
 });

@@ -8,8 +8,8 @@ import { judge } from '../../../../checker/judge.ts';
 import type { JudgeOptions } from '../../../../checker/judge-options.ts';
 import { OFFERED_MODELS } from '../../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../../checker/verdict.ts';
+import { diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
 import type { Operation } from '../../../../history/operation.ts';
-import { lossOf } from '../../../../reports/trial/loss/loss.ts';
 import { describeAnomaly } from '../../../../reports/trial/sentence/anomaly-sentence.ts';
 import type { Detail } from '../../../../reports/trial/sentence/phrases.ts';
 import { type TrialData, trialOfHistory } from '../../../../reports/trial/trial-data.ts';
@@ -53,7 +53,7 @@ const TELLS_CORE = /no order explains this and|a long fork, in which|other reads
 /** Reads the operations off the sentence, in which each has its index as its place. */
 function namedIn(data: TrialData, anomaly: Anomaly, detail: Detail): { fact: string; named: Operation[] } {
   const { lead: fact } = describeAnomaly(data, anomaly, detail);
-  const loss = detail === 'brief' ? lossOf(data, anomaly) : null;
+  const loss = detail === 'brief' ? diagnoseAnomaly(data, anomaly).loss : null;
   // The story of a loss tells of two operations, but lists the places of the whole core.
   const text = loss === null ? fact : fact.replace(/\(<.*?\)/, `<${loss.write.index}><${loss.read?.index}>`);
   const isNamed = (index: number): boolean =>

@@ -1,17 +1,17 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../../../checker/verdict.ts';
+import { diagnose } from '../../../../diagnosis/diagnose.ts';
+import { findSplitBrain } from '../../../../diagnosis/nodes/minority-leaders.ts';
 import { findPartitionAt } from '../../../../diagnosis/nodes/partition-sides.ts';
-import { rankAnomalies } from '../../../../diagnosis/ranking.ts';
 import { parseFault } from '../../../../history/fault-record.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../../history/trial-records.ts';
 import { SECONDS } from '../../../../reports/times.ts';
-import { describeMinorityLeader, findSplitBrain } from '../../../../reports/trial/nodes/minority-leaders.ts';
 import { renderReport } from '../../../../reports/trial/report.ts';
 import { createSentenceContext } from '../../../../reports/trial/sentence/context.ts';
 import { chooseAnomalyScale } from '../../../../reports/trial/sentence/precision.ts';
-import { describeSituation } from '../../../../reports/trial/sentence/situation.ts';
+import { describeMinorityLeader, describeSituation } from '../../../../reports/trial/sentence/situation.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { type TrialData, trialOfHistory } from '../../../../reports/trial/trial-data.ts';
 import { judgeWithFixedTiming } from '../../fixtures.ts';
@@ -94,7 +94,7 @@ function status(node: string, at: number, role: string, term: number): NodeEvent
 }
 
 function facts(data: TrialData): readonly string[] {
-  const anomaly = rankAnomalies(data)[0] as Anomaly;
+  const anomaly = diagnose(data).anomalies[0] as Anomaly;
   return describeSituation(createSentenceContext(data, anomaly), chooseAnomalyScale(data, anomaly));
 }
 
@@ -125,8 +125,8 @@ describe('the line of facts', () => {
     const before = status('n3', 0.4e9, 'follower', 1);
     const elected = async (...events: readonly NodeEvent[]): Promise<readonly string[]> => {
       const data = await trial(ofKey('k', MISSED), [partition(0.5e9, 2e9, HALVES)], events);
-      return findSplitBrain(createSentenceContext(data, rankAnomalies(data)[0] as Anomaly)).map((one) =>
-        describeMinorityLeader(one, SECONDS),
+      return findSplitBrain(data, createSentenceContext(data, diagnose(data).anomalies[0] as Anomaly).witnesses).map(
+        (one) => describeMinorityLeader(one, SECONDS),
       );
     };
     const leads = status('n3', 0.9e9, 'leader', 2);
@@ -239,7 +239,7 @@ describe('the primary anomaly', () => {
       [key.charCodeAt(1), 'write', 7, null, 'n3', acknowledged - 1e6, acknowledged],
       [key.charCodeAt(1) + 20, 'read', null, null, node, from, from + 1e6],
     ]);
-  const keyOf = (data: TrialData): string | null | undefined => rankAnomalies(data)[0]?.key;
+  const keyOf = (data: TrialData): string | null | undefined => diagnose(data).anomalies[0]?.key;
 
   test('is chosen by these criteria in order: write acknowledged well before the fault, oldest write, answered by a leader', async () => {
     const events = [status('n1', 0, 'follower', 3), status('n4', 0, 'leader', 3)];
@@ -266,7 +266,7 @@ describe('the primary anomaly', () => {
 
   test('does not hide the others, which the page counts by kind', async () => {
     const data = await trial([...missing('k1', 2e9, 2.1e9, 'n1'), ...missing('k2', 2e9, 4e9, 'n1')], []);
-    expect(rankAnomalies(data).map(({ key }) => key)).toEqual(['k2', 'k1']);
+    expect(diagnose(data).anomalies.map(({ key }) => key)).toEqual(['k2', 'k1']);
     expect(renderReport(data)).toContain('One other anomaly</a> in this history: 1 × Acknowledged write not found');
   });
 });

@@ -1,7 +1,8 @@
 import { inflateRawSync } from 'node:zlib';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../../../checker/verdict.ts';
-import { staleAnswerOf } from '../../../../diagnosis/stale-answer.ts';
+import { diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
+import { parseStaleAnswer } from '../../../../diagnosis/stale-answer.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import { renderCore } from '../../../../reports/trial/core/standalone.ts';
 import { explainStaleAnswer } from '../../../../reports/trial/explanation.ts';
@@ -108,7 +109,7 @@ describe('a stale response detected inside a node', () => {
     expect(told(anomaly, { ...data, operations })).toContain(
       "returned 12, although client 1's write of 15 (n1, leader, term 5) had been committed before n2 was asked",
     );
-    const stale = staleAnswerOf({ ...data, operations }, seen({ ...PUT, operation: read.index }));
+    const stale = parseStaleAnswer({ ...data, operations }, seen({ ...PUT, operation: read.index }));
     expect(stale === null ? '' : explainStaleAnswer(stale)).toContain('so clients could not notice');
   });
 
@@ -122,7 +123,7 @@ describe('a stale response detected inside a node', () => {
 
   test('calls an answer right by luck only if the up-to-date answer is known', () => {
     const meaning = (anomaly: Anomaly): string => {
-      const stale = staleAnswerOf(data, anomaly);
+      const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
       return stale === null ? '' : explainStaleAnswer(stale);
     };
     expect(meaning(seen({ wouldBe: 12, missed: 0 }))).toContain('right by luck');

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { findLostQueueElements, findMissedSetElements } from '../../../checker/loss/collections.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
-import { findAcknowledgedWrites } from '../../../reports/comparison/lost-writes.ts';
 
 type Step = readonly [outcome: Operation['outcome'], f: string, value: Json, result: Json];
 
@@ -11,10 +11,11 @@ function operationsOf(steps: readonly Step[]): Operation[] {
     ...{ invokedAt: index * 10, completedAt: outcome === 'info' ? null : index * 10 + 5 },
   }));
 }
-const lostIn = (...steps: readonly Step[]): number[] | null => {
-  const { lost } = findAcknowledgedWrites(operationsOf(steps));
-  return lost === null ? null : [...lost];
-};
+function lostIn(...steps: readonly Step[]): number[] {
+  const operations = operationsOf(steps);
+  const missed = findMissedSetElements(operations).map(({ write }) => write);
+  return [...missed, ...findLostQueueElements(operations)].map(({ index }) => index);
+}
 
 describe('a confirmed write is lost', () => {
   it('if the last read of its set does not have it', () => {
@@ -44,9 +45,5 @@ describe('a confirmed write is lost', () => {
   it('but not if an unanswered request may have taken it', () => {
     const enqueues = [1, 2, 3].map((value) => ['ok', 'enqueue', value, null] as const);
     expect(lostIn(...enqueues, ['info', 'dequeue', null, null], ['ok', 'dequeue', null, null])).toEqual([1, 2]);
-  });
-
-  it('but this cannot be determined for a register, whose values are overwritten', () => {
-    expect(lostIn(['ok', 'write', 1, null], ['ok', 'read', null, null])).toBeNull();
   });
 });

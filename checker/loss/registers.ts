@@ -3,8 +3,8 @@
  * each read identifies its write. A read misses a write if it began after the write ended, yet returned an older value.
  */
 
-import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
-import { isRead } from '../../wording.ts';
+import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
+import { isRead } from '../../history/operation-names.ts';
 import type { LossEvidence } from './evidence.ts';
 
 /**
@@ -13,12 +13,18 @@ import type { LossEvidence } from './evidence.ts';
  */
 interface Observation {
   readonly reader: Operation;
+  /** Absent if the key was empty. */
+  readonly writer?: Operation;
   /** The value's write had ended by this time, so every write that began later is newer. */
   readonly writeEndedAt: number;
   readonly writeBeganAt: number;
 }
 
-const WRITES = ['write', 'put', 'cas'];
+export const isRegisterWrite = ({ f }: Operation): boolean => f === 'write' || f === 'put' || f === 'cas';
+
+export const writtenValueOf = (write: Operation): Json =>
+  write.f === 'cas' ? (casArgumentsOf(write)[1] ?? null) : write.value;
+
 /**
  * Only this many misses are examined, since each costs a pass over the key's operations. With more, the count is too
  * low.
@@ -109,7 +115,10 @@ export function findLaggingNodes(operations: readonly Operation[]): (string | nu
     .map(({ reader }) => reader.node);
 }
 
-const isAcknowledged = ({ f, outcome }: Operation): boolean => outcome === 'ok' && WRITES.includes(f);
+export const listMissesOf = (write: Operation, operations: readonly Operation[]): Observation[] =>
+  collectObservations(operations).filter((observation) => missesWrite(observation, write));
+
+const isAcknowledged = (write: Operation): boolean => write.outcome === 'ok' && isRegisterWrite(write);
 
 const missesWrite = ({ reader, writeEndedAt }: Observation, write: Operation): boolean =>
   write.invokedAt > writeEndedAt && endTimeOf(write) < reader.invokedAt;
@@ -130,19 +139,19 @@ function findMisses(observations: readonly Observation[], acknowledged: readonly
 function collectObservations(operations: readonly Operation[]): Observation[] {
   const writers = new Map<string, Operation>();
   for (const operation of operations) {
-    if (isRead(operation) || operation.outcome === 'fail' || operation.f === 'delete') continue;
-    const written = JSON.stringify(operation.f === 'cas' ? casArgumentsOf(operation)[1] : operation.value);
-    if (!WRITES.includes(operation.f) || written === 'null' || writers.has(written)) return [];
+    if (isRead(operation.f) || operation.outcome === 'fail' || operation.f === 'delete') continue;
+    const written = JSON.stringify(writtenValueOf(operation));
+    if (!isRegisterWrite(operation) || written === 'null' || writers.has(written)) return [];
     writers.set(written, operation);
   }
   const deletes = operations.filter(({ f, outcome }) => f === 'delete' && outcome !== 'fail');
   const observations = operations.flatMap((reader): Observation[] => {
-    if (reader.outcome !== 'ok' || !(isRead(reader) || reader.f === 'cas')) return [];
-    const found = isRead(reader) ? reader.result : (casArgumentsOf(reader)[0] ?? null);
+    if (reader.outcome !== 'ok' || !(isRead(reader.f) || reader.f === 'cas')) return [];
+    const found = isRead(reader.f) ? reader.result : (casArgumentsOf(reader)[0] ?? null);
     if (found === null) return [buildEmptyObservation(reader, deletes)];
     const writer = writers.get(JSON.stringify(found));
     if (writer === undefined) return [];
-    return [{ reader, writeEndedAt: latestEffectTimeOf(writer), writeBeganAt: writer.invokedAt }];
+    return [{ reader, writer, writeEndedAt: latestEffectTimeOf(writer), writeBeganAt: writer.invokedAt }];
   });
   return observations.sort((a, b) => a.reader.invokedAt - b.reader.invokedAt);
 }

@@ -1,24 +1,29 @@
 import { describe, expect, it } from 'vitest';
-import { rankAnomalies } from '../../../../diagnosis/ranking.ts';
-import type { Json, Operation } from '../../../../history/operation.ts';
-import {
-  findLostAppends,
-  findLostQueueElements,
-  findLostSetElements,
-} from '../../../../reports/trial/loss/collections.ts';
-import { buildLossEvidence } from '../../../../reports/trial/loss/evidence.ts';
-import { lostWritesOf, mayBeLost, missingWriteOf } from '../../../../reports/trial/loss/loss.ts';
-import { findLostRegisterWrites } from '../../../../reports/trial/loss/registers.ts';
-import { buildHeadline } from '../../../../reports/trial/sentence/verdict.ts';
-import { anomaly, event, fault, operation, read, status, trialWith } from '../../records.ts';
+import { findLostQueueElements, findMissedSetElements } from '../../../checker/loss/collections.ts';
+import { buildLossEvidence } from '../../../checker/loss/evidence.ts';
+import { findLostRegisterWrites } from '../../../checker/loss/registers.ts';
+import { findMissedAppends } from '../../../checker/transactions/lost-appends.ts';
+import { collectClusterFacts, diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { buildReportedSpans } from '../../../diagnosis/nodes/timeline.ts';
+import type { TrialRecord } from '../../../diagnosis/record.ts';
+import type { Json, Operation } from '../../../history/operation.ts';
+import { buildHeadline } from '../../../reports/trial/sentence/verdict.ts';
+import { anomaly, event, fault, operation, read, status, trialWith } from '../../reports/records.ts';
 
 const older = operation(1, 'write', 1);
 const newer = operation(2, 'write', 2);
 
+const evidenceOf = (record: TrialRecord) =>
+  buildLossEvidence(
+    record.operations,
+    record.verdict,
+    collectClusterFacts(record, buildReportedSpans(record.nodeEvents, record.trial.durationNs)),
+  );
+
 describe('answers that lack a write', () => {
   it('speak for the store if they come from a leader or from more than half of the nodes', async () => {
     const data = await trialWith({ nodeEvents: [status(0, 'n4', 'leader', 1)] });
-    const { areFromLeaderOrMajority } = buildLossEvidence({
+    const { areFromLeaderOrMajority } = evidenceOf({
       ...data,
       trial: { ...data.trial, nodes: ['n1', 'n2', 'n3', 'n4'] },
     });
@@ -46,10 +51,7 @@ describe('answers that lack a write', () => {
         ...exits.map((at, node) => event(at, `n${node + 1}`, 'exited')),
       ];
       expect(
-        buildLossEvidence(await trialWith({ nodeEvents })).isMissingAfterRestart(
-          newer,
-          Array(misses).fill(read(5, 1, 'n2')),
-        ),
+        evidenceOf(await trialWith({ nodeEvents })).isMissingAfterRestart(newer, Array(misses).fill(read(5, 1, 'n2'))),
       ).toBe(isAfter);
     },
   );
@@ -104,10 +106,10 @@ it.each([
 
 it('an element is not lost if it was removed, the last read has it or overlaps it, or its queue was not drained', () => {
   const add = operation(1, 'add', 1);
-  expect(findLostSetElements([add, read(2, [1]), read(3, [1], 'n2'), read(4, [])])).toEqual([add]);
-  expect(findLostSetElements([add, read(2, []), read(3, [], 'n2'), read(4, [1])])).toEqual([]);
-  expect(findLostSetElements([add, operation(2, 'remove', 1, { outcome: 'info' }), read(3, [])])).toEqual([]);
-  expect(findLostSetElements([add, read(1.1, [])])).toEqual([]);
+  expect(findMissedSetElements([add, read(2, [1]), read(3, [1], 'n2'), read(4, [])])).toMatchObject([{ write: add }]);
+  expect(findMissedSetElements([add, read(2, []), read(3, [], 'n2'), read(4, [1])])).toEqual([]);
+  expect(findMissedSetElements([add, operation(2, 'remove', 1, { outcome: 'info' }), read(3, [])])).toEqual([]);
+  expect(findMissedSetElements([add, read(1.1, [])])).toEqual([]);
   const enqueue = operation(1, 'enqueue', 1);
   expect(
     findLostQueueElements([enqueue, operation(2, 'dequeue', null), operation(3, 'dequeue', null, { result: 2 })]),
@@ -123,7 +125,7 @@ it('a committed transaction is lost if a list lacks one of its appends', () => {
     { ...transaction(3, ['append', 'y', 4]), outcome: 'info' },
     transaction(4, ['r', 'x', [1]], ['r', 'y', [3]]),
   ];
-  expect(findLostAppends([lost, ...others], () => true)).toEqual([lost]);
+  expect(findMissedAppends([lost, ...others])).toMatchObject([{ write: lost }]);
 });
 
 it('a loss is told with the partition around it, else its node’s stop, else any stop, else the next fault', async () => {
@@ -137,8 +139,8 @@ it('a loss is told with the partition around it, else its node’s stop, else an
   const unrelated = [fault('kill', 0, 0.5), fault('kill', 3, 4, { bit: false }), fault('kill', 12, 13)];
   for (const [at, expected] of preferred.entries()) {
     const data = await trialWith({ operations, faults: [...unrelated, ...preferred.slice(at)] });
-    expect(missingWriteOf(data, data.verdict.anomalies[0]!)).toMatchObject({
-      fault: { startedAt: expected.startedAt },
+    expect(diagnoseAnomaly(data, data.verdict.anomalies[0]!).faults).toMatchObject({
+      nearWrite: { startedAt: expected.startedAt },
     });
   }
 });
@@ -149,10 +151,13 @@ it('the count of lost elements is exact only if a majority lacks each', async ()
       { operations: [operation(1, 'add', 1), operation(2, 'add', 2), read(3, found), read(4, [], 'n2')] },
       'set',
     );
-    return { count: lostWritesOf(data).found.size, isExhaustive: lostWritesOf(data).isExhaustive };
+    return {
+      count: diagnose(data).losses.lost.size,
+      isExact: diagnoseAnomaly(data, data.verdict.anomalies[0]!).loss?.isExact,
+    };
   };
-  expect(await lossAfter([])).toEqual({ count: 2, isExhaustive: true });
-  expect(await lossAfter([2])).toEqual({ count: 1, isExhaustive: false });
+  expect(await lossAfter([])).toEqual({ count: 2, isExact: true });
+  expect(await lossAfter([2])).toEqual({ count: 1, isExact: false });
 });
 
 it('a loss opens the report, before an earlier stale read', async () => {
@@ -161,7 +166,7 @@ it('a loss opens the report, before an earlier stale read', async () => {
     operations: [...onlyLate, older, newer, read(8, 1), read(9, 1, 'n2')],
     faults: [fault('power', 3.1, 4)],
   });
-  expect(rankAnomalies(data).map(({ key }) => key)).toEqual(['k', 'a']);
+  expect(diagnose(data).anomalies.map(({ key }) => key)).toEqual(['k', 'a']);
   expect(buildHeadline(data).lead).toBe(
     'n1 acknowledged the write of 2 to k, lost power 1 s later, and returned the older value 1 after its restart. At least 1 acknowledged write was lost.',
   );
@@ -181,6 +186,9 @@ it.each([
       },
       'set',
     );
-    expect(mayBeLost(data, anomaly(3.1, { shape: 'stale-read', facts: { overwrittenBy: 0 } }))).toBe(mayBe);
+    expect(
+      diagnoseAnomaly(data, anomaly(3.1, { shape: 'stale-read', facts: { read: 2, overwrittenBy: 0 } })).fate ===
+        'unread',
+    ).toBe(mayBe);
   },
 );

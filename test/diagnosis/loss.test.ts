@@ -4,16 +4,15 @@
  */
 
 import { expect, it } from 'vitest';
-import { rankAnomalies } from '../../../../diagnosis/ranking.ts';
-import type { Operation } from '../../../../history/operation.ts';
-import type { NodeEvent } from '../../../../history/trial-records.ts';
-import { lossOf, lostWritesOf } from '../../../../reports/trial/loss/loss.ts';
-import { anomalyTitleOf, buildHeadline, describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
-import { trialOfHistory } from '../../../../reports/trial/trial-data.ts';
-import { draws } from '../../../../seed/draw.ts';
-import { fault, MS } from '../../cluster-model.ts';
-import { judgeWithFixedTiming } from '../../fixtures.ts';
-import { buildSequentialTrial, type Call } from '../../small-trial.ts';
+import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { NodeEvent } from '../../history/trial-records.ts';
+import { anomalyTitleOf, buildHeadline, describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
+import { trialOfHistory } from '../../reports/trial/trial-data.ts';
+import { draws } from '../../seed/draw.ts';
+import { fault, MS } from '../reports/cluster-model.ts';
+import { judgeWithFixedTiming } from '../reports/fixtures.ts';
+import { buildSequentialTrial, type Call } from '../reports/small-trial.ts';
 
 const OPERATIONS = 240;
 const SYNCED = 100;
@@ -79,14 +78,14 @@ it('counts only writes that the store did lose, and all of them on the keys that
   let violations = 0;
   for (const seed of SEEDS) {
     const data = await played(seed, 'crash', CRASH);
-    const [first] = rankAnomalies(data);
+    const [first] = diagnose(data).anomalies;
     if (first === undefined) continue;
     violations++;
     const failing = data.verdict.keys.map(({ key }) => key);
     const truth = data.operations.filter(
       ({ f, index, key }) => f === 'write' && index >= SYNCED && index < CRASH && failing.includes(key),
     );
-    expect(new Set(lossOf(data, first)?.lost), `seed ${seed}`).toEqual(new Set(truth));
+    expect(new Set(diagnoseAnomaly(data, first).loss?.lost), `seed ${seed}`).toEqual(new Set(truth));
     expect(anomalyTitleOf(data, first)).toBe('Acknowledged write lost');
     expect(buildHeadline(data).lead).toMatch(
       /^n1 acknowledged the write of \d+ to ., lost power \d+ ms later, and returned the older value \d+ after its restart\. At least \d+ /,
@@ -100,7 +99,7 @@ it('does not call a write lost that was only late', async () => {
   for (const seed of SEEDS) {
     const data = await played(seed, 'lag');
     for (const anomaly of data.verdict.anomalies) titles.add(anomalyTitleOf(data, anomaly));
-    expect(lostWritesOf(data).found.size, `seed ${seed}`).toBe(0);
+    expect(diagnose(data).losses.lost.size, `seed ${seed}`).toBe(0);
   }
   expect([...titles]).toEqual(['Stale read']);
 });
@@ -133,7 +132,7 @@ it.each([
       };
     });
     const data = trialOfHistory('file', operations, await judgeWithFixedTiming(operations, model), {}, []);
-    return data.verdict.anomalies.map((anomaly) => lossOf(data, anomaly)?.count ?? 0);
+    return data.verdict.anomalies.map((anomaly) => diagnoseAnomaly(data, anomaly).loss?.count ?? 0);
   };
   expect(await lossVia('n2')).toEqual([0]);
   expect(await lossVia('n2', 'n2')).toEqual([0]);

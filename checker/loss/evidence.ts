@@ -1,13 +1,21 @@
 /**
  * Tests that tell a lost write from a stale read. A read that lacks a write may come from a node that is merely behind,
- * so a report says "lost" only with further evidence.
+ * so a write counts as lost only with further evidence.
  */
 
-import { findServingStates } from '../../../diagnosis/nodes/timeline.ts';
-import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { isRead } from '../../../history/operation-names.ts';
-import { trialIndexesOf } from '../sentence/context.ts';
-import type { TrialData } from '../trial-data.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
+import { isRead } from '../../history/operation-names.ts';
+import type { Verdict } from '../verdict.ts';
+
+/** What the caller knows about the nodes. A history alone does not show it. */
+export interface ClusterFacts {
+  readonly nodes: readonly string[];
+  /** When the last fault ended; infinite if one never did. */
+  readonly healedAt: number;
+  /** Each time that a node went down. */
+  readonly stops: readonly { readonly node: string; readonly from: number }[];
+  readonly wasSentToLeader: (operation: Operation) => boolean;
+}
 
 /** `misses` are answers that began after a write was acknowledged, and lack it. */
 export interface LossEvidence {
@@ -30,29 +38,30 @@ export interface LossEvidence {
 }
 
 /** `lagging` are the nodes that missed a write and then served it. */
-export function buildLossEvidence(data: TrialData, lagging = new Set<string | null>()): LossEvidence {
-  const { reportedSpans: spans } = trialIndexesOf(data);
-  const { nodes } = data.trial;
-  const clusterSize = Math.max(nodes.length, new Set(data.operations.map(({ node }) => node)).size);
+export function buildLossEvidence(
+  operations: readonly Operation[],
+  { judging }: Verdict,
+  { nodes, healedAt, stops, wasSentToLeader }: ClusterFacts,
+  lagging = new Set<string | null>(),
+): LossEvidence {
+  const clusterSize = Math.max(nodes.length, new Set(operations.map(({ node }) => node)).size);
   const countNodes = (calls: readonly Operation[], except: ReadonlySet<string | null>): number =>
     new Set(calls.map(({ node }) => node).filter((node) => !except.has(node))).size;
-  const reads = data.operations.filter(({ f, outcome }) => isRead(f) && outcome === 'ok');
+  const reads = operations.filter(({ f, outcome }) => isRead(f) && outcome === 'ok');
   const punctualCount = countNodes(reads, lagging);
   const laggingNodes = punctualCount > 0 ? lagging : new Set<string | null>();
   const witnessCount = laggingNodes.size > 0 ? punctualCount : clusterSize;
-  const wasSentToLeader = (operation: Operation): boolean =>
-    findServingStates(spans, operation).call?.role === 'leader';
   const hasStopped = (node: string, write: Operation, read: Operation): boolean =>
-    (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < endTimeOf(read));
+    stops.some((stop) => stop.node === node && stop.from >= write.invokedAt && stop.from < endTimeOf(read));
   return {
     // `judging` holds the checker's settings; `cutShort` means that the trial stopped before its final reads were over.
-    endsWithFinalReads: data.verdict.judging?.cutShort !== true,
-    isAfterFaults: ({ invokedAt }) => data.faults.every(({ endedAt }) => endedAt !== null && endedAt <= invokedAt),
+    endsWithFinalReads: judging?.cutShort !== true,
+    isAfterFaults: ({ invokedAt }) => invokedAt >= healedAt,
     areFromLeaderOrMajority: (misses) =>
       misses.some(wasSentToLeader) || 2 * countNodes(misses, laggingNodes) > witnessCount,
     laggingNodes,
     isMissingAfterRestart(write, [firstMiss, secondMiss]) {
-      if (firstMiss === undefined || spans.size === 0) return false;
+      if (firstMiss === undefined || stops.length === 0) return false;
       if (nodes.every((node) => hasStopped(node, write, firstMiss))) return true;
       return (
         secondMiss !== undefined &&

@@ -1,13 +1,12 @@
 /** Finds leaders that were elected on the minority side of a partition. Such an election proves a split brain. */
 
-import { findPartitionAt, measureSide, type SideShare } from '../../../diagnosis/nodes/partition-sides.ts';
-import { type NodeSpan, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
-import { endTimeOf } from '../../../history/operation.ts';
-import { pluralize, truncate } from '../../../runtime/text.ts';
-import { formatDuration, formatTime, type TimeScale } from '../../times.ts';
-import { isRead } from '../../wording.ts';
-import { type SentenceContext, witnessesOf } from '../sentence/context.ts';
-import type { TrialData } from '../trial-data.ts';
+import type { Witnesses } from '../../checker/loss/fate.ts';
+import { endTimeOf } from '../../history/operation.ts';
+import { isRead } from '../../history/operation-names.ts';
+import { diagnose } from '../diagnose.ts';
+import type { TrialRecord } from '../record.ts';
+import { findPartitionAt, measureSide, type SideShare } from './partition-sides.ts';
+import { type NodeSpan, nodeStateAt } from './timeline.ts';
 
 /** A node's report of a role change is assumed to arrive within this time. */
 const STATUS_DELAY_MAX_NS = 100e6;
@@ -26,21 +25,21 @@ export interface MinorityLeader {
 
 /** Lists the leaders cut off from a majority at these times, one entry per node and term. */
 export function findMinorityLeaders(
-  data: TrialData,
+  record: TrialRecord,
   spans: ReadonlyMap<string, readonly NodeSpan[]>,
   times: readonly number[],
 ): readonly MinorityLeader[] {
   const found = new Map<string, MinorityLeader>();
   for (const at of times)
     for (const node of spans.keys()) {
-      const leader = findMinorityLeader(data, spans, node, at);
+      const leader = findMinorityLeader(record, spans, node, at);
       if (leader !== null) found.set(`${leader.node} ${leader.term}`, leader);
     }
   return [...found.values()];
 }
 
 function findMinorityLeader(
-  data: TrialData,
+  record: TrialRecord,
   spans: ReadonlyMap<string, readonly NodeSpan[]>,
   node: string,
   at: number,
@@ -53,22 +52,22 @@ function findMinorityLeader(
   const before = spansOfNode[first - 1];
   if (before === undefined || (before.role === null && !before.isChanging)) return null;
   const { from: electedAt } = spansOfNode[first] as NodeSpan;
-  const partition = findPartitionAt(data, electedAt);
+  const partition = findPartitionAt(record, electedAt);
   const side = partition?.sides.find((nodes) => nodes.includes(node));
   // An election that was reported just after the partition began may have been won before it.
   const earliest = before.isChanging ? before.from : electedAt - STATUS_DELAY_MAX_NS;
   if (partition === null || side === undefined || earliest <= partition.fault.startedAt) return null;
-  const share = measureSide(data, side, electedAt, node);
+  const share = measureSide(record, side, electedAt, node);
   if (share.isMajority) return null;
   const until = Math.min(
-    partition.fault.endedAt ?? data.trial.durationNs,
+    partition.fault.endedAt ?? record.trial.durationNs,
     findLeadershipEnd(spansOfNode, first, state.term),
   );
-  const acknowledgedWrites = data.operations.filter(
+  const acknowledgedWrites = record.operations.filter(
     (operation) =>
       operation.node === node &&
       operation.outcome === 'ok' &&
-      !isRead(operation) &&
+      !isRead(operation.f) &&
       operation.completedAt !== null &&
       operation.completedAt > electedAt &&
       operation.completedAt <= until,
@@ -85,21 +84,10 @@ function findLeadershipEnd(spansOfNode: readonly NodeSpan[], first: number, term
   return end;
 }
 
-/** Describes a split brain: when the leader was elected, how many voters it could reach, and how many it needed. */
-export function describeMinorityLeader(leader: MinorityLeader, scale: TimeScale): string {
-  const { node, term, electedAt, share, until, acknowledgedWrites } = leader;
-  const needed = Math.floor(share.total / 2) + 1;
-  const name = truncate(node, 24);
-  const elected = `${name} became leader of term ${term} at ${formatTime(electedAt, scale)} with at most ${share.size} of ${share.total} ${share.unit} reachable; ${needed} are needed (split brain).`;
-  if (acknowledgedWrites === 0) return elected;
-  return `${elected} It acknowledged ${pluralize(acknowledgedWrites, 'change')} in the next ${formatDuration(until - electedAt)}.`;
-}
-
 /** Finds leaders that had no majority while the anomaly's operations ran. */
-export function findSplitBrain(context: SentenceContext): readonly MinorityLeader[] {
-  const witnesses = witnessesOf(context);
+export function findSplitBrain(record: TrialRecord, witnesses: Witnesses | null): readonly MinorityLeader[] {
   if (witnesses === null) return [];
   const { impossible, contradicted } = witnesses;
   const times = [...(contradicted === null ? [] : [endTimeOf(contradicted)]), impossible.invokedAt];
-  return findMinorityLeaders(context.data, context.spans, times);
+  return findMinorityLeaders(record, diagnose(record).spans, times);
 }

@@ -1,0 +1,55 @@
+/**
+ * Decides which acknowledged writes a history has lost. A verdict names one impossible answer; this looks at the rest
+ * of the history. A write that vanished, but that nobody looked for after recovery, was only "not found". Stored
+ * verdicts are examined in the same way, and none of this changes an outcome.
+ */
+
+import { groupByKey } from '../../history/lists.ts';
+import type { Operation } from '../../history/operation.ts';
+import { requestedStepsOf } from '../../history/operation.ts';
+import { changesState } from '../../history/operation-names.ts';
+import { modelTraits } from '../models/registry.ts';
+import { findMissedAppends } from '../transactions/lost-appends.ts';
+import type { Verdict } from '../verdict.ts';
+import { findLostQueueElements, findMissedSetElements } from './collections.ts';
+import type { ClusterFacts, LossEvidence } from './evidence.ts';
+import { buildLossEvidence } from './evidence.ts';
+import { findLaggingNodes, findLostRegisterWrites, findVanishedRegisterWrites } from './registers.ts';
+
+export interface Losses {
+  /** The acknowledged operations that are known to be lost, whether or not an anomaly names one. */
+  readonly lost: ReadonlySet<Operation>;
+  /** Those that look lost, without proof. */
+  readonly notFound: ReadonlySet<Operation>;
+}
+
+export interface ExaminedHistory extends Losses {
+  readonly byKey: ReadonlyMap<string | null, readonly Operation[]>;
+  readonly evidence: LossEvidence;
+}
+
+export function findLosses(operations: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
+  const byKey = groupByKey(operations);
+  // `verdict.keys` lists only the keys that did not pass.
+  const failing = verdict.keys.map(({ key }) => byKey.get(key) ?? []);
+  const evidence = buildLossEvidence(operations, verdict, cluster, new Set(failing.flatMap(findLaggingNodes)));
+  const parts = [...byKey.values()];
+  const lost = new Set([
+    ...parts.flatMap(findLostQueueElements),
+    ...failing.flatMap((part) => findLostRegisterWrites(part, evidence)),
+  ]);
+  const vanished = failing.flatMap((part) => findVanishedRegisterWrites(part, evidence));
+  const hasLists = modelTraits(verdict.model).readBack === 'list';
+  for (const { write, misses } of hasLists ? findMissedAppends(operations) : parts.flatMap(findMissedSetElements))
+    if (evidence.endsWithFinalReads && evidence.areFromLeaderOrMajority(misses)) lost.add(write);
+    else vanished.push(write);
+  return { lost, notFound: new Set(vanished.filter((write) => !lost.has(write))), byKey, evidence };
+}
+
+/** Whether the operation stored something that a loss can take away. */
+export function isAcknowledgedWrite(operation: Operation): boolean {
+  const { f, outcome } = operation;
+  if (outcome !== 'ok') return false;
+  if (f === 'txn') return requestedStepsOf(operation).some(([name]) => String(name).endsWith('append'));
+  return f === 'submit' || changesState(f);
+}

@@ -1,0 +1,99 @@
+/** Chooses the faults and restarts that may matter to an anomaly. They are near it in time; none is a proved cause. */
+
+import { kindOf } from '../../checker/explain/kinds.ts';
+import type { MissingWrite } from '../../checker/loss/fate.ts';
+import type { Anomaly } from '../../checker/verdict.ts';
+import { endTimeOf } from '../../history/operation.ts';
+import type { NodeEvent } from '../../history/trial-records.ts';
+import { blocksLinks, crashesNodes } from '../../nemesis/lookup.ts';
+import type { TrialRecord } from '../record.ts';
+import { findOperation } from '../record.ts';
+import type { StaleAnswer } from '../stale-answer.ts';
+import { findFaultBeforeRestart } from './failed-restart.ts';
+import type { NearbyFaults } from './nearby.ts';
+import { findFaultsDuring, findNearbyFaults, listSuspects, showsNoEffect } from './nearby.ts';
+import type { FaultPeriod } from './periods.ts';
+import { isStall } from './periods.ts';
+
+export interface AnomalyFaults {
+  /** The faults at the time of the impossible answer or the event. */
+  readonly nearby: NearbyFaults;
+  /** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
+  readonly beforeRestart: FaultPeriod | undefined;
+  /** The few faults that stand for the anomaly's time. For a system that did not recover, these are the last ones. */
+  readonly suspects: readonly FaultPeriod[];
+  /** The latest fault that took effect before the anomaly. */
+  readonly latest: FaultPeriod | undefined;
+  /** For a missing write: the partition during which it was acknowledged, or else the stop or fault that came next. */
+  readonly nearWrite: FaultPeriod | undefined;
+  /** The faults that a reader must see, each with the stall of syncs that led up to it. */
+  readonly relevant: readonly FaultPeriod[];
+  /** Apart from the nemesis's faults, the simulator crashes nodes between two steps. These are the earlier crashes. */
+  readonly simulatedCrashes: readonly NodeEvent[];
+}
+
+const LAST_FAULTS = 2;
+
+export function findAnomalyFaults(
+  record: TrialRecord,
+  periods: readonly FaultPeriod[],
+  anomaly: Anomaly,
+  staleAnswer: StaleAnswer | null,
+  missing: MissingWrite | null,
+): AnomalyFaults {
+  const { at, shape, core, facts } = anomaly;
+  const [from, to] = staleAnswer === null ? findInterval(record, anomaly) : [staleAnswer.read?.invokedAt ?? at, at];
+  const hasTime = shape !== 'judged' || core.length > 0;
+  const nearby = findNearbyFaults(hasTime ? periods : [], from, to);
+  const beforeRestart = findFaultBeforeRestart(record, periods, anomaly);
+  let suspects = beforeRestart ? [beforeRestart] : listSuspects(nearby);
+  // A node that overran a time bound did so during the faults of that whole time.
+  if (facts.boundNs) suspects = listSuspects(findNearbyFaults(periods, to - Number(facts.boundNs), to));
+  if (typeof facts.healedAt === 'number')
+    suspects = periods.filter((period) => period.tookEffect && !isStall(period)).slice(-LAST_FAULTS);
+  const latest = periods.findLast((period) => !showsNoEffect(period) && period.startedAt <= at);
+  const nearWrite = missing === null ? undefined : findFaultNearWrite(periods, missing);
+  const chosen = nearWrite ? [nearWrite] : latest && suspects.every(showsNoEffect) ? [...suspects, latest] : suspects;
+  const stalls = periods.filter((period) => isStall(period) && chosen.some(({ index }) => index === period.index));
+  const simulatedCrashes = record.nodeEvents.filter(
+    (event) => event.kind === 'exited' && event.detail?.code === 'crash' && event.at <= at,
+  );
+  return { nearby, beforeRestart, suspects, latest, nearWrite, relevant: [...stalls, ...chosen], simulatedCrashes };
+}
+
+/** The time of the transaction or the call whose answer is impossible, or else the anomaly's own instant. */
+function findInterval(record: TrialRecord, anomaly: Anomaly): [from: number, to: number] {
+  const { at, facts, culprit } = anomaly;
+  const example = record.verdict.isolation?.anomalies[Number(facts.example ?? -1)];
+  if ((example !== undefined && example.name !== 'no-order') || facts.missing !== undefined)
+    return [findOperation(record, culprit)?.invokedAt ?? at, at];
+  const [call, ...others] = kindOf(anomaly).roles.map((role) => findOperation(record, facts[role]));
+  if (call !== undefined && others.every(Boolean)) return [call.invokedAt, endTimeOf(call)];
+  return typeof facts.sinceNs === 'number' ? [facts.sinceNs, facts.sinceNs] : [at, at];
+}
+
+/**
+ * Prefers, in order: a partition during the write, a crash of the write's node, the next crash of any node, and the
+ * next fault. For a job, the nearest partition or crash wins.
+ */
+function findFaultNearWrite(all: readonly FaultPeriod[], { write, read }: MissingWrite): FaultPeriod | undefined {
+  const periods = all.filter((period) => !showsNoEffect(period) && !isStall(period));
+  const laterFaults = periods.filter(
+    ({ startedAt }) => startedAt >= endTimeOf(write) && startedAt < (read === null ? Infinity : endTimeOf(read)),
+  );
+  const stops = laterFaults.filter(crashesNodes);
+  const active = findFaultsDuring(periods, write.invokedAt, endTimeOf(write));
+  const partitions = active.filter(blocksLinks);
+  if (write.f === 'submit') {
+    // A job can go to any worker, also to one that died just before the submit was acknowledged.
+    const distance = ({ startedAt }: FaultPeriod): number => Math.abs(startedAt - endTimeOf(write));
+    const [nearest] = [...partitions, ...active.filter(crashesNodes), ...stops].sort(
+      (a, b) => distance(a) - distance(b),
+    );
+    return nearest ?? laterFaults[0];
+  }
+  // A node may stop while its answer is on the way.
+  const stopsDuringWrite = active.filter((period) => crashesNodes(period) && period.startedAt > write.invokedAt);
+  const writerStop = [...stopsDuringWrite, ...stops].find(({ targets }) => targets.includes(write.node ?? ''));
+  return partitions[0] ?? writerStop ?? stops[0] ?? laterFaults[0];
+}

@@ -1,0 +1,173 @@
+/**
+ * Works out what each fault really did, to which nodes, from when to when. Reports use these periods instead of the
+ * fault records, for two reasons. A record spans the nemesis's whole work, including the waits before a kill and for
+ * the restart, so the real times come from the node events. And a chase, a fault that attacks each new leader, has one
+ * record for many attacks (strikes). If a fault stalls syncs before it stops the nodes, the stall is a period too.
+ */
+
+import { groupBy } from '../../history/lists.ts';
+import { didDisksHang } from '../../history/reasons/legacy-sentences.ts';
+import { cutsLink, type Strike, strikesOf } from '../../history/strikes.ts';
+import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
+import { NO_FAULT_DETAILS } from '../../history/trial-records.ts';
+import { dropsUnsynced, faultOfStrike, faultTraits, stopsNodes } from '../../nemesis/lookup.ts';
+import { traitsOf } from '../../world/traits.ts';
+import type { TrialRecord } from '../record.ts';
+import { findFaultsDuring, showsNoEffect } from './nearby.ts';
+import type { FaultPeriod } from './periods.ts';
+
+type RecordedTrial = Pick<TrialRecord, 'faults' | 'nodeEvents'> & {
+  readonly trial: Pick<TrialRecord['trial'], 'nodes' | 'world'> & Partial<Pick<TrialRecord['trial'], 'provenance'>>;
+};
+type EventsByNode = ReadonlyMap<string, readonly NodeEvent[]>;
+
+/** For each way to stop a node, the kinds of node event that begin and end the stop. */
+const STOP_EVENTS = {
+  crashed: { begins: 'exited', ends: ['started'] },
+  frozen: { begins: 'paused', ends: ['resumed', 'exited'] },
+};
+/**
+ * Real processes stop and start one after another. Those within this time share a period, in which all of them were
+ * stopped.
+ */
+const SIMULTANEOUS_NS = 100e6;
+
+/** How long the fault stalled the syncs of its nodes before it stopped them. */
+export function stallNsOf(fault: FaultRecord): number {
+  const { facts, params } = fault;
+  // The nemesis draws a time even if it cannot stall the system's disks, or waits for a crash point instead.
+  const stalls = facts.disksHung ?? (dropsUnsynced(fault) || didDisksHang(facts.summary ?? null));
+  return stalls && facts.struckAt === undefined ? (params.holdNs ?? 0) : 0;
+}
+
+export const toPeriod = (fault: FaultRecord): FaultPeriod => ({ ...fault, traits: faultTraits(fault) });
+
+/** In order of their start. They need no verdict, so an unfinished trial has them too. */
+export function findFaultPeriods({ faults, nodeEvents, trial }: RecordedTrial): FaultPeriod[] {
+  const changes = nodeEvents.filter(({ kind }) => kind !== 'status' && kind !== 'clock');
+  const events = groupBy(
+    changes.toSorted((a, b) => a.at - b.at),
+    ({ node }) => node,
+  );
+  const nodesAreProcesses = traitsOf(trial).hasRealTime || trial.provenance?.simulated === 'servers';
+  const toleranceNs = nodesAreProcesses ? SIMULTANEOUS_NS : 0;
+  const periods = faults.flatMap((fault): FaultPeriod[] => {
+    const strikes = strikesOf(fault);
+    // Earlier versions did not record when a strike ended.
+    if (strikes.length > 0 && strikes.every(({ endedAt }) => endedAt !== undefined))
+      return strikes.map((strike) => buildStrikePeriod(fault, strike, trial.nodes, events));
+    const stops = mergeStops(findStops(fault, events), (a, b) => Math.abs(a - b) <= toleranceNs);
+    return (stops.length > 0 ? [...findStall(fault, stops), ...stops] : [startAtFirstMessage(fault)]).map(toPeriod);
+  });
+  return periods.sort((a, b) => a.startedAt - b.startedAt);
+}
+
+/** The periods to draw in a picture of from..to. Stops of one fault that differ only outside it share a band. */
+export function findBandsDuring(allPeriods: readonly FaultPeriod[], from: number, to: number): readonly FaultPeriod[] {
+  const periods = findFaultsDuring(allPeriods, from, to);
+  const isStop = (period: FaultPeriod): boolean => stopsNodes(period) && period.strike === undefined;
+  const clamp = (at: number): number => Math.min(to, Math.max(from, at));
+  const stops = mergeStops(periods.filter(isStop), (a, b) => clamp(a) === clamp(b)).map(toPeriod);
+  const all = [...stops, ...periods.filter((period) => !isStop(period))].sort((a, b) => a.startedAt - b.startedAt);
+  return findFaultsDuring(all, from, to);
+}
+
+/** A fault on one type of message does nothing until the first message of that type arrives. */
+function startAtFirstMessage(fault: FaultRecord): FaultRecord {
+  return { ...fault, startedAt: fault.evidence.firstMessageAt ?? fault.startedAt };
+}
+
+function findStall(fault: FaultRecord, stops: readonly FaultRecord[]): FaultRecord[] {
+  const endedAt = Math.max(...stops.map(({ startedAt }) => startedAt));
+  if (stallNsOf(fault) === 0 || endedAt <= fault.startedAt) return [];
+  return [{ ...fault, kind: 'stall', endedAt, ...NO_FAULT_DETAILS, tookEffect: !showsNoEffect(fault) }];
+}
+
+/** One record for each node that was seen to stop. */
+function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
+  const { startedAt, endedAt } = fault;
+  const { processes } = faultTraits(fault);
+  if (processes === null) return [];
+  const { begins, ends } = STOP_EVENTS[processes];
+  // Another fault may stop the same node during a stall, so look first for a stop after it.
+  const dueAt = fault.facts.struckAt ?? startedAt + stallNsOf(fault);
+  return fault.targets.flatMap((node) => {
+    const nodeEvents = events.get(node) ?? [];
+    const first = [dueAt, startedAt]
+      .map((from) =>
+        nodeEvents.findIndex((event) => event.kind === begins && event.at >= from && event.at <= (endedAt ?? Infinity)),
+      )
+      .find((found) => found >= 0);
+    // A fault that the trial's end cut short has no final evidence, but this stop was seen.
+    const tookEffect = fault.tookEffect || endedAt === null;
+    return first === undefined
+      ? []
+      : [{ ...fault, tookEffect, targets: [node], ...findStopInterval(nodeEvents, first, ends) }];
+  });
+}
+
+function findStopInterval(
+  nodeEvents: readonly NodeEvent[],
+  first: number,
+  ends: readonly string[],
+): Pick<FaultRecord, 'startedAt' | 'endedAt'> {
+  const end = nodeEvents.slice(first + 1).find((event) => ends.includes(event.kind));
+  return { startedAt: (nodeEvents[first] as NodeEvent).at, endedAt: end?.at ?? null };
+}
+
+/** Joins the stops of one fault that look alike. The result is the time in which all of their nodes were stopped. */
+function mergeStops(stops: readonly FaultRecord[], isNear: (a: number, b: number) => boolean): FaultRecord[] {
+  const endOf = ({ endedAt }: FaultRecord): number => endedAt ?? Number.MAX_VALUE;
+  const isAlike = (a: FaultRecord, b: FaultRecord): boolean =>
+    a.index === b.index &&
+    isNear(a.startedAt, b.startedAt) &&
+    isNear(endOf(a), endOf(b)) &&
+    Math.max(a.startedAt, b.startedAt) <= Math.min(endOf(a), endOf(b));
+  const groups: FaultRecord[] = [];
+  for (const stop of stops) {
+    const position = groups.findIndex((candidate) => isAlike(candidate, stop));
+    const group = groups[position];
+    if (group === undefined) groups.push(stop);
+    else {
+      const startedAt = Math.max(group.startedAt, stop.startedAt);
+      const { endedAt } = endOf(group) < endOf(stop) ? group : stop;
+      groups[position] = { ...group, targets: [...group.targets, ...stop.targets], startedAt, endedAt };
+    }
+  }
+  return groups;
+}
+
+function buildStrikePeriod(
+  chase: FaultRecord,
+  strike: Strike,
+  nodes: readonly string[],
+  events: EventsByNode,
+): FaultPeriod {
+  const { node, strike: action, at, endedAt = null, side = [node] } = strike;
+  // Use the strike's own evidence of an effect if it has any, or else that of the whole chase.
+  const tookEffect = strike.proved ?? chase.tookEffect;
+  const { name: kind, traits } = faultOfStrike(action);
+  const period = {
+    ...chase,
+    ...NO_FAULT_DETAILS,
+    kind,
+    traits,
+    targets: [node],
+    startedAt: at,
+    endedAt,
+    tookEffect,
+    strike,
+  };
+  if (traits.processes !== null) {
+    const { begins, ends } = STOP_EVENTS[traits.processes];
+    const nodeEvents = events.get(node) ?? [];
+    const first = nodeEvents.findLastIndex((event) => event.kind === begins && event.at <= at);
+    return { ...period, ...(first >= 0 && findStopInterval(nodeEvents, first, ends)) };
+  }
+  // All other strikes cut links. `side` holds the leader and the nodes that stay with it.
+  const blockedLinks = nodes.flatMap((from) =>
+    nodes.filter((to) => cutsLink(action, side, from, to)).map((to) => `${from}>${to}`),
+  );
+  const otherSide = nodes.filter((other) => !side.includes(other));
+  return { ...period, targets: action === 'narrow' ? [node] : side, evidence: { blockedLinks }, otherSide };
+}

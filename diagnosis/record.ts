@@ -1,0 +1,64 @@
+/** What a diagnosis is made from. Times are integer nanoseconds since the start of the trial. */
+
+import { separateMalformed } from '../checker/malformed.ts';
+import { normaliseRefusedCas } from '../checker/models/mismatch.ts';
+import { findBuiltInModel } from '../checker/models/registry.ts';
+import type { Anomaly, Verdict } from '../checker/verdict.ts';
+import { countLeading } from '../history/lists.ts';
+import type { Json, Operation } from '../history/operation.ts';
+import { endTimeOf, isRecord } from '../history/operation.ts';
+import { hasReason } from '../history/reasons/reason.ts';
+import type { FaultRecord, NodeEvent, TrialOutcome } from '../history/trial-records.ts';
+
+export interface TrialRecord {
+  readonly trial: {
+    readonly nodes: readonly string[];
+    /** Null for an imported history. */
+    readonly world: string | null;
+    readonly durationNs: number;
+    readonly provenance: { readonly [name: string]: Json };
+    readonly outcome: TrialOutcome;
+  };
+  readonly verdict: Verdict;
+  /** In order of `index`, and as `normaliseAsJudged` returns them. */
+  readonly operations: readonly Operation[];
+  readonly faults: readonly FaultRecord[];
+  readonly nodeEvents: readonly NodeEvent[];
+}
+
+/** `index` may be any fact of an anomaly. */
+export function findOperation({ operations }: TrialRecord, index: Json | undefined): Operation | undefined {
+  if (typeof index !== 'number') return undefined;
+  const found = operations[countLeading(operations, (operation) => operation.index < index)];
+  return found?.index === index ? found : undefined;
+}
+
+/**
+ * Returns the operations as the checker took them. A malformed answer has an unknown outcome, and the answer as its
+ * error. A refused compare-and-set has failed, however it was recorded.
+ */
+export function normaliseAsJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
+  const model = findBuiltInModel(verdict.model);
+  if (model === undefined) return operations;
+  const hasMalformed = hasReason(verdict, 'answer-malformed');
+  return (hasMalformed ? separateMalformed(model, operations).wellFormed : operations).map(normaliseRefusedCas);
+}
+
+/** Builds a record from what was recorded alone. The operations give its nodes and its duration. */
+export function buildRecord(
+  { operations, faults, nodeEvents }: Pick<TrialRecord, 'operations' | 'faults' | 'nodeEvents'>,
+  verdict: Verdict,
+): TrialRecord {
+  let durationNs = 0;
+  const nodes = new Set<string>();
+  for (const operation of operations) {
+    durationNs = Math.max(durationNs, endTimeOf(operation));
+    if (operation.node !== null) nodes.add(operation.node);
+  }
+  const trial = { nodes: [...nodes].sort(), world: null, durationNs, provenance: {}, outcome: verdict.outcome };
+  return { trial, verdict, operations: normaliseAsJudged(operations, verdict), faults, nodeEvents };
+}
+
+/** The nodes in which the anomaly was seen, such as one that crashed. */
+export const listFailingNodes = ({ facts: { nodes, detail } }: Anomaly): string[] =>
+  [nodes, isRecord(detail) && detail.node].flat().filter((node) => typeof node === 'string');
