@@ -9,9 +9,9 @@ const SIZE = LONG_HISTORY_OPERATIONS + 450;
 /** Writes and reads in turn, on keys of 200 operations. The reads at these indexes find the write before last. */
 const history = (...stale: number[]): Operation[] =>
   Array.from({ length: SIZE }, (_, index) => {
-    const told = index % 2 === 0 ? { f: 'write', value: index } : { result: index - (stale.includes(index) ? 3 : 1) };
+    const fields = index % 2 === 0 ? { f: 'write', value: index } : { result: index - (stale.includes(index) ? 3 : 1) };
     const times = { invokedAt: 10 * index, completedAt: 10 * index + 5 };
-    return operation({ index, key: `k${Math.floor(index / 200)}`, ...times, ...told });
+    return operation({ index, key: `k${Math.floor(index / 200)}`, ...times, ...fields });
   });
 
 test('a long history passes only if every key does, the first and the last included', async () => {

@@ -67,7 +67,8 @@ describe('a hunt', () => {
     const [find] = result.finds;
     const again = `npx ordeal hunt --system raft --world simulator --time 500ms --bug ack-at-append --seed ${find?.seed} --seeds 1`;
     expect(formatHuntResult(result, flags)).toContain(`  seed ${find?.seed}: ${find?.title}`);
-    for (const told of [formatHuntResult(result, flags), formatBugRow(result, flags)]) expect(told).toContain(again);
+    for (const output of [formatHuntResult(result, flags), formatBugRow(result, flags)])
+      expect(output).toContain(again);
   });
 
   it("describes a failure with its trial's summary sentence", async () => {

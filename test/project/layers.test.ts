@@ -25,16 +25,16 @@ const MODEL = 'export default { init: () => null, step: (state) => state };';
 const NIGHT = { corpus: null, canaries: [], matrices: [{ faults: [['kill']], seeds: 1 }] };
 
 let root = '';
-let told = '';
+let printed = '';
 let restore = (): void => {};
 beforeEach(() => {
   restore = saveProcessState();
   root = projectWith({ 'store.mjs': STORE, 'model.mjs': MODEL, 'node.py': '', 'corpus/README': '' });
   symlinkSync('.', path.join(root, 'link'));
   process.chdir(root);
-  told = '';
+  printed = '';
   vi.spyOn(process.stderr, 'write').mockImplementation((text) => {
-    told += text;
+    printed += text;
     return true;
   });
 });
@@ -125,7 +125,7 @@ it('stating a default, or moving a setting between the project, a spec and flags
     };
     for (const [way, fields] of Object.entries(found)) expect(essence(fields), way).toEqual(wanted);
     for (const { network } of [direct, fromSpec, subject, hunt, compared]) expect(network).toBe(chosen.network);
-    expect({ told, notes: request.notes }).toEqual({ told: '', notes: [] });
+    expect({ told: printed, notes: request.notes }).toEqual({ told: '', notes: [] });
   });
   await fc.assert(property, { numRuns: seriesLength({ suite: 15, nightly: 40 }) });
 });
@@ -162,7 +162,7 @@ it('each model, promise and option of the project either holds or is named in a 
 it('another workload sets the model aside, and says so', async () => {
   write('ordeal.yaml', { model: './model.mjs' });
   expect((await run({ workload: 'kv' })).spec.model).toBeUndefined();
-  expect(told).toContain('names the workload kv, which sets aside the model ./model.mjs of ordeal.yaml');
+  expect(printed).toContain('names the workload kv, which sets aside the model ./model.mjs of ordeal.yaml');
 });
 
 it('compare does not judge its own workload by the model of the project', async () => {
@@ -190,7 +190,7 @@ describe('a spec', () => {
     write('ordeal.yaml', { expect: 'sequential' });
     write('corpus/one.json', entryWith(spec));
     expect((await loadCorpus('corpus', {})).entries.map((one) => one.spec.expect)).toEqual([undefined]);
-    expect(told).toContain('sets aside the consistency model sequential');
+    expect(printed).toContain('sets aside the consistency model sequential');
     const again = resolveRequest(spec, [{ system: 'raft', expect: 'sequential' }], undefined, 'record');
     expect(again.spec).not.toHaveProperty('expect');
   });
@@ -207,14 +207,14 @@ describe('a history', () => {
     async (flags) => {
       write('ordeal.yaml', { model: './model.mjs', expect: 'sequential' });
       const { importOptions: asked, options } = await resolveJudgeFlags(flags);
-      expect([asked.usualExpect, options.model, told]).toMatchObject([['sequential'], { name: './model.mjs' }, '']);
+      expect([asked.usualExpect, options.model, printed]).toMatchObject([['sequential'], { name: './model.mjs' }, '']);
     },
   );
 
   it('is judged by a built-in --model alone, with a note', async () => {
     write('ordeal.yaml', { expect: 'sequential' });
     expect((await resolveJudgeFlags({ model: 'register' })).options).toEqual({ model: 'register' });
-    expect(told).toContain('sets aside the consistency model sequential');
+    expect(printed).toContain('sets aside the consistency model sequential');
   });
 });
 

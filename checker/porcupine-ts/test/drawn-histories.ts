@@ -58,7 +58,7 @@ const carriedOut = <S, I, O>(subject: Subject<S, I, O>, drawn: readonly Drawn[])
     const happened = outputs.has(id) && fate !== 'open';
     const base = { id, process: id, input, call };
     if (!happened) return { ...base, output: undefined, return: null };
-    const told = lies ? subject.wrong(random, input, output as O) : output;
-    return { ...base, output: fate === 'unknown' ? undefined : told, return: call + before + after };
+    const reportedOutput = lies ? subject.wrong(random, input, output as O) : output;
+    return { ...base, output: fate === 'unknown' ? undefined : reportedOutput, return: call + before + after };
   });
 };

@@ -22,8 +22,8 @@ const counting: Counting = {
   key: (state) => state,
 };
 
-const sequential = (...told: readonly (readonly [Input, number])[]): Operation[] =>
-  told.map(([input, output], at) => ({ id: at, process: 0, input, output, call: 2 * at, return: 2 * at + 1 }));
+const sequential = (...pairs: readonly (readonly [Input, number])[]): Operation[] =>
+  pairs.map(([input, output], at) => ({ id: at, process: 0, input, output, call: 2 * at, return: 2 * at + 1 }));
 
 const LEGAL = sequential(['read', 0], ['add', 0], ['read', 1]);
 const ILLEGAL = sequential(['read', 0], ['add', 0], ['read', 0]);
@@ -178,11 +178,11 @@ describe('a model that compares states', () => {
   });
 
   it('is asked to compare only states with the same hash', () => {
-    const told: [number, number][] = [];
+    const pairs: [number, number][] = [];
     const model: GivenModel<State, Input, number> = {
       ...hashed,
       equal(a, b) {
-        told.push([a.count, b.count]);
+        pairs.push([a.count, b.count]);
         return hashed.equal(a, b);
       },
     };
@@ -193,7 +193,7 @@ describe('a model that compares states', () => {
     );
     const read: Operation = { id: 7, process: 7, input: 'read', output: 9, call: 10, return: 11 };
     expect(check(model, [...adds, read], { explainMax: 0 }).outcome).toBe('violation');
-    expect(told.length).toBeGreaterThan(0);
-    expect(told.every(([a, b]) => a % 2 === b % 2)).toBe(true);
+    expect(pairs.length).toBeGreaterThan(0);
+    expect(pairs.every(([a, b]) => a % 2 === b % 2)).toBe(true);
   });
 });

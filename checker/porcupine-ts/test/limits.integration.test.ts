@@ -140,10 +140,10 @@ describe('limits', () => {
     // Two short keys that exceed the memory limit come before two that need half of it.
     expect(outcomes(4e6)).toEqual(['memory', 'memory', 'violation', 'violation']);
     expect(outcomes(4e5)).toEqual(['memory', 'memory', 'memory', 'memory']);
-    const told = (memoryBytes: number): string | undefined =>
+    const reasonWith = (memoryBytes: number): string | undefined =>
       check(several, keys.flat(), { memoryBytes, explainMax: 0 }).partitions[0]?.unknown?.text;
-    expect(told(4e6)).toMatch(/^the search needs more memory than 4 MB; /);
-    expect(told(123_456)).toMatch(/^the search needs more memory than 123 kB; /);
+    expect(reasonWith(4e6)).toMatch(/^the search needs more memory than 4 MB; /);
+    expect(reasonWith(123_456)).toMatch(/^the search needs more memory than 123 kB; /);
   });
 
   it('apply even if they are below the cost of a quick attempt', async () => {
@@ -248,12 +248,12 @@ describe('limits', () => {
     const single = { name: model.name, init: model.init, step: model.step, key: model.key };
     let clock = 0;
     const watch = vi.spyOn(performance, 'now').mockImplementation(() => clock++);
-    const told: number[] = [];
+    const stepCounts: number[] = [];
     const stop = new AbortController();
     const onProgress = ({ steps, decided }: { steps: number; decided: number }): void => {
-      told.push(steps);
+      stepCounts.push(steps);
       expect(decided).toBe(0);
-      if (told.length === 5) stop.abort();
+      if (stepCounts.length === 5) stop.abort();
     };
     try {
       const { partitions } = check(single, [...hard, never, open], { onProgress, signal: stop.signal });
@@ -262,8 +262,8 @@ describe('limits', () => {
     } finally {
       watch.mockRestore();
     }
-    expect(told).toHaveLength(5);
-    expect([...told].sort((a, b) => a - b)).toEqual(told);
+    expect(stepCounts).toHaveLength(5);
+    expect([...stepCounts].sort((a, b) => a - b)).toEqual(stepCounts);
   });
 
   it('can interrupt a choice among many open operations, which resumes later', () => {

@@ -39,18 +39,18 @@ const TRIED_MAX = 8;
 /** Minimality is checked by brute force, so only in histories up to this length. */
 const NEEDLESS_MAX = 14;
 
-interface Told {
+interface SearchVerdict {
   readonly search: string;
   readonly verdict: Verdict;
 }
 
 /** Collects the verdict of each method that decides, and verifies any proof it gives. */
-const askAll = (judges: Judges, model: AnyModel, operations: Operations, name: string): Told[] => {
-  const told: Told[] = [];
+const askAll = (judges: Judges, model: AnyModel, operations: Operations, name: string): SearchVerdict[] => {
+  const verdicts: SearchVerdict[] = [];
   for (const [search, judge] of Object.entries(judges)) {
     const verdict = judge(model, operations, STEPS_MAX);
     if (verdict === null) continue;
-    told.push({ search, verdict });
+    verdicts.push({ search, verdict });
     if (verdict.order !== null) expect(verify(model, operations, verdict.order), `${name}: ${search}`).toBeNull();
     if (verdict.witness !== null) {
       const alone = textbookSearch(model, verdict.witness, { stepsMax: STEPS_MAX }).outcome;
@@ -59,12 +59,12 @@ const askAll = (judges: Judges, model: AnyModel, operations: Operations, name: s
       expect(proof, `${name}: ${search} blames operations that have an order if others help`).not.toBe(false);
     }
   }
-  return told;
+  return verdicts;
 };
 
-const outcomeOf = (told: readonly Told[], name: string): Verdict['outcome'] | undefined => {
-  const outcomes = new Set(told.map(({ verdict }) => verdict.outcome));
-  const opinions = told.map(({ search, verdict }) => `${search}: ${verdict.outcome}`).join('; ');
+const outcomeOf = (verdicts: readonly SearchVerdict[], name: string): Verdict['outcome'] | undefined => {
+  const outcomes = new Set(verdicts.map(({ verdict }) => verdict.outcome));
+  const opinions = verdicts.map(({ search, verdict }) => `${search}: ${verdict.outcome}`).join('; ');
   expect(outcomes.size, `${name}: ${opinions}`).toBeLessThanOrEqual(1);
   return [...outcomes][0];
 };
@@ -145,7 +145,7 @@ describe('all applicable methods agree on longer histories', () => {
           if (outcome === 'violation' && isExplained) checkExplanation(one.subject, operations, named);
         }
         if (LONG_RUN) process.stderr.write(`${name}: ${JSON.stringify(count)}\n`);
-        for (const told of ['pass', 'violation'] as const) total[told] += count[told];
+        for (const outcome of ['pass', 'violation'] as const) total[outcome] += count[outcome];
         expect(count.undecided).toBeLessThan((one.times * HISTORIES) / 2);
       },
       PATIENCE_MS,

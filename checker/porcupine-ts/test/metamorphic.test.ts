@@ -37,17 +37,17 @@ const outcomeOf = (model: AnyModel, operations: Operations, name: string): Outco
   return outcome;
 };
 
-interface Retelling {
-  tell(operations: Operations, random: Random, one: LongerCase): Operations | null;
+interface Transformation {
+  transform(operations: Operations, random: Random, one: LongerCase): Operations | null;
   /** The verdict changes that are allowed; by default, none. */
   readonly allows?: readonly (readonly [before: Outcome, after: Outcome])[];
 }
 
-const mapTimes = (operations: Operations, told: (time: number) => number): Operations =>
+const mapTimes = (operations: Operations, convert: (time: number) => number): Operations =>
   operations.map((one) => ({
     ...one,
-    call: told(one.call),
-    return: one.return === null ? null : told(one.return),
+    call: convert(one.call),
+    return: one.return === null ? null : convert(one.return),
   }));
 
 const shuffle = <T>(all: readonly T[], random: Random): T[] => {
@@ -61,13 +61,13 @@ const shuffle = <T>(all: readonly T[], random: Random): T[] => {
 
 /** Renames every value in inputs and outputs, except operation names and special results. */
 const renameValues = (operations: Operations, name: (value: number | string) => unknown): Operations => {
-  const told = (value: unknown): unknown => {
+  const rename = (value: unknown): unknown => {
     if (typeof value === 'number' || (typeof value === 'string' && value !== 'aborted')) return name(value);
-    if (Array.isArray(value)) return value.map(told);
+    if (Array.isArray(value)) return value.map(rename);
     if (typeof value !== 'object' || value === null) return value;
-    return Object.fromEntries(Object.entries(value).map(([field, own]) => [field, field === 'f' ? own : told(own)]));
+    return Object.fromEntries(Object.entries(value).map(([field, own]) => [field, field === 'f' ? own : rename(own)]));
   };
-  return operations.map((one) => ({ ...one, input: told(one.input), output: told(one.output) }));
+  return operations.map((one) => ({ ...one, input: rename(one.input), output: rename(one.output) }));
 };
 
 /** Preserves the order of strings and numbers, sums, and substring relations. */
@@ -119,41 +119,41 @@ const LESS_IS_SAID = [['violation', 'pass']] as const;
 const MORE_IS_SAID = [['pass', 'violation']] as const;
 
 const loosened = Object.fromEntries(
-  Object.entries(RELAXATIONS).map(([name, change]): [string, Retelling] => [
+  Object.entries(RELAXATIONS).map(([name, change]): [string, Transformation] => [
     name,
-    { tell: (operations, random, { subject }) => change(operations, random, subject), allows: LESS_IS_SAID },
+    { transform: (operations, random, { subject }) => change(operations, random, subject), allows: LESS_IS_SAID },
   ]),
 );
 
-const RETELLINGS: { readonly [name: string]: Retelling } = {
-  'operations in any order': { tell: (operations, random) => shuffle(operations, random) },
-  'on a later clock': { tell: (operations) => mapTimes(operations, (time) => time + 1e12) },
-  'on a clock of fractions below zero': { tell: (operations) => mapTimes(operations, (time) => time / 7 - 1e4) },
-  'on a clock that runs ever faster': { tell: (operations) => mapTimes(operations, (time) => (time + 100) ** 3) },
+const TRANSFORMATIONS: { readonly [name: string]: Transformation } = {
+  'operations in any order': { transform: (operations, random) => shuffle(operations, random) },
+  'on a later clock': { transform: (operations) => mapTimes(operations, (time) => time + 1e12) },
+  'on a clock of fractions below zero': { transform: (operations) => mapTimes(operations, (time) => time / 7 - 1e4) },
+  'on a clock that runs ever faster': { transform: (operations) => mapTimes(operations, (time) => (time + 100) ** 3) },
   'by other ids': {
-    tell: (operations, random) => {
+    transform: (operations, random) => {
       const ids = shuffle([...operations.keys()], random);
       return operations.map((one, at) => ({ ...one, id: 10 * ids[at]! + 3 }));
     },
   },
   'with other values': {
-    tell: (operations, _, { names }) => (names === 'none' ? null : renameValues(operations, scaleValue)),
+    transform: (operations, _, { names }) => (names === 'none' ? null : renameValues(operations, scaleValue)),
   },
   'with structures for numbers': {
-    tell: (operations, _, { names }) =>
+    transform: (operations, _, { names }) =>
       names === 'any'
         ? renameValues(operations, (value) => (typeof value === 'number' ? { n: [value] } : value))
         : null,
   },
   'after a round trip': {
-    tell: (operations, random, { subject }) => {
+    transform: (operations, random, { subject }) => {
       const steps = roundTrip(subject, random);
       const start = operations.reduce((first, { call }) => Math.min(first, call), 0);
       return [...inTurn(steps, start - 2 * steps.length), ...operations];
     },
   },
   'before operations of which nothing is known': {
-    tell: (operations, random, { subject }) => {
+    transform: (operations, random, { subject }) => {
       const steps = Array.from({ length: 4 }, (_, at) => ({
         input: subject.input(random, 60_000 + at),
         output: undefined,
@@ -162,12 +162,12 @@ const RETELLINGS: { readonly [name: string]: Retelling } = {
     },
   },
   'up to a moment': {
-    tell: (operations, random) => until(operations, random.nextInt(endOf(operations) + 1)),
+    transform: (operations, random) => until(operations, random.nextInt(endOf(operations) + 1)),
     allows: LESS_IS_SAID,
   },
   ...loosened,
   'intervals shrunk': {
-    tell: (operations, random) =>
+    transform: (operations, random) =>
       operations.map((one) => {
         if (one.return === null || random.nextInt(2) === 0) return one;
         const by = random.nextInt(Math.floor(one.return - one.call) + 1);
@@ -176,7 +176,7 @@ const RETELLINGS: { readonly [name: string]: Retelling } = {
     allows: MORE_IS_SAID,
   },
   'open operations returned': {
-    tell: (operations) => {
+    transform: (operations) => {
       const end = endOf(operations) + 1;
       return operations.map((one) => (one.return === null ? { ...one, return: end } : one));
     },
@@ -202,10 +202,10 @@ describe('the verdict is unchanged for an equivalent history', () => {
         for (const [at, operations] of historiesOf(one).entries()) {
           const seed = FIRST_SEED + at;
           const before = outcomeOf(model, operations, `${name}, seed ${seed}`);
-          for (const [how, { tell, allows = [] }] of Object.entries(RETELLINGS)) {
-            const told = tell(operations, createRandom(seed), one);
-            if (told === null) continue;
-            const after = outcomeOf(model, told, `${name}, seed ${seed}, ${how}`);
+          for (const [how, { transform, allows = [] }] of Object.entries(TRANSFORMATIONS)) {
+            const transformed = transform(operations, createRandom(seed), one);
+            if (transformed === null) continue;
+            const after = outcomeOf(model, transformed, `${name}, seed ${seed}, ${how}`);
             if (before === 'unknown' || after === 'unknown') continue;
             decided++;
             const isAllowed = before === after || allows.some(([from, to]) => from === before && to === after);

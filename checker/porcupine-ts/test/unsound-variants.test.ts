@@ -168,14 +168,14 @@ describe('unsound variants are caught', () => {
     ],
   ];
   /** Variants of the register search that encode an operation incorrectly. */
-  const told: { readonly [name: string]: typeof encodeOperation } = {
+  const encoders: { readonly [name: string]: typeof encodeOperation } = {
     'a read treated as a write of its result': (operation, encoder) => {
       const { input, output } = operation;
       if (input.f === 'read' && output !== undefined) encoder.write(output);
       else encodeOperation(operation, encoder);
     },
   };
-  for (const [name, encoded] of Object.entries(told))
+  for (const [name, encoded] of Object.entries(encoders))
     it(name, () =>
       expect(isCaught((timeline) => createRegisterSearch(encodeRegister(timeline, null, encoded)))).toBe(true),
     );

@@ -16,8 +16,8 @@ type AnyOperation = CheckOperation<unknown, unknown>;
 const any = (model: unknown): AnyModel => model as AnyModel;
 
 /** Builds a sequential history from input/output pairs. */
-const history = (...told: readonly (readonly [input: unknown, output: unknown])[]): AnyOperation[] =>
-  told.map(([input, output], at) => ({ id: at, process: 0, input, output, call: 2 * at, return: 2 * at + 1 }));
+const history = (...calls: readonly (readonly [input: unknown, output: unknown])[]): AnyOperation[] =>
+  calls.map(([input, output], at) => ({ id: at, process: 0, input, output, call: 2 * at, return: 2 * at + 1 }));
 
 const itself: unknown[] = [];
 itself.push(itself);
@@ -131,9 +131,9 @@ describe('values that are not plain data', () => {
   it('are refused in a history that only the full register search decides', () => {
     const count = 21_000;
     const operations = Array.from({ length: count }, (_, id) => {
-      const told =
+      const fields =
         id % 2 === 0 ? { input: { f: 'write', value: id % 5 }, output: null } : { input: { f: 'read' }, output: 0 };
-      return { id, process: id % 40, call: id, return: id + 39.5, ...told };
+      return { id, process: id % 40, call: id, return: id + 39.5, ...fields };
     });
     const alone = { ...any(casRegister()), attempt: () => null };
     expect(check(alone, operations, { explainMax: 0 }).outcome).toBe('pass');

@@ -45,7 +45,7 @@ const SUBJECTS: { readonly [name: string]: Subject<unknown, unknown, unknown> } 
 describe('the verifier', () => {
   for (const [name, subject] of Object.entries(SUBJECTS))
     it(`accepts exactly the orders that the definition accepts (${name})`, () => {
-      const told = { accepted: 0, rejected: 0 };
+      const counts = { accepted: 0, rejected: 0 };
       for (let seed = 0; seed < HISTORIES; seed++) {
         const shape = { operations: 8, processes: 3, openPercent: 20, wrongPercent: 0 };
         const operations = randomHistory(subject, shape, seed);
@@ -54,7 +54,7 @@ describe('the verifier', () => {
         for (let change = 0; change < 6; change++) {
           const isRight = isLinearization(subject.model, operations, order);
           expect(verify(subject.model, operations, order) === null, `seed ${seed}: ${order}`).toBe(isRight);
-          told[isRight ? 'accepted' : 'rejected']++;
+          counts[isRight ? 'accepted' : 'rejected']++;
           const from = random.nextInt(order.length);
           const to = random.nextInt(order.length);
           const kind = random.nextInt(4);
@@ -63,7 +63,7 @@ describe('the verifier', () => {
           else order.splice(to, 0, random.nextInt(9));
         }
       }
-      expect(Math.min(told.accepted, told.rejected)).toBeGreaterThan(HISTORIES);
+      expect(Math.min(counts.accepted, counts.rejected)).toBeGreaterThan(HISTORIES);
     });
 
   for (const [name, { model, input, answer, wrong }] of Object.entries(SUBJECTS))
@@ -75,13 +75,13 @@ describe('the verifier', () => {
           const allows = model.replay!();
           let state: unknown = model.init();
           for (let index = 0; index < 40; index++) {
-            const asked = input(random, index);
-            const right = answer(state, asked);
+            const request = input(random, index);
+            const right = answer(state, request);
             if (right === undefined) continue;
             const kind = random.nextInt(20);
-            const told = kind === 0 ? wrong(random, asked, right.output) : kind < 4 ? undefined : right.output;
-            const next = model.step(state, asked, told);
-            expect(allows(asked, told), `seed ${seed}, operation ${index}`).toBe(next !== undefined);
+            const answer = kind === 0 ? wrong(random, request, right.output) : kind < 4 ? undefined : right.output;
+            const next = model.step(state, request, answer);
+            expect(allows(request, answer), `seed ${seed}, operation ${index}`).toBe(next !== undefined);
             if (next === undefined) refused++;
             if (next === undefined) break;
             state = next;

@@ -82,15 +82,15 @@ describe('checkInWorkers', () => {
 
   it('reports each key once it is decided, and reports progress periodically', async () => {
     const decided: string[] = [];
-    const told: number[] = [];
+    const decidedCounts: number[] = [];
     const result = await checkInWorkers(kvModel, keysWith([3]), {
       workers: 2,
       onDecided: ({ key }) => decided.push(key),
-      onProgress: (progress) => told.push(progress.decided),
+      onProgress: (progress) => decidedCounts.push(progress.decided),
     });
     expect(decided.sort()).toEqual(['0', '1', '2', '3', '4', '5', '6', '7', '8', '9']);
     expect(result.partitions.map(({ key }) => key)).toEqual(decided);
-    expect(told.length).toBeGreaterThan(0);
+    expect(decidedCounts.length).toBeGreaterThan(0);
   });
 
   it('shares its limit of steps among the keys, and says what is left undecided', async () => {

@@ -14,10 +14,10 @@ const TAKES = new Set(['dequeue', 'pop', 'delete-min']);
 /** Claims of the form "nobody did X", each with the operations that would refute it, whatever their outcome. */
 interface Claim {
   readonly says: RegExp;
-  readonly against: (one: Operation, match: RegExpExecArray, told: Told) => boolean;
+  readonly against: (one: Operation, match: RegExpExecArray, context: ClaimContext) => boolean;
 }
 
-interface Told {
+interface ClaimContext {
   readonly seen: Operation;
   readonly other: Operation | undefined;
   readonly facts: Anomaly['facts'];
@@ -97,7 +97,7 @@ function boundsOf(operations: readonly Operation[], seen: Operation, initial: nu
   return [least, most];
 }
 
-function extractClaim(operations: readonly Operation[], { facts }: Anomaly): Told | null {
+function extractClaim(operations: readonly Operation[], { facts }: Anomaly): ClaimContext | null {
   const seen = operations[Number(facts.read)];
   return seen === undefined ? null : { seen, other: operations[Number(facts.other ?? facts.overwrittenBy)], facts };
 }
@@ -110,22 +110,22 @@ describe.each(OBJECT_KINDS.map((kind) => [kind.model, kind] as const))('%s', (_,
         const options = { model: kind.model, ...(kind.initial === null ? {} : { initial: kind.initial }) };
         const verdict = await judge(operations, options);
         const [anomaly] = verdict.anomalies;
-        const told = anomaly === undefined ? null : extractClaim(operations, anomaly);
-        if (told === null) return;
+        const claim = anomaly === undefined ? null : extractClaim(operations, anomaly);
+        if (claim === null) return;
         const sentence = describeTrialVerdict(trialOfHistory('h', operations, verdict, {}, []));
         for (const { says, against } of CLAIMS) {
           const match = says.exec(sentence);
           if (match === null) continue;
           counted.clear();
-          const liar = operations.find((one) => against(one, match, told));
+          const liar = operations.find((one) => against(one, match, claim));
           expect(liar, sentence).toBeUndefined();
         }
-        const [least, most] = boundsOf(operations, told.seen, Number(kind.initial));
+        const [least, most] = boundsOf(operations, claim.seen, Number(kind.initial));
         const onlyUp = operations.every(({ f }) => f !== 'dec');
-        if (anomaly?.shape === 'count-too-high') expect(told.facts.most, sentence).toBeGreaterThanOrEqual(most);
+        if (anomaly?.shape === 'count-too-high') expect(claim.facts.most, sentence).toBeGreaterThanOrEqual(most);
         // An earlier read may prove a higher count than the acknowledged increments do.
         if (anomaly?.shape === 'lost-increment' && !onlyUp)
-          expect(told.facts.least, sentence).toBeLessThanOrEqual(least);
+          expect(claim.facts.least, sentence).toBeLessThanOrEqual(least);
       }),
       { numRuns: seriesLength({ suite: 80, nightly: 400 }) },
     );

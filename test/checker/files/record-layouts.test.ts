@@ -31,9 +31,9 @@ it('a history in a generated layout gets its verdict, or a refusal whose flag gi
   for (let seed = 1; seed <= seriesLength({ suite: 40, nightly: 250 }); seed++) {
     const { text, truth, mark } = drawRecordLayout(seed);
     const checked = await check(text);
-    const told = `seed ${seed}: ${checked.error}\n${text}`;
+    const context = `seed ${seed}: ${checked.error}\n${text}`;
     if (mark === null || checked.outcome !== 'broken') {
-      expect(checked.outcome, told).toBe(truth);
+      expect(checked.outcome, context).toBe(truth);
       continue;
     }
     // The user knows what the word means. For a status, the refusal offers one meaning and lists the others.
@@ -43,8 +43,8 @@ it('a history in a generated layout gets its verdict, or a refusal whose flag gi
     const columns = flagsIn(checked)
       .find((flag) => offered.test(flag))
       ?.replace(offered, `${mark.meaning}$1`);
-    expect(columns, told).toBeDefined();
-    expect((await check(text, { columns: `${columns}` })).outcome, told).toBe(truth);
+    expect(columns, context).toBeDefined();
+    expect((await check(text, { columns: `${columns}` })).outcome, context).toBe(truth);
   }
 });
 

@@ -88,13 +88,13 @@ it.each([
 
 function operationsOf(report: ReturnType<typeof buildEtcdReport>): Operation[] {
   return report.map(({ ClientId, Input, Output, Call, Return }, index) => {
-    const { error, ...told } = parseEtcdOperation(Input as unknown as Json, Output as Json);
+    const { error, ...fields } = parseEtcdOperation(Input as unknown as Json, Output as Json);
     const outcome = error === null ? 'ok' : 'info';
     return {
       index,
       process: ClientId,
       key: null,
-      ...told,
+      ...fields,
       outcome,
       error: null,
       invokedAt: Call,
@@ -134,14 +134,14 @@ it('decides small histories with timeouts as the textbook search does', () => {
   const seen = { pass: 0, violation: 0, searched: 0 };
   for (let seed = 1; seed <= 240; seed++) {
     const right = buildEtcdReport({ operations: 12, clients: 3, openPercent: 20, seed }, 2, seed % 5 === 0 ? 2 : 99);
-    const told = seed % 4 === 0 ? right : tamperWith(right, seed);
-    const calls = translateOperations(operationsOf(seed % 3 === 0 ? thinOut(told, seed) : told), etcdModel);
+    const tested = seed % 4 === 0 ? right : tamperWith(right, seed);
+    const calls = translateOperations(operationsOf(seed % 3 === 0 ? thinOut(tested, seed) : tested), etcdModel);
     const model = etcdModel.createStateMachine(null);
     const timeline = buildTimeline(calls);
     const search = model.specialised?.(timeline);
     const outcome = search?.advance(1e9, () => false);
     expect(outcome, `seed ${seed}`).toBe(textbookSearch(model, calls).outcome);
-    if (told === right) expect(outcome, `seed ${seed}`).toBe('pass');
+    if (tested === right) expect(outcome, `seed ${seed}`).toBe('pass');
     if (outcome === 'pass') expect(verify(model, calls, search?.linearization() ?? [])).toBeNull();
     seen[search?.method === 'order of revisions' ? (outcome as 'pass' | 'violation') : 'searched']++;
   }
@@ -169,12 +169,12 @@ it('judges operations that were stored without versions, counts and deletions', 
       { f: 'range', value: { get: 'a' }, result: { found: [found], revision: 2 } },
       { f: 'transaction', value: { do: [{ delete: 'a' }] }, result: { found: [[]], revision: 3 } },
     ].map(
-      (told, index) =>
+      (fields, index) =>
         ({
           index,
           process: 0,
           key: null,
-          ...told,
+          ...fields,
           outcome: 'ok',
           error: null,
           invokedAt: 2 * index,

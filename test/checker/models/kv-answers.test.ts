@@ -196,8 +196,8 @@ test.each(Object.entries(ANSWER_STYLES))('a correct store whose updates return %
         ...(timesOut && { outcome: 'info', result: null }),
       };
     });
-    const told = history.map(({ f, key, value, result, error, outcome }) => [f, key, value, error ?? result, outcome]);
-    expect((await judge(history, { model: 'kv', everyAnswer: true })).outcome, told.join(' | ')).toBe('pass');
+    const rows = history.map(({ f, key, value, result, error, outcome }) => [f, key, value, error ?? result, outcome]);
+    expect((await judge(history, { model: 'kv', everyAnswer: true })).outcome, rows.join(' | ')).toBe('pass');
   });
   await fc.assert(property, { numRuns: seriesLength({ suite: 40, nightly: 2000 }) });
 });

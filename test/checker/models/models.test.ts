@@ -7,7 +7,7 @@ import { readHistory } from '../../../history/files/read-history.ts';
 import type { Operation } from '../../../history/operation.ts';
 
 /** Events as "process f value → answer", one after the other; times are positions. */
-interface Told {
+interface Example {
   readonly model: string;
   readonly good: readonly (readonly [string, string, string?])[];
   /** Replaces the last answer. */
@@ -16,7 +16,7 @@ interface Told {
 }
 
 /** Each model with its operations as Jepsen writes them: function, value, answer (the value again if left out). */
-const HISTORIES: readonly Told[] = [
+const HISTORIES: readonly Example[] = [
   {
     model: 'register',
     good: [
@@ -138,23 +138,23 @@ const HISTORIES: readonly Told[] = [
   },
 ];
 
-const events = ({ good, wrong }: Told, isWrong: boolean): [type: string, f: string, value: string][] =>
+const events = ({ good, wrong }: Example, isWrong: boolean): [type: string, f: string, value: string][] =>
   good.flatMap(([f, value, answer], at): [string, string, string][] => [
     [':invoke', f, value],
     [':ok', f, isWrong && at === good.length - 1 ? wrong : (answer ?? value)],
   ]);
 
-const FORMATS: { readonly [format: string]: (told: Told, isWrong: boolean) => string } = {
-  'jepsen-edn': (told, isWrong) =>
-    events(told, isWrong)
+const FORMATS: { readonly [format: string]: (example: Example, isWrong: boolean) => string } = {
+  'jepsen-edn': (example, isWrong) =>
+    events(example, isWrong)
       .map(([type, f, value], at) => `{:process 0, :type ${type}, :f :${f}, :value ${value}, :time ${at}}`)
       .join('\n'),
-  'jepsen-txt': (told, isWrong) =>
-    events(told, isWrong)
+  'jepsen-txt': (example, isWrong) =>
+    events(example, isWrong)
       .map(([type, f, value]) => `0\t${type}\t:${f}\t${value}`)
       .join('\n'),
-  'jepsen-log': (told, isWrong) =>
-    events(told, isWrong)
+  'jepsen-log': (example, isWrong) =>
+    events(example, isWrong)
       .map(([type, f, value]) => `INFO  jepsen.util - 0\t${type}\t:${f}\t${value}`)
       .join('\n'),
 };
@@ -166,12 +166,16 @@ const judgeText = async (text: string, options: { model?: string; format?: strin
 };
 
 describe('models of recorded histories', () => {
-  for (const told of HISTORIES)
+  for (const example of HISTORIES)
     for (const [format, write] of Object.entries(FORMATS))
-      it(`judges a ${told.model} history in ${format}`, async () => {
-        const options = { model: told.model, format, ...(told.initial === undefined ? {} : { initial: told.initial }) };
-        expect(await judgeText(write(told, false), options)).toMatchObject({ outcome: 'pass', error: null });
-        const wrong = await judgeText(write(told, true), options);
+      it(`judges a ${example.model} history in ${format}`, async () => {
+        const options = {
+          model: example.model,
+          format,
+          ...(example.initial === undefined ? {} : { initial: example.initial }),
+        };
+        expect(await judgeText(write(example, false), options)).toMatchObject({ outcome: 'pass', error: null });
+        const wrong = await judgeText(write(example, true), options);
         expect(wrong).toMatchObject({ outcome: 'violation', error: null });
         const [anomaly] = wrong.verdict!.anomalies;
         // For transactions, the proof is the dependency edges or a single step.
@@ -181,13 +185,13 @@ describe('models of recorded histories', () => {
       });
 
   it('detects the model from the operations and their results', async () => {
-    for (const told of HISTORIES) {
-      const { model } = await judgeText(FORMATS['jepsen-edn']!(told, false), {});
+    for (const example of HISTORIES) {
+      const { model } = await judgeText(FORMATS['jepsen-edn']!(example, false), {});
       // If two models have the same operations, the more common one is chosen.
       const expected =
         { register: 'cas-register', 'multi-register': 'rw-register', semaphore: 'mutex', 'unordered-queue': 'queue' }[
-          told.model
-        ] ?? told.model;
+          example.model
+        ] ?? example.model;
       expect(model).toBe(expected);
     }
   });
@@ -201,7 +205,7 @@ describe('models of recorded histories', () => {
     const transaction = (asked: string, answered: string, at: number): string =>
       `{:process 0, :type :invoke, :f :txn, :value ${asked}, :time ${2 * at}}
        {:process 0, :type :ok, :f :txn, :value ${answered}, :time ${2 * at + 1}}`;
-    const told = (found: string): string =>
+    const buildText = (found: string): string =>
       [
         ['[[:put "a" 1] [:get "a" nil]]', '[[:put "a" 1] [:get "a" 1]]'],
         ['[[:cas "a" 1 "x"] [:append "a" "y"]]', '[[:cas "a" 1 "x"] [:append "a" "y"]]'],
@@ -209,8 +213,8 @@ describe('models of recorded histories', () => {
       ]
         .map(([asked, answered], at) => transaction(asked!, answered!, at))
         .join('\n');
-    expect(await judgeText(told('nil'), {})).toMatchObject({ model: 'kv', outcome: 'pass', error: null });
-    expect(await judgeText(told('"xy"'), {})).toMatchObject({ model: 'kv', outcome: 'violation', error: null });
+    expect(await judgeText(buildText('nil'), {})).toMatchObject({ model: 'kv', outcome: 'pass', error: null });
+    expect(await judgeText(buildText('"xy"'), {})).toMatchObject({ model: 'kv', outcome: 'violation', error: null });
     const plain = (answers: string): string => transaction('[[:put "a" 1] [:get "a" nil]]', answers, 0);
     expect(await judgeText(plain('[nil 1]'), {})).toMatchObject({ outcome: 'pass', error: null });
     expect(await judgeText(plain('[nil 2]'), {})).toMatchObject({ outcome: 'violation', error: null });

@@ -117,10 +117,10 @@ it.each([0, 5])('four operations far apart are the core of a long history with %
 
 it('a pass key by key names the promise across keys', async () => {
   const history = withCalls([], ...FLAG_BEFORE_DATA);
-  const told = async (some: Operation[]) =>
+  const summarize = async (some: Operation[]) =>
     describeTrialVerdict(trialOfHistory('h', some, await judgeExpecting(some, 'sequential'), {}, []));
-  expect(await told(history)).toMatch(/^Pass.*sequential-across-keys/);
-  expect(await told(history.filter(({ key }) => key === 'data'))).toMatch(/^Pass(?!.*across)/);
+  expect(await summarize(history)).toMatch(/^Pass.*sequential-across-keys/);
+  expect(await summarize(history.filter(({ key }) => key === 'data'))).toMatch(/^Pass(?!.*across)/);
 });
 
 it.each([

@@ -14,7 +14,7 @@ import type { Operation } from '../../../history/operation.ts';
 
 const DATA = fileURLToPath(new URL('../../../checker/isolation/test/data/', import.meta.url));
 
-interface Told {
+interface CheckJson {
   readonly valid: boolean | 'unknown';
   readonly outcome: string;
   readonly model: string;
@@ -25,8 +25,8 @@ interface Told {
   readonly reasons: readonly string[];
 }
 
-const checkAsJson = async (file: string, options: FileCheckOptions = {}): Promise<Told> => {
-  for await (const checked of checkFiles([DATA + file], options)) return buildCheckedFileJson(checked) as Told;
+const checkAsJson = async (file: string, options: FileCheckOptions = {}): Promise<CheckJson> => {
+  for await (const checked of checkFiles([DATA + file], options)) return buildCheckedFileJson(checked) as CheckJson;
   throw new Error(`${file} is no history`);
 };
 
@@ -43,7 +43,7 @@ it.each(['list-append', 'rw-register'] as const)(
       const history = { format: 'ndjson', initialUnknown: false, notes: [], lineOf: () => null };
       const at = recorded as unknown as Operation[];
       const checked = await checkHistory('a file', { ...history, operations: at }, { model: kind });
-      const { strongest, holds, broken, anomalies } = buildCheckedFileJson(checked) as Told;
+      const { strongest, holds, broken, anomalies } = buildCheckedFileJson(checked) as CheckJson;
       const sorted = (names: readonly string[]): readonly string[] => [...names].sort();
       expect({ name, strongest, holds: sorted(holds), broken: sorted(broken), anomalies: sorted(anomalies) }).toEqual({
         name,

@@ -46,11 +46,11 @@ describe('a leader that is cut off', () => {
 
 describe('a leader that reaches a majority', () => {
   it.each(['no-prevote', 'removed-server-disrupts'])('is reported if it is deposed needlessly (%s)', async (bug) => {
-    const told: unknown[] = [];
+    const reports: unknown[] = [];
     const oracle: string = 'liveness needless election';
-    for (let seed = 1; seed <= 5 && !told.includes(oracle); seed++)
-      told.push(await verdictOf(buildPartitionSpec(seed, 'one'), [bug]));
-    expect(told).toContain(oracle);
+    for (let seed = 1; seed <= 5 && !reports.includes(oracle); seed++)
+      reports.push(await verdictOf(buildPartitionSpec(seed, 'one'), [bug]));
+    expect(reports).toContain(oracle);
   });
 
   it('is not deposed if it is correct', async () => {
@@ -109,10 +109,10 @@ describe('a node whose successive leaders are attacked', () => {
     ['timer-reset-on-stale-append', 'append', 'liveness overdue campaign'],
     ['candidate-ignores-append', 'vote', 'invariant leader followed'],
   ])('must campaign in time and follow the next leader: %s is reported', async (bug, late, oracle) => {
-    const told: unknown[] = [];
-    for (let seed = 1; seed <= 20 && !told.includes(oracle); seed++)
-      told.push(await verdictOf(chased(seed, late), [bug]));
-    expect(told).toContain(oracle);
+    const reports: unknown[] = [];
+    for (let seed = 1; seed <= 20 && !reports.includes(oracle); seed++)
+      reports.push(await verdictOf(chased(seed, late), [bug]));
+    expect(reports).toContain(oracle);
     for (let seed = 1; seed <= CORRECT_SEEDS; seed++) {
       expect(seed).toEqual(seed);
       expect(await verdictOf(chased(seed, late), [])).toBe(null);

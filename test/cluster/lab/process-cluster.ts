@@ -98,9 +98,9 @@ export class ProcessCluster {
     let status: ReplicaStatus | null = null;
     await until(async () => {
       const result = await this.#ask(id, { kind: 'status' }, TIMEOUT_MS);
-      const told = result.kind === 'response' && result.response.ok && 'status' in result.response;
-      if (told) status = result.response.status;
-      return told;
+      const hasStatus = result.kind === 'response' && result.response.ok && 'status' in result.response;
+      if (hasStatus) status = result.response.status;
+      return hasStatus;
     }, `the status of ${id}`);
     return status as unknown as ReplicaStatus;
   }

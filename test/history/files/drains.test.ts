@@ -122,10 +122,10 @@ function recordMoments(
   });
   for (const [name, { result, from, to }] of drains) {
     const index = operations.length;
-    const told: Partial<Operation> = isAnswered[Number(name.slice(-1))]
+    const fields: Partial<Operation> = isAnswered[Number(name.slice(-1))]
       ? { outcome: 'ok', result: [...result].reverse() }
       : { outcome: 'info', error: 'timeout' };
-    operations.push(operation({ index, process: index, f: 'drain', invokedAt: from, completedAt: to, ...told }));
+    operations.push(operation({ index, process: index, f: 'drain', invokedAt: from, completedAt: to, ...fields }));
   }
   return operations;
 }

@@ -36,8 +36,8 @@ const touching: fc.Arbitrary<Operation[]> = fc
     const operations = list.map(({ process, gap, length, value, write }) => {
       const invokedAt = (free[process] ?? 0) + gap;
       free[process] = invokedAt + length;
-      const told = write ? { f: 'write', value } : { f: 'read', result: value };
-      return operation({ process, invokedAt, completedAt: invokedAt + length, ...told });
+      const fields = write ? { f: 'write', value } : { f: 'read', result: value };
+      return operation({ process, invokedAt, completedAt: invokedAt + length, ...fields });
     });
     operations.sort((a, b) => a.invokedAt - b.invokedAt);
     return operations.map((o, index) => ({ ...o, index }));

@@ -15,8 +15,8 @@ const HEADLINE = 'The write was in the 57 bytes of wal.log that n1 lost.';
 
 function buildViolation(name: string, digit: string, change: Partial<NightlyItem> = {}) {
   const fingerprint = { id: digit.repeat(12), outcome: 'violation', title: `${name} (raft)` } as const;
-  const told = { sentence: 'The long story.', finding: { name, headline: HEADLINE }, again: 'npx ordeal repro x' };
-  return { ...buildItem({ outcome: 'violation', ...told, ...change }), fingerprint };
+  const fields = { sentence: 'The long story.', finding: { name, headline: HEADLINE }, again: 'npx ordeal repro x' };
+  return { ...buildItem({ outcome: 'violation', ...fields, ...change }), fingerprint };
 }
 
 const lost = buildViolation('Acknowledged write lost', '1');

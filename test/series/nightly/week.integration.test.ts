@@ -22,7 +22,7 @@ it('in a week of nights each bug is new once, known while it lasts and gone afte
     'project/my-node.js': SLOW_NODE,
     'project/ordeal.yaml': configOf(BUSY, PAIR),
   });
-  const told: string[] = [];
+  const messages: string[] = [];
   const problems = playWeek({
     folder,
     days: [[], ['hides'], ['hides', 'invents'], []].map((bugs, at) => ({
@@ -35,9 +35,9 @@ it('in a week of nights each bug is new once, known while it lasts and gone afte
       const [right = '', wrong = ''] = BUGS[bug] ?? [];
       edit(project, 'my-node.js', isPresent ? right : wrong, isPresent ? wrong : right);
     },
-    print: (line) => told.push(line),
+    print: (line) => messages.push(line),
   });
-  expect([...told, ...problems]).toEqual([
+  expect([...messages, ...problems]).toEqual([
     '2026-12-20, correct: pass',
     '2026-12-21, hides: violation, hides new',
     '2026-12-22, hides and invents: violation, hides known, invents new',

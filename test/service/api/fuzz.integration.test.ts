@@ -42,10 +42,10 @@ describe('any request to the API', () => {
         const answer = await sendFuzzRequest(service.url, odd);
         const status = answer?.status ?? 0;
         statuses.set(status, (statuses.get(status) ?? 0) + 1);
-        const told = `${odd.method} ${odd.path} ${odd.body.toString('latin1').slice(0, 200)}`;
-        expect([told, status]).not.toEqual([told, 500]);
+        const context = `${odd.method} ${odd.path} ${odd.body.toString('latin1').slice(0, 200)}`;
+        expect([context, status]).not.toEqual([context, 500]);
         if (odd.id === null || answer === null) continue;
-        expect(told).toEqual(told);
+        expect(context).toEqual(context);
         expect(contract.wrong(odd.id, status, answer.type, answer.body)).toBe(null);
       }
     };

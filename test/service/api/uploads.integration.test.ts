@@ -28,9 +28,9 @@ describe('the API for uploads', () => {
       '/checks?name=reg.ndjson&model=mutex',
       file(HISTORY_WITH_UNWRITTEN_READ),
     );
-    const told = await service.ended(misfit.job);
-    expect(told).toMatchObject({ state: 'failed', trial: null });
-    expect(told.error).toMatch(/^reg\.ndjson: line 1: operation 0 is called "write"; the model mutex knows/);
+    const endedJob = await service.ended(misfit.job);
+    expect(endedJob).toMatchObject({ state: 'failed', trial: null });
+    expect(endedJob.error).toMatch(/^reg\.ndjson: line 1: operation 0 is called "write"; the model mutex knows/);
   });
 
   it('shows on the page how an uploaded file was read', async () => {

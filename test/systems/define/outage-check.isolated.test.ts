@@ -109,9 +109,12 @@ it.each<[string, Partial<System>, string, RegExp]>([
   ['a hook that is refused', { restart: () => new Response('', { status: 500 }) }, 'broken', /restart of .* HTTP 500/],
 ])('%s', async (_, changes, outcome, words) => {
   const { verdict } = await trialOf(changes);
-  const told = [...verdict.reasons, ...verdict.anomalies.flatMap(({ argument }) => argument.map(({ text }) => text))];
+  const sentences = [
+    ...verdict.reasons,
+    ...verdict.anomalies.flatMap(({ argument }) => argument.map(({ text }) => text)),
+  ];
   expect(verdict.outcome).toEqual(outcome);
-  expect(told.join(' ')).toEqual(expect.stringMatching(words));
+  expect(sentences.join(' ')).toEqual(expect.stringMatching(words));
 });
 
 it('a sound store passes with its restart counted, no leader named, and no pause while it is being killed', async () => {

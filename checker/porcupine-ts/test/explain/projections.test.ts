@@ -28,7 +28,7 @@ const violationIn = (operations: readonly Operation[]): Violation => check(model
 
 /** Every finding must be a violation on its own, and a legal history must yield none. */
 const neverWrong = ({ model, ...rest }: Subject<unknown, unknown, unknown>, least: number): void => {
-  const count = { pass: 0, told: 0 };
+  const count = { pass: 0, refuted: 0 };
   for (let seed = 0; seed < 500; seed++) {
     const shape = { operations: 10, processes: 4, openPercent: 15, wrongPercent: 50 };
     const operations = randomHistory({ model, ...rest }, shape, seed);
@@ -38,11 +38,11 @@ const neverWrong = ({ model, ...rest }: Subject<unknown, unknown, unknown>, leas
       count.pass++;
       expect(focus, `seed ${seed}`).toBeNull();
     } else if (focus !== null) {
-      count.told++;
+      count.refuted++;
       expect(textbookSearch(model, focus.operations).outcome, `seed ${seed}`).toBe('violation');
     }
   }
-  expect(Math.min(count.pass, count.told)).toBeGreaterThan(least);
+  expect(Math.min(count.pass, count.refuted)).toBeGreaterThan(least);
 };
 
 describe('a set that is read as a whole', () => {

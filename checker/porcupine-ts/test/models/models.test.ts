@@ -13,8 +13,8 @@ import { verify } from '../../src/verify.ts';
 type AnyOperation = CheckOperation<never, never>;
 
 /** Builds a sequential history from input/output pairs. */
-const sequential = (...told: readonly (readonly [input: unknown, output: unknown])[]): AnyOperation[] =>
-  told.map(([input, output], at) => ({
+const sequential = (...calls: readonly (readonly [input: unknown, output: unknown])[]): AnyOperation[] =>
+  calls.map(([input, output], at) => ({
     id: at,
     process: 0,
     input: input as never,
@@ -44,14 +44,14 @@ describe('a null that was written', () => {
   it('can be read from a key-value store, whatever the initial value', () => {
     for (const wrap of [(one: readonly [unknown, unknown]) => one, inTransaction])
       for (const first of [0, '', 'x', false, null]) {
-        const judged = (...told: (readonly [unknown, unknown])[]) =>
-          outcomeOf(kv({ initial: first }), sequential(...told.map(wrap)));
-        expect(judged(get(first), put(5), put(null), get(null))).toBe('pass');
-        expect(judged(put(null), get(5))).toBe('violation');
-        expect(judged(put(5), [{ f: 'delete', key }, null], get(first))).toBe('pass');
-        expect(judged([{ f: 'cas', key, expected: first, value: null }, true], get(null))).toBe('pass');
-        expect(judged(put('y'), put(null), append('z'), get('z'))).toBe('pass');
-        if (first !== null) expect(judged(put(null), get(first))).toBe('violation');
+        const judgeCalls = (...calls: (readonly [unknown, unknown])[]) =>
+          outcomeOf(kv({ initial: first }), sequential(...calls.map(wrap)));
+        expect(judgeCalls(get(first), put(5), put(null), get(null))).toBe('pass');
+        expect(judgeCalls(put(null), get(5))).toBe('violation');
+        expect(judgeCalls(put(5), [{ f: 'delete', key }, null], get(first))).toBe('pass');
+        expect(judgeCalls([{ f: 'cas', key, expected: first, value: null }, true], get(null))).toBe('pass');
+        expect(judgeCalls(put('y'), put(null), append('z'), get('z'))).toBe('pass');
+        if (first !== null) expect(judgeCalls(put(null), get(first))).toBe('violation');
       }
   });
 

@@ -33,14 +33,14 @@ const isLegal = (model: QueueModel, operations: readonly Operation[]): boolean =
 const count = (
   subject: Container,
   isRefuted: (operations: readonly Operation[]) => boolean,
-): { told: number; wrongly: number; illegal: number } => {
-  const counts = { told: 0, wrongly: 0, illegal: 0 };
+): { claims: number; wrongly: number; illegal: number } => {
+  const counts = { claims: 0, wrongly: 0, illegal: 0 };
   for (let seed = 0; seed < HISTORIES; seed++) {
     const operations = drawHistory(subject, seed);
     const legal = isLegal(subject.model, operations);
     if (!legal) counts.illegal++;
     if (!isRefuted(operations)) continue;
-    counts.told++;
+    counts.claims++;
     if (legal) counts.wrongly++;
   }
   return counts;
@@ -49,16 +49,16 @@ const count = (
 const hasFocus =
   ({ model }: Container, change: (operation: Operation) => Operation | null = (operation) => operation) =>
   (operations: readonly Operation[]): boolean => {
-    const told = operations.flatMap((one) => change(one) ?? []);
-    return model.focus!(told, told.length >> 1, () => false, null) !== null;
+    const changed = operations.flatMap((one) => change(one) ?? []);
+    return model.focus!(changed, changed.length >> 1, () => false, null) !== null;
   };
 
 describe('projections of a container onto a few values', () => {
   for (const [name, subject] of Object.entries(SUBJECTS))
     it(`never report a false violation, and find most real ones (${name})`, () => {
-      const { told, wrongly, illegal } = count(subject, hasFocus(subject));
+      const { claims, wrongly, illegal } = count(subject, hasFocus(subject));
       expect(wrongly).toBe(0);
-      expect(told).toBeGreaterThan(0.5 * illegal);
+      expect(claims).toBeGreaterThan(0.5 * illegal);
     });
 
   it('consist of operations from the history that are illegal on their own', () => {
@@ -104,9 +104,9 @@ describe('unknown contents', () => {
   for (const name of ['stack', 'priority queue'] as const)
     it(`allow everything that any concrete contents allow (${name})`, () => {
       const subject = SUBJECTS[name];
-      const { told, wrongly } = count(subject, isEverRefuted(subject.model));
+      const { claims, wrongly } = count(subject, isEverRefuted(subject.model));
       expect(wrongly).toBe(0);
-      expect(told).toBeGreaterThan(HISTORIES / 25);
+      expect(claims).toBeGreaterThan(HISTORIES / 25);
     });
 
   it('would fail this test if treated as empty', () => {

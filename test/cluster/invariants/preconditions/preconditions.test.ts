@@ -274,8 +274,8 @@ it('left behind: a member that never gets what its leader has committed', () => 
   a.commit = b.commit = 2;
   c.commit = 1;
   world.run(world.now + 15 * SECOND);
-  const told = seen.broken.filter(({ invariant }) => invariant === 'left behind');
-  expect(told).toMatchObject([{ kind: 'liveness', nodes: ['n3', 'n1'], facts: { commit: 1, leaderCommit: 2 } }]);
+  const violations = seen.broken.filter(({ invariant }) => invariant === 'left behind');
+  expect(violations).toMatchObject([{ kind: 'liveness', nodes: ['n3', 'n1'], facts: { commit: 1, leaderCommit: 2 } }]);
 });
 
 it('log cut: a node that never compacts its applied entries', () => {

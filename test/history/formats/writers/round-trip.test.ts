@@ -89,9 +89,9 @@ const ofSets = fc.oneof(
 );
 
 test('operations rewritten for other checkers survive a round trip', async () => {
-  const told = fc.oneof(fc.array(known, { minLength: 25, maxLength: 25 }), fc.array(ofSets, { minLength: 25 }));
+  const callLists = fc.oneof(fc.array(known, { minLength: 25, maxLength: 25 }), fc.array(ofSets, { minLength: 25 }));
   await fc.assert(
-    fc.asyncProperty(saneOperations, told, async (sane, list) => {
+    fc.asyncProperty(saneOperations, callLists, async (sane, list) => {
       const operations = sane.map((o, at) => {
         const { f, value, result } = list[at % list.length] ?? o;
         return { ...o, f, value, result: o.completedAt === null ? null : result };

@@ -33,23 +33,23 @@ describe.skipIf(await lacksPtrace())('the simulator names', () => {
   ])('%s', async (_, fields, words) => {
     const file = writeProject(folder, { 'system.mjs': formatSystemFile(fields) });
     const { outcome, reasons } = (await simulateTrial(await buildSpec(file))).verdict;
-    const told = reasons.join(' ').replaceAll(path.relative('.', file), 'FILE');
-    expect({ outcome, told }).toEqual({ outcome: 'broken', told: expect.stringMatching(words) });
+    const messages = reasons.join(' ').replaceAll(path.relative('.', file), 'FILE');
+    expect({ outcome, told: messages }).toEqual({ outcome: 'broken', told: expect.stringMatching(words) });
   });
 });
 
 // The tracer may need ten seconds to be sure of a real loop.
 it('names the last call before a loop', () => {
   const clock = new ServerTimeline();
-  const told: string[] = [];
+  const messages: string[] = [];
   const startClient = (_: unknown, { line, ended }: ClientListener): void => {
     line(['', 1000, '["calling",["system.mjs:3"],[]]'].join(MESSAGE_MARK));
     ended(explainEnding('client', 'node', { outcome: 'spins', detail: 0 }, [], folder));
   };
   const world = { clock, startClient, files: { toVirtualPath: String } };
-  startAgent(world as never, undefined, 'store', { onOutput() {}, onFailure: ({ text }) => told.push(text) });
-  while (told.length === 0) clock.runNextEvent();
-  expect(told[0]).toMatch(/without waiting; the last call was to system.mjs:3/);
+  startAgent(world as never, undefined, 'store', { onOutput() {}, onFailure: ({ text }) => messages.push(text) });
+  while (messages.length === 0) clock.runNextEvent();
+  expect(messages[0]).toMatch(/without waiting; the last call was to system.mjs:3/);
 });
 
 it('refuses a system that has no file', () => {

@@ -8,8 +8,8 @@ import { type Mistake, Model } from './model.ts';
 type Numbering = keyof typeof NUMBERINGS;
 
 function accusations(seed: number, numbering: Numbering, mistake?: Mistake): string[] {
-  const told: string[] = [];
-  const observer: Partial<SystemObserver> = { clue: ({ summary }) => void told.push(`seed ${seed}: ${summary}`) };
+  const reports: string[] = [];
+  const observer: Partial<SystemObserver> = { clue: ({ summary }) => void reports.push(`seed ${seed}: ${summary}`) };
   const model = new Model(seed, mistake);
   const place = { nodes: model.servers.map(({ id }) => id), clock: { now: () => 0, after: () => () => {} } };
   const raft = new RaftMonitor({ node: '' }, observer as SystemObserver, place, () => {});
@@ -21,7 +21,7 @@ function accusations(seed: number, numbering: Numbering, mistake?: Mistake): str
     if (event === 'sent') raft.onSend({ from, message: { src: from, dest, body }, line: '', sentAt });
     else if (raft.isRecognised) raft.onReceive(from, dest, body);
   }
-  return told;
+  return reports;
 }
 
 const SEEDS = Array.from({ length: 60 }, (_, at) => at);

@@ -13,16 +13,16 @@ const CUT = { order: 'cut', tearSeed: null } as const;
 async function mount(fill = (directory: string) => fs.writeFileSync(`${directory}/f`, OLD)) {
   const directory = fs.mkdtempSync(`${tmpdir()}/ordeal disk, é-`);
   fill(directory);
-  const told: string[] = [];
-  const tell = (text: string): void => void told.push(text);
+  const messages: string[] = [];
+  const tell = (text: string): void => void messages.push(text);
   const disk = new MountedDisk(directory, { failed: tell, unsupported: tell });
   onTestFinished(async () => {
     await disk.ask({ order: 'unmount' });
     fs.rmSync(directory, { recursive: true });
   });
   await disk.mounted;
-  expect(told).toEqual([]);
-  return { directory, file: `${directory}/f`, disk, told };
+  expect(messages).toEqual([]);
+  return { directory, file: `${directory}/f`, disk, told: messages };
 }
 
 describe.skipIf(lacks('mount'))('a mounted disk', () => {
@@ -106,11 +106,11 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
   });
 
   it('refuses and names the features that it lacks', async () => {
-    const { directory, disk, told } = await mount();
+    const { directory, disk, told: messages } = await mount();
     for (const name of ['O_TMPFILE', 'xattr'])
       expect(String(spawnSync('python3', ['-IS', WRITE_SCRIPT, directory, name]).stderr)).toContain('Errno 95');
     await disk.ask(CUT);
-    expect(told).toContain('extended attributes');
+    expect(messages).toContain('extended attributes');
   });
 
   it('keeps links, modes, odd names and large directories through a mount', async () => {

@@ -91,8 +91,8 @@ describe("a node's disk in a power cut", () => {
         for (const [name, course] of coursesOf(steps)) {
           const bytes = after.read(name);
           const left = bytes === null ? null : Buffer.from(bytes).toString();
-          const told = `${name} holds ${left} after ${acknowledged} acknowledged steps; states: ${course.join(' > ')}`;
-          expect(isAllowed(left, course, acknowledged), told).toBe(true);
+          const context = `${name} holds ${left} after ${acknowledged} acknowledged steps; states: ${course.join(' > ')}`;
+          expect(isAllowed(left, course, acknowledged), context).toBe(true);
         }
       },
     );

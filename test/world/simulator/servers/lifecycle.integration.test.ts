@@ -38,10 +38,10 @@ async function story(open: typeof realShells | typeof simulatedShells, web: read
       return next('exited');
     },
   };
-  const told: unknown[] = [];
+  const reports: unknown[] = [];
   try {
     for (const [name = '', node = 'web'] of steps.split(' ').map((step) => step.split(':')))
-      told.push(await actions[name]?.(node), world.view(node).state);
+      reports.push(await actions[name]?.(node), world.view(node).state);
   } finally {
     await world.stop();
   }
@@ -49,7 +49,7 @@ async function story(open: typeof realShells | typeof simulatedShells, web: read
   return {
     failure: failures.map(({ reason, detail }) => ((detail as Evidence | null)?.node ? 'crash' : reason.code)).join(),
     all: JSON.parse(
-      JSON.stringify({ told, events, failures }, (key, value) => (REAL.includes(key) ? undefined : value)),
+      JSON.stringify({ told: reports, events, failures }, (key, value) => (REAL.includes(key) ? undefined : value)),
     ),
   };
 }
