@@ -11,7 +11,7 @@ import {
   seemsPartOfRun,
 } from '../../history/files/history-files.ts';
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
-import { READING_BY_ERROR } from '../../history/files/read-history.ts';
+import { PARSE_SUMMARY_BY_ERROR } from '../../history/files/read-history.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { parseColumns, requireColumnsPresent } from '../../history/formats/dialect/columns.ts';
 import type { RawHistory } from '../../history/formats/file-history.ts';
@@ -56,7 +56,7 @@ export async function* checkFiles(
         // An error in one file must not stop the others from being read.
         isComplete = false;
         // What the parser had recognised before the error, such as the file's fields.
-        const parseSummary = READING_BY_ERROR.get(error as object);
+        const parseSummary = PARSE_SUMMARY_BY_ERROR.get(error as object);
         const broken = {
           ...buildBrokenResult(path, describeFailure(error, path), performance.now() - fileStartedMs),
           ...(parseSummary && { reading: parseSummary }),

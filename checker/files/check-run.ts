@@ -6,7 +6,7 @@
  */
 
 import { interpretHistory } from '../../history/files/interpret.ts';
-import { READING_BY_ERROR } from '../../history/files/read-history.ts';
+import { PARSE_SUMMARY_BY_ERROR } from '../../history/files/read-history.ts';
 import { recoverPollResults } from '../../history/files/recover-polls.ts';
 import { findTestDescription } from '../../history/files/test-description.ts';
 import { parseColumns } from '../../history/formats/dialect/columns.ts';
@@ -55,7 +55,7 @@ export async function checkRun(
     };
   } catch (error) {
     // Keep the parser's summary of the file, so that check-files.ts can show it with the error.
-    if (error instanceof Error && run?.reading) READING_BY_ERROR.set(error, run.reading);
+    if (error instanceof Error && run?.reading) PARSE_SUMMARY_BY_ERROR.set(error, run.reading);
     if (error instanceof HistoryError) await verifyAdvice(error, reread);
     throw error;
   }

@@ -1,7 +1,7 @@
 /** The options for checking a file, and the result. */
 
 import type { ReadHistoryOptions } from '../../history/files/read-history.ts';
-import type { FileReading } from '../../history/formats/read-audit.ts';
+import type { ParseSummary } from '../../history/formats/read-audit.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -38,7 +38,7 @@ export interface CheckedFile {
   readonly operations: readonly Operation[];
   readonly notation?: Notation;
   /** What the reader understood of the file, even if it then refused it. */
-  readonly reading?: FileReading;
+  readonly reading?: ParseSummary;
   /** Where an operation stands in the file: "line 5", or "record 5" if its line holds several. */
   readonly placeOf?: (index: number) => string | null;
   /** The number of that line. */

@@ -32,7 +32,7 @@ import { parseColumnsFlag, parseJsonFlag, parsePositiveDurationFlag, parsePositi
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { listNotes } from '../output/notes.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
-import { explainFileReading } from './explain.ts';
+import { explainParsing } from './explain.ts';
 import { buildCheckedFileJson } from './json.ts';
 import { reportProgress } from './watched-process.ts';
 
@@ -194,9 +194,7 @@ async function runCheck(flags: CheckFlags): Promise<number> {
       if (flags.json)
         printJson({ ...buildCheckedFileJson(checked), ...(flags.explain && { reading: checked.reading }) });
       else
-        print(
-          (flags.explain ? explainFileReading(checked, flags.join === true) : '') + formatCheckedFile(checked, flags),
-        );
+        print((flags.explain ? explainParsing(checked, flags.join === true) : '') + formatCheckedFile(checked, flags));
       if (checked.starterMap !== undefined && !flags.json && !hasOfferedMap) {
         print(formatStarterMap(checked.starterMap));
         hasOfferedMap = true;

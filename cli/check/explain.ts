@@ -1,12 +1,12 @@
 /**
  * `ordeal check --explain`: prints how a history file was interpreted (format, columns, time unit, model), each line
- * with the flag that overrides it. The parser records these decisions in a `FileReading`.
+ * with the flag that overrides it. The parser records these decisions in a `ParseSummary`.
  */
 
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { shortName } from '../../history/formats/dialect/columns.ts';
 import type { RecordField } from '../../history/formats/dialect/field-names.ts';
-import type { FileReading } from '../../history/formats/read-audit.ts';
+import type { ParseSummary } from '../../history/formats/read-audit.ts';
 import type { FileClock } from '../../history/notation.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { formatCount } from '../../runtime/text.ts';
@@ -26,7 +26,7 @@ const createRow = (topic: string, interpretation: string, flag = ''): Row => ({
 
 const FUNCTIONS_SHOWN_MAX = 10;
 
-const SYNTAXES: { readonly [syntax in FileReading['syntax']]: string } = {
+const SYNTAXES: { readonly [syntax in ParseSummary['syntax']]: string } = {
   EDN: 'EDN',
   JSON: 'JSON',
   log: 'maps in a log',
@@ -36,7 +36,7 @@ const SYNTAXES: { readonly [syntax in FileReading['syntax']]: string } = {
   table: 'rows of a table',
 };
 /** What one record of the file stands for. */
-const RECORDS: { readonly [records in FileReading['records']]: string } = {
+const RECORDS: { readonly [records in ParseSummary['records']]: string } = {
   events: 'an invocation or a completion',
   completions: 'a completion, without a client',
   'own events': 'an event of ordeal export',
@@ -45,7 +45,7 @@ const RECORDS: { readonly [records in FileReading['records']]: string } = {
   'etcd operations': "a request of etcd's with its answer",
 };
 /** How an operation's key and arguments are packed into its value field. */
-const PACKINGS: { readonly [packing in FileReading['shape']['packing']]: string } = {
+const PACKINGS: { readonly [packing in ParseSummary['shape']['packing']]: string } = {
   plain: 'as they are',
   tuple: '[key value] tuples',
   arguments: 'lists of arguments',
@@ -57,7 +57,7 @@ const UNIT_NAMES_BY_NS = new Map(
 /** Shown if the file has them. */
 const OTHER_FIELDS = ['type', 'expected', 'result', 'outcome', 'error', 'failed', 'node', 'final'] as const;
 
-export function explainFileReading(checked: CheckedFile, isJoined: boolean): string {
+export function explainParsing(checked: CheckedFile, isJoined: boolean): string {
   if (checked.reading === undefined) return '';
   const rows = buildRows(checked, checked.reading);
   const width = Math.max(...rows.map(({ interpretation, flag }) => (flag === '' ? 0 : interpretation.length)));
@@ -67,13 +67,13 @@ export function explainFileReading(checked: CheckedFile, isJoined: boolean): str
   return `${isJoined && checked.error === null ? 'The first file of ' : ''}${escapeToOneLine(checked.file)} is read as follows:\n${lines.join('\n')}\n`;
 }
 
-function buildRows({ format, model, notation, operations, error }: CheckedFile, reading: FileReading): Row[] {
-  const { fields, shape, ignoredFields, ignored, used } = reading;
+function buildRows({ format, model, notation, operations, error }: CheckedFile, parseSummary: ParseSummary): Row[] {
+  const { fields, shape, ignoredFields, ignored, used } = parseSummary;
   const formatColumnNames = (field: RecordField): string | undefined =>
     fields[field]?.map((name) => `"${name}"`).join(' or ');
   // The two syntaxes of Jepsen's rows have no named columns, so --columns does not apply to them.
   const formatColumnsFlag = (...recordFields: RecordField[]): string =>
-    reading.syntax.endsWith('rows')
+    parseSummary.syntax.endsWith('rows')
       ? ''
       : `--columns ${recordFields.map((field) => `${shortName(field)}=NAME`).join(',')}`;
   const timeFields = (['time', 'invokedAt', 'completedAt', 'duration'] as const).filter((field) => field in fields);
@@ -84,8 +84,8 @@ function buildRows({ format, model, notation, operations, error }: CheckedFile, 
   const time = notation?.traits?.timeless || timeFields.length === 0 ? 'none' : timeColumns.join(', ');
   const functions = [...new Set(operations.map(({ f }) => f))].slice(0, FUNCTIONS_SHOWN_MAX).join(', ');
   return [
-    createRow('format', `${SYNTAXES[reading.syntax]}${format === null ? '' : ` (${format})`}`, '--format'),
-    createRow('record', RECORDS[reading.records]),
+    createRow('format', `${SYNTAXES[parseSummary.syntax]}${format === null ? '' : ` (${format})`}`, '--format'),
+    createRow('record', RECORDS[parseSummary.records]),
     createRow('client', formatColumnNames('process') ?? 'none', formatColumnsFlag('process')),
     createRow(
       'function',

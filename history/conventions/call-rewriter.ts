@@ -19,7 +19,7 @@ import {
 } from '../formats/dialect/vocabulary.ts';
 import { excerpt, shortJson } from '../formats/format.ts';
 import { formatLocation } from '../formats/location.ts';
-import type { FileReading } from '../formats/read-audit.ts';
+import type { ParseSummary } from '../formats/read-audit.ts';
 import { FINAL_READ, type Json, type MutableOperation } from '../operation.ts';
 import { changesState, isRead, returnsFoundValue } from '../operation-names.ts';
 import { sameJson } from '../same-json.ts';
@@ -162,8 +162,8 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
   isMarkAnswer = (meaning: 'refused' | 'absent', f: string): boolean =>
     meaning === 'refused' ? isConditional(f) : returnsFoundValue(f) && !isRead(f);
 
-  finish(reading: FileReading): string[] {
-    resolveReplies(this, reading);
+  finish(parseSummary: ParseSummary): string[] {
+    resolveReplies(this, parseSummary);
     return compareResults(this.builder);
   }
 }

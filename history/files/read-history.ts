@@ -4,7 +4,7 @@ import type { Readable } from 'node:stream';
 import { createHeapGuard } from '../../runtime/heap.ts';
 import type { RawHistory, ReadHistory } from '../formats/file-history.ts';
 import { HistoryError, type ParserOptions } from '../formats/format.ts';
-import type { FileReading } from '../formats/read-audit.ts';
+import type { ParseSummary } from '../formats/read-audit.ts';
 import { EMPTY_HISTORY, HistoryReader } from '../formats/reader.ts';
 import { FORMATS } from '../formats/registry.ts';
 import { chooseRules, interpretHistory } from './interpret.ts';
@@ -19,7 +19,7 @@ export interface ReadHistoryOptions extends ParserOptions {
 }
 
 /** For each error thrown here, the dialect and fields that the reader had detected up to that point. */
-export const READING_BY_ERROR = new WeakMap<object, FileReading>();
+export const PARSE_SUMMARY_BY_ERROR = new WeakMap<object, ParseSummary>();
 
 /**
  * Reads a whole history. Throws HistoryError if the file is unreadable or its content is invalid. The message starts
@@ -45,7 +45,7 @@ export async function readRawHistory(source: string | Readable, options: ReadHis
     if (!(thrown instanceof HistoryError) && !isIoOrDecodingError) throw thrown;
     const error =
       thrown instanceof HistoryError ? thrown : new HistoryError(describeSystemError(code, thrown as Error));
-    if (reader.reading !== null) READING_BY_ERROR.set(error, reader.reading);
+    if (reader.parseSummary !== null) PARSE_SUMMARY_BY_ERROR.set(error, reader.parseSummary);
     throw typeof source === 'string' ? error.in(source) : error;
   } finally {
     if (typeof source !== 'string') source.destroy();

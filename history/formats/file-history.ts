@@ -5,7 +5,7 @@ import type { Json, Operation } from '../operation.ts';
 import type { UnreadData } from './doubts/unread-fields.ts';
 import { HistoryError } from './format.ts';
 import { formatLocation, type Location, toLine } from './location.ts';
-import type { FileReading } from './read-audit.ts';
+import type { ParseSummary } from './read-audit.ts';
 
 export interface ReadHistory {
   /** All operations, in the order in which they began. */
@@ -29,7 +29,7 @@ export interface ReadHistory {
   /** The names in `columns` that no line of the file has. */
   readonly missingColumns?: readonly string[];
   /** What the reader understood of the file, or of the first of several. */
-  readonly reading?: FileReading;
+  readonly reading?: ParseSummary;
 }
 
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;

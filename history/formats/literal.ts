@@ -12,7 +12,7 @@ import { extractResult, hasKeys, isPair, PLAIN_SHAPE } from './dialect/shapes.ts
 import { isBlank, isGenericStatus, parseBoolean, parseOutcome, type ReportedOutcome } from './dialect/vocabulary.ts';
 import { formatMark, toMarkWord } from './doubts/marks.ts';
 import { HistoryError, shortJson } from './format.ts';
-import type { FileReading } from './read-audit.ts';
+import type { ParseSummary } from './read-audit.ts';
 import type { ValueRules } from './value-rules.ts';
 
 export const LITERAL_RULES: ValueRules = {
@@ -130,7 +130,7 @@ class LiteralCalls implements CallReader {
     return error;
   }
 
-  finish({ fields, records }: FileReading): string[] {
+  finish({ fields, records }: ParseSummary): string[] {
     const { operations } = this.#builder;
     const notes: string[] = [];
     const answered = new Set<string>();

@@ -16,7 +16,7 @@ export const INVOCATIONS_WITHOUT_PROCESS = 'invocations without a process';
 type Counts = Map<string, { count: number; readonly firstLine: number }>;
 
 /** What the reader understood of a file. */
-export interface FileReading extends Dialect {
+export interface ParseSummary extends Dialect {
   /** The file's names for each field that it has. */
   readonly fields: { readonly [field in RecordField]?: readonly string[] };
   readonly ignoredFields: readonly string[];
@@ -73,7 +73,7 @@ export class ReadAudit {
     return [...this.#ignoredFields].filter((name) => name !== this.pairedBy);
   }
 
-  reading(dialect: Dialect): FileReading {
+  summarize(dialect: Dialect): ParseSummary {
     const fields: { [field: string]: string[] } = {};
     for (const { slot, name } of this.#usedColumns.values())
       fields[`${FIELDS[slot]}`] = [...(fields[`${FIELDS[slot]}`] ?? []), name];

@@ -29,7 +29,7 @@ import { UnreadFieldCollector } from './doubts/unread-fields.ts';
 import type { RawHistory } from './file-history.ts';
 import { HistoryError, type ParserOptions } from './format.ts';
 import { EXPECTED_OF_MAP, RecordMapper, SKIPPED_BY_MAP } from './map/record-mapper.ts';
-import { type FileReading, INVOCATIONS_WITHOUT_PROCESS, OTHER_LINES, ReadAudit } from './read-audit.ts';
+import { INVOCATIONS_WITHOUT_PROCESS, OTHER_LINES, type ParseSummary, ReadAudit } from './read-audit.ts';
 import { formatOf } from './registry.ts';
 import { DocumentParser } from './syntax/document.ts';
 import type { RecordLayout, RecordSink, RecordValues } from './syntax/record.ts';
@@ -149,9 +149,9 @@ export class HistoryReader implements RecordSink {
   }
 
   /** The dialect and fields detected so far. Null before the first record. */
-  get reading(): FileReading | null {
+  get parseSummary(): ParseSummary | null {
     const dialect = this.#builder?.dialect ?? this.#detector.dialect;
-    return dialect && this.#audit.reading(dialect);
+    return dialect && this.#audit.summarize(dialect);
   }
 
   /** Null if the file has no record. */
@@ -164,9 +164,9 @@ export class HistoryReader implements RecordSink {
     this.#startBuilding();
     const builder = this.#builder;
     const audit = this.#audit;
-    const reading = this.reading;
+    const parseSummary = this.parseSummary;
     const { missing } = this.#names;
-    if (builder === null || reading === null) {
+    if (builder === null || parseSummary === null) {
       if (audit.ignored.has(SKIPPED_BY_MAP)) throw new HistoryError('the map skipped every record');
       if (audit.ignored.has(NEMESIS)) return { ...EMPTY_HISTORY, notes: audit.notes(false), format: 'jepsen-edn' };
       if (document.isTable) throw new HistoryError('the table has a header row but no operations');
@@ -184,29 +184,29 @@ export class HistoryReader implements RecordSink {
     const misspelt = marksWithoutField.find(({ word }) => word === NO_WORD && this.#options.join !== true);
     if (misspelt !== undefined) throw new HistoryError(describeMissingColumn(misspelt.field));
     if (this.#columnsFlag.columns.time === undefined) this.#unreadTimes.requireNone(this.#columnsFlag.ignored);
-    const parsed = finishHistory(builder, reading);
+    const parsed = finishHistory(builder, parseSummary);
     this.#unknownOutcomes.requireNone(builder.operations);
-    const mayBeClient = reading.fields.process ? [] : reading.ignoredFields;
-    const known = Object.values(reading.fields).flat();
+    const mayBeClient = parseSummary.fields.process ? [] : parseSummary.ignoredFields;
+    const known = Object.values(parseSummary.fields).flat();
     const undeclared = this.#unread.fields.filter(({ name }) => !audit.isMarked(name) && !known.includes(name));
     requireNoEssentialFieldIgnored(undeclared, builder.operations, this.#columnsFlag.columns, mayBeClient);
-    const failures = this.#failures?.summarise(builder.operations, reading.fields.result?.[0]);
+    const failures = this.#failures?.summarise(builder.operations, parseSummary.fields.result?.[0]);
     const unread = failures && { ...failures, fields: this.#unread.fields, locationAt: createLocator(builder) };
     for (const [operation, result] of this.#declaredResults)
       if (operation.completedAt !== null) Object.assign(operation, { outcome: 'ok', result });
     const absentFieldNames = new Set([...missing, ...marksWithoutField.map(({ field }) => field)]);
     parsed.notes.push(
-      ...describeDialect(reading, this.#options.tuples),
+      ...describeDialect(parseSummary, this.#options.tuples),
       ...[...absentFieldNames].map(describeMissingColumn),
     );
     if (this.#options.join !== true) parsed.notes.push(...(this.#marks?.notes ?? []));
     parsed.notes.push(...audit.notes(document.isTable), ...document.notes, ...(this.#mapper?.notes ?? []));
-    const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);
+    const format = formatOf(parseSummary, document.hadVector && builder.timeless && !parseSummary.fields.index);
     const checkerSettings = this.#checkerSettings;
     return {
       ...parsed,
       format,
-      reading,
+      reading: parseSummary,
       unread,
       missingColumns: missing,
       ...(checkerSettings !== null && { judging: checkerSettings }),

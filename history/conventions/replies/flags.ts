@@ -7,7 +7,7 @@
 
 import { NO_REASON_NOTE } from '../../formats/builder/outcomes.ts';
 import { isBlank } from '../../formats/dialect/vocabulary.ts';
-import type { FileReading } from '../../formats/read-audit.ts';
+import type { ParseSummary } from '../../formats/read-audit.ts';
 import { formatFoundError, type MutableOperation, type Operation } from '../../operation.ts';
 import { collectFunctionNames, isRead, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
@@ -22,9 +22,9 @@ const FLAG_MISSING_NOTE =
   'operations that lack the true or false of others of their function, taken to have an unknown outcome';
 const SWAP_RESULT_NOTE = 'successful compare-and-sets that return a third value, which is not judged';
 
-export function resolveFlags(calls: ProvisionalCalls, reading: FileReading): void {
+export function resolveFlags(calls: ProvisionalCalls, parseSummary: ParseSummary): void {
   const { signalsInFile } = calls.replies;
-  if (signalsInFile & (SIGNAL.succeeded | SIGNAL.notSucceeded)) resolveSuccessFlag(calls, reading);
+  if (signalsInFile & (SIGNAL.succeeded | SIGNAL.notSucceeded)) resolveSuccessFlag(calls, parseSummary);
   if (signalsInFile & (SIGNAL.found | SIGNAL.notFound)) resolveFoundFlag(calls);
   if (signalsInFile & (SIGNAL.swapped | SIGNAL.notSwapped))
     for (const f of ['cas', 'acquire', 'release']) resolveSwappedFlag(calls, f);
@@ -73,7 +73,7 @@ function resolveFoundOnUpdates(calls: ProvisionalCalls): void {
  * 2. It stays ok if the store replied, or reads and puts do not use the flag.
  * 3. Otherwise it is indeterminate.
  */
-function resolveSuccessFlag(calls: ProvisionalCalls, { fields }: FileReading): void {
+function resolveSuccessFlag(calls: ProvisionalCalls, { fields }: ParseSummary): void {
   const { replies } = calls;
   const isTrue = (position: number): boolean => replies.has(position, SIGNAL.succeeded);
   if (calls.operations.every(({ outcome }, position) => isTrue(position) || outcome !== 'ok')) return;

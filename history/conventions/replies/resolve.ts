@@ -4,7 +4,7 @@
  */
 
 import { parseOutcome } from '../../formats/dialect/vocabulary.ts';
-import type { FileReading } from '../../formats/read-audit.ts';
+import type { ParseSummary } from '../../formats/read-audit.ts';
 import type { Json } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 import { chooseReadResultField, clearBlankResults, clearMetadataOnlyResults } from './blanks.ts';
@@ -18,18 +18,18 @@ const MISSING_KEY_NOTE = 'reads whose error says that the key is missing, taken 
 const UNJUDGED_READ_NOTE =
   'failed reads whose error says that the key is missing, not judged (a read that found nothing is "ok", with the result null)';
 
-/** `reading.fields` holds the file's names for each field that it has. "Own" records come from `ordeal export`. */
-export function resolveReplies(calls: ProvisionalCalls, reading: FileReading): void {
-  const { records, fields } = reading;
+/** `parseSummary.fields` holds the file's names for each field that it has. "Own" records come from `ordeal export`. */
+export function resolveReplies(calls: ProvisionalCalls, parseSummary: ParseSummary): void {
+  const { records, fields } = parseSummary;
   if (records === 'own events' || records === 'etcd operations') return;
   const isFromOtherTool = records !== 'own operations';
   if (isFromOtherTool && fields.result !== undefined) {
     resolveStatusResults(calls, fields.result[0] as string);
-    clearMetadataOnlyResults(calls, reading.ignoredFields);
+    clearMetadataOnlyResults(calls, parseSummary.ignoredFields);
     chooseReadResultField(calls);
   }
   if (isFromOtherTool) clearBlankResults(calls);
-  resolveFlags(calls, reading);
+  resolveFlags(calls, parseSummary);
   if (fields.error !== undefined) resolveMissingKeyErrors(calls, isFromOtherTool);
   if (fields.expected !== undefined) normaliseCasOfMissingKey(calls);
 }

@@ -1,6 +1,6 @@
 import type { Json, MutableOperation } from '../../operation.ts';
 import type { ReportedOutcome } from '../dialect/vocabulary.ts';
-import type { FileReading } from '../read-audit.ts';
+import type { ParseSummary } from '../read-audit.ts';
 
 /** Fills in operations from the builder's current record. */
 export interface CallReader {
@@ -26,5 +26,5 @@ export interface CallReader {
   /** Whether it is a transaction that `finish` will not change, so that its steps may be packed. */
   isSettled(operation: MutableOperation): boolean;
   /** Called after the last record. Returns notes for the user. */
-  finish(reading: FileReading): string[];
+  finish(parseSummary: ParseSummary): string[];
 }

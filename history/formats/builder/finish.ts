@@ -11,20 +11,20 @@ import { bareName } from '../dialect/vocabulary.ts';
 import { createLocators } from '../file-history.ts';
 import { excerpt, HistoryError } from '../format.ts';
 import { formatLocation } from '../location.ts';
-import type { FileReading } from '../read-audit.ts';
+import type { ParseSummary } from '../read-audit.ts';
 import type { HistoryBuilder } from './builder.ts';
 import { checkProcessesAreSequential } from './sequential-processes.ts';
 
 const NO_CLIENT_NOTE = 'operations with no client, taken as clients of their own';
 
-/** `reading` describes the file: its syntax, its kind of records, and its own names for each field. */
-export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
-  const { fields, syntax, records, clientHint } = reading;
+/** `parseSummary` describes the file: its syntax, its kind of records, and its own names for each field. */
+export function finishHistory(builder: HistoryBuilder, parseSummary: ParseSummary) {
+  const { fields, syntax, records, clientHint } = parseSummary;
   const { audit } = builder;
   const clients = numberClients(builder);
   const operations = builder.operations.slice();
   for (const operation of operations) if (Number.isNaN(operation.completedAt)) operation.completedAt = null;
-  const valueNotes = builder.calls.finish(reading);
+  const valueNotes = builder.calls.finish(parseSummary);
   const hasJepsensTime = isEventDialect({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
   const isFromOrdealOrEtcd = /^(?:own|etcd) /.test(records);
   const inNanoseconds = builder.timeless || hasJepsensTime || isFromOrdealOrEtcd;
@@ -45,7 +45,7 @@ export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
       locationOf(after.index),
     );
     if (records !== 'operations') throw error;
-    addClientAdvice(error, reading.ignoredFields);
+    addClientAdvice(error, parseSummary.ignoredFields);
     throw addColumnsAdvice(error, `; if "${client}" does not tell the clients apart, pass`, [['process', 'none']]);
   }
   if (reused > 0) notes.push(`operations that a process invoked after an unknown outcome, which retires it: ${reused}`);
