@@ -1,4 +1,4 @@
-/** The guides about history files: their commands, run on their files, print what they show. */
+/** The README and the guides about history files: their commands, run on their files, print what they show. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ordealInProcess } from '../cli/in-process.ts';
 
-const page = ['histories', 'porcupine']
-  .map((name) => readFileSync(new URL(`../../docs/guides/${name}.md`, import.meta.url), 'utf8'))
+const page = ['README', 'docs/guides/histories', 'docs/guides/porcupine']
+  .map((name) => readFileSync(new URL(`../../${name}.md`, import.meta.url), 'utf8'))
   .join('\n');
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-guide-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -19,7 +19,7 @@ const commands = [...page.matchAll(/^\$ npx ordeal (.+)\n((?:[^$`].*\n)+)/gm)].m
   ([, command = '', shown = '']) => [command, shown] as const,
 );
 
-it.each(commands)('ordeal %s prints what the guide shows', async (command, shown) => {
+it.each(commands)('ordeal %s prints what the page shows', async (command, shown) => {
   const { out } = await ordealInProcess(folder, ...command.split(' '));
   for (const line of shown.trim().split('\n')) expect(out).toContain(line.replace(/ …$/, '').trim());
 });
