@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ordealInProcess } from '../cli/in-process.ts';
 
-const page = ['README', 'docs/guides/histories', 'docs/guides/porcupine']
-  .map((name) => readFileSync(new URL(`../../${name}.md`, import.meta.url), 'utf8'))
+const page = ['README.md', 'docs/guides/histories.md', 'docs/guides/porcupine.md']
+  .map((name) => readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8'))
   .join('\n');
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-guide-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

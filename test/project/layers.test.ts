@@ -130,7 +130,7 @@ it('stating a default, or moving a setting between the project, a spec and flags
   await fc.assert(property, { numRuns: seriesLength({ suite: 15, nightly: 40 }) });
 });
 
-it('each model, promise and option of the project either holds or is named in a note', () => {
+it('each model, consistency model and option of the project either holds or is named in a note', () => {
   const target = fc.record(
     {
       system: fc.constantFrom('raft', 'etcd', 'redis'),
@@ -141,7 +141,7 @@ it('each model, promise and option of the project either holds or is named in a 
     },
     { requiredKeys: [] },
   );
-  const settings = ({ model, expect, set }: TestTarget) => ({ model, promise: expect, 'option a': set?.a });
+  const settings = ({ model, expect, set }: TestTarget) => ({ model, 'consistency model': expect, 'option a': set?.a });
   const kinds = fc.constantFrom(undefined, 'record' as const);
   const property = fc.property(target, target, kinds, target, (project, spec, kind, flags) => {
     const resolved = resolveLayers(
@@ -150,7 +150,7 @@ it('each model, promise and option of the project either holds or is named in a 
       { source: 'flags', target: flags, kind: 'amendment' },
     );
     expect(resolved.target).toMatchObject(flags);
-    for (const name of ['model', 'promise', 'option a'] as const) {
+    for (const name of ['model', 'consistency model', 'option a'] as const) {
       const was = settings(project)[name];
       const is = settings(resolved.target)[name];
       expect(resolved.notes.join().includes(`the ${name}`)).toBe(was !== undefined && was !== is);
@@ -185,7 +185,7 @@ describe('a spec', () => {
     expect((await run({ spec: 'spec.json', seed: 2 })).spec.schedule).not.toEqual(schedule);
   });
 
-  it('that was recorded does not get the weaker promise that the project has now', async () => {
+  it('that was recorded does not get the weaker consistency model that the project has now', async () => {
     const { spec } = await run({});
     write('ordeal.yaml', { expect: 'sequential' });
     write('corpus/one.json', entryWith(spec));

@@ -79,9 +79,9 @@ describe('the verifier', () => {
             const right = answer(state, request);
             if (right === undefined) continue;
             const kind = random.nextInt(20);
-            const answer = kind === 0 ? wrong(random, request, right.output) : kind < 4 ? undefined : right.output;
-            const next = model.step(state, request, answer);
-            expect(allows(request, answer), `seed ${seed}, operation ${index}`).toBe(next !== undefined);
+            const reported = kind === 0 ? wrong(random, request, right.output) : kind < 4 ? undefined : right.output;
+            const next = model.step(state, request, reported);
+            expect(allows(request, reported), `seed ${seed}, operation ${index}`).toBe(next !== undefined);
             if (next === undefined) refused++;
             if (next === undefined) break;
             state = next;
