@@ -3,12 +3,11 @@
  * qualified by the role that it targeted, "kill:cache".
  */
 
-import type { FaultRecord } from './trial-records.ts';
+import type { FaultFacts, FaultRecord } from './trial-records.ts';
 
 /** Appends the targeted role, which the fault's parameters store as `aim`, unless the kind already has one. */
-export function qualifyFaultKind(kind: string, parameters: unknown): string {
-  const { aim: targetedRole } = (parameters ?? {}) as { readonly aim?: unknown };
-  return typeof targetedRole === 'string' && !kind.includes(':') ? `${kind}:${targetedRole}` : kind;
+export function qualifyFaultKind(kind: string, { aim }: Pick<FaultFacts, 'aim'>): string {
+  return aim !== undefined && !kind.includes(':') ? `${kind}:${aim}` : kind;
 }
 
 export const namesOfFault = ({ kind, facts }: FaultRecord): string[] => [

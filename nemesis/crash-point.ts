@@ -1,20 +1,18 @@
 /** Reads and sets the crash points (faults/at-crash-point.ts) of scheduled faults. */
 
 import { MS } from '../history/time-units.ts';
-import type { FaultRecord } from '../history/trial-records.ts';
+import type { FaultParams, FaultRecord } from '../history/trial-records.ts';
 import { chance, draws } from '../seed/draw.ts';
 import { crashPointSchema, type PlannedCrashPoint } from './faults/at-crash-point.ts';
 import { crashesNodes } from './lookup.ts';
-import { paramsOf } from './scheduling/params.ts';
+import { paramsOf, withParams } from './scheduling/params.ts';
 import type { ScheduledFault } from './scheduling/schedule.ts';
 
 export const crashPointOf = (fault: ScheduledFault): PlannedCrashPoint | undefined =>
   crashesNodes(fault) ? crashPointSchema.safeParse(paramsOf(fault).point).data : undefined;
 
-export const withCrashPoint = (fault: ScheduledFault, point: Partial<PlannedCrashPoint>): ScheduledFault => ({
-  ...fault,
-  asked: { ...Object(fault.asked), point },
-});
+export const withCrashPoint = (fault: ScheduledFault, point: Partial<PlannedCrashPoint>): ScheduledFault =>
+  withParams(fault, { point: point as FaultParams['point'] });
 
 /** The crash site at which a fault struck, if any. */
 export const reachedSiteOf = ({ facts }: FaultRecord): string | undefined => facts.crashPoint?.site;

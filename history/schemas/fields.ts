@@ -22,8 +22,8 @@ export function someOf<Shape extends Record<string, z.ZodType>>(shape: Shape) {
 }
 
 /**
- * Reads JSON against a schema from `someOf`, and never fails: an old or edited record must still open. It leaves out the
- * fields of a wrong type, and keeps all others in their order, including those that the schema does not know.
+ * Reads JSON against a schema from `someOf`, and never fails: an old or edited record must still open. It leaves out
+ * the fields of a wrong type, and keeps all others in their order, including those that the schema does not know.
  */
 export function keepValidFields<Schema extends z.ZodObject>({ shape }: Schema, value: unknown): z.output<Schema> {
   const fields = typeof value === 'object' && !Array.isArray(value) ? Object.entries(value ?? {}) : [];

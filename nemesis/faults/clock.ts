@@ -4,10 +4,10 @@
  */
 
 import { z } from 'zod';
-import type { Json } from '../../history/operation.ts';
 import { between, type Draw, pick } from '../../seed/draw.ts';
 import { type Evidence, type NodeId, requireControl, type World } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
+import type { ScheduledFault } from '../scheduling/schedule.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 import { wallClock } from './machine/wall-clock.ts';
 
@@ -87,14 +87,14 @@ function describeSkew(offsetNs: number, ratePpm: number): string {
  * Adapts a clock fault to a cluster whose leases assume a drift of at most `boundPpm`: no jump, and a rate within the
  * bound, in the same direction as the original fault.
  */
-export function limitToDrift(params: Json, boundPpm: number): Json {
-  const { offsetNs, ratePpm, ...target } = schema.parse(params);
+export function limitToDrift(planned: ScheduledFault, boundPpm: number): ScheduledFault {
+  const { offsetNs, ratePpm, ...target } = schema.parse(planned.asked);
   const drift = ratePpm === 0 ? Math.sign(offsetNs) * boundPpm : ratePpm;
-  return { ...target, offsetNs: 0, ratePpm: Math.max(-boundPpm, Math.min(boundPpm, drift)) };
+  return { ...planned, asked: { ...target, offsetNs: 0, ratePpm: Math.max(-boundPpm, Math.min(boundPpm, drift)) } };
 }
 
 /** Whether a clock fault has no jump and drifts by at most `boundPpm`. */
-export function isWithinDrift(params: Json, boundPpm: number): boolean {
+export function isWithinDrift({ asked: params }: ScheduledFault, boundPpm: number): boolean {
   const { offsetNs, ratePpm } = schema.parse(params);
   return offsetNs === 0 && Math.abs(ratePpm) <= boundPpm;
 }

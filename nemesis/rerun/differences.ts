@@ -3,7 +3,6 @@
  * or hit other nodes, that may be why the failure did not recur.
  */
 
-import { qualifyFaultKind } from '../../history/fault-names.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { readRecordedTargets } from '../records.ts';
 import { qualifiedFaultName, type RecordedTargets, type ScheduledFault } from '../scheduling/schedule.ts';
@@ -62,10 +61,7 @@ const formatTargets = ({ nodes, leaders }: RecordedTargets): string =>
 /** The kinds of faults that had no effect in the recorded trial, which failed without them. */
 export function listIneffectiveKinds(schedule: readonly ScheduledFault[]): string[] {
   // A fault goes by two names: "kill", and with its role "kill:cache".
-  const namesOf = ({ kind, asked: params }: ScheduledFault): string[] => [
-    kind.replace(/:.*/, ''),
-    qualifyFaultKind(kind, params),
-  ];
+  const namesOf = (planned: ScheduledFault): string[] => [planned.kind.replace(/:.*/, ''), qualifiedFaultName(planned)];
   const effective = schedule.filter(({ recorded }) => !recorded?.idle).flatMap(namesOf);
   return [...new Set(schedule.flatMap(namesOf))].filter((name) => !effective.includes(name));
 }

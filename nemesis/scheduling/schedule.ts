@@ -6,6 +6,8 @@
 
 import { z } from 'zod';
 import { qualifyFaultKind } from '../../history/fault-names.ts';
+import { faultParamsSchema } from '../../history/schemas/faults.ts';
+import { keepValidFields } from '../../history/schemas/fields.ts';
 import { MS } from '../../history/time-units.ts';
 import { between, chance, draws } from '../../seed/draw.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -81,7 +83,8 @@ export const scheduledFaultSchema = z.object({
 export type ScheduledFault = z.infer<typeof scheduledFaultSchema>;
 
 /** A fault's name with the role that it aims at, if any: "kill:cache". */
-export const qualifiedFaultName = ({ kind, asked }: ScheduledFault): string => qualifyFaultKind(kind, asked);
+export const qualifiedFaultName = ({ kind, asked }: ScheduledFault): string =>
+  qualifyFaultKind(kind, keepValidFields(faultParamsSchema, asked));
 
 /** How long faults last, where they should not all be short. */
 export interface FaultDurations {

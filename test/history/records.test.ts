@@ -25,7 +25,7 @@ test('outcomes rank from pass to violation, and none at all is vacuous', () => {
 });
 
 test('a fault is also named with its aim, once', () => {
-  const namesOf = (kind: string) => namesOfFault({ kind, asked: { aim: 'cache' } } as unknown as FaultRecord);
+  const namesOf = (kind: string) => namesOfFault({ kind, facts: { aim: 'cache' } } as unknown as FaultRecord);
   expect(namesOf('kill')).toEqual(['kill', 'kill:cache']);
   expect(namesOf('kill:cache')).toEqual(['kill:cache']);
 });

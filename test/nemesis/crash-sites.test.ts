@@ -25,7 +25,7 @@ function createTrial(seed: number, choose = 'frequent', crashCounts: CrashCounts
   const crash = ({ misses = false } = {}) => {
     const planned = chooser.aim(index);
     const point = crashPointOf(planned);
-    const crashPoint = misses ? null : { site: point?.sites?.[0] ?? '' };
+    const crashPoint = misses ? null : { node: 'n1', site: point?.sites?.[0] ?? '' };
     const record = { index: index++, kind: planned.kind, targets: ['n1'], startedAt: 0, endedAt: null };
     chooser.noteFault(parseFault({ ...record, asked: { crashPoint }, effect: null, bit: false }));
     return point;

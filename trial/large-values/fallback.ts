@@ -10,7 +10,8 @@
 import { rmSync } from 'node:fs';
 import { endTimeOf } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
-import { crashesNodes } from '../../nemesis/lookup.ts';
+import { crashesNodes, crashesOnly, dropsUnsynced, findBuiltInFault, strikesRepeatedly } from '../../nemesis/lookup.ts';
+import { planFault } from '../../nemesis/scheduling/params.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { truncate } from '../../runtime/text.ts';
 import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
@@ -78,11 +79,13 @@ function buildControlSpec(spec: CompleteSpec, { drive, recording, faults }: Simu
       key,
       ...(Array.isArray(value) ? { f: 'write', value: value[1] } : { f, value }),
     }));
-  const asked = { target: 'all', order: nodesOf(spec) };
-  const kill = { kind: 'kill', at: script.length * stepNs + 2 * REST_NS, durationNs: STEP_MIN_NS, asked };
-  const schedule = faults.some(({ kind }) => crashesNodes(kind) || kind === 'chase') ? [kill] : [];
-  if (faults.some(({ kind }) => kind === 'power'))
-    schedule.push({ ...kill, kind: 'power', at: kill.at + WRITEBACK_NS });
+  const killAt = script.length * stepNs + 2 * REST_NS;
+  const hitAll = (kind: string, at: number) =>
+    planFault(kind, at, STEP_MIN_NS, { target: 'all', order: nodesOf(spec) });
+  const hadCrash = faults.some((fault) => crashesNodes(fault) || strikesRepeatedly(fault));
+  const schedule = hadCrash ? [hitAll(findBuiltInFault(crashesOnly).name, killAt)] : [];
+  const powerCut = faults.find(dropsUnsynced);
+  if (powerCut !== undefined) schedule.push(hitAll(powerCut.kind, killAt + WRITEBACK_NS));
   const plan = { script, schedule, faults: schedule.map(({ kind }) => kind), timeMs: REST_NS / MS };
   return parseSpec({ ...spec, ...plan, operations: null, clientsAfterMs: null, simulation: undefined });
 }

@@ -8,7 +8,7 @@
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { crashesNodes } from '../../nemesis/lookup.ts';
+import { crashesNodes, delaysMessages } from '../../nemesis/lookup.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
@@ -145,5 +145,5 @@ export class ClientTurns {
   }
 }
 
-/** Added latency causes no sudden change of state. */
-const isAbrupt = ({ kind }: { readonly kind: string }): boolean => kind !== 'slow';
+/** Added latency causes no sudden change of state. A scheduled "slow:db" still counts, so that its seeds stay. */
+const isAbrupt = ({ kind }: { readonly kind: string }): boolean => !delaysMessages(kind) || kind.includes(':');

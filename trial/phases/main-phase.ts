@@ -7,6 +7,7 @@ import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { CrashSiteChooser } from '../../nemesis/crash-sites/chooser.ts';
 import { LinkTable } from '../../nemesis/links.ts';
+import { delaysMessages } from '../../nemesis/lookup.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
@@ -143,7 +144,7 @@ export class MainPhase {
     this.#turns.onFault(fault);
     this.#rush?.end(fault.index);
     // Added latency causes no sudden change of state, so it gets no burst.
-    if (spec.bursts && fault.kind !== 'slow')
+    if (spec.bursts && !delaysMessages(fault))
       system.world.clock.after(0, () => this.#pacing.startBurst(BURST_AT_CHANGE));
   }
 

@@ -2,7 +2,9 @@
 
 import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
+import { blocksLinks } from '../../nemesis/lookup.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
+import { drawParams, planFault } from '../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { between, draws, pick } from '../../seed/draw.ts';
 import { InputError } from '../input-error.ts';
@@ -107,7 +109,7 @@ export function buildMaelstromSpec(
     // Half of the operations on a key write.
     ...((isTransactional || workload === 'kafka') && { operationsPerKey: 2 * test.maxWritesPerKey }),
     ...(isTransactional && { expect: test.consistencyModels }),
-    faults: [...new Set(test.nemesis)].filter((name) => nodes > 1 || name !== 'partition'),
+    faults: [...new Set(test.nemesis)].filter((name) => nodes > 1 || !blocksLinks(name)),
     // As in Maelstrom, some clients of lin-kv only read.
     ...(workload === 'lin-kv' && { readers: true }),
     schedule: [],
@@ -145,10 +147,10 @@ function drawAlternatingSchedule(fault: Fault, spec: CompleteSpec, intervalMs: n
     // Maelstrom's partitions cut both directions.
     const shape = pick(timingDraws(occurrence, DRAW.shape), ['one', 'halves', nodes.length > 3 ? 'ring' : 'minority']);
     const faultParameters = {
-      ...(fault.draw(parameterDraws, occurrence, nodes) as object),
-      ...(fault.name === 'partition' && { shape }),
+      ...drawParams(fault, parameterDraws, occurrence, nodes),
+      ...(blocksLinks(fault) && { shape }),
     };
-    schedule.push({ kind: fault.name, at: at * MS, durationNs: durationMs * MS, asked: faultParameters });
+    schedule.push(planFault(fault.name, at * MS, durationMs * MS, faultParameters));
     at += durationMs + drawWaitMs(occurrence + 1, DRAW.pauseBefore);
   }
   return schedule;

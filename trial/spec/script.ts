@@ -3,6 +3,8 @@
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { ReasonError } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
+import { dropsUnsynced } from '../../nemesis/lookup.ts';
+import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { ScriptRules, whyNotScriptable } from '../../workload/script/rules.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
@@ -41,10 +43,11 @@ export function requireValidScript(spec: CompleteSpec, nodes: ScriptNodes): void
   for (const node of spec.schedule.flatMap(({ recorded }) => recorded?.nodes ?? []))
     if (!nodes.all.includes(node))
       throw new InputError(`the trial's schedule is not valid: ${describeUnknownName('node', node, nodes.all)}`);
-  for (const { kind, asked, recorded } of spec.schedule) {
-    const { target, order } = Object(asked);
+  for (const fault of spec.schedule) {
+    const { recorded } = fault;
+    const { target, order = [] } = paramsOf(fault);
     // Such a cut ignores its recorded nodes.
-    if (kind.startsWith('power') && target === 'all' && recorded && recorded.nodes.length < order.length)
+    if (dropsUnsynced(fault) && target === 'all' && recorded && recorded.nodes.length < order.length)
       throw new InputError(`the trial's schedule is not valid: a power cut of only some nodes needs "target": "one"`);
   }
   for (const call of script) {

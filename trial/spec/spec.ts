@@ -6,7 +6,8 @@
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import { addCrashPoints } from '../../nemesis/crash-point.ts';
-import { clock, isWithinDrift, limitToDrift } from '../../nemesis/faults/clock.ts';
+import { isWithinDrift, limitToDrift } from '../../nemesis/faults/clock.ts';
+import { faultTraits, shiftsClocks } from '../../nemesis/lookup.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -33,9 +34,6 @@ import { requireSupportedWorkload } from './supported.ts';
 import { faultNames, faultsOf, listRoleFaultNames } from './system-faults.ts';
 import { defaultLength, defaultRecoveryMs, drawTimedSchedule } from './timing.ts';
 import { trialTraits } from './traits.ts';
-
-/** Faults that lose a node permanently. */
-const NODE_DESTROYING_FAULTS = ['wipe', 'flip'];
 
 export const NODES_MAX = 9;
 
@@ -175,7 +173,8 @@ export function defaultRate(spec: SpecNames & Pick<Spec, 'world'>): number {
 
 function findNodeDestroyingFault({ faults, schedule, world }: ParsedFields, system: TrialSystem): string | undefined {
   if (!capabilitiesOf(system, world).has('membership')) return undefined;
-  return NODE_DESTROYING_FAULTS.find((name) => faults.includes(name) || schedule?.some(({ kind }) => kind === name));
+  const names = [...faults, ...(schedule ?? []).map(({ kind }) => kind)];
+  return names.find((name) => faultTraits(name).members === 'replaced');
 }
 
 function requireConsistentFields(spec: Spec, system: TrialSystem, nameOf: NameOf): void {
@@ -224,9 +223,7 @@ function drawSpecSchedule(spec: Spec, system: TrialSystem): ScheduledFault[] {
   const drawn = drawTimedSchedule(spec, system, kinds, nodesOf(spec));
   const hasPoints = capabilitiesOf(system, spec.world).has('crash-points');
   return (hasPoints ? addCrashPoints(drawn, spec.seed, CRASH_POINT_PPM) : drawn).map((planned) =>
-    driftPpm !== undefined && planned.kind === clock.name
-      ? { ...planned, asked: limitToDrift(planned.asked, driftPpm) as ScheduledFault['asked'] }
-      : planned,
+    driftPpm !== undefined && shiftsClocks(planned) ? limitToDrift(planned, driftPpm) : planned,
   );
 }
 
@@ -240,7 +237,7 @@ function requireValidSchedule(spec: CompleteSpec, system: TrialSystem): void {
     // `asked` holds the fault's parameters.
     const { error } = fault.paramsSchema.safeParse(planned.asked);
     if (error !== undefined) throw invalid(describeIssues(error, `schedule.${index}.asked`));
-    if (driftPpm !== undefined && planned.kind === clock.name && !isWithinDrift(planned.asked, driftPpm))
+    if (driftPpm !== undefined && shiftsClocks(planned) && !isWithinDrift(planned, driftPpm))
       throw invalid(
         `schedule.${index} is a clock that jumps, or drifts by more than the ` +
           `${driftPpm} ppm that lease reads assume (maxClockDriftPpm): no cluster could stay linearizable; use read-index`,
