@@ -68,11 +68,11 @@ export function withRecordedFaults(
 /** Schedules the retries: faults that the nemesis added at the end, for kinds that had not yet taken effect. */
 function scheduleRecordedRetries({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
   const retries = faults.filter(({ index }) => index >= schedule.length);
-  return retries.map(({ kind, raw: { asked: parameters }, startedAt, endedAt }) => ({
-    kind: schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, parameters))?.kind ?? kind,
+  return retries.map(({ kind, facts, params, startedAt, endedAt }) => ({
+    kind: schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, facts))?.kind ?? kind,
     at: timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0)),
     durationNs: endedAt === null ? SECOND : Math.round(endedAt - startedAt),
-    asked: parameters as ScheduledFault['asked'],
+    asked: params,
   }));
 }
 

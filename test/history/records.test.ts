@@ -1,15 +1,19 @@
 /** How verdicts and reports read the records of a trial. */
 
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { findMostCommonError } from '../../history/common-error.ts';
 import { namesOfFault } from '../../history/fault-names.ts';
+import { parseFault } from '../../history/fault-record.ts';
+import type { Json } from '../../history/json.ts';
 import { parseExactly, stringifyExactly } from '../../history/large-integers.ts';
 import { type FileClock, formatFileTime } from '../../history/notation.ts';
 import { worstOf } from '../../history/outcome.ts';
 import { computeFailureId, maskVaryingParts, stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { sameJson } from '../../history/same-json.ts';
 import { cutsLink } from '../../history/strikes.ts';
-import type { FaultRecord } from '../../history/trial-records.ts';
+import { toStoredFault } from '../../history/trial-records.ts';
+import { fault } from '../reports/records.ts';
 import { operation } from './formats/text.ts';
 
 test('the common error is the most frequent one that faults do not explain, if there is one', () => {
@@ -24,8 +28,30 @@ test('outcomes rank from pass to violation, and none at all is vacuous', () => {
   expect(worstOf([])).toBe('vacuous');
 });
 
+test('a stored fault is written back unchanged, whatever it holds', () => {
+  const names = fc.constantFrom('drawn', 'summary', 'crashPoint', 'atBegin', 'whileItLasted', 'struck', 'constructor');
+  const json = fc.oneof(fc.jsonValue(), fc.dictionary(names, fc.jsonValue())) as fc.Arbitrary<Json>;
+  fc.assert(
+    fc.property(json, json, fc.boolean(), (asked, effect, bit) => {
+      const stored = { index: 0, kind: 'kill', targets: [], startedAt: 0, endedAt: 1, asked, effect, bit };
+      expect(JSON.stringify(toStoredFault(parseFault(stored)))).toBe(JSON.stringify(stored));
+    }),
+  );
+});
+
+test('an edited fault loses only its fields of a wrong type', () => {
+  const asked = { summary: 7, leaders: ['n1'], drawn: { holdNs: 'long', own: 1 } };
+  const effect = { atBegin: { blockedLinks: ['n1>n2'] }, whileItLasted: { struck: [null], dropped: 2 } };
+  const { params, facts, evidence } = fault('kill', 0, 1, { asked, effect });
+  expect({ params, facts, evidence }).toEqual({
+    params: { own: 1 },
+    facts: { leaders: ['n1'] },
+    evidence: { blockedLinks: ['n1>n2'], dropped: 2 },
+  });
+});
+
 test('a fault is also named with its aim, once', () => {
-  const namesOf = (kind: string) => namesOfFault({ kind, facts: { aim: 'cache' } } as unknown as FaultRecord);
+  const namesOf = (kind: string) => namesOfFault(fault(kind, 0, 1, { asked: { aim: 'cache' } }));
   expect(namesOf('kill')).toEqual(['kill', 'kill:cache']);
   expect(namesOf('kill:cache')).toEqual(['kill:cache']);
 });

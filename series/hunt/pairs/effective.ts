@@ -23,8 +23,8 @@ export function listEffectivePairs(
   return [...new Set(names)];
 }
 
-const describeFault = ({ kind, raw: { asked }, targets }: FaultRecord, whom: string): string =>
-  `${qualifyFaultKind(kind, asked)}${targets.length > 0 ? ` of ${whom}` : ''}`;
+const describeFault = ({ kind, facts, targets }: FaultRecord, whom: string): string =>
+  `${qualifyFaultKind(kind, facts)}${targets.length > 0 ? ` of ${whom}` : ''}`;
 
 const hitsLeader = (record: FaultRecord): boolean =>
   readRecordedTargets(record)?.leaders?.some((leader) => record.targets.includes(leader)) ?? false;

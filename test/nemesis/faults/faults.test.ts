@@ -18,6 +18,7 @@ import { membership } from '../../../nemesis/faults/membership.ts';
 import { partition } from '../../../nemesis/faults/partition.ts';
 import { pause } from '../../../nemesis/faults/pause.ts';
 import { transfer } from '../../../nemesis/faults/transfer.ts';
+import { planFault } from '../../../nemesis/scheduling/params.ts';
 import { listAims } from '../../../nemesis/targets/roles/aims.ts';
 import { currentLeader } from '../../../nemesis/targets/targets.ts';
 import { wrapWithWitness } from '../../../nemesis/witnessed.ts';
@@ -159,8 +160,8 @@ describe('faults of nodes', () => {
     { offsetNs: 0, ratePpm: 100, bounded: 100 },
   ])('a clock fault is fitted to the drift that leases allow: %j', ({ bounded, ...change }) => {
     const asked = { target: 'one', order, ...change };
-    expect(limitToDrift(asked, 100)).toMatchObject({ offsetNs: 0, ratePpm: bounded });
-    expect(isWithinDrift(asked, 100)).toBe(bounded === change.ratePpm);
+    expect(limitToDrift(planFault('clock', 0, 1, asked), 100).asked).toMatchObject({ offsetNs: 0, ratePpm: bounded });
+    expect(isWithinDrift(planFault('clock', 0, 1, asked), 100)).toBe(bounded === change.ratePpm);
   });
 
   it.each([
