@@ -30,6 +30,8 @@ export interface LossEvidence {
   readonly areFromLeaderOrMajority: (misses: readonly Operation[]) => boolean;
   /** The nodes whose misses prove nothing, because they were seen to lag while others were not. */
   readonly laggingNodes: ReadonlySet<string | null>;
+  /** Whether the node went down between the two operations. */
+  readonly hasStopped: (node: string | null, write: Operation, read: Operation) => boolean;
   /**
    * Whether every node had restarted before the first miss, or a new leader missed it again after the old one had
    * stopped.
@@ -51,7 +53,7 @@ export function buildLossEvidence(
   const punctualCount = countNodes(reads, lagging);
   const laggingNodes = punctualCount > 0 ? lagging : new Set<string | null>();
   const witnessCount = laggingNodes.size > 0 ? punctualCount : clusterSize;
-  const hasStopped = (node: string, write: Operation, read: Operation): boolean =>
+  const hasStopped = (node: string | null, write: Operation, read: Operation): boolean =>
     stops.some((stop) => stop.node === node && stop.from >= write.invokedAt && stop.from < endTimeOf(read));
   return {
     // `judging` holds the checker's settings; `cutShort` means that the trial stopped before its final reads were over.
@@ -60,12 +62,13 @@ export function buildLossEvidence(
     areFromLeaderOrMajority: (misses) =>
       misses.some(wasSentToLeader) || 2 * countNodes(misses, laggingNodes) > witnessCount,
     laggingNodes,
+    hasStopped,
     isMissingAfterRestart(write, [firstMiss, secondMiss]) {
       if (firstMiss === undefined || stops.length === 0) return false;
       if (nodes.every((node) => hasStopped(node, write, firstMiss))) return true;
       return (
         secondMiss !== undefined &&
-        hasStopped(write.node ?? '', write, firstMiss) &&
+        hasStopped(write.node, write, firstMiss) &&
         wasSentToLeader(write) &&
         wasSentToLeader(firstMiss)
       );

@@ -77,7 +77,9 @@ export function decideFate(
     earlier.find((operation) => history.lost.has(operation)) ??
     earlier.find((operation) => history.notFound.has(operation) && isRegisterWrite(operation));
   if (write === undefined) return { ...UNKNOWN_FATE, fate: classifyMiss(history, anomaly, witnesses) };
-  if (createLateTest(history, write)(read) && findMiss(history, write)?.isLate === false)
+  // What a node lacks after its own restart is not put down to lag.
+  const isLate = createLateTest(history, write)(read) && !history.evidence.hasStopped(read.node, write, read);
+  if (isLate && findMiss(history, write)?.isLate === false)
     return { ...UNKNOWN_FATE, fate: 'late', missingLater: write };
   const missing = { write, read, isOfRegister: !isSetOrListWrite(write) };
   return history.lost.has(write) ? buildLoss(history, missing) : { fate: 'not-found', missing, loss: null };

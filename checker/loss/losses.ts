@@ -7,7 +7,7 @@
 import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { requestedStepsOf } from '../../history/operation.ts';
-import { changesState } from '../../history/operation-names.ts';
+import { changesState, isRead } from '../../history/operation-names.ts';
 import { modelTraits } from '../models/registry.ts';
 import { findMissedAppends } from '../transactions/lost-appends.ts';
 import type { Verdict } from '../verdict.ts';
@@ -31,7 +31,7 @@ export interface ExaminedHistory extends Losses {
 export function findLosses(operations: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
   const byKey = groupByKey(operations);
   // `verdict.keys` lists only the keys that did not pass.
-  const failing = verdict.keys.map(({ key }) => byKey.get(key) ?? []);
+  const failing = verdict.keys.map(({ key }) => byKey.get(key) ?? []).filter((part) => part.some(({ f }) => isRead(f)));
   const evidence = buildLossEvidence(operations, verdict, cluster, new Set(failing.flatMap(findLaggingNodes)));
   const parts = [...byKey.values()];
   const lost = new Set([
@@ -39,7 +39,7 @@ export function findLosses(operations: readonly Operation[], verdict: Verdict, c
     ...failing.flatMap((part) => findLostRegisterWrites(part, evidence)),
   ]);
   const vanished = failing.flatMap((part) => findVanishedRegisterWrites(part, evidence));
-  const hasLists = modelTraits(verdict.model).readBack === 'list';
+  const hasLists = modelTraits(verdict.model).readBack === 'list' && operations.some(({ f }) => f === 'txn');
   for (const { write, misses } of hasLists ? findMissedAppends(operations) : parts.flatMap(findMissedSetElements))
     if (evidence.endsWithFinalReads && evidence.areFromLeaderOrMajority(misses)) lost.add(write);
     else vanished.push(write);

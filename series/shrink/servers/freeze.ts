@@ -68,9 +68,11 @@ export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | 
   const { verdict, recording, faults, drive } = run;
   if (verdict.anomalies.length === 0 || drive?.firstMainIndex === undefined) return undefined;
   const identified = identifyAnomalies(buildRunData(spec, run));
-  const proofs = verdict.anomalies
-    .filter((anomaly) => identified.find((one) => one.anomaly === anomaly)?.identity === identified[0]?.identity)
-    .map((anomaly) =>
+  const proofs = identified
+    .filter(({ identity }) => identity === identified[0]?.identity)
+    // The verdict's order breaks ties.
+    .sort((a, b) => verdict.anomalies.indexOf(a.anomaly) - verdict.anomalies.indexOf(b.anomaly))
+    .map(({ anomaly }) =>
       anomaly.shape === 'no-progress' ? locateOutage(run, drive) : freezeProof(anomaly, recording.operations, drive),
     );
   // A proof that rests on a probe alone would leave the reader no call to follow.

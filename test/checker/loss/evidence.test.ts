@@ -96,6 +96,7 @@ it.each([
   const lost = findLostRegisterWrites([older, newer, ...later], {
     endsWithFinalReads: true,
     isAfterFaults: () => true,
+    hasStopped: () => false,
     laggingNodes: new Set<string>(),
     areFromLeaderOrMajority: () => true,
     isMissingAfterRestart: () => false,

@@ -64,7 +64,7 @@ it('a write that three nodes lost in a power cut is told in seven lines', () => 
   ]);
   expect([...selectKeyStory(entries, ['k'])].map(({ text }) => text)).toEqual([
     'client 0 ok: write of 2 to k, after 100 ms',
-    'power cut, for 1 s',
+    'power cut of n1, for 1 s',
     ...Array(3).fill('recovered'),
     'client 0 ok: read of k → null, after 100 ms',
     'Lost (k)',

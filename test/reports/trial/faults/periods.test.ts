@@ -48,10 +48,8 @@ it.each(['isolate', 'narrow', 'deafen', 'mute'])(
     expect(periods.length).toBeGreaterThan(1);
     const isCut = (link: string, from: number, to = from): boolean =>
       periods.some(
-        ({ raw: { effect }, startedAt, endedAt }) =>
-          (fieldOf(effect, 'blockedLinks') as string[]).includes(link) &&
-          startedAt < to &&
-          from < (endedAt ?? Infinity),
+        ({ evidence, startedAt, endedAt }) =>
+          evidence.blockedLinks?.includes(link) && startedAt < to && from < (endedAt ?? Infinity),
       );
     const lost = data.messages.filter(({ detail }) => /drop|partition|cut/.test(String(fieldOf(detail, 'loss'))));
     expect(lost.length).toBeGreaterThan(0);
