@@ -6,6 +6,7 @@
 import type { Anomaly, CrossWorldResult, Verdict } from '../checker/verdict.ts';
 import { namesOfFault } from '../history/fault-names.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
+import { parseFailureDetail } from '../history/schemas/failure.ts';
 import type { Fingerprint } from '../history/store/nightly-run.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import type { CrashSiteResult } from '../nemesis/crash-sites/chooser.ts';
@@ -258,7 +259,7 @@ function classifyDoubt(verdict: Verdict): TrialSummary['doubt'] {
   if (!anomalies.every((anomaly) => anomaly.shape === 'crash' || isMissedDeadline(anomaly))) return undefined;
   const crash = anomalies.find(({ shape }) => shape === 'crash');
   if (crash === undefined) return 'late';
-  return (crash.facts.detail as { readonly signal?: unknown } | null)?.signal === 'SIGKILL' ? 'killed' : 'crashed';
+  return parseFailureDetail(crash.facts.detail).signal === 'SIGKILL' ? 'killed' : 'crashed';
 }
 
 /** For a trial that came to no verdict, or whose verdict does not count. */

@@ -3,9 +3,8 @@
  */
 
 import type { Verdict } from '../checker/verdict.ts';
-import type { Json } from '../history/operation.ts';
 import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
-import { fieldOf, numberFieldOf } from '../reports/json-field.ts';
+import type { StoredSpec } from '../history/schemas/spec.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 
@@ -26,10 +25,14 @@ export function faultsLackedTime(verdict: Verdict): boolean {
 }
 
 /** Returns nothing if more load or time would not help. `trialArgs` name the trial and its results folder. */
-export function suggestRemedy(verdict: Verdict, spec: Json, trialArgs: readonly string[]): Pick<TrialData, 'remedy'> {
-  const [clients, rate, timeMs] = ['clients', 'ratePerSecond', 'timeMs'].map((name) => numberFieldOf(spec, name));
+export function suggestRemedy(
+  verdict: Verdict,
+  spec: StoredSpec | null,
+  trialArgs: readonly string[],
+): Pick<TrialData, 'remedy'> {
+  const { clients, ratePerSecond: rate, timeMs, script } = spec ?? {};
   if (verdict.outcome !== 'vacuous' || clients == null || rate == null || timeMs == null) return {};
-  if (fieldOf(spec, 'script') !== null) return {};
+  if (script) return {};
   const lacksLoad = hasReason(verdict, 'few-overlapped', 'few-succeeded', 'no-operations');
   const lacksTime = hasReason(verdict, 'few-succeeded') || faultsLackedTime(verdict);
   const flags = [

@@ -12,6 +12,7 @@ import { normaliseAsJudged } from '../diagnosis/record.ts';
 import { createLocators, describeLocation } from '../history/formats/file-history.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
+import { parseStoredSpec } from '../history/schemas/spec.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
@@ -46,7 +47,7 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
     throw new InputError(`trial ${id} has no verdict yet (it is ${trial.state})`);
   const source = historySourceOf(trial);
   const lines = source && database.readSourceLines(id);
-  const tested = { id: source?.history ?? id, spec, seed, system, world, workload, nodes };
+  const tested = { id: source?.history ?? id, spec: parseStoredSpec(spec), seed, system, world, workload, nodes };
   const times = { startedAt: new Date(trial.startedAt).toISOString(), durationNs: trial.durationNs ?? 0 };
   return {
     trial: { ...tested, ...times, provenance, traceHash, outcome, exitCode: exitCodeOf(outcome) },
@@ -190,7 +191,8 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   };
   // A bundle needs no check command, because repro judges it again.
   const check = bundle === null ? buildCheckCommands(trial, storeArgs) : [];
-  if (bundle === null && Object(trial.spec).script !== undefined) return [repro, buildEditCommand(trialArgs), ...check];
+  if (bundle === null && parseStoredSpec(trial.spec)?.script !== undefined)
+    return [repro, buildEditCommand(trialArgs), ...check];
   if (trial.outcome !== 'violation' || trial.provenance.shrunkFrom !== undefined) return [repro, ...check];
   const shrink: SuggestedCommand = {
     name: 'shrink',

@@ -7,9 +7,9 @@ import { judge } from '../checker/judge.ts';
 import type { Anomaly, RaftClue, Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
+import { parseFailureDetail } from '../history/schemas/failure.ts';
 import type { TrialRecorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { fieldOf } from '../reports/json-field.ts';
 import { learnSecrets, maskSecrets } from '../runtime/secrets/mask.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guardWorkload } from '../workload/guard.ts';
@@ -191,7 +191,7 @@ export class TrialRun {
   async driveRepl({ system }: SystemRun, driver: ReplDriver, { signal }: DriveOptions): Promise<void> {
     this.#now = () => system.world.clock.now();
     this.#onProblem = () => {
-      if (this.failures.some(({ detail }) => fieldOf(detail, 'node') === null)) driver.abandon();
+      if (this.failures.some(({ detail }) => parseFailureDetail(detail).node === undefined)) driver.abandon();
     };
     this.#driveResult = await driver.drive(system, this.#createDriverRecorder(), signal);
     // Links are not inspected: most of the world's nodes may never have been started.

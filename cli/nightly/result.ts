@@ -46,7 +46,7 @@ function buildFailureResult(outline: FailureOutline): Result {
   return {
     headline: `${name}: ${headline}`,
     script: steps,
-    notes: [['failure', `${id}, ${expectation ?? state}, in ${place}`]],
+    notes: [['failure', `${id}, ${state}, in ${place}${expectation ? `; ${expectation}` : ''}`]],
     details: [...details, ['bisect', bisect], ...labelRows('seen in', seenIn)],
     next: [['again', repro]],
   };

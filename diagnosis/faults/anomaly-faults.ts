@@ -9,6 +9,7 @@ import { blocksLinks, crashesNodes } from '../../nemesis/lookup.ts';
 import type { TrialRecord } from '../record.ts';
 import { findOperation } from '../record.ts';
 import type { StaleAnswer } from '../stale-answer.ts';
+import { findSuspectedCrash, type SuspectedCrash } from './crashes.ts';
 import { findFaultBeforeRestart } from './failed-restart.ts';
 import type { NearbyFaults } from './nearby.ts';
 import { findFaultsDuring, findNearbyFaults, listSuspects, showsNoEffect } from './nearby.ts';
@@ -26,6 +27,7 @@ export interface AnomalyFaults {
   readonly latest: FaultPeriod | undefined;
   /** For a missing write: the partition during which it was acknowledged, or else the stop or fault that came next. */
   readonly nearWrite: FaultPeriod | undefined;
+  readonly crash: SuspectedCrash | null;
   /** The faults that a reader must see, each with the stall of syncs that led up to it. */
   readonly relevant: readonly FaultPeriod[];
   /** Apart from the nemesis's faults, the simulator crashes nodes between two steps. These are the earlier crashes. */
@@ -58,7 +60,17 @@ export function findAnomalyFaults(
   const simulatedCrashes = record.nodeEvents.filter(
     (event) => event.kind === 'exited' && event.detail?.code === 'crash' && event.at <= at,
   );
-  return { nearby, beforeRestart, suspects, latest, nearWrite, relevant: [...stalls, ...chosen], simulatedCrashes };
+  const crash = findSuspectedCrash(record, periods, anomaly, missing?.write);
+  return {
+    nearby,
+    beforeRestart,
+    suspects,
+    latest,
+    nearWrite,
+    crash,
+    relevant: [...stalls, ...chosen],
+    simulatedCrashes,
+  };
 }
 
 /** The time of the transaction or the call whose answer is impossible, or else the anomaly's own instant. */

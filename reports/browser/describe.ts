@@ -7,10 +7,9 @@ import { countLeading } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
-import { fieldOf } from '../json-field.ts';
-import { formatDuration, formatGap, formatTime, formatTimeRange, refineToDistinguish } from '../times.ts';
-import { faultNameOf } from '../trial/faults/describe.ts';
-import { describeUndelivered } from '../trial/messages/content.ts';
+import { formatDuration, formatGap, formatTime, refineToDistinguish } from '../times.ts';
+import { faultNameOf, formatPeriod } from '../trial/faults/describe.ts';
+import { describeUndelivered, fieldsOf } from '../trial/messages/content.ts';
 import { describeNodeState, describeServingNode } from '../trial/nodes/describe.ts';
 import { interpolateOffset } from '../trial/page-data/clocks.ts';
 import { describeRequest, formatClient, formatValue, isRead } from '../wording.ts';
@@ -103,27 +102,22 @@ function describeOrderStep(model: TimelineModel, operation: Operation): string |
   return `step ${formatCount(step + 1)} of ${formatCount(steps.length)}; the state ${change}`;
 }
 
-/**
- * Describes the periods in which one fault was active. In a period, `words` is its name, `asked` holds the fault's
- * parameters, and `bit` is true if it provably took effect.
- */
+/** Describes the periods in which one fault was active. */
 function describeFault(
   { scale, end }: TimelineModel,
   first: FaultPeriod,
   others: readonly FaultPeriod[],
 ): SelectionDetails {
   const periods = [first, ...others];
-  const formatPeriod = ({ startedAt, endedAt }: FaultPeriod): string =>
-    endedAt === null ? `from ${formatTime(startedAt, scale)} to the end` : formatTimeRange(startedAt, endedAt, scale);
   const isSinglePeriod = others.length === 0;
   const times: DetailRow[] = isSinglePeriod
     ? [
-        ['time', formatPeriod(first)],
+        ['time', formatPeriod(first, scale)],
         ['lasted', formatDuration((first.endedAt ?? end) - first.startedAt)],
       ]
     : periods
         .slice(0, PERIODS_MAX)
-        .map((period, i) => [`period ${i + 1}`, `${faultNameOf(period)}, ${formatPeriod(period)}`]);
+        .map((period, i) => [`period ${i + 1}`, `${faultNameOf(period)}, ${formatPeriod(period, scale)}`]);
   const effect = periods.every(showsNoEffect)
     ? '✗ none was seen'
     : 'not known: it was still active when the record ended';
@@ -138,7 +132,7 @@ function describeFault(
       ? faultNameOf(first)
       : `${joinWithAnd([...new Set(periods.map(({ kind }) => kind))])}: ${pluralize(periods.length, 'period')}`,
     rows,
-    raw: { asked: first.asked, effect: first.effect },
+    raw: first.raw,
     node: first.targets[0] ?? null,
     since: first.startedAt,
     at: first.startedAt,
@@ -175,7 +169,7 @@ function describeNode(model: TimelineModel, node: string, at: number): Selection
 
 function describeMessage(model: TimelineModel, message: MessageRecord): SelectionDetails {
   const { id, type, from, to, term, sentAt, arrivedAt } = message;
-  const content = fieldOf(message.detail, 'message');
+  const { message: content = null } = fieldsOf(message.detail);
   const scale = refineToDistinguish(model.scale, sentAt, arrivedAt ?? sentAt);
   const rows: DetailRow[] = [
     ['content', content !== null && JSON.stringify(content)],

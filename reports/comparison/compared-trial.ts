@@ -1,6 +1,7 @@
 /** Summarises a trial for a comparison of systems: lost writes, longest outage and latency. */
 
 import { diagnose } from '../../diagnosis/diagnose.ts';
+import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { changesState } from '../../history/operation-names.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
@@ -33,14 +34,13 @@ export interface SystemResult {
   /** The longest period in which no client got an answer. */
   readonly silenceNs: number;
   readonly latency: { readonly p50: number; readonly p99: number } | null;
-  /** When the clients started. `lengthNs` is measured from here. */
+  /** When the clients started. */
   readonly beganAt: number;
-  readonly lengthNs: number;
   /** Duration of the whole trial. */
   readonly durationNs: number;
   readonly faults: readonly FaultRecord[];
-  /** The periods in which each fault was really active. If absent, the page draws `faults`. */
-  readonly periods?: readonly FaultRecord[];
+  /** The periods in which each fault was really active. */
+  readonly periods: readonly FaultPeriod[];
   /** Answered operations per time bin, split into lost writes and the rest. */
   readonly bins: readonly { readonly kept: number; readonly lost: number }[];
 }
@@ -78,14 +78,9 @@ export function summarizeForComparison(
     silenceNs: findLongestOutageNs(answered, beganAt, beganAt + lengthNs),
     latency: computeChartSeries(operations, faults, [], trial.durationNs).overall,
     beganAt,
-    lengthNs,
     durationNs: trial.durationNs,
     faults,
-    periods: diagnose(data).periods.map((period) => ({
-      ...period,
-      evidence: {},
-      raw: { ...period.raw, effect: null },
-    })),
+    periods: diagnose(data).periods,
     bins,
   };
 }

@@ -3,8 +3,8 @@
  * system's lost writes, outages and latency, in a single file without scripts.
  */
 
-import { toPeriod } from '../../diagnosis/faults/find-periods.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { blocksLinks } from '../../nemesis/lookup.ts';
 import { formatCount, formatPercent, pluralize, truncate } from '../../runtime/text.ts';
 import { loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup, renderScrollBox } from '../escape.ts';
@@ -56,17 +56,12 @@ function describeFaults([first]: readonly SystemResult[]): string {
   if (first === undefined || fault === undefined) return 'There were no faults.';
   const from = fault.startedAt - first.beganAt;
   const to = (fault.endedAt ?? first.durationNs) - first.beganAt;
-  const singleFaultText = isLeaderCutOff(fault)
+  const isLeaderCutOff = blocksLinks(fault) && fault.params.shape === 'leader';
+  const singleFaultText = isLeaderCutOff
     ? `After ${formatTime(from, TENTHS_OF_SECOND)} each system’s leader (the node that accepts writes) ` +
       `was cut off from the other nodes for about ${formatTime(to - from, TENTHS_OF_SECOND)}.`
     : 'There was one fault, the same for all.';
   return `${another === undefined ? singleFaultText : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
-}
-
-function isLeaderCutOff({ kind, raw: { asked: parameters } }: FaultRecord): boolean {
-  // `drawn` holds the nemesis's random choices.
-  const { drawn } = parameters as { readonly drawn?: { readonly shape?: string } };
-  return kind === 'partition' && drawn?.shape === 'leader';
 }
 
 function renderSystemCard(trial: SystemResult): Markup {
@@ -128,7 +123,7 @@ function renderAnswers({ trials, timeMs }: ComparisonPage): Markup | null {
   return renderSection(title, [picture, renderParagraph(note, 'note')]);
 }
 
-function buildLane({ system, lost, bins, faults, periods = faults, beganAt }: SystemResult, peak: number): Lane {
+function buildLane({ system, lost, bins, periods, beganAt }: SystemResult, peak: number): Lane {
   const losses = { style: 'lost', label: 'confirmed, and lost later', counts: bins.map((bin) => bin.lost) } as const;
   const answers = { style: 'ok', label: 'answered', counts: bins.map((bin) => bin.kept) } as const;
   return {
@@ -152,10 +147,9 @@ function renderFaultTable(trials: readonly SystemResult[]): Markup | null {
       : formatTimeRange(startedAt - beganAt, endedAt - beganAt, TENTHS_OF_SECOND);
   const rows = trialWithMostFaults.faults.map(({ index }) => {
     const cells = trials.map((trial) => {
-      const periods = (trial.periods ?? trial.faults).filter((period) => period.index === index);
+      const periods = trial.periods.filter((period) => period.index === index);
       const lines = periods.map(
-        (fault) =>
-          html`<div>${faultNameOf(toPeriod(fault))}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
+        (fault) => html`<div>${faultNameOf(fault)}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
       );
       return html`<td>${lines.length === 0 ? '–' : lines}</td>`;
     });

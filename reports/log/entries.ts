@@ -4,14 +4,13 @@
  */
 
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
-import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
+import { type FaultPeriod, isStall } from '../../diagnosis/faults/periods.ts';
 import { clockOffsetOf } from '../../diagnosis/nodes/timeline.ts';
 import { IO_EVENT_KINDS, type IoEvent } from '../../history/io-events.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { truncate } from '../../runtime/text.ts';
-import { fieldOf, textFieldOf } from '../json-field.ts';
 import { formatDuration } from '../times.ts';
 import { faultNameOf } from '../trial/faults/describe.ts';
 import { contentOf, describeUndelivered, timeOf } from '../trial/messages/content.ts';
@@ -48,8 +47,6 @@ export interface TrialLogEntry {
 /** How many lines to keep after a node starts, since they usually say what it has recovered. */
 export const LINES_AFTER_START = 3;
 const RESULT_CHARS_MAX = 300;
-/** These faults get no entry for their end, because the node's exit, restart or resumption has one. */
-const NODE_STOPPING_FAULTS = ['stall', 'kill', 'power', 'pause'];
 
 export const sortByTime = <T extends { readonly at: number }>(items: readonly T[]): T[] =>
   items.toSorted((a, b) => a.at - b.at);
@@ -107,7 +104,7 @@ export function toAnomalyEntry({ at, title, key }: Pick<PageAnomaly, 'at' | 'tit
 export function toFaultEntries(periods: readonly FaultPeriod[]): TrialLogEntry[] {
   const entry = (at: number, text: string): TrialLogEntry => ({ at, kind: 'fault', node: null, text });
   const entries = periods.flatMap((period) => {
-    const { kind, startedAt, endedAt } = period;
+    const { startedAt, endedAt } = period;
     const description = faultNameOf(period);
     if (endedAt === null) return [{ ...entry(startedAt, description), endsAt: Infinity }];
     const effect = showsNoEffect(period) ? ' (no effect seen)' : '';
@@ -115,7 +112,9 @@ export function toFaultEntries(periods: readonly FaultPeriod[]): TrialLogEntry[]
       ...entry(startedAt, `${description}, for ${formatDuration(endedAt - startedAt)}${effect}`),
       endsAt: endedAt,
     };
-    return NODE_STOPPING_FAULTS.includes(kind) ? [start] : [start, entry(endedAt, `end of the ${description}`)];
+    // The nodes' own events show when a stop, or the stall before it, ends.
+    const endsInNodeEvent = isStall(period) || period.traits.processes !== null;
+    return endsInNodeEvent ? [start] : [start, entry(endedAt, `end of the ${description}`)];
   });
   return sortByTime(entries);
 }
@@ -145,10 +144,9 @@ function describeNodeEvent(event: NodeEvent): string {
     case 'status':
       return term === null ? `is ${role}` : `is ${role} in term ${term}`;
     case 'exited': {
-      const code = fieldOf(detail, 'code');
-      const exitReason = textFieldOf(detail, 'signal') ?? (typeof code === 'number' ? `exit code ${code}` : code);
+      const { code, signal, faultedDependency: dependency } = detail ?? {};
+      const exitReason = signal ?? (typeof code === 'number' ? `exit code ${code}` : code);
       const exited = typeof exitReason === 'string' ? `exited (${exitReason})` : 'exited';
-      const dependency = textFieldOf(detail, 'faultedDependency');
       return dependency ? `${exited} after a fault on ${dependency}, and will be started again` : exited;
     }
     case 'clock': {

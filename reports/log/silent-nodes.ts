@@ -2,7 +2,6 @@
 
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { joinWithAnd } from '../../runtime/text.ts';
-import { fieldOf } from '../json-field.ts';
 import { sortNodeNames } from '../trial/nodes/describe.ts';
 
 /**
@@ -10,10 +9,7 @@ import { sortNodeNames } from '../trial/nodes/describe.ts';
  * (JavaScript modules that Ordeal's own runtime runs) are exempt, because they do not buffer.
  */
 export function describeSilentNodes(events: readonly NodeEvent[], nodesWithOutput: ReadonlySet<string>): string | null {
-  const started = events.filter(
-    ({ kind, detail }) =>
-      kind === 'started' && fieldOf(detail, 'commands') !== null && fieldOf(detail, 'isHosted') !== true,
-  );
+  const started = events.filter(({ kind, detail }) => kind === 'started' && detail?.commands && !detail.isHosted);
   const silent = sortNodeNames([...new Set(started.map(({ node }) => node))]).filter(
     (node) => !nodesWithOutput.has(node),
   );

@@ -1,13 +1,15 @@
 /** Draws a timeline as SVG of any width: the faults as bands, the lanes below them, and the time axis. */
 
+import { chooseAxisTicks } from '../axis-ticks.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { renderResponsive } from '../parts.ts';
-import { formatGap, formatTime, type TimeScale } from '../times.ts';
+import { chooseAxisScale, formatGap, formatTime, type TimeScale } from '../times.ts';
 import { shortenDistinctly } from '../trial/sentence/long-values.ts';
 import { drawLane } from './lane.ts';
 import {
   buildLinearAxis,
   buildTimeAxis,
+  type Extent,
   measureText,
   packRows,
   placeWithin,
@@ -32,40 +34,40 @@ const NARROW_PIXELS = 364;
 const BAND_HEIGHT = 6;
 const AXIS_HEIGHT = 38;
 
-/** Where an axis that is to scale has its ticks, the most important first. */
-const TICK_SHARES = [0, 1, 0.5, 0.25, 0.75];
-
 export const renderTimeline = (timeline: StaticTimeline): Markup | null =>
   renderResponsive(renderTimelineSvg(timeline, WIDE_PIXELS), renderTimelineSvg(timeline, NARROW_PIXELS));
 
 /** Null if there are no times, as when a record lacks an anomaly's operations. */
 export function renderTimelineSvg(timeline: StaticTimeline, width: number): Markup | null {
-  const { title, bands = [], times, scale, note } = timeline;
-  const isToScale = 'from' in times;
-  const ticks = isToScale
-    ? TICK_SHARES.map((share) => Math.round(times.from + share * (times.to - times.from)))
-    : times;
-  if (ticks.length === 0) return null;
+  const { title, bands = [], scale, note } = timeline;
   const names = timeline.lanes.map(({ name = '' }) => name);
   const lanes = timeline.lanes.map(({ name = '', ...lane }) => ({
     ...lane,
     name: shortenDistinctly(name, names, NAME_CHARACTERS_MAX),
   }));
   const extent = { left: 18 + Math.max(0, ...lanes.map(({ name }) => measureText(name, 'bold'))), right: width - 8 };
-  const axis = isToScale ? buildLinearAxis(times.from, times.to, extent) : buildTimeAxis(times, extent);
+  const { axis, ticks, labels } = layOutAxis(timeline, extent);
+  if (ticks.length === 0) return null;
   const body = stackSlices(lanes.map((lane) => drawLane(lane, axis, scale)));
   const guides = ticks.map((at) => `M${axis.x(at)} 0v${body.height + LINE_HEIGHT + 3}`).join('');
   const { height, content } = stackSlices([
     ...drawBands(bands, axis),
     { ...body, content: html`<path class="guide" d="${guides}"/>${body.content}` },
-    {
-      height: AXIS_HEIGHT,
-      content: [renderAxis(ticks, axis, scale), isToScale ? null : renderGaps(ticks, axis, scale)],
-    },
+    { height: AXIS_HEIGHT, content: labels },
     ...(note ? wrapWithin(axis, note, 'plain') : []).map((line) => drawLine('remark', axis.left, line)),
   ]);
   return html`<svg class="core lanes" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="group"
  aria-label="${title}" xmlns="http://www.w3.org/2000/svg">${content}</svg>`;
+}
+
+function layOutAxis({ times, scale }: StaticTimeline, extent: Extent) {
+  if ('from' in times) {
+    const axis = buildLinearAxis(times.from, times.to, extent);
+    const { at: ticks, step } = chooseAxisTicks(times.from, times.to, extent.right - extent.left);
+    return { axis, ticks, labels: renderAxis(ticks, axis, chooseAxisScale(scale, step)) };
+  }
+  const axis = buildTimeAxis(times, extent);
+  return { axis, ticks: times, labels: [renderGaps(times, axis, scale), renderAxis(times, axis, scale)] };
 }
 
 function drawBands(bands: readonly Band[], axis: TimeAxis): Slice[] {

@@ -12,7 +12,6 @@ import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { isReadOnly, returnsFoundValue } from '../../history/operation-names.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
-import { fieldOf } from '../json-field.ts';
 import { keysOf } from '../log/entries.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { formatTime } from '../times.ts';
@@ -29,12 +28,6 @@ interface TimedStep {
 }
 
 const ANSWER_CHARACTERS_MAX = 80;
-/** How a fault that stops nodes begins and ends. */
-const STOP_VERBS: { readonly [kind: string]: readonly [begin: string, end: string] } = {
-  kill: ['kill', 'restart'],
-  power: ['cut the power of', 'restart'],
-  pause: ['pause', 'resume'],
-};
 
 /** One line for each step. Empty if the trial has no script. */
 export function formatScriptSteps(data: TrialData): string[] {
@@ -94,16 +87,17 @@ function describeAnswer({ f, outcome, result, error }: Operation): string {
 }
 
 function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
-  const { kind, targets, startedAt, endedAt } = period;
-  const words = faultNameOf(period);
+  const { traits, facts, targets, startedAt, endedAt } = period;
+  const nodes = joinWithAnd(targets.toSorted());
   if (targets.length === 0 && !period.tookEffect) return [];
-  if (isStall(period)) return [{ at: startedAt, text: `stall the syncs of ${joinWithAnd(targets.toSorted())}` }];
-  const [begin, end] = STOP_VERBS[kind]?.map((verb) => `${verb} ${joinWithAnd(targets.toSorted())}`) ?? [];
-  const leaders = data.trial.nodes.length > 1 ? [fieldOf(period.raw.asked, 'leaders') ?? []].flat().map(String) : [];
-  const action = [begin ?? `begin the ${words}`, describeCrashMoment(period, data)].filter(Boolean).join(' ');
+  if (isStall(period)) return [{ at: startedAt, text: `stall the syncs of ${nodes}` }];
+  const describeStep = (step: 'begin' | 'end'): string =>
+    traits.words === null ? `${step} the ${faultNameOf(period)}` : `${traits.words[step]} ${nodes}`;
+  const leaders = data.trial.nodes.length > 1 ? (facts.leaders ?? []) : [];
+  const action = [describeStep('begin'), describeCrashMoment(period, data)].filter(Boolean).join(' ');
   return [
     { at: startedAt, text: leaders.length > 0 ? `${action}; leader: ${joinWithAnd(leaders)}` : action },
-    ...(endedAt === null ? [] : [{ at: endedAt, text: end ?? `end the ${words}` }]),
+    ...(endedAt === null ? [] : [{ at: endedAt, text: describeStep('end') }]),
   ];
 }
 

@@ -11,6 +11,7 @@ import type { IoRecord } from '../../history/io-events.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
+import type { StoredSpec } from '../../history/schemas/spec.ts';
 import type { LogLine, MessageRecord, TrialOutcome } from '../../history/trial-records.ts';
 
 /** The record's origin, for the page footer. Names and values are shown unchanged, in this order. */
@@ -20,7 +21,7 @@ export interface ReportedTrial {
   /** Name of the trial, or of the file a history came from. */
   readonly id: string;
   /** Everything that determines the trial; null for an imported history. */
-  readonly spec: Json;
+  readonly spec: StoredSpec | null;
   readonly seed: number | null;
   /** The system's name, such as "raft"; null if unknown. */
   readonly system: string | null;

@@ -3,6 +3,8 @@
 import { readFile } from 'node:fs/promises';
 import { judge } from '../../checker/judge.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { toPeriod } from '../../diagnosis/faults/find-periods.ts';
+import { parseFault } from '../../history/fault-record.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import type { ComparisonPage } from '../../reports/comparison/page.ts';
@@ -423,7 +425,12 @@ export async function invariant(): Promise<TrialData> {
 
 /** What `ordeal compare` measured on one machine, as docs/pictures shows it. */
 export async function measuredComparison(): Promise<ComparisonPage> {
-  return JSON.parse(await readFile(new URL('./comparison.json', import.meta.url), 'utf8')) as ComparisonPage;
+  const page = JSON.parse(await readFile(new URL('./comparison.json', import.meta.url), 'utf8'));
+  for (const trial of page.trials) {
+    trial.faults = trial.faults.map(parseFault);
+    trial.periods = trial.faults.map(toPeriod);
+  }
+  return page;
 }
 
 export function withVerdict(data: TrialData, verdict: Verdict): TrialData {

@@ -1,7 +1,7 @@
 /** The report data of simulated trials, without a store. */
 
 import { judge } from '../../checker/judge.ts';
-import type { Json } from '../../history/operation.ts';
+import { parseStoredSpec } from '../../history/schemas/spec.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -25,7 +25,7 @@ export async function simulateSpec(spec: CompleteSpec): Promise<TrialData> {
     seed,
     nodes: nodesOf(spec),
     durationNs: virtualNs,
-    spec: spec as unknown as Json,
+    spec: parseStoredSpec(spec),
   };
   return { ...data, trial, faults, nodeEvents, messages, logs: logLines };
 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
-import { chooseAxisTicks } from '../../reports/browser/timeline/ticks.ts';
+import { chooseAxisTicks } from '../../reports/axis-ticks.ts';
 import {
   chooseAxisScale,
   chooseTimeScale,

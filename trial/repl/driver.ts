@@ -5,8 +5,8 @@
 
 import { once } from 'node:events';
 import { join } from 'node:path';
+import { parseFailureDetail } from '../../history/schemas/failure.ts';
 import { MS } from '../../history/time-units.ts';
-import { fieldOf, textFieldOf } from '../../reports/json-field.ts';
 import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { findNewestLog, replayValues } from '../../systems/raft/stored-log.ts';
 import type { RunningSystem, SystemObserver, SystemRun } from '../../systems/running-system.ts';
@@ -190,8 +190,8 @@ export class ReplDriver {
       },
       failure: (reason, detail) => {
         // SIGKILL is no crash: the user may kill a node from another terminal, and no replica does that to itself.
-        if (textFieldOf(detail, 'node') === null || fieldOf(detail, 'signal') !== 'SIGKILL')
-          observer.failure(reason, detail);
+        const { node, signal } = parseFailureDetail(detail);
+        if (node === undefined || signal !== 'SIGKILL') observer.failure(reason, detail);
       },
     };
   }

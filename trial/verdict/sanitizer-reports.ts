@@ -12,8 +12,8 @@ import {
   reasonsOf,
   type VerdictReasons,
 } from '../../history/reasons/reason.ts';
+import { parseFailureDetail } from '../../history/schemas/failure.ts';
 import { SECOND } from '../../history/time-units.ts';
-import { fieldOf } from '../../reports/json-field.ts';
 
 /** The exit code of ThreadSanitizer and of Go's race detector. */
 const RACE_EXIT_CODE = 66;
@@ -73,11 +73,9 @@ export const isAlsoVacuous = ({ reasons }: { readonly reasons: readonly Reason[]
   reasons.some(({ code }) => code === 'also-vacuous');
 
 function isHaltAfter({ shape, at, facts }: Anomaly, report: Anomaly): boolean {
-  const exit = fieldOf(facts, 'detail');
-  const output = fieldOf(exit, 'output');
-  if (shape !== 'crash' || fieldOf(exit, 'node') !== report.facts.node || !Array.isArray(output)) return false;
-  const code = fieldOf(exit, 'code');
-  const lines = output.map(String).filter(Boolean);
+  const { node, code, output } = parseFailureDetail(facts.detail);
+  if (shape !== 'crash' || node !== report.facts.node || output === undefined) return false;
+  const lines = output.filter(Boolean);
   if (report.facts.tool === 'UBSan')
     return code === 1 && UBSAN_LINE.test(lines.at(-1) ?? '') && at - report.at < UBSAN_HALT_WITHIN_NS;
   if (lines.some((line) => /==\d+==ABORTING/.test(line))) return true;

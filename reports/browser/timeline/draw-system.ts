@@ -6,7 +6,6 @@ import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import { clockOffsetOf, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { numberFieldOf } from '../../json-field.ts';
 import { formatDuration } from '../../times.ts';
 import { faultNameOf } from '../../trial/faults/describe.ts';
 import { describeNodeState } from '../../trial/nodes/describe.ts';
@@ -167,7 +166,7 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
 
 /** What a clock was set to, e.g. "+1.6 s" or "1.1 × speed". */
 function describeClockChange(event: NodeEvent): string {
-  const ratePpm = numberFieldOf(event.detail, 'ratePpm') ?? 0;
+  const ratePpm = event.detail?.ratePpm ?? 0;
   if (ratePpm !== 0) return `${(1e6 + ratePpm) / 1e6} × speed`;
   const offsetNs = clockOffsetOf(event);
   if (offsetNs === null) return '';

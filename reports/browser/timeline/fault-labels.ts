@@ -11,7 +11,11 @@ export function mergeFaultLabels(bands: readonly FaultPeriod[]): FaultPeriod[] {
   const labels: FaultPeriod[] = [];
   for (const band of bands) {
     const last = labels.at(-1);
-    if (last?.index !== band.index || band.kind === 'partition' || band.startedAt >= (last.endedAt ?? Infinity)) {
+    if (
+      last?.index !== band.index ||
+      band.traits.messages === 'blocked' ||
+      band.startedAt >= (last.endedAt ?? Infinity)
+    ) {
       labels.push(band);
       continue;
     }

@@ -4,6 +4,7 @@
  */
 
 import { formatCount, pluralize } from '../../../runtime/text.ts';
+import { chooseAxisTicks } from '../../axis-ticks.ts';
 import { chooseAxisScale, formatGap, formatTime, formatTimeRange } from '../../times.ts';
 import { createElement } from '../element.ts';
 import { chooseWindowScale, type TimelineModel, WINDOW_RESOLUTION } from '../model.ts';
@@ -37,7 +38,6 @@ import { Minimap } from './minimap.ts';
 import { createPatterns, drawText, FONT, FONT_BOLD, measureText, type Patterns, type Pen } from './pen.ts';
 import { listenToPointer } from './pointer.ts';
 import { TickRaster } from './tick-raster.ts';
-import { chooseAxisTicks } from './ticks.ts';
 import type { Selection, View } from './view.ts';
 
 export class TimelineCanvas {

@@ -6,7 +6,7 @@ import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { isStall } from '../../../diagnosis/faults/periods.ts';
 import type { Strike } from '../../../history/strikes.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
-import { formatDuration } from '../../times.ts';
+import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { capitalize } from '../../wording.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 
@@ -35,6 +35,9 @@ const nameLinkStrike = ({ strike, node, side = [node] }: Strike, others: readonl
     mute: `cut of all links from ${node}`,
     narrow: `cut of ${node} from ${joinWithAnd(others)}`,
   })[strike] ?? `partition {${sortNodeNames(side)}} | {${others}}`;
+
+export const formatPeriod = ({ startedAt, endedAt }: FaultPeriod, scale: TimeScale): string =>
+  endedAt === null ? `from ${formatTime(startedAt, scale)} to the end` : formatTimeRange(startedAt, endedAt, scale);
 
 /** ", during the partition …" or ", 2 s after the kill of n1 ended". Empty if no fault was near. */
 export function buildFaultClause({ active, last, at }: NearbyFaults): string {

@@ -10,6 +10,7 @@ import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { isStall } from '../../../diagnosis/faults/periods.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
+import { crashesNodes } from '../../../nemesis/lookup.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import type { Band } from '../../static-timeline/timeline.ts';
 import { capitalize } from '../../wording.ts';
@@ -34,8 +35,8 @@ export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: numb
     Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
   // Prefer crashes of the nodes that served the anomaly's operations.
   const servingNodes = anomaly.core.map((index) => findOperation(data, index)?.node);
-  const crashesServingNode = ({ kind, targets }: FaultPeriod): boolean =>
-    (kind === 'kill' || kind === 'power') && targets.some((node) => servingNodes.includes(node));
+  const crashesServingNode = (band: FaultPeriod): boolean =>
+    crashesNodes(band) && band.targets.some((node) => servingNodes.includes(node));
   const ranked = bands.toSorted(
     (a, b) =>
       Number(showsNoEffect(a)) - Number(showsNoEffect(b)) ||
@@ -70,7 +71,7 @@ export const toBand = (period: FaultPeriod): Band => ({
   style: isStall(period) ? 'stall' : 'fault',
 });
 
-export const toNamedBand = (period: FaultPeriod): Band => ({
+export const toNamedBand = (period: FaultPeriod, suffix = ''): Band => ({
   ...toBand(period),
-  label: capitalize(faultNameOf(period)) + (showsNoEffect(period) ? ' (no effect seen)' : ''),
+  label: capitalize(faultNameOf(period)) + suffix + (showsNoEffect(period) ? ' (no effect seen)' : ''),
 });

@@ -1,5 +1,5 @@
 /**
- * Renders a report's table of faults: when each was active, whether it took effect (its `bit`), the evidence for that,
+ * Renders a report's table of faults: when each was active, whether it took effect, the evidence for that,
  * and how quickly the system recovered.
  */
 
@@ -7,9 +7,18 @@ import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import type { Json } from '../../../history/operation.ts';
+import { type FaultEvidence, finalEvidenceOf } from '../../../history/trial-records.ts';
+import {
+  blocksLinks,
+  crashesNodes,
+  filtersMessages,
+  freezesNodes,
+  shiftsClocks,
+  stopsNodes,
+  strikesRepeatedly,
+} from '../../../nemesis/lookup.ts';
 import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
-import { fieldOf, numberFieldOf } from '../../json-field.ts';
 import { renderParagraph, renderTable } from '../../parts.ts';
 import { formatDuration, formatTime } from '../../times.ts';
 import type { ChartSeries } from '../page-data/series.ts';
@@ -82,51 +91,30 @@ const STRIKE_TRIGGERS: { readonly [moment: string]: string } = {
   behind: 'while a follower lagged',
 };
 
-/**
- * Summarises a fault's evidence (`effect`), which the nemesis collects at injection (`atBegin`) and at healing
- * (`whileItLasted`). A sentence in the evidence is quoted; otherwise the text depends on the kind of fault.
- */
+/** Quotes a sentence of the fault's evidence. If it has none, the text depends on what the fault does. */
 function describeEffect(period: FaultPeriod, data: TrialData): string {
-  const {
-    kind,
-    raw: { effect },
-    strike,
-  } = period;
+  const { facts, evidence, strike, tookEffect } = period;
   if (strike !== undefined) return `a chase struck ${strike.node} ${STRIKE_TRIGGERS[strike.moment ?? ''] ?? ''}`.trim();
-  const finalEvidence = fieldOf(effect, 'whileItLasted');
-  const observed = ['kill', 'pause', 'partition'].includes(kind) ? fieldOf(finalEvidence, 'observed') : null;
-  const recordedText = [fieldOf(effect, 'atBegin'), fieldOf(finalEvidence, 'noEffect'), observed].find(
-    (text) => typeof text === 'string',
-  );
-  if (typeof recordedText === 'string') return truncate(recordedText, 300);
-  const dropped = numberFieldOf(finalEvidence ?? effect, 'dropped');
-  switch (kind) {
-    case 'kill':
-    case 'power': {
-      const losses = [...describeNodeLosses(period), ...describeSparedFiles(period)];
-      const wasMissed = period.facts.struckAt !== undefined && fieldOf(period.raw.asked, 'crashPoint') === null;
-      const point = wasMissed ? 'The crash point was not reached' : describeCrashPoint(period, data);
-      if (point !== null) return [`${point}.`, ...losses].join(' ');
-      return losses.join(' ') || (period.tookEffect ? 'seen to stop' : '');
-    }
-    case 'pause':
-      return period.tookEffect ? 'seen to stand still' : '';
-    case 'clock':
-      return period.tookEffect ? 'the clock was set' : '';
-    case 'partition':
-    case 'chase':
-      return dropped === null ? '' : `${pluralize(dropped, 'message')} dropped`;
-    case 'message-type':
-      return period.tookEffect ? describeFilteredMessages(finalEvidence) : '';
-    default:
-      return formatEvidence(finalEvidence ?? effect);
+  const observed = stopsNodes(period) || blocksLinks(period) ? evidence.observed : undefined;
+  const sentence = evidence.notBegun ?? evidence.noEffect ?? observed;
+  if (sentence !== undefined) return truncate(sentence, 300);
+  if (crashesNodes(period)) {
+    const losses = [...describeNodeLosses(period), ...describeSparedFiles(period)];
+    const wasMissed = facts.struckAt !== undefined && !facts.crashPoint;
+    const point = wasMissed ? 'The crash point was not reached' : describeCrashPoint(period, data);
+    if (point !== null) return [`${point}.`, ...losses].join(' ');
+    return losses.join(' ') || (tookEffect ? 'seen to stop' : '');
   }
+  if (freezesNodes(period)) return tookEffect ? 'seen to stand still' : '';
+  if (shiftsClocks(period)) return tookEffect ? 'the clock was set' : '';
+  if (filtersMessages(period)) return tookEffect ? describeFilteredMessages(evidence) : '';
+  if (blocksLinks(period) || strikesRepeatedly(period))
+    return evidence.dropped === undefined ? '' : `${pluralize(evidence.dropped, 'message')} dropped`;
+  return formatEvidence(finalEvidenceOf(period));
 }
 
 /** The counts are missing if the trial ended before the fault did. */
-function describeFilteredMessages(evidence: Json): string {
-  const held = numberFieldOf(evidence, 'held');
-  const lost = numberFieldOf(evidence, 'lost');
+function describeFilteredMessages({ held, lost }: FaultEvidence): string {
   const parts = [held && `${pluralize(held, 'message')} held back`, lost && `${pluralize(lost, 'message')} dropped`];
   return parts.filter(Boolean).join(', ') || 'at least 1 message stopped';
 }

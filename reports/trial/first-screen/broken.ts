@@ -6,7 +6,6 @@
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
-import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { describeLine } from '../../log/structured.ts';
 import { renderFacts, renderList, renderSection } from '../../parts.ts';
 import { capitalize } from '../../wording.ts';
@@ -43,8 +42,7 @@ export function renderBrokenTrial(data: TrialData): Content {
   const { misunderstanding: preflightMismatch } = data.verdict;
   const [node] = findFailingNodes(data);
   const started = data.nodeEvents.findLast((event) => event.node === node && event.kind === 'started');
-  const commands = fieldOf(started?.detail ?? null, 'commands');
-  const logPath = textFieldOf(started?.detail ?? null, 'log') ?? '';
+  const { commands = [], log: logPath = '' } = started?.detail ?? {};
   const relativePathStart = logPath.indexOf(`/nodes/${data.trial.id}/`);
   const renderCode = (text: unknown): Content => html`<code>${truncate(String(text), TEXT_MAX)}</code> `;
   const lines = findLastLogLines(data).map(
@@ -53,7 +51,7 @@ export function renderBrokenTrial(data: TrialData): Content {
   const rows = renderFacts([
     ['Expected', preflightMismatch === undefined ? null : truncate(preflightMismatch.expected, TEXT_MAX)],
     ['Look at', preflightMismatch?.place ?? null],
-    [`Command of ${node}`, Array.isArray(commands) ? commands.map(renderCode) : null],
+    [`Command of ${node}`, commands.map(renderCode)],
     [
       node === undefined ? 'Latest warnings' : 'Its last lines',
       lines.length === 0 ? null : html`<pre class="log" tabindex="0">${lines}</pre>`,
@@ -84,7 +82,7 @@ function findFailingNodes({ verdict, nodeEvents, trial }: TrialData): string[] {
     .map(({ data }) => String(data.node))
     .filter((node) => trial.nodes.includes(node));
   const isUnexpectedExit = ({ kind, detail }: NodeEvent): boolean =>
-    kind === 'exited' && fieldOf(detail, 'asked') === false && !fieldOf(detail, 'faultedDependency');
+    kind === 'exited' && detail?.asked === false && !detail.faultedDependency;
   return [...new Set(named.length > 0 ? named : nodeEvents.filter(isUnexpectedExit).map(({ node }) => node))];
 }
 

@@ -8,7 +8,6 @@ import { isFinalRead, type Json, type Operation } from '../../../history/operati
 import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
-import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { renderOutcomeBadge } from '../../outcome-badge.ts';
 import { renderCollapsed, renderFacts, renderParagraph } from '../../parts.ts';
 import { formatSystemLabel } from '../../tested-system.ts';
@@ -74,17 +73,17 @@ function renderSettings(data: TrialData): Markup | null {
   const { trial, verdict } = data;
   const { operations, ok, fail, info } = verdict.statistics;
   const { commit, projectCommit, systemVersion, heldKeys: preexistingKeyCount } = trial.provenance;
-  const planted = plantedBugsOf(trial.spec);
-  const program = trial.system === 'maelstrom' ? textFieldOf(fieldOf(trial.spec, 'options'), 'node') : null;
+  const { bugs: planted = [], options = {}, byHand } = trial.spec ?? {};
+  const program = trial.system === 'maelstrom' && typeof options.node === 'string' ? options.node : null;
   const summaryParts = [
     truncate(program ?? formatSystemLabel(trial.system, trial.provenance.systemName) ?? trial.id, 80),
     trial.nodes.length > 0 && pluralize(trial.nodes.length, 'node'),
     trial.world,
-    fieldOf(trial.spec, 'byHand') === true ? 'typed by hand' : trial.workload,
+    byHand ? 'typed by hand' : trial.workload,
     Number(preexistingKeyCount) > 0 &&
       `with ${pluralize(Number(preexistingKeyCount), 'key')} from earlier runs (shown as writes of client 0)`,
   ];
-  const options = Object.entries(fieldOf(trial.spec, 'options') ?? {}).filter(([, value]) => value !== '');
+  const settings = Object.entries(options).filter(([, value]) => value !== '');
   const formatOptional = (json: Json | undefined, max: number, prefix = ''): string | null =>
     typeof json === 'string' ? prefix + truncate(json, max) : null;
   const times =
@@ -95,7 +94,7 @@ function renderSettings(data: TrialData): Markup | null {
     [
       [isImportedHistory(trial) ? 'File' : 'Trial', truncate(trial.id, 60)],
       ['Version', formatOptional(systemVersion, 120)],
-      ['Settings', truncate(options.map(([name, value]) => `${name}=${value}`).join(', '), 300)],
+      ['Settings', truncate(settings.map(([name, value]) => `${name}=${value}`).join(', '), 300)],
       ['Seed', trial.seed],
       ['Project', formatOptional(projectCommit, 20, 'commit ')],
       ['Ordeal', formatOptional(commit, 20, 'commit ')],
@@ -117,11 +116,6 @@ function renderSettings(data: TrialData): Markup | null {
       ? null
       : html`, <b>planted ${planted.length === 1 ? 'bug' : 'bugs'} ${joinWithAnd(planted)}</b>`;
   return renderCollapsed([`Tested: ${summaryParts.filter(Boolean).join(', ')}`, bugs], [rows, legend], 'settings');
-}
-
-function plantedBugsOf(spec: Json): readonly string[] {
-  const bugs = fieldOf(spec, 'bugs');
-  return Array.isArray(bugs) ? bugs.map(String) : [];
 }
 
 const OUTCOME_LEGEND =

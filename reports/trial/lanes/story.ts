@@ -4,13 +4,13 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { type FaultPeriod, isStall } from '../../../diagnosis/faults/periods.ts';
 import { findPartitionSides } from '../../../diagnosis/nodes/partition-sides.ts';
+import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { groupBy } from '../../../history/lists.ts';
+import { blocksLinks, crashesNodes } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
-import { fieldOf } from '../../json-field.ts';
 import type { Band, Lane, StaticTimeline } from '../../static-timeline/timeline.ts';
 import { selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
@@ -27,12 +27,6 @@ const ELECTIONS_MAX = 4;
 /** How much is shown before an anomaly that has no operations. */
 const LEAD_IN_NS = 1e9;
 
-const FAULT_EFFECTS: ReadonlyMap<string, string> = new Map([
-  ['kill', 'killed'],
-  ['power', 'power cut'],
-  ['stall', 'syncs stalled'],
-]);
-
 export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const { data, anomaly, spans } = context;
   const operationMarks = listOperationMarks(context);
@@ -41,7 +35,7 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const markTimes = marks
     .toSorted((a, b) => Number(b.isWrong) - Number(a.isWrong))
     .flatMap(({ from, to }) => [to ?? from, from]);
-  const bounds = [...markTimes, ...diagnoseAnomaly(data, anomaly).faults.relevant.map(({ startedAt }) => startedAt)];
+  const bounds = [...markTimes, ...context.faults.relevant.map(({ startedAt }) => startedAt)];
   if (!hasProof) bounds.push(Math.max(0, Math.min(anomaly.at - LEAD_IN_NS, Number(anomaly.facts.sinceAt ?? Infinity))));
   const from = Math.min(...bounds);
   const to = Math.max(...bounds);
@@ -64,7 +58,7 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const notes = [note, omittedCount > 0 && `Not drawn: ${pluralize(omittedCount, 'other node')}`];
   return {
     title: 'What happened, in order of time',
-    bands: faults.map(toNamedBand),
+    bands: faults.map((fault) => toNamedBand(fault)),
     lanes,
     note: notes.filter(Boolean).join('. ') || null,
     times: [...new Set([from, to, ...markTimes, ...faultTimes, ...listRoleChanges(lanes)].filter(isShown))],
@@ -74,10 +68,10 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
 
 /** Marks a crash or a broken invariant at its time, and an outage for as long as Ordeal waited, on the nodes named. */
 function listFindingMarks(data: TrialData, anomaly: Anomaly): LaneMark[] {
-  const { healedAt, waitedNs, sinceNs, withinNs, nodes, detail, invariant } = anomaly.facts;
+  const { healedAt, waitedNs, sinceNs, withinNs, invariant } = anomaly.facts;
   const from = Number(healedAt ?? sinceNs ?? anomaly.at);
   const to = from + Number(waitedNs ?? withinNs ?? 0);
-  const involved = [nodes, fieldOf(detail ?? null, 'node')].flat().filter((node) => typeof node === 'string');
+  const involved = listFailingNodes(anomaly);
   // An invariant names the node that broke it first, and then its witnesses. Of two leaders, neither is more to blame.
   const hasWitnesses = anomaly.shape === 'invariant' && invariant !== 'election safety';
   const named = [...new Set(hasWitnesses ? involved.slice(0, 1) : involved)];
@@ -103,10 +97,11 @@ function chooseLaneNames(
 /** A partition hits the nodes whose links it cut, except a side with a majority. Any other fault hits its targets. */
 function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: string): Band | null {
   if (showsNoEffect(fault)) return null;
-  const ofTarget = fault.targets.includes(node)
-    ? { ...toBand(fault), label: FAULT_EFFECTS.get(fault.kind) ?? '' }
-    : null;
-  if (fault.kind !== 'partition') return ofTarget;
+  // The strip of roles already says that a node is paused.
+  const stop = crashesNodes(fault) ? fault.traits.words?.label : undefined;
+  const label = stop ?? (isStall(fault) ? 'syncs stalled' : '');
+  const ofTarget = fault.targets.includes(node) ? { ...toBand(fault), label } : null;
+  if (!blocksLinks(fault)) return ofTarget;
   const side = findPartitionSides(fault, nodes)?.find((members) => members.includes(node));
   if (side !== undefined && 2 * side.length > nodes.length) return null;
   const links = new Set(fault.evidence.blockedLinks);

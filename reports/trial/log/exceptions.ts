@@ -4,11 +4,11 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { findStackTraces } from '../../../history/stack-trace.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { formatCount, joinWithAnd, truncate } from '../../../runtime/text.ts';
-import { fieldOf, textFieldOf } from '../../json-field.ts';
 import { stripAnsiColours } from '../../log/filter.ts';
 import { formatTime } from '../../times.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
@@ -87,10 +87,11 @@ export function findLoggedExceptions(data: TrialData): LoggedException[] {
 }
 
 /** Returns the sentences about exceptions to add to the headline of a liveness violation or a crash. */
-export function describeRelatedExceptions(data: TrialData, { violation, facts }: Anomaly): string[] {
+export function describeRelatedExceptions(data: TrialData, anomaly: Anomaly): string[] {
+  const { violation, facts } = anomaly;
   if (violation === 'liveness') return findLoggedExceptions(data).slice(0, SENTENCES_MAX).map(describeException);
   if (violation !== 'crash') return [];
-  const node = textFieldOf(fieldOf(facts, 'detail'), 'node');
+  const [node] = listFailingNodes(anomaly);
   const last = findAllThrown(data).findLast((thrown) => thrown.node === node && thrown.isOfLastIncarnation);
   // The reason quotes the exception already, unless many lines followed it.
   if (last === undefined || String(facts.reason).includes(last.error)) return [];

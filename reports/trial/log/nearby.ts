@@ -5,7 +5,8 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { endTimeOf, type Json } from '../../../history/operation.ts';
+import { listFailingNodes } from '../../../diagnosis/record.ts';
+import { endTimeOf } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import type { TrialData } from '../trial-data.ts';
 
@@ -13,7 +14,8 @@ import type { TrialData } from '../trial-data.ts';
 const AROUND_NS = 1e9;
 
 /** Also covers the time since the last fault began, but not the start-up, unless the anomaly came that early. */
-export function findLinesNearAnomaly(data: TrialData, { at, core, facts }: Anomaly): LogLine[] {
+export function findLinesNearAnomaly(data: TrialData, anomaly: Anomaly): LogLine[] {
+  const { at, core } = anomaly;
   const { clues = [] } = data.verdict;
   const coreIndexes = new Set(core);
   const operations = data.operations.filter(({ index }) => coreIndexes.has(index));
@@ -21,11 +23,7 @@ export function findLinesNearAnomaly(data: TrialData, { at, core, facts }: Anoma
   // The node that answered may only have forwarded the request.
   const leaders = times.map((time) => leaderAt(data, time));
   times.push(...clues.map((clue) => clue.at));
-  const involvedNodes = [
-    ...operations.map(({ node }) => node),
-    ...extractNodeNames(facts.nodes),
-    ...extractNodeNames(facts.detail),
-  ];
+  const involvedNodes = [...operations.map(({ node }) => node), ...listFailingNodes(anomaly)];
   involvedNodes.push(...leaders, ...clues.flatMap((clue) => clue.nodes));
   const startUpEnd = startUpEndOf(data);
   const earliest = Math.min(...clues.map((clue) => clue.at), at) <= startUpEnd ? -Infinity : startUpEnd;
@@ -53,11 +51,4 @@ function leaderAt({ nodeEvents }: TrialData, at: number): string | null {
   return (
     nodeEvents.findLast((event) => event.kind === 'status' && event.role === 'leader' && event.at <= at)?.node ?? null
   );
-}
-
-/** Extracts the node names from one of an anomaly's facts. */
-function extractNodeNames(fact: Json | undefined): readonly string[] {
-  if (Array.isArray(fact)) return fact.filter((node) => typeof node === 'string');
-  const { node } = (fact ?? {}) as { readonly node?: Json };
-  return typeof node === 'string' ? [node] : [];
 }

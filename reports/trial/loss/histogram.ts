@@ -11,6 +11,7 @@ import { formatCount } from '../../../runtime/text.ts';
 import type { Markup } from '../../escape.ts';
 import { renderTimeline } from '../../static-timeline/picture.ts';
 import { chooseTimeScale, formatGap } from '../../times.ts';
+import { formatPeriod } from '../faults/describe.ts';
 import { selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
 import type { TrialData } from '../trial-data.ts';
 import { lostNounOf } from './describe.ts';
@@ -41,7 +42,8 @@ export function renderLossHistogram(data: TrialData, anomaly: Anomaly): Markup |
   };
   return renderTimeline({
     title: 'What was acknowledged, and what was lost',
-    bands: faults.map(toNamedBand),
+    // A fault that matters may lie outside the picture, so the label gives its times.
+    bands: faults.map((fault) => toNamedBand(fault, `, ${formatPeriod(fault, scale)}`)),
     lanes: [{ histogram, shades: faults.map(toBand) }],
     times: { from, to },
     scale,

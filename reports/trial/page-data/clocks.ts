@@ -5,9 +5,8 @@
 
 import { clockOffsetOf } from '../../../diagnosis/nodes/timeline.ts';
 import { countLeading, groupBy } from '../../../history/lists.ts';
-import type { Json } from '../../../history/operation.ts';
+import type { StoredSpec } from '../../../history/schemas/spec.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
-import { fieldOf, numberFieldOf } from '../../json-field.ts';
 
 /** In nanoseconds. A jump is two points with the same time. */
 export type ClockPoint = readonly [at: number, offset: number];
@@ -16,11 +15,11 @@ export type Clocks = { readonly [node: string]: readonly ClockPoint[] };
 /** Has only the nodes whose offset was recorded at some time. */
 export function buildClockLines(
   events: readonly NodeEvent[],
-  { spec, durationNs }: { readonly spec: Json; readonly durationNs: number },
+  { spec, durationNs }: { readonly spec: StoredSpec | null; readonly durationNs: number },
 ): Clocks {
   // The simulator can skew clocks from the start, which no event records.
-  const skew = fieldOf(fieldOf(spec, 'simulation'), 'clock');
-  const startsUnskewed = !numberFieldOf(skew, 'offsetMaxNs') && !numberFieldOf(skew, 'rateMaxPpm');
+  const skew = spec?.simulation?.clock;
+  const startsUnskewed = !skew?.offsetMaxNs && !skew?.rateMaxPpm;
   const readings = events.filter((event) => ['clock', 'status'].includes(event.kind) && clockOffsetOf(event) !== null);
   const byNode = groupBy(
     readings.sort((a, b) => a.at - b.at),
@@ -43,7 +42,7 @@ function buildClockLine(readings: readonly NodeEvent[], startsUnskewed: boolean,
   };
   for (const event of readings) {
     const offset = clockOffsetOf(event) ?? 0;
-    const rate = numberFieldOf(event.detail, 'ratePpm') ?? 0;
+    const rate = event.detail?.ratePpm ?? 0;
     if (rate === 0 && ratePpm === 0 && offset === points.at(-1)?.[1]) continue;
     extendTo(event.at);
     if (offset !== points.at(-1)?.[1]) points.push([event.at, offset]);

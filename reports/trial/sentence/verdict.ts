@@ -185,7 +185,7 @@ function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
   const [write] = lost;
   const clues = [...describeSimulatedCrashes(context), ...describeClues(data.verdict)];
   if (data.faults.some((fault) => fault.facts.struckAt !== undefined))
-    clues.unshift(...describeAnomalyCrashPoint(data, first, context.missing?.write));
+    clues.unshift(...describeAnomalyCrashPoint(data, first));
   clues.push(...describeRelatedExceptions(data, first));
   for (const { code, text } of reasonsOf(data.verdict))
     if (code === 'also-broken') clues.push(capitalize(joinReasons([text], '')));

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { toPeriod } from '../../../diagnosis/faults/find-periods.ts';
 import type { SystemResult } from '../../../reports/comparison/compared-trial.ts';
 import { summarizeForComparison } from '../../../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../../../reports/comparison/page.ts';
@@ -66,7 +67,7 @@ it('a compared trial counts lost and unanswered operations, and measures outages
   expect(compared.bins[60]?.kept).toBe(1);
   const page = renderComparison({
     ...(await measuredComparison()),
-    trials: [{ ...compared, faults: [fault('kill', 6, 8)], periods: [fault('kill', 7, 8)] }],
+    trials: [{ ...compared, faults: [fault('kill', 6, 8)], periods: [toPeriod(fault('kill', 7, 8))] }],
   });
   expect(textOf(page)).toMatch(
     /1 lost of 2 confirmed writes Longest outage 3 s .* no answer 40% .* kill of n1 2.0 to 3.0 s/,

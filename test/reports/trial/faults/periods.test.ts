@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { diagnose } from '../../../../diagnosis/diagnose.ts';
 import { findFaultPeriods } from '../../../../diagnosis/faults/find-periods.ts';
 import { buildNodeSpans } from '../../../../diagnosis/nodes/timeline.ts';
-import { fieldOf } from '../../../../reports/json-field.ts';
 import { faultNameOf } from '../../../../reports/trial/faults/describe.ts';
+import { fieldsOf } from '../../../../reports/trial/messages/content.ts';
 import { parseSpec } from '../../../../trial/spec/spec.ts';
 import { fault, MS } from '../../cluster-model.ts';
 import { simulateSpec } from '../../simulated.ts';
@@ -30,9 +30,7 @@ it.each([1, 2, 3, 4, 5, 6])('a stop lasts exactly as long as its nodes were down
         .map(({ at }) => at);
       expect(times).toEqual(expect.arrayContaining([startedAt, endedAt]));
     }
-  const kills = data.nodeEvents.filter(
-    ({ kind, detail }) => kind === 'exited' && fieldOf(detail, 'code') === 'SIGKILL',
-  );
+  const kills = data.nodeEvents.filter(({ kind, detail }) => kind === 'exited' && detail?.code === 'SIGKILL');
   if (seed % 2 === 0)
     for (const { node, at } of kills)
       expect(stops.some(({ targets, startedAt }) => targets.includes(node) && startedAt === at)).toBe(true);
@@ -51,7 +49,7 @@ it.each(['isolate', 'narrow', 'deafen', 'mute'])(
         ({ evidence, startedAt, endedAt }) =>
           evidence.blockedLinks?.includes(link) && startedAt < to && from < (endedAt ?? Infinity),
       );
-    const lost = data.messages.filter(({ detail }) => /drop|partition|cut/.test(String(fieldOf(detail, 'loss'))));
+    const lost = data.messages.filter(({ detail }) => /drop|partition|cut/.test(String(fieldsOf(detail).loss)));
     expect(lost.length).toBeGreaterThan(0);
     for (const { from, to, sentAt } of lost) expect(isCut(`${from}>${to}`, sentAt - 1, sentAt + 50 * MS)).toBe(true);
     for (const { from, to, sentAt, arrivedAt } of data.messages)

@@ -73,7 +73,9 @@ describe('among several power cuts', () => {
   it('a lost write is tied to the first after it, and another anomaly to the last before it', async () => {
     const data = await trialWith({ operations, faults });
     expect(describePowerLoss(data)[0]).toContain('at 3.000 s');
-    expect(describeAnomalyCrashPoint(data, anomaly(8), write)[0]).toMatch(/^At 3.000 s.* may also be .*other crash/);
+    expect(describeAnomalyCrashPoint(data, data.verdict.anomalies[0]!)[0]).toMatch(
+      /^At 3.000 s.* may also be .*other crash/,
+    );
     const other = anomaly(8, { facts: { nodes: ['n1'] } });
     expect(describePowerLoss(await trialWith({ operations, faults, verdict: { anomalies: [other] } }))[0]).toContain(
       'at 5.000 s',
