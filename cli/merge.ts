@@ -1,9 +1,9 @@
 /** `ordeal merge`: combine the shards of a nightly run. */
 
 import { Command, InvalidArgumentError } from 'commander';
+import { DEFAULT_LOOKBACK_RUNS } from '../history/store/nightly-run.ts';
 import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import { DEFAULT_OUT } from '../reports/nightly/default-out.ts';
-import { DEFAULT_LOOKBACK_RUNS } from '../reports/nightly/failure-history.ts';
 import { nightlyExitCodeOf } from '../reports/nightly/outcome.ts';
 import { copyShardFiles, importViolations, mergeShards, readShards } from '../series/nightly/merge.ts';
 import { prepareOutputDirectory } from '../series/nightly/out-directory.ts';

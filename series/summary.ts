@@ -25,6 +25,7 @@ import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { hasPickedOperations } from '../trial/spec/script.ts';
 import { trialTraits } from '../trial/spec/traits.ts';
+import type { WrittenReport } from '../trial/trial-report.ts';
 import { markBypassedFaults } from '../trial/verdict/gaps.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
@@ -137,7 +138,7 @@ export interface TrialSummary {
   readonly methods?: ClientMethods | undefined;
 }
 
-export type StoredTrial = Pick<TrialResult, 'id' | 'reportPath' | 'reportError' | 'interrupted' | 'recordingNs'>;
+export type StoredTrial = Pick<TrialResult, 'id' | 'interrupted' | 'recordingNs'> & WrittenReport;
 
 export type RecordedTrial = TrialSummary & { readonly stored: StoredTrial };
 

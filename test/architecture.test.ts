@@ -176,6 +176,17 @@ describe('the architecture', () => {
     expect(faults.filter((path) => forbidden.test(readFileSync(join(root, path), 'utf8')))).toEqual([]);
   });
 
+  it('records a trial without importing reports/, even indirectly', () => {
+    const reached = new Set(['trial/run.ts', 'trial/simulate.ts', 'trial/live/thread.ts']);
+    const wrong: string[] = [];
+    for (const path of reached)
+      for (const target of importsOf(path))
+        if (target.startsWith('reports/')) wrong.push(`${path} imports ${target}`);
+        else if (files.includes(target)) reached.add(target);
+    expect(reached).toContain('diagnosis/diagnose.ts');
+    expect(wrong).toEqual([]);
+  });
+
   it('has no import cycles', () => {
     const sourceFiles = files.filter((path) => !path.includes('/test/') && !path.includes('/bench/'));
     const needs = new Map(sourceFiles.map((path) => [path, importsOf(path)]));

@@ -1,4 +1,4 @@
-/** Runs one trial, stores its verdict and writes its report. */
+/** Runs one trial, and stores its record and its verdict. The report is a later step (trial-report.ts). */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import type { Verdict } from '../checker/verdict.ts';
@@ -36,15 +36,12 @@ import { storeKeyOf } from './spec/store-key.ts';
 import { trialTraits } from './spec/traits.ts';
 import { storedFilesOf } from './spec/user-files.ts';
 import { startSystem } from './start-system.ts';
-import { writeReport } from './trial-report.ts';
 import { type DriveOptions, TrialRun } from './trial-run.ts';
 
 export interface RunOptions extends DriveOptions {
   readonly store: ResultsDatabase;
   /** Set by the `ordeal cluster` REPL, whose commands replace the workload and the fault schedule. */
   readonly byHand?: ReplDriver;
-  /** False for a trial whose report nobody will read. */
-  readonly report?: boolean;
   /**
    * Keeps the record in memory, and stores only the faults unless the trial fails. That spares a thread, but a crash
    * loses the record.
@@ -63,9 +60,6 @@ export interface RunOptions extends DriveOptions {
 export interface TrialResult {
   readonly id: string;
   readonly verdict: Verdict;
-  /** Null if the report could not be written; the verdict is stored anyway. */
-  readonly reportPath: string | null;
-  readonly reportError: string | null;
   readonly interrupted: boolean;
   readonly traceHash: string | null;
   /** The trial's duration on its world's clock, and the time spent recording. */
@@ -76,7 +70,7 @@ export interface TrialResult {
   readonly methods: ClientMethods;
 }
 
-/** A trial's result before its report is written. */
+/** A trial's result before its verdict is stored. */
 type FinishedRun = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks' | 'methods'> & {
   /** Runs once the verdict is stored. */
   readonly tidyUp?: () => void;
@@ -131,9 +125,8 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   ended.tidyUp?.();
   if (verdict.outcome === 'pass') rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
   else maskNodeFiles(nodeFilesOf(store.directory, id));
-  const report = options.report === false ? { reportPath: null, reportError: null } : writeReport(store, id);
   const interrupted = options.signal?.aborted ?? false;
-  return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs, marks, methods };
+  return { id, verdict, interrupted, traceHash, durationNs, recordingNs, marks, methods };
 }
 
 async function runInSimulator(given: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {

@@ -36,6 +36,7 @@ import { readStoredJudging } from './verdict/stored-judging.ts';
 import { writeAtomically } from './write-file.ts';
 
 export interface WrittenReport {
+  /** Null if the report could not be written; the verdict is stored anyway. */
   readonly reportPath: string | null;
   readonly reportError: string | null;
 }

@@ -46,7 +46,7 @@ try {
 
 async function recordFailureWithLogs(): Promise<string> {
   const spec = parseSpec({ seed: 1, world: 'simulator', bugs: ['follower-read'], faults: ['partition'], timeMs: 2000 });
-  const { id } = await runTrial(spec, { store: database, report: false });
+  const { id } = await runTrial(spec, { store: database });
   const { nodes, durationNs } = database.getTrial(id);
   const batch = emptyBatch();
   for (let n = 0; n < lines; n++) {

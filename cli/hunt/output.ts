@@ -5,9 +5,9 @@
 
 import { groupBy } from '../../history/lists.ts';
 import { stablePartsOf } from '../../history/reasons/failure-id.ts';
+import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
-import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';

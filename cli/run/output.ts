@@ -6,16 +6,12 @@
 import { nameOfModel } from '../../checker/models/user/user-model.ts';
 import type { Anomaly, PerformanceFigures, Verdict } from '../../checker/verdict.ts';
 import { findMostCommonError } from '../../history/common-error.ts';
+import { INDEPENDENT_NODES } from '../../history/reasons/peers.ts';
 import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatTime } from '../../reports/times.ts';
-import {
-  describeCoverage,
-  describeUnusedLinks,
-  INDEPENDENT_NODES,
-  listCoverageGaps,
-} from '../../reports/trial/coverage.ts';
+import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
 import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';

@@ -39,6 +39,8 @@ export const fingerprintSchema = z
     formerIds: z.array(name).optional(),
     /** Set for a crash, a sanitizer's report and a loss, which are never grouped with other symptoms. */
     standsAlone: z.boolean().optional(),
+    /** For a loss that its trial's report does not open with: a sentence that names the write and the read. */
+    headline: text.optional(),
   })
   .overwrite(migrateFingerprint);
 export type Fingerprint = z.output<typeof fingerprintSchema>;
@@ -213,3 +215,6 @@ export const nightlyRunSchema = z.strictObject({
   items: z.array(nightlyItemSchema).max(NIGHTLY_ITEMS_MAX).overwrite(correctLegacyHuntOutcomes),
 });
 export type NightlyRun = z.output<typeof nightlyRunSchema>;
+
+/** Default number of earlier runs to compare with. */
+export const DEFAULT_LOOKBACK_RUNS = 14;

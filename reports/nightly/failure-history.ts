@@ -7,10 +7,8 @@
 
 import { groupBy } from '../../history/lists.ts';
 import type { Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { DEFAULT_LOOKBACK_RUNS } from '../../history/store/nightly-run.ts';
 import { isSameCheck, systemOfItem } from './systems.ts';
-
-/** Default number of earlier runs to compare with. */
-export const DEFAULT_LOOKBACK_RUNS = 14;
 
 /** A nightly run in which the failure occurred, and the items that showed it. */
 export interface FailureOccurrence {

@@ -1,7 +1,7 @@
 /** Builds the data behind a nightly run's page, summary and annotations: the run itself, compared with earlier runs. */
 
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
-import { DEFAULT_LOOKBACK_RUNS } from './failure-history.ts';
+import { DEFAULT_LOOKBACK_RUNS } from '../../history/store/nightly-run.ts';
 import { describeNightlyGaps } from './gaps.ts';
 import { selectComparableRuns, selectRunsOfStores } from './systems.ts';
 import {

@@ -5,17 +5,12 @@
 
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { ExpectedFailure, Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { DEFAULT_LOOKBACK_RUNS } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { formatCount, formatPercent } from '../../runtime/text.ts';
 import { formatDuration } from '../times.ts';
 import { type CommitRange, findCommitRange } from './commit-range.ts';
-import {
-  buildFailureHistories,
-  collectSymptoms,
-  DEFAULT_LOOKBACK_RUNS,
-  type FailureHistory,
-  isComplete,
-} from './failure-history.ts';
+import { buildFailureHistories, collectSymptoms, type FailureHistory, isComplete } from './failure-history.ts';
 import { describeFailure } from './failure-text.ts';
 import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
 import { systemOfItem } from './systems.ts';

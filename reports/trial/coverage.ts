@@ -4,6 +4,7 @@
 
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
+import { describeNeverConnected, INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
 
 /** It is a gap if less than this share of the requested operations ran, or less than this share of those succeeded. */
@@ -86,11 +87,6 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
   ];
 }
 
-export const NO_PEER_CONNECTED =
-  'no peer connected: nodes must reach each other over TCP, at the addresses in "peers"; for UDP, use --network namespaces; if they are not meant to talk, use --faults partition:clients';
-
-export const INDEPENDENT_NODES = "the nodes do not talk to each other, so network faults act on the clients' links";
-
 /** A caveat to show beside a violation if the nodes never talked to each other; otherwise null. */
 export function describeUnusedLinks(coverage: Coverage | undefined): string | null {
   if (coverage?.independentNodes) return INDEPENDENT_NODES;
@@ -101,6 +97,3 @@ export const describeNeverAnswered = (nodes: readonly string[]): string =>
   `${joinWithAnd(nodes)} never answered a client with success while the workload ran`;
 
 export const describeNeverCalled = (methods: readonly string[]): string => `never called: ${methods.join(', ')}`;
-
-export const describeNeverConnected = (nodes: readonly string[]): string =>
-  `${joinWithAnd(nodes)} exchanged nothing with any other node`;

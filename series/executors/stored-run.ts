@@ -10,13 +10,16 @@ import { openResultsDatabase, type ResultsDatabase } from '../../history/store/r
 import { digestAnswers } from '../../trial/determinism.ts';
 import { type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { writeReport } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
 
-export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier' | 'report' | 'storesOnlyFailure'> {
+export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier' | 'storesOnlyFailure'> {
+  /** False for a trial whose report nobody will read. */
+  readonly report?: boolean;
   readonly failFast?: boolean | undefined;
   /** Adds the `fingerprints` of a violation to the summary. */
   readonly examines?: boolean | undefined;
@@ -30,6 +33,7 @@ export async function runStored(
     warnsEarly,
     examines,
     failFast = false,
+    report = true,
     ...settings
   }: StoredRunSettings & Pick<RunOptions, 'store' | 'signal' | 'byHand'>,
   emit: (event: TrialEvent) => void,
@@ -49,6 +53,7 @@ export async function runStored(
     onPreflightError: (preflightError) => emit({ preflightError }),
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
+  const written = report ? writeReport(settings.store, stored.id) : { reportPath: null, reportError: null };
   const faults = settings.store.readFaults(stored.id);
   const recording = {
     operations: { [Symbol.iterator]: () => settings.store.readOperations(stored.id) },
@@ -58,7 +63,7 @@ export async function runStored(
   const finished = { verdict, faults, io, recording, virtualNs: durationNs, traceHash, marks, methods };
   return {
     ...summarizeTrial(spec, finished),
-    stored,
+    stored: { ...stored, ...written },
     ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations) }),
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, finished)) }),

@@ -90,7 +90,7 @@ function buildFinding(data: TrialData): ItemResult['finding'] {
 /** `notes` has a sentence for each symptom that the trial's report does not show. */
 function collectAllSymptoms(data: TrialData, { definitions }: WithDefinitions) {
   const all = examineTrial({ definitions }, data);
-  const further = all.filter(({ example }) => example === null || !data.verdict.anomalies.includes(example));
+  const further = all.slice(1).filter(({ example }) => example === null || !data.verdict.anomalies.includes(example));
   return {
     symptoms: all.map(({ fingerprint }) => fingerprint),
     notes: further.map(({ example }) =>

@@ -22,7 +22,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 const spec = parseSpec({ seed: 5, world: 'simulator', timeMs: 1500, faults: ['partition', 'kill'] });
-const { id } = await runTrial(spec, { store, report: false });
+const { id } = await runTrial(spec, { store });
 
 const logs = (...words: readonly string[]) => ordealInProcess(folder, 'logs', ...words);
 async function rowsOf(...flags: readonly string[]) {

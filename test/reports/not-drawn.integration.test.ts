@@ -4,6 +4,7 @@ import { expect, test } from 'vitest';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { writeReport } from '../../trial/trial-report.ts';
 import { ordeal } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -12,7 +13,8 @@ test('a trial keeps its verdict and is stored even if its report cannot be rende
   const store = openResultsDatabase(scratchDirectory(), 'write');
   writeFileSync(join(store.directory, 'reports'), 'a file where the pages should go');
   const spec = parseSpec({ seed: 3, world: 'simulator', faults: [], timeMs: 300, clients: 3 });
-  const { id, verdict, reportPath, reportError } = await runTrial(spec, { store });
+  const { id, verdict } = await runTrial(spec, { store });
+  const { reportPath, reportError } = writeReport(store, id);
   expect(reportPath).toBeNull();
   expect(reportError).toContain('reports');
   expect(store.getTrial(id)).toMatchObject({ state: 'finished', outcome: verdict.outcome });

@@ -9,6 +9,7 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { runTrial } from '../../trial/run.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { writeReport } from '../../trial/trial-report.ts';
 
 const OUTCOMES: readonly TrialOutcome[] = ['pass', 'pass', 'pass', 'pass', 'pass', 'vacuous', 'unknown', 'broken'];
 
@@ -26,6 +27,7 @@ export async function fillResultsFolder(directory: string, count: number): Promi
   });
   const store = openResultsDatabase(directory, 'write');
   const { id } = await runTrial(spec, { store });
+  writeReport(store, id);
   const first = store.getTrial(id);
   const { batch } = await simulateTrial(spec, { details: false });
   store.close();

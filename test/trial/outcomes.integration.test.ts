@@ -44,7 +44,6 @@ const USUAL = {
 async function runWith(fields: Partial<SpecInput>) {
   const { id, verdict } = await runTrial(ownSpec({ ...USUAL, system, ...fields }), {
     store,
-    report: false,
     storesOnlyFailure: true,
   });
   return `${verdict.outcome}: ${describeTrialVerdict(loadTrialData(store, id))}`;
@@ -89,7 +88,7 @@ it('a fault that is due before the end still happens if Ordeal stalls past both'
     options: { store: 'amnesia' },
     schedule: killAll.map((kill) => ({ ...kill, at: 1.499e9 })),
   };
-  const { id } = await runTrial(ownSpec(spec), { store, report: false, storesOnlyFailure: true });
+  const { id } = await runTrial(ownSpec(spec), { store, storesOnlyFailure: true });
   expect(describeTrialVerdict(loadTrialData(store, id))).toMatch(/found nothing/);
 });
 
@@ -98,7 +97,6 @@ it('a store with a leader for each shard does not wait for a single one', async 
   const spec = { ...USUAL, system: addSystem('sharded', sharded, path.dirname(file), file), nodes: 2, schedule: [] };
   const { verdict, durationNs } = await runTrial(ownSpec({ ...spec, timeMs: 1000, recoveryMs: 120_000 }), {
     store,
-    report: false,
     storesOnlyFailure: true,
   });
   expect(verdict.anomalies).toEqual([]);

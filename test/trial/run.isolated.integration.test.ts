@@ -19,7 +19,6 @@ it('a trial keeps its verdict if choosing its messages fails, and leaves no list
   const { id, verdict } = await runTrial(parseSpec({ seed: 1, nodes: 3, faults: [], timeMs: 300 }), {
     store,
     signal,
-    report: false,
   });
   expect(asked.times).toBe(1);
   expect(store.getTrial(id)).toMatchObject({ state: 'finished', outcome: verdict.outcome });

@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import { MODEL_NAMES } from '../../checker/models/registry.ts';
 import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
-import { DEFAULT_LOOKBACK_RUNS } from '../../reports/nightly/failure-history.ts';
+import { DEFAULT_LOOKBACK_RUNS } from '../../history/store/nightly-run.ts';
 import { validatedDescriptionSchema } from '../../systems/define/yaml/validate.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORKLOADS } from '../../workload/registry.ts';

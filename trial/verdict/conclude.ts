@@ -17,10 +17,10 @@ import {
 } from '../../checker/vacuous.ts';
 import type { Anomaly, AnomalyShape, Coverage, PreflightMismatch, RaftClue, Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { describeNeverConnected, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { describeFaultDifferences } from '../../nemesis/rerun/differences.ts';
-import { describeNeverConnected, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { formatPercent, joinWithAnd, truncate } from '../../runtime/text.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';

@@ -4,6 +4,7 @@
  */
 
 import type { Verdict } from '../../../checker/verdict.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { MESSAGES_MAX, NEAR_NS } from '../../../diagnosis/focus.ts';
 import { groupByKey, keepLowestRanked } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -36,7 +37,7 @@ export function selectOperations(data: TrialData, max: number = OPERATIONS_MAX):
   const { operations, verdict } = data;
   const total = operations.length;
   if (total <= max) return { shown: operations, total, keys: null };
-  const cores = new Set(verdict.anomalies.flatMap((anomaly) => anomaly.core));
+  const cores = new Set(diagnose(data).anomalies.flatMap((anomaly) => anomaly.core));
   const failing = new Set(verdict.keys.filter((key) => key.valid !== true).map((key) => key.key));
   for (const anomaly of verdict.anomalies) failing.add(anomaly.key);
   const whole = findPerKeyModel(data) === null ? null : sampleWholeKeys(data, cores, failing, max);

@@ -4,10 +4,10 @@
  * runs do not count.
  */
 
+import { NO_PEER_CONNECTED } from '../../../history/reasons/peers.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import { formatDuration } from '../../../reports/times.ts';
-import { NO_PEER_CONNECTED } from '../../../reports/trial/coverage.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';

@@ -6,10 +6,11 @@ import type { Operation } from '../../../history/operation.ts';
 import { isRead } from '../../../history/operation-names.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
+import { summarizeAnomaly } from '../../../reports/trial/sentence/short-verdict.ts';
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
 import { resolveModelOption } from '../../../trial/imported/import-options.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
-import { identifyAnomalies, standsAlone } from '../../identity/identity.ts';
+import { identifyAnomalies, isLoss, standsAlone } from '../../identity/identity.ts';
 import { isMissedWrite, normalizeShape } from '../../identity/shape.ts';
 import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from '../fingerprint.ts';
 
@@ -33,10 +34,11 @@ export function examineTrial(tested: WithDefinitions, data: TrialData): Symptom[
       rank === 0 || standsAlone(identity) || !(hasStaleRead && isExplainedByStaleRead(anomaly, operations)),
   );
   const context = buildFingerprintContext(data);
-  const symptoms = symptomsOf(data, identified).map((fingerprint) => ({
-    fingerprint,
-    example: identified.find((one) => fingerprintOfAnomaly(one, context).id === fingerprint.id)?.anomaly ?? null,
-  }));
+  const symptoms = symptomsOf(data, identified).map((fingerprint, rank) => {
+    const first = identified.find((one) => fingerprintOfAnomaly(one, context).id === fingerprint.id);
+    const headline = first && rank > 0 && isLoss(first.identity) && summarizeAnomaly(data, first.anomaly).sentence;
+    return { fingerprint: { ...fingerprint, ...(headline && { headline }) }, example: first?.anomaly ?? null };
+  });
   return isComplete ? symptoms : [...symptoms, { fingerprint: fingerprintOfUnexamined(context), example: null }];
 }
 

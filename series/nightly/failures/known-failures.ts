@@ -182,7 +182,8 @@ export class KnownFailures {
 /** Replaces a report's name and headline if these belong to another failure in the same trial. */
 function buildSecondFinding(symptom: Fingerprint): NightlyItem['finding'] {
   const note = 'It occurred beside another failure, with which the trial’s report opens.';
-  return { headline: symptom.code === undefined ? note : `${messageOf(symptom)}. ${note}` };
+  const own = symptom.code === undefined ? symptom.headline : `${messageOf(symptom)}.`;
+  return { headline: own === undefined ? note : `${own} ${note}` };
 }
 
 /** Records of earlier releases lack the flag. Their crashes and sanitizers' reports have a code. */

@@ -5,6 +5,7 @@ import { isBundle, packBundle, readBundle, writeBundle } from '../../../history/
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { runTrial } from '../../../trial/run.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { writeReport } from '../../../trial/trial-report.ts';
 import { newTrial } from '../sample.ts';
 import { scratchDirectory } from '../scratch.ts';
 
@@ -28,6 +29,7 @@ describe('a bundle', () => {
     const file = join(here.directory, 'trial.ordeal');
     const spec = parseSpec({ seed: 5, world: 'simulator', timeMs: 1500, faults: ['partition', 'kill'] });
     const { id } = await runTrial(spec, { store: here });
+    writeReport(here, id);
     const bytes = writeBundle(here, id, file);
     expect(isBundle(file)).toBe(true);
     const copy = readBundle(file, there);

@@ -15,7 +15,7 @@ it('a partition of dead nodes is tried again alone, and a rerun plans that try t
   onTestFinished(() => store.close());
   const { id } = await runTrial(
     parseSpec({ seed: 1, nodes: 3, clients: 3, ratePerSecond: 30, timeMs: 2000, schedule }),
-    { store, report: false },
+    { store },
   );
   const [, masked, retry] = buildRerunSpec(store, store.getTrial(id)).schedule;
   expect(masked?.recorded?.idle).toBe(true);

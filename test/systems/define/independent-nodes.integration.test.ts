@@ -50,7 +50,7 @@ async function run(system: System, schedule = [PARTITION]) {
     operationTimeoutMs: 5000,
   };
   const spec = ownSpec({ seed: 1, system: addSystem('tickets', system, '.'), schedule, ...load });
-  const { id } = await runTrial(spec, { store: trials, report: false, storesOnlyFailure: true });
+  const { id } = await runTrial(spec, { store: trials, storesOnlyFailure: true });
   return asVerdict(trials.getTrial(id).verdict)!;
 }
 

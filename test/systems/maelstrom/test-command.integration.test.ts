@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
 import { runTrial } from '../../../trial/run.ts';
-import { loadTrialData } from '../../../trial/trial-report.ts';
+import { loadTrialData, writeReport } from '../../../trial/trial-report.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { buildChallengeSpec } from './nodes/challenge-spec.ts';
 
@@ -41,7 +41,8 @@ describe('ordeal maelstrom test', () => {
     const store = openResultsDatabase(path.join(folder, 'store'), 'write');
     onTestFinished(() => store.close());
     // The command has no flag for this, and would wait 30 s for the element.
-    const { id, verdict, reportPath } = await runTrial({ ...spec, recoveryMs: 300 }, { store });
+    const { id, verdict } = await runTrial({ ...spec, recoveryMs: 300 }, { store });
+    const { reportPath } = writeReport(store, id);
     expect(describeTrialVerdict(loadTrialData(store, id))).toMatch(/^Lost element/);
     expect(verdict.figures?.stableLatency?.lost).toBeGreaterThan(0);
     const [, diagram = ''] = / id="messages"(.*?)<\/ol>/s.exec(readFileSync(reportPath ?? '', 'utf8')) ?? [];

@@ -34,7 +34,7 @@ const OVERLOADED = {
 describe('judging a record again', () => {
   it('gives a passing trial the same verdict', async () => {
     const store = openResultsDatabase(scratchDirectory(), 'write');
-    const { id, verdict } = await runTrial(parseSpec(SPEC), { store, report: false });
+    const { id, verdict } = await runTrial(parseSpec(SPEC), { store });
     const again = await judgeRecord(store, store.getTrial(id));
     store.close();
     const timeless = (v: Verdict) => ({ ...v, statistics: { ...v.statistics, ms: 0 } });
@@ -49,7 +49,7 @@ describe('judging a record again', () => {
     ['a trial on an overloaded machine', 'unknown', OVERLOADED],
   ])('does not turn %s green', async (_, outcome, first) => {
     const store = openResultsDatabase(scratchDirectory(), 'write');
-    const { id, verdict } = await runTrial(parseSpec(SPEC), { store, report: false });
+    const { id, verdict } = await runTrial(parseSpec(SPEC), { store });
     store.saveVerdict(id, outcome as Verdict['outcome'], { ...verdict, outcome, ...first });
     const again = await judgeRecord(store, store.getTrial(id));
     store.close();
@@ -63,7 +63,7 @@ describe("a trial that a user's model rejected", () => {
 
   it.each([{ model: 'strict' }, { workload: 'orders' }])('is judged again only with %o loaded', async (names) => {
     const store = openResultsDatabase(scratchDirectory(), 'write');
-    const { id, verdict } = await runTrial(parseSpec({ ...SPEC, ...names, definitions }), { store, report: false });
+    const { id, verdict } = await runTrial(parseSpec({ ...SPEC, ...names, definitions }), { store });
     // Earlier versions did not store how they judged.
     for (const stored of [verdict, { ...verdict, judging: undefined }]) {
       store.saveVerdict(id, 'violation', stored);
@@ -81,7 +81,6 @@ describe("a trial that a user's model rejected", () => {
     const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id, verdict } = await runTrial(parseSpec({ ...SPEC, model: 'strict', definitions }), {
       store,
-      report: false,
     });
     store.saveVerdict(id, 'unknown', { ...verdict, ...OVERLOADED, valid: true, anomalies: [], keys: [] });
     const trial = { ...store.getTrial(id), definitions };

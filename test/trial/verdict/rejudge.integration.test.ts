@@ -22,7 +22,7 @@ let recorded: TrialResult;
 beforeAll(async () => {
   const store = openResultsDatabase(original, 'write');
   const spec = { seed: 1, world: 'simulator', bugs: ['ack-at-append'], timeMs: 3000, ratePerSecond: 150 };
-  recorded = await runTrial(parseSpec({ ...spec, check: { invariants: false } }), { store, report: false });
+  recorded = await runTrial(parseSpec({ ...spec, check: { invariants: false } }), { store });
   store.close();
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

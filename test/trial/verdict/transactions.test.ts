@@ -68,7 +68,7 @@ it.each([
   const spec = { system: addSystem('lagging', system, '.'), workload: addWorkload('appends', appends) };
   const result = await runTrial(
     ownSpec({ ...spec, seed: 1, timeMs: 500, clients: 3, ratePerSecond: 0, operations: OPERATIONS }),
-    { store, report: false },
+    { store },
   );
   expect(result.verdict).toMatchObject({ outcome, model: 'list-append', isolation: { expected: [isolation] } });
   expect(await rejudge(store, store.getTrial(result.id))).toMatchObject({ agrees: true, now: outcome });

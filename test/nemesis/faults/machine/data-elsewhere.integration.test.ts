@@ -39,9 +39,7 @@ async function verdictOf(world: WorldKind, lines: readonly string[]) {
   };
   const store = openResultsDatabase(`${system}.data`, 'write');
   return (
-    await runTrial(await buildSpec(system, trial), { store, report: false, storesOnlyFailure: true }).finally(() =>
-      store.close(),
-    )
+    await runTrial(await buildSpec(system, trial), { store, storesOnlyFailure: true }).finally(() => store.close())
   ).verdict;
 }
 

@@ -56,7 +56,7 @@ describe('after a flip of the only node that has the data', () => {
       recoveryMs: 100,
     };
     const store = openResultsDatabase(scratchDirectory(), 'write');
-    const { id } = await runTrial(ownSpec({ ...spec, ...rest }), { store, report: false, storesOnlyFailure: true });
+    const { id } = await runTrial(ownSpec({ ...spec, ...rest }), { store, storesOnlyFailure: true });
     const sentence = describeTrialVerdict(loadTrialData(store, id));
     store.close();
     return sentence;

@@ -42,7 +42,7 @@ function specOf(faults: string[], rest: Partial<SpecInput> = {}, changes: Partia
 }
 
 async function run(...given: Parameters<typeof specOf>) {
-  const { id } = await runTrial(specOf(...given), { store, report: false, storesOnlyFailure: true });
+  const { id } = await runTrial(specOf(...given), { store, storesOnlyFailure: true });
   const data = loadTrialData(store, id);
   if (process.platform === 'linux')
     expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(`${basename(folder)}/nodes/${id}/`);

@@ -55,7 +55,6 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
   const usual = { seed: 1, clients: 6, keys: 1, ratePerSecond: 150, timeMs: 1500, faults: [] };
   const { id, verdict } = await runTrial(parseSpec({ ...usual, ...fields, system: 'registers', definitions }), {
     store,
-    report: false,
     storesOnlyFailure: true,
   });
   const gaps = verdict.coverage === undefined ? [] : listCoverageGaps(verdict.coverage, 1, verdict.model);
