@@ -8,6 +8,7 @@ import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { requestedStepsOf } from '../../history/operation.ts';
 import { changesState, isRead } from '../../history/operation-names.ts';
+import { isNotNilRead } from '../linearizability.ts';
 import { modelTraits } from '../models/registry.ts';
 import { findMissedAppends } from '../transactions/lost-appends.ts';
 import type { Verdict } from '../verdict.ts';
@@ -29,7 +30,7 @@ export interface ExaminedHistory extends Losses {
 }
 
 export function findLosses(operations: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
-  const byKey = groupByKey(operations);
+  const byKey = groupByKey(verdict.judging?.nilReads === 'any' ? operations.filter(isNotNilRead) : operations);
   // `verdict.keys` lists only the keys that did not pass.
   const failing = verdict.keys.map(({ key }) => byKey.get(key) ?? []).filter((part) => part.some(({ f }) => isRead(f)));
   const evidence = buildLossEvidence(operations, verdict, cluster, new Set(failing.flatMap(findLaggingNodes)));

@@ -114,6 +114,7 @@ describe('deletes', () => {
     const evidence = {
       endsWithFinalReads: true,
       isAfterFaults: () => true,
+      hasStopped: () => false,
       laggingNodes: new Set<string>(),
       areFromLeaderOrMajority: () => true,
       isMissingAfterRestart: () => false,
