@@ -8,11 +8,10 @@ import { namesOfFault } from '../history/fault-names.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import { parseFailureDetail } from '../history/schemas/failure.ts';
 import type { Fingerprint } from '../history/store/nightly-run.ts';
-import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
+import type { FaultParams, FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import type { CrashSiteResult } from '../nemesis/crash-sites/chooser.ts';
 import { listProvedChaseFaults } from '../nemesis/faults/chase/chase.ts';
 import { describeFaultDifferences, listIneffectiveKinds } from '../nemesis/rerun/differences.ts';
-import type { ScheduledFault } from '../nemesis/scheduling/schedule.ts';
 import { listCoverageGaps } from '../reports/trial/coverage.ts';
 import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
@@ -157,7 +156,7 @@ export interface ExecutionDetails
   /** When the first anomaly showed, from the start of the clients. */
   readonly shownAfterNs: number;
   /** By their index in the schedule, the parameters that faults ran with, including what they chose as they ran. */
-  readonly faultParams?: { readonly [index: number]: ScheduledFault['asked'] };
+  readonly faultParams?: { readonly [index: number]: FaultParams };
 }
 
 type FinishedRun = RunRecord & Pick<TrialSummary, 'traceHash' | 'marks' | 'methods'>;

@@ -383,6 +383,15 @@ function buildSeedJson(trial: TrialSummary): object {
 
 function buildShrunkJson(shrunk: ShrunkFind | null): object | null {
   if (shrunk === null) return null;
-  const { before, after, minimal, scenario, steps } = shrunk;
-  return { trial: shrunk.trial.id, report: shrunk.trial.reportPath, before, after, minimal, scenario, steps };
+  const { before, after, minimal, endedEarly, scenario, steps } = shrunk;
+  return {
+    trial: shrunk.trial.id,
+    report: shrunk.trial.reportPath,
+    before,
+    after,
+    minimal,
+    endedEarly,
+    scenario,
+    steps,
+  };
 }

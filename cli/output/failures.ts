@@ -5,7 +5,8 @@ import { pluralize } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { ShrunkFind } from '../../series/hunt/keep-finds.ts';
 import type { KeptTrial } from '../../series/import-bundle.ts';
-import type { TrialSize } from '../../series/shrink/shrink.ts';
+import type { EarlyEnd } from '../../series/shrink/search.ts';
+import type { TrialSize } from '../../series/shrink/size.ts';
 import type { Tally } from '../../series/tally.ts';
 import { buildStoreArgs } from '../flags/parsers.ts';
 import type { Result } from './result.ts';
@@ -18,12 +19,15 @@ export function linkToTrial({ id, reportPath }: KeptTrial, resultsFolder: string
 export const describeSizeBriefly = ({ operations, faults }: TrialSize): string =>
   `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
 
-export function describeReduction({ before, after, minimal, change, steps }: ShrunkFind): string {
+export function describeReduction({ before, after, endedEarly, change, steps }: ShrunkFind): string {
   const sizes = `from ${describeSizeBriefly(before)} to ${describeSizeBriefly(after)}`;
   const onlyProbes =
     after.operations === 0 && steps.length > 0 && 'the calls that Ordeal adds to every trial are enough';
-  return [sizes, onlyProbes, !minimal && 'the search ended early', change].filter(Boolean).join('; ');
+  return [sizes, onlyProbes, endedEarly && describeEarlyEnd(endedEarly), change].filter(Boolean).join('; ');
 }
+
+export const describeEarlyEnd = (end: EarlyEnd): string =>
+  `the search ended early, ${end.cause === 'time' ? 'for lack of time' : `at its limit of tries for “${end.step}”`}`;
 
 export function listViolations({ finds }: Tally, resultsFolder: string): Result[] {
   return [...finds.keys()].flatMap((trial) => {

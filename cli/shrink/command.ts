@@ -10,16 +10,11 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { describeTestedSystem } from '../../reports/tested-system.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
-import { describeShrunkTrial } from '../../series/describe-failure.ts';
-import { searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
-import { readSymptoms } from '../../series/repro/recorded-failure.ts';
-import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
+import { whyNotSimulatable } from '../../series/repro/other-world.ts';
 import { isHistoryFile, resolveInput } from '../../series/repro/resolve-input.ts';
-import type { Runner } from '../../series/runner.ts';
-import { shrinkByRerunning } from '../../series/shrink/processes/shrink.ts';
-import { type ShrinkProgress, shrinkSpec } from '../../series/shrink/shrink.ts';
+import { shrinkInBothWorlds } from '../../series/shrink/both-worlds.ts';
 import { shrinkHistory, shrinkHistoryFile } from '../../series/shrink/shrink-history.ts';
-import { storeShrunkTrial } from '../../series/shrink/store-shrunk.ts';
+import { type StoreOptions, shrinkAndStore, withNearbyRate } from '../../series/shrink/store-shrunk.ts';
 import { Tally } from '../../series/tally.ts';
 import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
@@ -27,7 +22,6 @@ import { InputError } from '../../trial/input-error.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
 import { parseDurationFlag } from '../../trial/spec/flag-values.ts';
-import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
@@ -48,17 +42,13 @@ import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import {
   buildHistoryResult,
-  buildProcessShrinkJson,
-  buildReplayJson,
   buildSimulatedResult,
   buildSmallestResult,
   buildStoredShrinkJson,
-  describeEffort,
+  buildWorldsJson,
   describeShrunkHistory,
   describeSize,
   type ShrinkFlags,
-  type SimulatorAttempt,
-  type StoredShrink,
 } from './output.ts';
 
 const BUDGET_MS = { quick: 60_000, slow: 300_000 };
@@ -75,7 +65,7 @@ const EXAMPLES: readonly HelpExample[] = [
   { command: 'ordeal shrink latest', explanation: 'Shrink the latest trial' },
   {
     command: 'ordeal shrink failure.ordeal --budget 5m',
-    explanation: 'Shrink a bundle, with up to 5 minutes for each step',
+    explanation: 'Shrink a bundle within 5 minutes',
   },
   {
     command: 'ordeal shrink history.edn --core core.ndjson',
@@ -89,7 +79,7 @@ export function createShrinkCommand(setExitCode: (exitCode: number) => void): Co
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
     .option(
       '--budget <duration>',
-      'time limit for each step (default: 60s; 5m for reruns of processes or servers)',
+      'time limit of the whole command, after the build (default: 60s; 5m for processes or servers)',
       parseDurationFlag,
     )
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
@@ -106,6 +96,7 @@ export function createShrinkCommand(setExitCode: (exitCode: number) => void): Co
 
 async function runShrink(reference: string, flags: ShrinkFlags): Promise<number> {
   if (!isHistoryFile(reference)) await buildStore(flags);
+  const startedAt = performance.now();
   const input = await resolveInput(reference, flags);
   if (input.kind === 'history') return shrinkFile(input.file, flags);
   for (const flag of ['map', 'columns'] as const)
@@ -116,10 +107,17 @@ async function runShrink(reference: string, flags: ShrinkFlags): Promise<number>
         `run it (${ordealCommand('run', '--spec', reference)}), then shrink that trial`,
     );
   const database = openDatabaseFor(flags.store, input);
+  const line = createStatusLine(process.stderr, flags);
+  const shared = {
+    store: database,
+    flags,
+    tally: new Tally(),
+    timeLeftMs: (defaultMs) => startedAt + (flags.budget ?? defaultMs) - performance.now(),
+    onProgress: (text, size) => line.show(() => (size ? `${describeSize(size)}; ${text}` : text)),
+    clearProgress: line.clear,
+  } satisfies Partial<Context>;
   const withContext = (act: (context: Context) => Promise<number>): Promise<number> =>
-    withInterruptibleRunner({ max: flags.threads }, (runner, signal) =>
-      act({ store: database, flags, runner, signal, tally: new Tally() }),
-    );
+    withInterruptibleRunner({ max: flags.threads }, (runner, signal) => act({ ...shared, runner, signal }));
   try {
     if (input.kind === 'spec')
       return await withContext((context) => shrinkSimulated(input.spec, input.oracle, reference, context));
@@ -140,13 +138,11 @@ async function runShrink(reference: string, flags: ShrinkFlags): Promise<number>
   }
 }
 
-interface Context {
-  readonly store: ResultsDatabase;
+interface Context extends Omit<StoreOptions, 'oracle' | 'budgetMs'> {
   readonly flags: ShrinkFlags;
-  readonly runner: Runner;
-  readonly tally: Tally;
-  /** Ends the search, and keeps the smallest trial so far. */
-  readonly signal: AbortSignal;
+  /** What remains of `--budget`, or of this default. */
+  readonly timeLeftMs: (defaultMs: number) => number;
+  readonly clearProgress: () => void;
 }
 
 /** Finds the trial that a history was shrunk from, if it still exists. Only that trial has a record of the faults. */
@@ -180,10 +176,21 @@ async function shrinkSimulated(
 ): Promise<number> {
   const { flags, runner, tally, signal } = context;
   if (flags.world === 'processes') throw new InputError(`--world processes: ${name} is simulated`);
-  const oracle = knownOracle ?? (await runner.run(spec, { purpose: 'baseline', tally, signal }))?.oracle ?? null;
-  const result = oracle === null ? null : await shrinkAndStore(spec, oracle, original, context);
-  if (result === null && signal.aborted) return EXIT_INTERRUPTED;
+  const baseline = knownOracle
+    ? null
+    : await runner.run(spec, { purpose: 'baseline', tally, signal, withExecution: true });
+  const oracle = knownOracle ?? baseline?.oracle ?? null;
+  if (signal.aborted) return EXIT_INTERRUPTED;
   if (oracle === null) throw new InputError(`${name} shows no violation: there is nothing to shrink`);
+  const defaultMs = trialTraits(spec).simulatesServers ? BUDGET_MS.slow : BUDGET_MS.quick;
+  const withTimeLeft = () => ({
+    ...context,
+    oracle,
+    failed: baseline ?? undefined,
+    budgetMs: context.timeLeftMs(defaultMs),
+  });
+  const result = await shrinkAndStore(spec, original, withTimeLeft()).finally(context.clearProgress);
+  if (result === null && signal.aborted) return EXIT_INTERRUPTED;
   if (result === null) {
     printProblem(`${name} no longer shows the same failure: \`ordeal repro\` says why`);
     return exitCodeOf('broken');
@@ -194,40 +201,15 @@ async function shrinkSimulated(
     // reproduce exactly.
     return exitCodeOf(trialTraits(spec).isTraced ? 'violation' : 'broken');
   }
-  if (flags.json) printJson({ from: name, oracle, ...buildStoredShrinkJson(result) });
-  else print(formatResult(buildSimulatedResult(result, describeTestedSystem(spec), [], flags), flags));
+  const shrunk = await withNearbyRate(result, withTimeLeft()).finally(context.clearProgress);
+  if (flags.json) printJson({ from: name, oracle, ...buildStoredShrinkJson(shrunk) });
+  else print(formatResult(buildSimulatedResult(shrunk, describeTestedSystem(spec), {}, flags), flags));
   return exitCodeOf('violation');
 }
 
-/** Shrinks a spec and stores the result. Null if the spec does not show the original's failure. */
-async function shrinkAndStore(
-  spec: CompleteSpec,
-  oracle: Oracle,
-  original: string | null,
-  { store: database, flags, runner, tally, signal }: Context,
-): Promise<StoredShrink | { readonly problem: string } | null> {
-  const line = createStatusLine(process.stderr, flags);
-  const onProgress = ({ tried, size, trying }: ShrinkProgress): void =>
-    line.show(() => `${tried} tried: ${describeSize(size)}; trying ${trying}`);
-  const shrunk = await shrinkSpec(spec, {
-    runner,
-    tally,
-    signal,
-    oracle,
-    symptoms: original === null ? undefined : readSymptoms(database, database.getTrial(original)),
-    budgetMs: flags.budget ?? (trialTraits(spec).simulatesServers ? BUDGET_MS.slow : BUDGET_MS.quick),
-    measuresRate: true,
-    onProgress,
-  }).finally(line.clear);
-  if (shrunk === null) return null;
-  const kept = await storeShrunkTrial(shrunk, original, { store: database, runner, tally });
-  if ('problem' in kept) return kept;
-  return { shrunk, kept, ...describeShrunkTrial(database, kept.stored.id) };
-}
-
-/** Shrinks the history to its core, then the faults: in the simulator if the failure shows there, else on processes. */
+/** Shrinks the history to its core, and then the trial. */
 async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Context): Promise<number> {
-  const { store: database, flags, signal } = context;
+  const { store: database, flags } = context;
   if (Object(trial.spec).script !== undefined)
     throw new InputError(
       `a script is shrunk only in the simulator: ${ordealCommand('run', '--spec-of', trial.id, '--world', 'simulator')}`,
@@ -245,39 +227,10 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
   const whyUnavailable = whyNotSimulatable(trial);
   if (flags.world === 'simulator' && whyUnavailable !== null)
     throw new InputError(`--world simulator: ${whyUnavailable}`);
-  const replayed =
-    whyUnavailable === null && flags.world !== 'processes' ? await replayAndShrink(trial, oracle, context) : null;
-  const line = createStatusLine(process.stderr, flags);
-  const limits = { budgetMs: flags.budget ?? BUDGET_MS.slow, onProgress: (text: string) => line.show(() => text) };
-  const isDone = replayed?.simulated || flags.world === 'simulator' || signal.aborted;
-  const rerun = isDone
-    ? null
-    : await shrinkByRerunning(database, trial, { ...context, ...limits, oracle }).finally(line.clear);
-  const parts = { history: history && { ...history, report: history.reportPath }, search: null, simulated: null };
-  const simulator = replayed && buildReplayJson(replayed.search, replayed.simulated);
-  if (flags.json)
-    printJson({ from: trial.id, oracle, ...parts, ...simulator, processes: rerun && buildProcessShrinkJson(rerun) });
-  else print(formatResult(buildSmallestResult(trial, { history, replayed, rerun }, database, flags), flags));
+  const options = { ...context, oracle, world: flags.world, budgetMs: context.timeLeftMs(BUDGET_MS.slow) };
+  const results = await shrinkInBothWorlds(trial, options).finally(context.clearProgress);
+  const historyJson = history && { ...history, report: history.reportPath };
+  if (flags.json) printJson({ from: trial.id, oracle, history: historyJson, ...buildWorldsJson(results) });
+  else print(formatResult(buildSmallestResult(trial, { history, ...results }, database, flags), flags));
   return exitCodeOf('violation');
-}
-
-/** Replays the faults in the simulator over many seeds, and shrinks a trial that fails in the same way. */
-async function replayAndShrink(trial: TrialRow, oracle: Oracle, context: Context): Promise<SimulatorAttempt> {
-  const { store: database, flags, runner, signal } = context;
-  const line = createStatusLine(process.stderr, flags);
-  const tally = new Tally();
-  const onProgress = (): void => line.show(() => `searching the simulator: ${describeEffort(tally.effort)}`);
-  const options = { store: database, runner, tally, signal, budgetMs: flags.budget ?? BUDGET_MS.quick, onProgress };
-  const search = await searchInSimulator(trial, oracle, options).finally(line.clear);
-  if (search.found === null) return { search, simulated: null };
-  const giveUp = (problem: string) => ({ search: { ...search, problem }, simulated: null });
-  const result = await shrinkAndStore(
-    withOriginal(search.found.spec, buildRerunSpec(database, trial)),
-    oracle,
-    trial.id,
-    context,
-  );
-  if (result === null)
-    return giveUp(signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
-  return 'problem' in result ? giveUp(result.problem) : { search, simulated: result };
 }

@@ -1,6 +1,6 @@
 /**
  * Presents the results of `ordeal shrink`, as text or as JSON. The text shows the smallest failure that was found: in
- * the simulator, or else on processes, or else in the history.
+ * the simulator or on processes, or else in the history.
  */
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -8,19 +8,20 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
 import { pluralize } from '../../runtime/text.ts';
-import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../../series/describe-failure.ts';
+import { describeShrunkTrial, describeStoredResult } from '../../series/describe-failure.ts';
 import type { ShrunkFind } from '../../series/hunt/keep-finds.ts';
 import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';
+import type { WorldResults } from '../../series/shrink/both-worlds.ts';
 import type { ProcessShrinkResult } from '../../series/shrink/processes/shrink.ts';
-import type { ShrinkResult, TrialSize } from '../../series/shrink/shrink.ts';
 import type { ShrunkHistory } from '../../series/shrink/shrink-history.ts';
-import type { RecordedTrial } from '../../series/summary.ts';
+import type { TrialSize } from '../../series/shrink/size.ts';
+import type { StoredShrink } from '../../series/shrink/store-shrunk.ts';
 import type { Effort } from '../../series/tally.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
-import { describeReduction, linkToTrial } from '../output/failures.ts';
+import { describeEarlyEnd, describeReduction, describeSizeBriefly, linkToTrial } from '../output/failures.ts';
 import type { Result, Row } from '../output/result.ts';
 
 export interface ShrinkFlags extends ProjectFlags, OutputFlags {
@@ -32,41 +33,36 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly map?: string;
 }
 
-/** The result of shrinking in the simulator, with the stored run of the smaller trial. */
-export interface StoredShrink extends ShrunkDescription {
-  readonly shrunk: ShrinkResult;
-  readonly kept: RecordedTrial;
-}
-
-export interface SimulatorAttempt {
-  readonly search: ReplayResult;
-  readonly simulated: StoredShrink | null;
-}
-
-/** The ways to shrink a trial on processes. One that was not tried is null. */
-interface ShrinkAttempts {
-  readonly history: ShrunkHistory | null;
-  readonly replayed: SimulatorAttempt | null;
-  readonly rerun: ProcessShrinkResult | null;
-}
-
 export function buildSmallestResult(
   trial: TrialRow,
-  { history, replayed, rerun }: ShrinkAttempts,
+  { history, search, simulated, processes }: WorldResults & { readonly history: ShrunkHistory | null },
   database: ResultsDatabase,
   flags: ShrinkFlags,
 ): Result {
   const system = describeTrialSystem(trial);
   const historyRow: Row = ['history', history && `${history.id}: ${describeShrunkHistory(history)}`];
-  const searchRow: Row = ['search', replayed && describeSimulatorSearch(replayed.search)];
-  if (replayed?.simulated) return buildSimulatedResult(replayed.simulated, system, [historyRow, searchRow], flags);
-  if (rerun?.found) {
-    const found = { ...rerun.found, minimal: rerun.minimal, ...describeShrunkTrial(database, rerun.found.trial.id) };
-    const details: Row[] = [historyRow, ['tried', pluralize(rerun.tried, 'run')]];
-    return buildShrinkResult(found, system, { notes: [searchRow], details }, flags);
+  const searchRow: Row = ['search', search && describeSimulatorSearch(search)];
+  if (processes?.found) {
+    const found = { ...processes, ...processes.found, ...describeShrunkTrial(database, processes.found.trial.id) };
+    const larger =
+      simulated &&
+      `${simulated.trial.id} reproduces exactly in the simulator, but has ${describeSizeBriefly(simulated.after)}`;
+    const details: Row[] = [historyRow, ['tried', pluralize(processes.tried, 'run')]];
+    return buildShrinkResult(found, system, { notes: [larger ? ['note', larger] : searchRow], details }, flags);
+  }
+  if (simulated) {
+    const note =
+      processes?.endedEarly &&
+      `nothing smaller failed on processes, but there ${describeEarlyEnd(processes.endedEarly)}`;
+    return buildSimulatedResult(
+      simulated,
+      system,
+      { notes: [['note', note]], details: [historyRow, searchRow] },
+      flags,
+    );
   }
   return {
-    ...buildHistoryResult(trial, history, [searchRow, ['search', rerun && whyNotShrunk(rerun)]], database),
+    ...buildHistoryResult(trial, history, [searchRow, ['search', processes && whyNotShrunk(processes)]], database),
     ...linkToTrial({ id: trial.id, reportPath: history?.reportPath ?? null }, flags.store),
   };
 }
@@ -108,19 +104,18 @@ function buildShrinkResult(
 }
 
 export function buildSimulatedResult(
-  { shrunk, kept, ...description }: StoredShrink,
+  shrunk: StoredShrink,
   system: string | null,
-  earlierSteps: readonly Row[],
+  { notes = [], details = [] }: Pick<Result, 'notes' | 'details'>,
   flags: ShrinkFlags,
 ): Result {
-  const { tried, nearby } = shrunk;
-  const notes: Row[] = [['trace', `${kept.traceHash}: a second run in the simulator was the same, event by event`]];
-  const details: Row[] = [
-    ...earlierSteps,
+  const { tried, nearby, traceHash } = shrunk;
+  const trace: Row = ['trace', `${traceHash}: a second run in the simulator was the same, event by event`];
+  const runs: Row[] = [
     ['tried', pluralize(tried, 'run')],
     ['nearby', nearby && nearby.tries > 0 && `${nearby.same} of ${pluralize(nearby.tries, 'other seed')} failed too`],
   ];
-  return buildShrinkResult({ ...shrunk, ...description, trial: kept.stored }, system, { notes, details }, flags);
+  return buildShrinkResult(shrunk, system, { notes: [trace, ...notes], details: [...details, ...runs] }, flags);
 }
 
 export function describeShrunkHistory(history: Pick<ShrunkHistory, 'before' | 'after'> | null): string {
@@ -131,46 +126,36 @@ export function describeShrunkHistory(history: Pick<ShrunkHistory, 'before' | 'a
 function describeSimulatorSearch(search: ReplayResult): string {
   if (search.problem !== null) return `the simulator was not used: ${search.problem}`;
   if (search.found === null)
-    return `not found in the simulator: ${describeEffort(search)}; --budget 10m searches longer`;
+    return `not found in the simulator: ${describeEffort(search)}; a larger --budget searches longer`;
   return `found in the simulator: ${describeEffort(search)}; ${search.found.how}`;
 }
 
-export function describeEffort({ trials: tried, virtualNs, wallMs }: Effort): string {
+function describeEffort({ trials: tried, virtualNs, wallMs }: Effort): string {
   return `${tried} tried in ${formatDuration(wallMs * 1e6)} (${formatDuration(virtualNs)} of virtual time)`;
 }
 
-export function buildStoredShrinkJson({
-  shrunk: { before, after, tried, minimal },
-  kept,
-  steps,
-}: StoredShrink): object {
-  return {
-    trial: kept.stored.id,
-    before,
-    after,
-    tried,
-    minimal,
-    steps,
-    traceHash: kept.traceHash,
-    report: kept.stored.reportPath,
-  };
+export function buildStoredShrinkJson(shrunk: StoredShrink): object {
+  const { trial, before, after, tried, minimal, endedEarly, steps, traceHash } = shrunk;
+  return { trial: trial.id, before, after, tried, minimal, endedEarly, steps, traceHash, report: trial.reportPath };
 }
 
-export function buildReplayJson(search: ReplayResult, result: StoredShrink | null) {
-  const { trials: tried, virtualNs, wallMs, found, problem } = search;
-  return {
-    search: { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null, problem },
-    simulated: result === null ? null : buildStoredShrinkJson(result),
-  };
+export const buildWorldsJson = ({ search, simulated, processes }: WorldResults): object => ({
+  search: search && buildSearchJson(search),
+  simulated: simulated && buildStoredShrinkJson(simulated),
+  processes: processes && buildProcessShrinkJson(processes),
+});
+
+function buildSearchJson({ trials: tried, virtualNs, wallMs, found, problem }: ReplayResult): object {
+  return { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null, problem };
 }
 
 function whyNotShrunk({ tried, minimal, problem }: ProcessShrinkResult): string {
   if (problem !== null) return `not shrunk on processes, because no run proved anything: ${problem}`;
-  const why = minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget';
+  const why = minimal ? 'it is rare, or it has been fixed' : 'the search ended early, and may need a larger --budget';
   return `not shrunk on processes: the failure did not recur in ${pluralize(tried, 'run')}; ${why}`;
 }
 
-export function buildProcessShrinkJson({ found, ...effort }: ProcessShrinkResult): object {
+function buildProcessShrinkJson({ found, ...effort }: ProcessShrinkResult): object {
   return { ...effort, ...found, trial: found?.trial.id ?? null, report: found?.trial.reportPath ?? null };
 }
 

@@ -33,7 +33,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--time <duration>': 'how long clients and faults run in one trial',
   '--start-time <duration>': 'how long a node may take to become ready',
   '--recovery-time <duration>': 'how long the system may take to serve while no fault is active',
-  '--budget <duration>': "the time limit of the command's work (in `check` per file, in `shrink` per step)",
+  '--budget <duration>': "the time limit of the command's work (in `check` per file)",
   '--tries <n>': 'how many times a trial is run',
   '--threads <n>': 'the most trials that run at once',
   '--queue <url>': 'the Redis server that hands trials to workers',

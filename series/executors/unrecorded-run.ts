@@ -44,9 +44,7 @@ export async function simulateUnrecorded(
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
     ...(withExecution && {
       execution: {
-        faultParams: Object.fromEntries(
-          simulated.faults.map(({ index, raw: { asked } }) => [index, Object(asked).drawn]),
-        ),
+        faultParams: Object.fromEntries(simulated.faults.map(({ index, params }) => [index, params])),
         performed,
         shownAfterNs,
         elections,

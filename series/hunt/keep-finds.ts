@@ -22,8 +22,9 @@ import { importTrialBundle, type KeptTrial } from '../import-bundle.ts';
 import { isCounted } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
 import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
-import { shrinkSpec, type TrialSize } from '../shrink/shrink.ts';
-import { storeShrunkTrial } from '../shrink/store-shrunk.ts';
+import type { SearchEnd } from '../shrink/search.ts';
+import type { TrialSize } from '../shrink/size.ts';
+import { shrinkAndStore } from '../shrink/store-shrunk.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { buildSeedSpec } from './hunt.ts';
@@ -45,12 +46,10 @@ export interface KeptFind {
   readonly shrunk: ShrunkFind | null;
 }
 
-export interface ShrunkFind extends ShrunkDescription {
+export interface ShrunkFind extends ShrunkDescription, SearchEnd {
   readonly trial: KeptTrial;
   readonly before: TrialSize;
   readonly after: TrialSize;
-  /** False if time ran out first. */
-  readonly minimal: boolean;
   /** On processes: the steps that reproduce the failure, and how often they do. */
   readonly scenario?: string;
 }
@@ -175,24 +174,18 @@ export async function shrinkFind(
   spec: CompleteSpec,
   options: Omit<KeepOptions, 'parts'> & WithDefinitions,
 ): Promise<ShrunkFind | null> {
-  const { store: database, runner, definitions, tally, shrinkMs: budgetMs, signal } = options;
+  const { store: database, definitions, shrinkMs: budgetMs } = options;
   const { oracle } = find;
   if (budgetMs <= 0 || oracle === null || !isReproduced) return null;
-  if (!traitsOf(find).isDeterministic) {
-    const { found, minimal } = await shrinkByRerunning(
-      database,
-      { ...database.getTrial(trial.id), definitions },
-      {
-        ...options,
-        oracle,
-        budgetMs,
-      },
-    );
-    return found && { ...found, minimal, ...describeShrunkTrial(database, found.trial.id) };
+  const shrinking = { ...options, oracle, budgetMs };
+  if (traitsOf(find).isDeterministic) {
+    const shrunk = await shrinkAndStore(spec, trial.id, { ...shrinking, failed: find });
+    return shrunk === null || 'problem' in shrunk ? null : shrunk;
   }
-  const shrunk = await shrinkSpec(spec, { runner, tally, oracle, budgetMs, signal, failed: find });
-  if (shrunk === null) return null;
-  const kept = await storeShrunkTrial(shrunk, trial.id, options);
-  if ('problem' in kept) return null;
-  return { ...shrunk, trial: kept.stored, ...describeShrunkTrial(database, kept.stored.id) };
+  const { found, ...end } = await shrinkByRerunning(
+    database,
+    { ...database.getTrial(trial.id), definitions },
+    shrinking,
+  );
+  return found && { ...found, ...end, ...describeShrunkTrial(database, found.trial.id) };
 }

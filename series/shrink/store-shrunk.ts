@@ -1,55 +1,79 @@
-/**
- * Stores the result of shrinking a simulated failure. The search records nothing, so this runs the smallest spec once
- * more with recording. If the search measured how often nearby seeds fail, that rate is saved with it.
- */
+/** Shrinks a simulated failure, and runs the smallest spec once more to store it. */
 
-import { saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
-import { testedCommit } from '../../trial/provenance.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { writeReport } from '../../trial/trial-report.ts';
-import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { recordAgain } from '../confirm/record-again.ts';
-import type { Runner } from '../runner.ts';
-import type { RecordedTrial } from '../summary.ts';
+import { describeShrunkTrial, type ShrunkDescription } from '../describe-failure.ts';
+import type { KeptTrial } from '../import-bundle.ts';
+import type { FailureRate } from '../repro/certainty.ts';
+import { completeStoredRate } from '../repro/measure-rate.ts';
+import { readRecordedFailure, readSymptoms } from '../repro/recorded-failure.ts';
 import type { Tally } from '../tally.ts';
-import type { ShrinkResult } from './shrink.ts';
+import { type ShrinkResult, type SpecShrinkOptions, shrinkSpec } from './shrink.ts';
+import { isSmaller, type TrialSize } from './size.ts';
+
+export interface StoreOptions extends SpecShrinkOptions {
+  readonly store: ResultsDatabase;
+  readonly tally: Tally;
+  readonly signal: AbortSignal;
+  /** A larger result is not stored. */
+  readonly sizeMax?: TrialSize | undefined;
+}
+
+export interface StoredShrink extends ShrinkResult, ShrunkDescription {
+  readonly trial: KeptTrial;
+  /** For servers: how often the trials near the result fail like it. */
+  readonly nearby?: FailureRate;
+}
+
+/** For servers, the rest of the budget is for storing the result and measuring its rate. */
+const SEARCH_SHARE = 0.85;
 
 /**
- * `originalId` is the stored trial that was shrunk, or null for a spec; the two reports link to each other. A result
- * that does not reproduce exactly is discarded.
+ * `originalId` is the stored trial that is shrunk, or null for a spec; the two reports link to each other. Returns null
+ * if the spec does not show the failure. A result that does not reproduce exactly is discarded.
  */
-export async function storeShrunkTrial(
-  { spec, traceHash, answersDigest, nearby }: ShrinkResult,
+export async function shrinkAndStore(
+  spec: CompleteSpec,
   originalId: string | null,
-  {
-    store: database,
-    runner,
-    tally,
-  }: { readonly store: ResultsDatabase; readonly runner: Runner; readonly tally: Tally },
-): Promise<RecordedTrial | { readonly problem: string }> {
-  const options = {
+  options: StoreOptions,
+): Promise<StoredShrink | { readonly problem: string } | null> {
+  const { store: database, runner, tally, sizeMax } = options;
+  const shrunk = await shrinkSpec(spec, {
+    ...options,
+    symptoms: originalId === null ? undefined : readSymptoms(database, database.getTrial(originalId)),
+    budgetMs: (trialTraits(spec).simulatesServers ? SEARCH_SHARE : 1) * options.budgetMs,
+  });
+  if (shrunk === null) return null;
+  if (sizeMax && isSmaller(sizeMax, shrunk.after)) return { problem: 'its result was larger than the original trial' };
+  const { traceHash, answersDigest } = shrunk;
+  const { kept, inexact } = await recordAgain(shrunk.spec, { traceHash, answersDigest }, runner, {
     tally,
     store: database,
     earlier: { traceHash },
     ...(originalId !== null && { origin: { shrunkFrom: originalId } }),
-  };
-  const { kept: recorded, inexact: difference } = await recordAgain(
-    spec,
-    { traceHash, answersDigest },
-    runner,
-    options,
-  );
-  if (recorded === null || difference !== null) {
-    if (recorded !== null) discardTrials(database, [recorded.stored.id]);
-    return { problem: `the smaller trial is not exact: ${difference}` };
-  }
-  const { id } = recorded.stored;
-  if (nearby?.tries) {
-    const commit = testedCommit(database.getTrial(id).provenance);
-    const oracle = recorded.oracle && describeOracle(recorded.oracle);
-    saveReproCount(database.directory, id, { ...nearby, other: 0, at: Date.now(), commit, oracle });
+  });
+  if (kept === null || inexact !== null) {
+    if (kept !== null) discardTrials(database, [kept.stored.id]);
+    return { problem: `the smaller trial is not exact: ${inexact}` };
   }
   if (originalId !== null) writeReport(database, originalId);
-  return recorded;
+  return { ...shrunk, trial: kept.stored, ...describeShrunkTrial(database, kept.stored.id) };
+}
+
+/** For servers, measures and stores how often nearby seeds fail. After a fix, that tells how many of them must pass. */
+export async function withNearbyRate(shrunk: StoredShrink, options: StoreOptions): Promise<StoredShrink> {
+  const { store: database, runner, budgetMs, signal } = options;
+  if (!trialTraits(shrunk.spec).simulatesServers || budgetMs <= 0) return shrunk;
+  const trial = { ...database.getTrial(shrunk.trial.id), definitions: shrunk.spec.definitions };
+  const nearby = await completeStoredRate(database, trial, readRecordedFailure(database, trial), {
+    runner,
+    signal: abortAfter(budgetMs, signal),
+    onProgress: (text) => options.onProgress?.(text),
+  });
+  return { ...shrunk, nearby };
 }

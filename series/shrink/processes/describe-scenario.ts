@@ -3,22 +3,16 @@
  * in 9 of 10 runs; without the cut in 0 of 10."
  */
 
-import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
+import { blocksLinks, crashesOnly, delaysMessages, faultTraits, filtersMessages } from '../../../nemesis/lookup.ts';
+import { paramsOf } from '../../../nemesis/scheduling/params.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { fieldOf } from '../../../reports/json-field.ts';
 import { capitalize } from '../../../reports/wording.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
-import type { CandidateRuns } from './search.ts';
+import type { FailureRate } from '../../repro/certainty.ts';
+import type { CandidateRuns } from './repeated-test.ts';
 
 const STEPS_MAX = 6;
-const FAULT_NOUNS: { readonly [kind: string]: string } = {
-  partition: 'cut',
-  kill: 'kill',
-  pause: 'pause',
-  slow: 'delay',
-  power: 'power cut',
-};
 
 /**
  * `control` holds the runs without faults. `records` are the faults of one failing run, which name the nodes that were
@@ -26,7 +20,7 @@ const FAULT_NOUNS: { readonly [kind: string]: string } = {
  */
 export function describeShrunkScenario(
   { spec, same: failures, tries }: CandidateRuns,
-  control: CandidateRuns | null,
+  control: FailureRate | null,
   records: readonly FaultRecord[],
 ): string {
   const { schedule, clients, timeMs } = spec;
@@ -45,42 +39,38 @@ export function describeShrunkScenario(
   });
   if (schedule.length > STEPS_MAX)
     steps.push(`The timeline shows ${pluralize(schedule.length - STEPS_MAX, 'more fault')}.`);
-  const cause = second === undefined ? (FAULT_NOUNS[records[0]?.kind ?? first.kind] ?? 'fault') : 'faults';
+  const cause = second === undefined ? nounOf(first) : 'faults';
   const controlText = control?.tries
     ? `without the ${cause} in ${control.same} of ${control.tries}`
     : `no time was left to try without the ${cause}`;
   return `${steps.join(' ')} ${rate}; ${controlText}.`;
 }
 
-function describeFaultStep(
-  { kind, durationNs, asked: parameters, until, lingerNs }: ScheduledFault,
-  record: FaultRecord | undefined,
-): string {
+function nounOf(fault: ScheduledFault): string {
+  if (blocksLinks(fault)) return 'cut';
+  return delaysMessages(fault) ? 'delay' : (faultTraits(fault).words?.noun ?? 'fault');
+}
+
+function describeFaultStep(fault: ScheduledFault, record: FaultRecord | undefined): string {
+  const { kind, durationNs, until, lingerNs } = fault;
   const linger = lingerNs ? `${formatTime(lingerNs)} after ` : '';
   const length = until === undefined ? `for ${formatTime(durationNs)}` : `until ${linger}another node leads`;
-  const summary = fieldOf(record?.raw.asked ?? null, 'summary');
-  if (record === undefined || typeof summary !== 'string') return `apply the fault "${kind}" ${length}`;
+  const summary = record?.facts.summary;
+  if (record === undefined || summary === undefined) return `apply the fault "${kind}" ${length}`;
   const nodes = joinWithAnd(record.targets);
-  switch (record.kind) {
-    case 'partition':
-      // `aim` is set if the partition targeted a role or the clients. The summary then names them.
-      if (fieldOf(record.raw.asked, 'aim') != null) return `partition ${summary} ${length}`;
-      return /^(ring|bridge|one-way)/.test(String(fieldOf(parameters as Json, 'shape')))
-        ? `partition the network ${length} (${summary})`
-        : `cut ${nodes} off ${length}`;
-    case 'kill':
-      return `kill ${nodes} and keep ${record.targets.length === 1 ? 'it' : 'them'} down ${length}`;
-    case 'power':
-      return `cut the power of ${nodes} ${length}`;
-    case 'pause':
-      return `pause ${nodes} ${length}`;
-    case 'message-type':
-      return `cause the ${summary} ${length}`;
-    case 'slow':
-      return `delay messages ${length} (${summary})`;
-    default:
-      return `apply the fault "${kind}" ${length} (${summary})`;
+  const { words } = faultTraits(record);
+  if (words !== null) {
+    const downtime = crashesOnly(record) ? ` and keep ${record.targets.length === 1 ? 'it' : 'them'} down` : '';
+    return `${words.begin} ${nodes}${downtime} ${length}`;
   }
+  if (filtersMessages(record)) return `cause the ${summary} ${length}`;
+  if (delaysMessages(record)) return `delay messages ${length} (${summary})`;
+  if (!blocksLinks(record)) return `apply the fault "${kind}" ${length} (${summary})`;
+  // `aim` is set if the partition targeted a role or the clients. The summary then names them.
+  if (record.facts.aim !== undefined) return `partition ${summary} ${length}`;
+  return /^(ring|bridge|one-way)/.test(paramsOf(fault).shape ?? '')
+    ? `partition the network ${length} (${summary})`
+    : `cut ${nodes} off ${length}`;
 }
 
 function formatTime(ns: number): string {

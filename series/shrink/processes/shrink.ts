@@ -7,19 +7,18 @@ import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { testedCommit } from '../../../trial/provenance.ts';
-import { countMainOperations } from '../../../trial/shrunk.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
 import { withOriginal } from '../../../trial/spec/original.ts';
-import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
 import { importTrialBundle, type KeptTrial } from '../../import-bundle.ts';
 import { readSymptoms } from '../../repro/recorded-failure.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
-import { sizeOf, type TrialSize } from '../shrink.ts';
+import type { ShrinkOptions } from '../shrink.ts';
+import { isSmaller, sizeOf, sizeOfStored, type TrialSize } from '../size.ts';
 import { describeShrunkScenario } from './describe-scenario.ts';
-import { type ProcessSearchResult, type ProcessShrinkOptions, searchSmallerTrial } from './search.ts';
+import { type ProcessSearchResult, searchSmallerTrial } from './search.ts';
 import { rankSuspectFaults } from './suspects.ts';
 
 export interface ShrunkScenario {
@@ -33,15 +32,16 @@ export interface ShrunkScenario {
   readonly withoutFaults: ShrunkScenario['runs'] | null;
 }
 
-export interface ProcessShrinkResult extends Pick<ProcessSearchResult, 'tried' | 'minimal' | 'problem'> {
-  /** Null if the failure never recurred. */
+export interface ProcessShrinkResult extends Omit<ProcessSearchResult, 'smallest' | 'control'> {
+  /** Null if the failure never recurred, or its trial is no smaller than `sizeToBeat`. */
   readonly found: ShrunkScenario | null;
 }
 
 export async function shrinkByRerunning(
   database: ResultsDatabase,
   original: TrialRow & WithDefinitions,
-  options: ProcessShrinkOptions,
+  options: ShrinkOptions,
+  sizeToBeat?: TrialSize,
 ): Promise<ProcessShrinkResult> {
   const spec = buildRerunSpec(database, original);
   const anomalies = parseStoredVerdict(original).anomalies.filter((anomaly) =>
@@ -53,10 +53,11 @@ export async function shrinkByRerunning(
     ...options,
     symptoms: readSymptoms(database, original),
   });
-  if (smallest?.bundle === undefined) return { ...effort, found: null };
+  if (smallest?.failed?.bundle === undefined) return { ...effort, found: null };
+  if (sizeToBeat && !isSmaller(sizeOf(smallest.spec, smallest.failed), sizeToBeat)) return { ...effort, found: null };
   const { tries, same, other } = smallest;
   let scenario = '';
-  const trial = importTrialBundle(database, smallest.bundle, spec, (id) => {
+  const trial = importTrialBundle(database, smallest.failed.bundle, spec, (id) => {
     scenario = describeShrunkScenario(smallest, control, database.readFaults(id));
     database.addProvenance(id, { scenario, shrunkFrom: original.id });
     saveReproCount(database.directory, id, {
@@ -70,10 +71,7 @@ export async function shrinkByRerunning(
   });
   // The original's report links to the new trial.
   writeReport(database, original.id);
-  const measureSize = (trialSpec: CompleteSpec, id: string) =>
-    sizeOf(trialSpec, { mainOperations: countMainOperations(database, id), virtualNs: trialSpec.timeMs * 1e6 });
-  const before = measureSize(spec, original.id);
-  const after = measureSize(smallest.spec, trial.id);
-  const withoutFaults = control && { tries: control.tries, same: control.same };
-  return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults } };
+  const before = sizeOfStored(database, spec, original.id);
+  const after = sizeOfStored(database, smallest.spec, trial.id);
+  return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults: control } };
 }

@@ -9,9 +9,8 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { clientNodesOf } from '../../../trial/spec/spec.ts';
 import { ScriptRules } from '../../../workload/script/rules.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
-import { withSchedule } from '../processes/candidates.ts';
-import type { FrozenCall, FrozenFault } from './freeze.ts';
-import { moveStart } from './move-fault.ts';
+import { moveStart, withSchedule } from '../schedules.ts';
+import type { FrozenCall, FrozenFault, FrozenProof } from './freeze.ts';
 
 /** A crash point is moved to a change that was sent at most this long before the crash. */
 const CRASH_POINT_REACH_NS = 150 * MS;
@@ -33,6 +32,16 @@ export function buildScript(
   // Parsing the spec extends its time to the last step.
   return { ...withSchedule(spec, schedule), script, operations: null, clientsAfterMs: null, timeMs: TIME_MIN_MS };
 }
+
+export const buildAimedScript = (spec: CompleteSpec, calls: readonly FrozenCall[], faults: readonly FrozenFault[]) =>
+  buildScript(
+    spec,
+    calls,
+    faults.map((fault) => aimCrashPoint(fault, calls)),
+  );
+
+export const selectProofCalls = (calls: readonly FrozenCall[], { positions }: FrozenProof): FrozenCall[] =>
+  calls.filter((_, position) => positions.includes(position));
 
 /** Whether a crash waited so long for its site that one of the store's timers must have brought it there. */
 export function waitedForTimer({ fault, struckNs }: FrozenFault): boolean {
@@ -81,7 +90,7 @@ export function useFewerClients(spec: CompleteSpec, calls: readonly FrozenCall[]
  * for its call anyway, but may need a slow disk write, so it gets other seeds instead.
  */
 export function varyScript(spec: CompleteSpec, variation: number): CompleteSpec {
-  if (variation > 1 && hasCrashPoint(spec)) return varySpec(spec, variation);
+  if (variation > 1 && spec.schedule.some(crashPointOf)) return varySpec(spec, variation);
   const delayNs = SHIFT_NS + (variation - 1) * HEAD_START_NS;
   return {
     ...spec,
@@ -89,5 +98,3 @@ export function varyScript(spec: CompleteSpec, variation: number): CompleteSpec 
     schedule: spec.schedule.map((fault) => ({ ...fault, at: fault.at + delayNs })),
   };
 }
-
-const hasCrashPoint = ({ schedule }: CompleteSpec): boolean => schedule.some(({ asked }) => Object(asked).point);

@@ -7,10 +7,10 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { crashPointOf, reachedSiteOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
-import { followsCluster } from '../../../nemesis/lookup.ts';
+import { dropsUnsynced, followsCluster } from '../../../nemesis/lookup.ts';
 import { readRecordedTargets } from '../../../nemesis/records.ts';
+import { planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { fieldOf, numberFieldOf } from '../../../reports/json-field.ts';
 import type { DriveResult } from '../../../trial/phases/driver.ts';
 import type { SimulatedTrial } from '../../../trial/simulated.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -21,7 +21,7 @@ import { isReadOnlyOperation, keysOf } from '../../../workload/operation-kinds.t
 import type { ScriptCall } from '../../../workload/script/script.ts';
 import { identifyAnomalies } from '../../identity/identity.ts';
 import { buildRunData } from '../../run-data.ts';
-import { toPlainCrash } from './move-fault.ts';
+import { toPlainCrash } from '../schedules.ts';
 
 /** All times count from the start of the main phase. */
 export interface FrozenRun {
@@ -107,29 +107,21 @@ function freezeCall(
 
 /** Null if the fault found no target. */
 function freezeFault(record: FaultRecord, { schedule }: CompleteSpec, drive: DriveResult): FrozenFault | null {
-  const {
-    index,
-    startedAt,
-    endedAt,
-    raw: { asked },
-  } = record;
+  const { index, startedAt, endedAt, params, facts } = record;
   const targets = readRecordedTargets(record);
   if (targets === null) return null;
   const planned = schedule[index] ?? schedule.find(({ kind }) => kind.startsWith(record.kind));
   const healAt = drive.healTimes?.get(index) ?? endedAt ?? startedAt + (planned?.durationNs ?? 0);
-  const drawn = fieldOf(asked, 'drawn');
-  const stallNs = record.kind === 'power' ? (numberFieldOf(drawn, 'holdNs') ?? 0) : 0;
+  const stallNs = dropsUnsynced(record) ? (params.holdNs ?? 0) : 0;
+  const at = Math.round(startedAt - drive.mainBeganAt);
   const fault = {
-    kind: planned?.kind ?? record.kind,
-    at: Math.round(startedAt - drive.mainBeganAt),
-    durationNs: Math.round(healAt - startedAt),
-    asked: drawn as ScheduledFault['asked'],
+    ...planFault(planned?.kind ?? record.kind, at, Math.round(healAt - startedAt), params),
     recorded: {
       nodes: followsCluster(record) ? [] : targets.nodes,
       ...(targets.leaders?.length && { leaders: targets.leaders }),
     },
   };
-  const struckAt = numberFieldOf(asked, 'struckAt') ?? startedAt + stallNs;
+  const struckAt = facts.struckAt ?? startedAt + stallNs;
   const struckNs = Math.round(struckAt - drive.mainBeganAt);
   return { fault: keepReachedSite(fault, record, struckNs), index, struckNs };
 }

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { MS } from '../../../history/time-units.ts';
 import { chance, draws } from '../../../seed/draw.ts';
 import { buildServerCandidate } from '../../../series/repro/replay-servers.ts';
+import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { shrinkSpec } from '../../../series/shrink/shrink.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -51,7 +52,6 @@ async function shrunkWith(seed: number, culprit: number, ppm: number) {
     runner: createScriptedRunner(store),
     oracle,
     budgetMs: Infinity,
-    measuresRate: true,
   });
   expect(store(shrunk!.spec).symptoms).toEqual(['stale-read']);
   expect(shrunk!.tried).toBeLessThan(60);
@@ -60,7 +60,7 @@ async function shrunkWith(seed: number, culprit: number, ppm: number) {
 
 it('shrinking cuts off what follows a failure that no other trial shows', async () => {
   for (let culprit = 0; culprit < 8; culprit++)
-    expect(await shrunkWith(1, culprit, 0)).toMatchObject({ after: { faults: culprit + 1 }, nearby: { same: 0 } });
+    expect(await shrunkWith(1, culprit, 0)).toMatchObject({ after: { faults: culprit + 1 } });
 });
 
 it('shrinking mostly finds the one fault of a failure that shows in a third of the trials', async () => {
@@ -92,4 +92,34 @@ it.each([
   });
   const shrunk = await shrinkSpec(spec, { runner, oracle, budgetMs: Infinity });
   expect(shrunk?.spec.schedule).toMatchObject([{ kind: mildest, recorded: { nodes: ['n1'] } }]);
+});
+
+it('a fault that only decides an election is removed, with another seed', async () => {
+  const spec = parseSpec({ ...specWith(1, 2), script: [], schedule: specWith(1, 2).schedule.slice(0, 3) });
+  const runner = createScriptedRunner(({ schedule, seed }) => {
+    const hasRightLeader = schedule.length === 3 || seed % 3 === 0;
+    return hasRightLeader && schedule.some(({ kind }) => kind === 'kill')
+      ? { outcome: 'violation', oracle }
+      : { outcome: 'pass' };
+  });
+  const shrunk = await shrinkSpec(spec, { runner, oracle, budgetMs: Infinity });
+  expect(shrunk).toMatchObject({ after: { faults: 1 }, minimal: true, endedEarly: null });
+});
+
+it('a search names the step that had more candidates than it may try', async () => {
+  expect(await shrunkWith(1, 7, 0)).toMatchObject({
+    minimal: false,
+    endedEarly: { cause: 'limit', step: 'fewer faults' },
+  });
+});
+
+it('the budget stops a run that is under way', async () => {
+  const spec = specWith(1, 0);
+  const runner = createScriptedRunner(chaoticStore(spec, 0));
+  const failed = (await runner.run(spec, createSingleTrialOptions())) ?? undefined;
+  runner.run = (_, { signal }) => new Promise((resolve) => signal?.addEventListener('abort', () => resolve(null)));
+  expect(await shrinkSpec(spec, { runner, oracle, failed, budgetMs: 1 })).toMatchObject({
+    spec,
+    endedEarly: { cause: 'time' },
+  });
 });

@@ -1,11 +1,14 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
-import { SHRINK_PASSES, type ShrinkPass } from '../../../series/shrink/passes.ts';
-import { type ShrinkProgress, shrinkSpec } from '../../../series/shrink/shrink.ts';
+import { shrinkSpec } from '../../../series/shrink/shrink.ts';
+import type { TrialSize } from '../../../series/shrink/size.ts';
+import { describeFailingRun } from '../../../series/shrink/steps/step.ts';
+import { SHRINK_STEPS } from '../../../series/shrink/steps/table.ts';
 import { type SimulatedTrial, simulateTrial } from '../../../trial/simulate.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { isSameOracle, type Oracle, oracleOf } from '../../../trial/verdict/oracle.ts';
+import { createScriptedRunner } from '../scripted-results.ts';
 import { sharedRunner } from '../shared-runner.ts';
 
 const { runner } = sharedRunner();
@@ -41,7 +44,8 @@ describe('shrinking', () => {
 
   it('keeps the smallest trial so far when it is interrupted', async () => {
     const interrupt = new AbortController();
-    const onProgress = ({ kept }: ShrinkProgress): void => void (kept > 0 && interrupt.abort());
+    const sizes = new Set<TrialSize | undefined>();
+    const onProgress = (_: string, size?: TrialSize): void => void (sizes.add(size).size > 1 && interrupt.abort());
     const options = {
       runner,
       oracle: oracleOf(simulated.verdict) as Oracle,
@@ -49,7 +53,8 @@ describe('shrinking', () => {
       signal: interrupt.signal,
       onProgress,
     };
-    expect(await shrinkSpec(spec, options)).toMatchObject({ kept: 1, minimal: false });
+    const shrunk = await shrinkSpec(spec, options);
+    expect(shrunk).toMatchObject({ after: [...sizes][1], minimal: false, endedEarly: { cause: 'time' } });
   });
 
   it('returns null for a trial that does not fail', async () => {
@@ -59,35 +64,25 @@ describe('shrinking', () => {
   });
 });
 
-describe('the passes', () => {
+describe('the steps', () => {
   const planned = buildScenarioSpec(4, { bugs: [], timeMs: 3000 });
   const spec = { ...planned, operations: Array.from({ length: 20 }, (_, count): [number, number] => [0, count]) };
-  const execution = { shownAfterNs: 1e9, performed: spec.operations };
 
-  function run(pass: ShrinkPass, accept: (candidate: CompleteSpec) => boolean): CompleteSpec {
-    const candidates = pass.begin(spec, execution);
-    let best: CompleteSpec = spec;
-    let accepted = false;
-    for (let step = candidates.next(); !step.done; step = candidates.next(accepted)) {
-      accepted = accept(step.value);
-      if (accepted) best = step.value;
-    }
-    return best;
-  }
+  it('propose only specs that can be run', () => {
+    const candidates = SHRINK_STEPS.flatMap(({ propose, efforts }) =>
+      efforts.quick ? [...propose(describeFailingRun({ spec }))] : [],
+    );
+    expect(candidates.map((candidate) => parseSpec(candidate)).length).toBeGreaterThan(50);
+  });
 
-  it.each(SHRINK_PASSES.map((pass) => [pass.name, pass] as const))(
-    '"%s" yields only specs that can be run',
-    (_, pass) => {
-      run(pass, (candidate) => parseSpec(candidate) !== null);
-      run(pass, (candidate) => parseSpec(candidate) === null);
-    },
-  );
-
-  it('find the one pair of operations that matters among twenty', () => {
-    const pass = SHRINK_PASSES.find(({ name }) => name === 'fewer operations') as ShrinkPass;
-    const needs = (candidate: CompleteSpec): boolean =>
-      [3, 17].every((count) => candidate.operations?.some(([, has]) => has === count));
-    expect(run(pass, needs).operations).toEqual([
+  it('find the one pair of operations that matters among twenty', async () => {
+    const oracle = { violation: 'linearizability', invariant: null } as const;
+    const runner = createScriptedRunner(({ operations }) =>
+      [3, 17].every((count) => operations?.some(([, has]) => has === count))
+        ? { outcome: 'violation', oracle, execution: { shownAfterNs: 1e9, performed: operations ?? [] } }
+        : { outcome: 'pass' },
+    );
+    expect((await shrinkSpec(spec, { runner, oracle, budgetMs: Infinity }))?.spec.operations).toEqual([
       [0, 3],
       [0, 17],
     ]);

@@ -3,7 +3,7 @@ import { MS } from '../../../history/time-units.ts';
 import { chance, draws } from '../../../seed/draw.ts';
 import { buildNeighbourSpec } from '../../../series/repro/neighbours.ts';
 import { buildScript } from '../../../series/shrink/servers/build-script.ts';
-import { withDistinctiveValues } from '../../../series/shrink/servers/distinctive-values.ts';
+import { withDistinctiveValues } from '../../../series/shrink/steps/distinctive-values.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import { withOriginal } from '../../../trial/spec/original.ts';

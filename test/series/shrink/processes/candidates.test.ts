@@ -1,12 +1,11 @@
 import { expect, it } from 'vitest';
 import type { FaultRecord } from '../../../../history/trial-records.ts';
-import {
-  proposeEarlierEnds,
-  proposeFewerClients,
-  trimToFaults,
-} from '../../../../series/shrink/processes/candidates.ts';
 import { describeShrunkScenario } from '../../../../series/shrink/processes/describe-scenario.ts';
 import { rankSuspectFaults } from '../../../../series/shrink/processes/suspects.ts';
+import { trimToFaults } from '../../../../series/shrink/schedules.ts';
+import { proposeEarlierEnds } from '../../../../series/shrink/steps/earlier-end.ts';
+import { proposeFewerClients } from '../../../../series/shrink/steps/settings.ts';
+import { describeFailingRun } from '../../../../series/shrink/steps/step.ts';
 import { parseSpec } from '../../../../trial/spec/spec.ts';
 
 const buildFault = (kind: string, atMs: number, lengthMs: number) => ({
@@ -26,7 +25,7 @@ const recordFaults = (faults: typeof schedule) =>
         startedAt: at,
         endedAt: at + durationNs,
         targets: ['n1'],
-        asked: { summary: 'n1' },
+        facts: { summary: 'n1' },
       }) as unknown as FaultRecord,
   );
 
@@ -38,11 +37,11 @@ it('a candidate loses its idle time, but leaves clients time before, between and
 });
 
 it('an earlier end cuts off no fault', () => {
-  expect(proposeEarlierEnds(spec).map(({ timeMs }) => timeMs)).toEqual([22_500, 30_000]);
+  expect(proposeEarlierEnds(describeFailingRun({ spec })).map(({ timeMs }) => timeMs)).toEqual([22_500, 31_500]);
 });
 
 it('the fewest clients are tried first, each at its old rate', () => {
-  expect(proposeFewerClients(spec)).toMatchObject(
+  expect(proposeFewerClients(describeFailingRun({ spec }))).toMatchObject(
     [2, 3, 6].map((clients) => ({ clients, ratePerSecond: 10 * clients })),
   );
 });

@@ -9,6 +9,7 @@ import { searchSmallerTrial } from '../../../../series/shrink/processes/search.t
 import { summarizeWithoutVerdict } from '../../../../series/summary.ts';
 import type { CompleteSpec } from '../../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../../trial/spec/spec.ts';
+import { createScriptedRunner } from '../../scripted-results.ts';
 
 const oracle = { violation: 'linearizability', invariant: null } as const;
 const original = (seed: number) =>
@@ -19,7 +20,7 @@ const has = ({ schedule }: CompleteSpec, kind: string, ms = 0) =>
 /** Shrinks against a stand-in for real trials, whose chance of failing is known. */
 function shrink(seed: number, failsPercent: (spec: CompleteSpec) => number, otherwise: TrialOutcome = 'pass') {
   let runs = 0;
-  const run = async (spec: CompleteSpec) => {
+  const run = (spec: CompleteSpec) => {
     const fails = chance(draws(seed, 'fails')(runs++), failsPercent(spec) * 10_000);
     return {
       ...summarizeWithoutVerdict(spec, fails ? 'violation' : otherwise, because('other', { cause: 'why' })),
@@ -28,7 +29,7 @@ function shrink(seed: number, failsPercent: (spec: CompleteSpec) => number, othe
     };
   };
   return searchSmallerTrial(original(seed), original(seed).schedule, {
-    runner: { run, capacity: () => 8 },
+    runner: Object.assign(createScriptedRunner(run), { capacity: () => 8 }),
     oracle,
     budgetMs: 600_000,
   });

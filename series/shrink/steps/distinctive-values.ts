@@ -9,6 +9,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { microOpsOf } from '../../../workload/operation-kinds.ts';
 import { ScriptRules } from '../../../workload/script/rules.ts';
 import type { ScriptCall } from '../../../workload/script/script.ts';
+import type { FailingRun } from './step.ts';
 
 const FIRST_VALUE = 7_310_001;
 const LAST_NUMBER = /\d+(?=\D*$)/;
@@ -39,5 +40,10 @@ export function withDistinctiveValues(spec: CompleteSpec): CompleteSpec {
   return { ...spec, script };
 }
 
-export const hasDistinctiveValues = ({ script = [] }: CompleteSpec): boolean =>
+const hasDistinctiveValues = ({ script = [] }: CompleteSpec): boolean =>
   script.some(({ value }) => /731\d{4}/.test(JSON.stringify(value)));
+
+export function proposeDistinctiveValues({ spec }: FailingRun): CompleteSpec[] {
+  const renamed = withDistinctiveValues(spec);
+  return !hasDistinctiveValues(spec) && hasDistinctiveValues(renamed) ? [renamed] : [];
+}

@@ -6,21 +6,14 @@
 import { MS, SECOND } from '../../../history/time-units.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { aimCrashPoint, buildScript } from './build-script.ts';
-import type { FailingRun, ShrinkStep } from './step.ts';
-
-export const SHORTER_WAITS: ShrinkStep = {
-  name: 'shorter waits',
-  propose: proposeShorterWaits,
-  variations: 0,
-  trials: 6,
-};
+import { aimCrashPoint, buildScript } from '../servers/build-script.ts';
+import type { FailingRun } from './step.ts';
 
 const SAVING_MIN_NS = 5 * SECOND;
 const SHORT_WAIT_NS = 300 * MS;
 
 /** Only waits without a fault are cut: to a moment, or else to the time in which a crash site is sure to come. */
-function* proposeShorterWaits({ spec, calls, faults }: FailingRun): Iterable<CompleteSpec> {
+export function* proposeShorterWaits({ spec, calls, faults }: FailingRun): Iterable<CompleteSpec> {
   const schedule = faults.map((fault) => aimCrashPoint(fault, calls));
   const periodNs = Math.max(SHORT_WAIT_NS, ...schedule.map((fault) => crashPointOf(fault)?.limitNs ?? 0));
   const steps = [...calls.map(({ call }) => ({ at: call.at, durationNs: 0 })), ...schedule].sort((a, b) => a.at - b.at);

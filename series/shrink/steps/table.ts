@@ -1,0 +1,80 @@
+/** The steps of shrinking, with the effort that each form of trial gets. The best value for a run comes first. */
+
+import { proposeDistinctiveValues } from './distinctive-values.ts';
+import { proposeEarlierEnds } from './earlier-end.ts';
+import { proposeFewerFaults, proposeLikeliestFault } from './fewer-faults.ts';
+import { proposeEndOfProof, proposeFewerOperations, proposeHalves } from './fewer-operations.ts';
+import { proposeFirstScripts } from './first-script.ts';
+import {
+  proposeCrashesWithoutLoss,
+  proposeFaultsOnOneNode,
+  proposeNamedMessageTypes,
+  proposeNoCrashPoints,
+  proposeNoStalls,
+  proposeShorterFaults,
+  proposeSimplerHops,
+} from './milder-faults.ts';
+import {
+  proposeDefaultSettings,
+  proposeFewerBackgroundFaults,
+  proposeFewerClients,
+  proposeFewerKeys,
+  proposeFewerNodes,
+  proposeNoBackgroundFaults,
+  proposePlainValues,
+} from './settings.ts';
+import { proposeShorterWaits } from './shorter-waits.ts';
+import type { ShrinkStep } from './step.ts';
+
+const step = (name: string, propose: ShrinkStep['propose'], efforts: ShrinkStep['efforts']): ShrinkStep => ({
+  name,
+  propose,
+  efforts,
+});
+
+const ONCE = {};
+/** Removing a fault is worth a larger loss of the failure rate than any other change. */
+const OFTEN = { failures: 3, keeps: 0.45 };
+const NEARLY_AS_OFTEN = { failures: 5, keeps: 0.85 };
+const MILDER = { load: { limit: 3 }, script: { limit: 3 } };
+
+export const SHRINK_STEPS: readonly ShrinkStep[] = [
+  step('named message types', proposeNamedMessageTypes, { quick: ONCE }),
+  step('plain values', proposePlainValues, { load: { seeds: 1 }, script: { shifts: 1 } }),
+  step('a script', proposeFirstScripts, { load: { shifts: 2 } }),
+  step('an earlier end', proposeEarlierEnds, { quick: ONCE, load: ONCE, processes: NEARLY_AS_OFTEN }),
+  step('no background faults', proposeNoBackgroundFaults, { quick: ONCE }),
+  step('fewer faults', proposeFewerFaults, {
+    quick: ONCE,
+    load: { limit: 5, seeds: 5 },
+    script: { limit: 12 },
+    processes: OFTEN,
+  }),
+  step('fewer attacks on the leader', proposeSimplerHops, { quick: ONCE }),
+  step('the end of the proof', proposeEndOfProof, { script: { shifts: 5 } }),
+  step('fewer operations', proposeFewerOperations, {
+    quick: ONCE,
+    load: { limit: 8, seeds: 1 },
+    script: { limit: 30 },
+  }),
+  step('shorter waits', proposeShorterWaits, { script: { limit: 6 } }),
+  // A store whose disk is no longer watched has other timing, so the very same trial may pass by chance.
+  step('a kill for a power cut', proposeCrashesWithoutLoss, {
+    load: { limit: 3, seeds: 2 },
+    script: { limit: 3, shifts: 2 },
+  }),
+  step('no crash point', proposeNoCrashPoints, MILDER),
+  step('no stalled syncs', proposeNoStalls, MILDER),
+  step('faults on one node', proposeFaultsOnOneNode, MILDER),
+  step('fewer nodes', proposeFewerNodes, { quick: ONCE }),
+  step('fewer clients', proposeFewerClients, { quick: ONCE, processes: NEARLY_AS_OFTEN }),
+  step('fewer keys', proposeFewerKeys, { quick: ONCE }),
+  step('fewer background faults', proposeFewerBackgroundFaults, { quick: ONCE }),
+  step('default settings', proposeDefaultSettings, { quick: ONCE }),
+  step('shorter faults', proposeShorterFaults, { quick: ONCE, processes: NEARLY_AS_OFTEN }),
+  step('fewer operations, with other seeds', proposeHalves, { quick: { seeds: 16 } }),
+  step('distinctive values', proposeDistinctiveValues, { script: { shifts: 1 } }),
+  // A fault may only decide who wins a later election. Another seed can do the same, but perhaps only one in five.
+  step('one fault, with other seeds', proposeLikeliestFault, { script: { seeds: 16 } }),
+  step('fewer faults, with other seeds', proposeFewerFaults, { quick: { seeds: 5 }, script: { limit: 8, seeds: 4 } }),
+];
