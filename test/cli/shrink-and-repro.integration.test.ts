@@ -1,12 +1,16 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { readRecordedFailure } from '../../series/repro/recorded-failure.ts';
+import { shrinkInBothWorlds } from '../../series/shrink/both-worlds.ts';
+import { Tally } from '../../series/tally.ts';
 import { runTrial } from '../../trial/run.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
+import { createScriptedRunner } from '../series/scripted-results.ts';
 import type { CommandResult } from './command.ts';
 import { ordealInProcess } from './in-process.ts';
 
@@ -49,6 +53,32 @@ beforeAll(async () => {
   made.close();
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+it('a failure that stays larger in the simulator is shrunk on processes', async ({ onTestFinished }) => {
+  const database = openResultsDatabase(store, 'write');
+  onTestFinished(() => database.close());
+  const trial = database.getTrial(recorded);
+  const { oracle, symptoms } = readRecordedFailure(database, trial);
+  const runner = createScriptedRunner(({ world }) =>
+    world === 'simulator' ? { outcome: 'violation', oracle, symptoms, mainOperations: 1e6 } : { outcome: 'pass' },
+  );
+  const faultFree = { ...trial, spec: { ...Object(trial.spec), faults: [], schedule: [] } };
+  vi.spyOn(database, 'readFaults').mockReturnValue([]);
+  const options = {
+    store: database,
+    runner,
+    oracle,
+    tally: new Tally(),
+    signal: new AbortController().signal,
+    budgetMs: Infinity,
+  };
+  const { search, simulated, processes } = await shrinkInBothWorlds(faultFree, options);
+  expect({ problem: search?.problem, simulated }).toEqual({
+    problem: expect.stringContaining('larger'),
+    simulated: null,
+  });
+  expect(processes?.tried).toBeGreaterThan(0);
+});
 
 describe('shrink and repro', () => {
   it('reduce a trial on processes to a small history and a small, deterministic simulated trial', async () => {

@@ -55,7 +55,7 @@ export const SHRINK_STEPS: readonly ShrinkStep[] = [
   step('fewer operations', proposeFewerOperations, {
     quick: ONCE,
     load: { limit: 8, seeds: 1 },
-    script: { limit: 30 },
+    script: { limit: 40 },
   }),
   step('shorter waits', proposeShorterWaits, { script: { limit: 6 } }),
   // A store whose disk is no longer watched has other timing, so the very same trial may pass by chance.
