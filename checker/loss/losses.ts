@@ -8,6 +8,7 @@ import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { requestedStepsOf } from '../../history/operation.ts';
 import { changesState, isRead } from '../../history/operation-names.ts';
+import { LOSS_KINDS } from '../absence.ts';
 import { isNotNilRead } from '../linearizability.ts';
 import { modelTraits } from '../models/registry.ts';
 import { findMissedAppends } from '../transactions/lost-appends.ts';
@@ -46,6 +47,10 @@ export function findLosses(operations: readonly Operation[], verdict: Verdict, c
     else vanished.push(write);
   return { lost, notFound: new Set(vanished.filter((write) => !lost.has(write))), byKey, evidence };
 }
+
+/** If the verdict itself names a loss, it vouches for the last read, so all that this read lacks counts. */
+export const collectLostElements = ({ lost, notFound }: Losses, { anomalies }: Verdict): ReadonlySet<Operation> =>
+  anomalies.some(({ shape }) => LOSS_KINDS.includes(shape)) ? new Set([...lost, ...notFound]) : lost;
 
 /** Whether the operation stored something that a loss can take away. */
 export function isAcknowledgedWrite(operation: Operation): boolean {

@@ -1,5 +1,6 @@
 /** Summarises a trial for a comparison of systems: lost writes, longest outage and latency. */
 
+import { collectLostElements } from '../../checker/loss/losses.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
 import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
@@ -53,7 +54,8 @@ export function summarizeForComparison(
 ): SystemResult {
   const { operations, faults, trial } = data;
   const writes = operations.filter(({ f, outcome }) => outcome === 'ok' && changesState(f));
-  const { lost, notFound } = diagnose(data).losses;
+  const { losses } = diagnose(data);
+  const lost = collectLostElements(losses, data.verdict);
   // In a register, a later write hides the loss of an earlier one.
   const showsEveryLoss = writes.length > 0 && writes.every(({ f }) => f === 'add' || f === 'enqueue');
   const answered = operations.filter(({ outcome }) => outcome === 'ok');
@@ -72,7 +74,7 @@ export function summarizeForComparison(
     answeredWrongly: data.verdict.anomalies.some(({ violation }) => violation === 'linearizability'),
     report,
     confirmed: writes.length,
-    lost: showsEveryLoss && (lost.size > 0 || notFound.size === 0) ? lost.size : null,
+    lost: showsEveryLoss && (lost.size > 0 || losses.notFound.size === 0) ? lost.size : null,
     operations: operations.length,
     unanswered: operations.length - answered.length,
     silenceNs: findLongestOutageNs(answered, beganAt, beganAt + lengthNs),

@@ -166,6 +166,7 @@ it('a loss opens the report, before an earlier stale read', async () => {
   const data = await trialWith({
     operations: [...onlyLate, older, newer, read(8, 1), read(9, 1, 'n2')],
     faults: [fault('power', 3.1, 4)],
+    nodeEvents: [event(3.1, 'n1', 'exited'), event(4, 'n1', 'started')],
   });
   expect(diagnose(data).anomalies.map(({ key }) => key)).toEqual(['k', 'a']);
   expect(buildHeadline(data).lead).toBe(
