@@ -27,11 +27,11 @@ export interface SuspectedCrash {
   readonly otherCount: number;
 }
 
-/** Null unless one of the period's own nodes reached it. Nodes that restart at different times have different periods. */
+/** Null unless a node of this period reached it. Nodes that restart at different times have different periods. */
 export const reachedCrashPointOf = ({ facts: { crashPoint }, targets }: FaultPeriod): ReachedCrashPoint | null =>
   crashPoint && targets.includes(crashPoint.node) ? crashPoint : null;
 
-/** For a missing write, the first crash after it began. Otherwise the last one between the proof's start and the anomaly. */
+/** For a missing write, the first crash after it began. Otherwise the last one in the time of the proof. */
 export function findSuspectedCrash(
   record: TrialRecord,
   periods: readonly FaultPeriod[],

@@ -12,7 +12,7 @@ import { renderOutcomeBadge } from '../outcome-badge.ts';
 import { renderCollapsed, renderFacts, renderParagraph, renderSection } from '../parts.ts';
 import { renderStaticPage } from '../static-page.ts';
 import { renderTimeline } from '../static-timeline/picture.ts';
-import type { Lane } from '../static-timeline/timeline.ts';
+import type { StaticLane } from '../static-timeline/timeline.ts';
 import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../times.ts';
 import { faultNameOf } from '../trial/faults/describe.ts';
 import type { SystemResult } from './compared-trial.ts';
@@ -123,7 +123,7 @@ function renderAnswers({ trials, timeMs }: ComparisonPage): Markup | null {
   return renderSection(title, [picture, renderParagraph(note, 'note')]);
 }
 
-function buildLane({ system, lost, bins, periods, beganAt }: SystemResult, peak: number): Lane {
+function buildLane({ system, lost, bins, periods, beganAt }: SystemResult, peak: number): StaticLane {
   const losses = { style: 'lost', label: 'confirmed, and lost later', counts: bins.map((bin) => bin.lost) } as const;
   const answers = { style: 'ok', label: 'answered', counts: bins.map((bin) => bin.kept) } as const;
   return {

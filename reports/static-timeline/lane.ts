@@ -7,7 +7,7 @@ import { drawHistogram } from './histogram.ts';
 import { CHARACTER_WIDTHS, type Extent, measureText, packRows, placeWithin, type TimeAxis } from './layout.ts';
 import { drawRoles } from './roles.ts';
 import { createSpacer, LINE_HEIGHT, locateInterval, renderBox, renderText, type Slice, stackSlices } from './shapes.ts';
-import type { Band, Lane, Mark } from './timeline.ts';
+import type { Band, Mark, StaticLane } from './timeline.ts';
 
 const BAR_HEIGHT = 11;
 const BLOCK_HEIGHT = 16;
@@ -17,7 +17,7 @@ const LABEL_CHARACTERS_MAX = 48;
 /** Captions that fit into none of these rows are left out. The strip still shows each stop. */
 const CAPTION_ROWS_MAX = 2;
 
-export function drawLane(lane: Lane, axis: TimeAxis, scale: TimeScale): Slice {
+export function drawLane(lane: StaticLane, axis: TimeAxis, scale: TimeScale): Slice {
   const { name = '', histogram, blocks, marks = [], spans = [], shades = [] } = lane;
   const renderBands = (kind: string, bands: readonly Band[], height: number): Markup[] =>
     bands.map(({ from, to, style }) => renderBox(`${kind} ${style}`, locateInterval(axis, from, to), 0, height));
@@ -77,7 +77,7 @@ function renderMark(mark: PlacedMark, barY: number, scale: TimeScale): Markup {
 }
 
 /** Each caption has an arrow at its time, and extends to the left if the right has no room. */
-function drawCaptions({ shades = [], restarts = [] }: Lane, axis: TimeAxis): Slice[] {
+function drawCaptions({ shades = [], restarts = [] }: StaticLane, axis: TimeAxis): Slice[] {
   const captions = [...shades, ...restarts.map((from) => ({ from, label: 'restarted', style: 'remark' }))];
   const placed = captions.flatMap(({ from, label, style }) => {
     if (!label) return [];

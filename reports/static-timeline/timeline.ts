@@ -11,7 +11,7 @@ export interface StaticTimeline {
   /** For screen readers. */
   readonly title: string;
   readonly bands?: readonly Band[];
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly StaticLane[];
   /** A range to draw to scale, or else the times that the axis keeps apart, the most important first. */
   readonly times: { readonly from: number; readonly to: number } | readonly number[];
   readonly scale: TimeScale;
@@ -30,7 +30,7 @@ export interface Band extends Interval {
 }
 
 /** Its parts, from the top. */
-export interface Lane {
+export interface StaticLane {
   readonly name?: string;
   readonly histogram?: Histogram;
   readonly blocks?: readonly Band[];

@@ -11,7 +11,7 @@ import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { blocksLinks, crashesNodes } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
-import type { Band, Lane, StaticTimeline } from '../../static-timeline/timeline.ts';
+import type { Band, StaticLane, StaticTimeline } from '../../static-timeline/timeline.ts';
 import { selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 import type { SentenceContext } from '../sentence/context.ts';
@@ -43,7 +43,7 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const { faults, note } = selectFaultsToDraw(data, anomaly, from, to);
   const marksByLane = groupBy(marks, ({ lane }) => lane);
   const { names, omittedCount } = chooseLaneNames(context, [...marksByLane.keys()]);
-  const lanes = names.map((name): Lane => {
+  const lanes = names.map((name): StaticLane => {
     const allSpans = spans.get(name) ?? [];
     const restarts = allSpans.filter(({ up }, position) => up && allSpans[position - 1]?.up === false);
     return {
@@ -112,7 +112,7 @@ function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: stri
 }
 
 /** When the latest leaders took over, and when each node entered the state in which it ended a mark. */
-function listRoleChanges(lanes: readonly Lane[]): number[] {
+function listRoleChanges(lanes: readonly StaticLane[]): number[] {
   const leaders = lanes.flatMap(({ spans = [] }) => spans.filter(({ role }) => role === 'leader'));
   const underMarks = lanes.flatMap(({ marks = [], spans = [] }) =>
     marks.flatMap(({ from, to }) => spans.findLast((span) => span.from <= (to ?? from)) ?? []),

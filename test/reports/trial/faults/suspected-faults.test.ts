@@ -71,7 +71,8 @@ describe('among several power cuts', () => {
   const faults = [1, 3, 5, 9].map((at) => cutAt(at));
 
   it('a lost write is tied to the first after it, and another anomaly to the last before it', async () => {
-    const data = await trialWith({ operations, faults });
+    const finalReads = ['n1', 'n2'].map((node) => read(12, null, node));
+    const data = await trialWith({ operations: [...operations, ...finalReads], faults });
     expect(describePowerLoss(data)[0]).toContain('at 3.000 s');
     expect(describeAnomalyCrashPoint(data, data.verdict.anomalies[0]!)[0]).toMatch(
       /^At 3.000 s.* may also be .*other crash/,
