@@ -52,6 +52,8 @@ import {
 } from './output.ts';
 
 const BUDGET_MS = { quick: 60_000, slow: 300_000 };
+/** The rest of the budget is for stopping the last trials and writing the reports. */
+const TRIAL_SHARE = 0.95;
 
 const METHODS_HELP = `
 The method depends on the input:
@@ -112,7 +114,7 @@ async function runShrink(reference: string, flags: ShrinkFlags): Promise<number>
     store: database,
     flags,
     tally: new Tally(),
-    timeLeftMs: (defaultMs) => startedAt + (flags.budget ?? defaultMs) - performance.now(),
+    timeLeftMs: (defaultMs) => startedAt + TRIAL_SHARE * (flags.budget ?? defaultMs) - performance.now(),
     onProgress: (text, size) => line.show(() => (size ? `${describeSize(size)}; ${text}` : text)),
     clearProgress: line.clear,
   } satisfies Partial<Context>;
