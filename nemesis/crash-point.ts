@@ -14,6 +14,11 @@ export const crashPointOf = (fault: ScheduledFault): PlannedCrashPoint | undefin
 export const withCrashPoint = (fault: ScheduledFault, point: Partial<PlannedCrashPoint>): ScheduledFault =>
   withParams(fault, { point: point as FaultParams['point'] });
 
+export function withoutCrashPoint(fault: ScheduledFault): ScheduledFault {
+  const { point, ...asked } = Object(fault.asked);
+  return point === undefined ? fault : { ...fault, asked };
+}
+
 /** The crash site at which a fault struck, if any. */
 export const reachedSiteOf = ({ facts }: FaultRecord): string | undefined => facts.crashPoint?.site;
 

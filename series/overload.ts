@@ -11,7 +11,7 @@
 import { because } from '../history/reasons/reason.ts';
 import type { ReasonCode } from '../history/reasons/sentences.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import { withdrawViolation } from './confirm/revise.ts';
+import { reviseTrial } from './confirm/revise.ts';
 import type { TrialSummary } from './summary.ts';
 
 /**
@@ -111,4 +111,4 @@ export function resolveRerun(
 }
 
 const markUnknown = (trial: TrialSummary, why: string, database: ResultsDatabase | undefined): TrialSummary =>
-  withdrawViolation(trial, because('machine-overloaded', { why: `${why}: ${trial.summary}` }), database);
+  reviseTrial(trial, { withdrawal: because('machine-overloaded', { why: `${why}: ${trial.summary}` }) }, database);

@@ -86,6 +86,8 @@ export interface TrialSummary {
   readonly traceHash: string | null;
   /** Set for a simulated trial that failed or is stored. See trial/determinism.ts. */
   readonly answersDigest?: string | undefined;
+  /** How many further runs the trial made by itself, to check determinism. Its verdict includes their results. */
+  readonly reruns?: number | undefined;
   /** How often each rare state was reached. */
   readonly marks: { readonly [name: string]: number };
   /** The workload, and the kinds of fault that took effect. */

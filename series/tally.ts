@@ -115,6 +115,7 @@ export class Tally {
   add(trial: TrialSummary): void {
     this.#options.parent?.add(trial);
     increment(this.purposes, purposeOf(trial));
+    if (trial.reruns) increment(this.purposes, 'rerun', trial.reruns);
     switch (effectOf(trial)) {
       case 'counts':
         this.#count(trial);
@@ -250,8 +251,8 @@ export class Tally {
   }
 }
 
-function increment(counts: Map<string, number>, name: string): number {
-  const count = (counts.get(name) ?? 0) + 1;
+function increment(counts: Map<string, number>, name: string, by = 1): number {
+  const count = (counts.get(name) ?? 0) + by;
   counts.set(name, count);
   return count;
 }

@@ -201,6 +201,14 @@ describe('the architecture', () => {
     expect(cycles).toEqual([]);
   });
 
+  it('changes the verdict on a trial only in trial/verdict/', () => {
+    const outside = files.filter((path) => /^(trial\/(?!verdict\/)|series\/|library\/|service\/)/.test(path));
+    const copy = /\.\.\.(\w+\.)*verdict,|\.\.\.parseStoredVerdict/;
+    const copying = outside.filter((path) => copy.test(readFileSync(join(root, path), 'utf8')));
+    // The survey only selects the anomaly that a page shows.
+    expect(copying.filter((path) => path !== 'series/compare/isolation-survey.ts')).toEqual([]);
+  });
+
   it('a replica accesses the clock, randomness, timers and files only through its host', () => {
     const forbidden =
       /\bMath\.random\b|\bnew Date\b|\bDate\.now\b|\bsetTimeout\b|\bsetInterval\b|\bawait\b|\bprocess\.|from 'node:/;

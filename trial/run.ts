@@ -3,7 +3,7 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
-import { because, buildVerdictReasons, reasonFor, reasonsOf } from '../history/reasons/reason.ts';
+import { because, reasonFor } from '../history/reasons/reason.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import { withReserve } from '../history/store/disk-space.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
@@ -15,8 +15,8 @@ import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { maskSecrets } from '../runtime/secrets/mask.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import { flushOutputFiles } from '../world/processes/supervisor/output-file.ts';
-import { explainNondeterminism } from '../world/simulator/programs/nondeterminism.ts';
 import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
+import { findNondeterminism, type TrialIdentity, toComparedRun } from './determinism.ts';
 import { distrustFailuresWithoutSpace, watchDisk } from './disk-watch.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { selectIoEvents } from './io/select.ts';
@@ -27,7 +27,7 @@ import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { saveMessages } from './save-messages.ts';
-import { simulateTrial } from './simulate.ts';
+import { type SimulatedTrial, simulateTrial } from './simulate.ts';
 import { systemOf } from './spec/definitions.ts';
 import { isFileName } from './spec/file-name.ts';
 import type { CompleteSpec } from './spec/schema.ts';
@@ -37,6 +37,7 @@ import { trialTraits } from './spec/traits.ts';
 import { storedFilesOf } from './spec/user-files.ts';
 import { startSystem } from './start-system.ts';
 import { type DriveOptions, TrialRun } from './trial-run.ts';
+import { reviseVerdict } from './verdict/revisions.ts';
 
 export interface RunOptions extends DriveOptions {
   readonly store: ResultsDatabase;
@@ -49,8 +50,8 @@ export interface RunOptions extends DriveOptions {
   readonly storesOnlyFailure?: boolean;
   /** Says what started the trial. It is stored with the trial's provenance. */
   readonly origin?: { readonly [name: string]: Json };
-  /** An unrecorded run of the same spec. If its trace recurs, no further run needs to show that the trial repeats. */
-  readonly earlier?: { readonly traceHash: string | null };
+  /** An unrecorded run of the same spec. A violation is compared with it, which spares a further run. */
+  readonly earlier?: TrialIdentity;
   /** Called with the trial's name once the trial is registered in the database. */
   readonly onBegan?: (id: string) => void;
   /** Called once a system on processes has been stopped, before its history is judged. */
@@ -143,33 +144,21 @@ async function runInSimulator(given: CompleteSpec, id: string, options: RunOptio
   options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.rewriteData(record.nodeEvents) });
   if (io !== undefined)
     options.store.writeIoRecord(id, { ...io, events: maskIoEvents(selectIoEvents(io.events, simulated)) });
-  const matchesRecordedTrace = traceHash === spec.environment?.trace || traceHash === options.earlier?.traceHash;
-  const needsDeterminismCheck = verdict.outcome === 'violation' && trialTraits(spec).isTraced && !matchesRecordedTrace;
-  const checked = needsDeterminismCheck ? await checkDeterminism(spec, verdict, traceHash, options.signal) : verdict;
+  const nondeterminism = verdict.outcome === 'violation' ? await compareWithOtherRun(spec, simulated, options) : null;
+  const checked = options.signal?.aborted ? verdict : reviseVerdict(verdict, { nondeterminism });
   await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (rerunOptions) =>
     simulateTrial(spec, rerunOptions),
   );
   return { verdict: paths.rewriteData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }
 
-/** Reruns a failed trial of real programs. If the trace differs, the violation stands, but is marked unreproducible. */
-async function checkDeterminism(
-  spec: CompleteSpec,
-  verdict: Verdict,
-  traceHash: string,
-  signal?: AbortSignal,
-): Promise<Verdict> {
-  const rerun = await simulateTrial(spec, { details: false, listsFiles: true, signal });
-  if (rerun.traceHash === traceHash || signal?.aborted) return verdict;
-  const difference = `trace ${rerun.traceHash} instead of ${traceHash}`;
-  const leftoverFile = reasonsOf(verdict).find(({ code }) => code === 'file-outlasts-trial');
-  return {
-    ...verdict,
-    ...buildVerdictReasons([
-      await explainNondeterminism(difference, rerun.loadedFiles, leftoverFile?.text),
-      ...reasonsOf(verdict),
-    ]),
-  };
+/** Only real programs need a run of their own for this, and not if they have just repeated a recorded trace. */
+async function compareWithOtherRun(spec: CompleteSpec, trial: SimulatedTrial, options: RunOptions) {
+  if (options.earlier !== undefined) return findNondeterminism(spec, toComparedRun(trial), options.earlier);
+  if (!trialTraits(spec).isTraced || trial.traceHash === spec.environment?.trace) return null;
+  options.onRepeated?.();
+  const rerun = await simulateTrial(spec, { details: false, listsFiles: true, signal: options.signal });
+  return findNondeterminism(spec, toComparedRun(rerun), toComparedRun(trial));
 }
 
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */

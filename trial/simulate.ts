@@ -13,10 +13,9 @@ import { MemoryRecorder } from '../history/store/memory-recorder.ts';
 import { startWatchdog } from '../runtime/user-code/watchdog.ts';
 import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
-import { explainNondeterminism } from '../world/simulator/programs/nondeterminism.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
-import { describeFirstDifference } from '../world/simulator/trace-difference.ts';
 import { summarizeClientMethods } from './client-methods.ts';
+import { type ComparedRun, compareAfterWarmUp, toComparedRun } from './determinism.ts';
 import { simulateInMatchingEnvironment } from './environment/rerun.ts';
 import { InputError } from './input-error.ts';
 import { simulateWithValueFallback } from './large-values/fallback.ts';
@@ -27,11 +26,12 @@ import type { SimulatedTrial, SimulateOptions } from './simulated.ts';
 import { type Definitions, filesOf, systemOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { hasPickedOperations } from './spec/script.ts';
-import { nodesOf, parseSpec } from './spec/spec.ts';
+import { parseSpec } from './spec/spec.ts';
 import { trialTraits } from './spec/traits.ts';
 import { startSystem } from './start-system.ts';
 import { TrialRun } from './trial-run.ts';
-import { isSanitizerReport, markAlsoVacuous } from './verdict/sanitizer-reports.ts';
+import { reviseVerdict } from './verdict/revisions.ts';
+import { hasOnlySanitizerReports } from './verdict/sanitizer-reports.ts';
 
 export type { SimulatedTrial, SimulateOptions };
 
@@ -50,7 +50,9 @@ async function simulateWithPreflight(spec: CompleteSpec, options: SimulateOption
   const unjudged = await simulateWithLoopDetection(spec, options, async (system) => {
     // No separate preflight is needed if connecting already shows that the store works, or if the trial includes one.
     preflight =
-      system.connectingProvesService || trialTraits(spec).startsFaultFree ? undefined : await getCachedPreflight(spec);
+      system.connectingProvesService || trialTraits(spec).startsFaultFree
+        ? undefined
+        : await getCachedPreflight(spec, options);
     return (driver) => driver.start(preflight?.result);
   });
   const trial = await judgeRun(unjudged, options);
@@ -58,27 +60,16 @@ async function simulateWithPreflight(spec: CompleteSpec, options: SimulateOption
   const isShrunk = hasPickedOperations(spec) || spec.idle;
   if (preflight?.failed === undefined || isShrunk || outranksPreflight(trial, preflight.failed)) return trial;
   const { traceHash, events, marks, loadedFiles } = trial;
-  const verdict = adoptVacuity(preflight.failed, trial);
+  const verdict = reviseVerdict(preflight.failed.verdict, { replacedTrial: trial.verdict });
   return { ...preflight.failed, verdict, traceHash, events, marks, loadedFiles, onlyPreflightFailed: true };
 }
 
 /** Sanitizers' reports may be in every run, so they must not displace another finding. */
-function outranksPreflight(trial: SimulatedTrial, preflight: SimulatedTrial): boolean {
-  const { outcome } = trial.verdict;
-  if (hasOnlySanitizerReports(preflight)) return outcome === 'violation' || outcome === 'broken';
-  return outcome === 'violation' && !hasOnlySanitizerReports(trial);
+function outranksPreflight({ verdict }: SimulatedTrial, preflight: SimulatedTrial): boolean {
+  const { outcome } = verdict;
+  if (hasOnlySanitizerReports(preflight.verdict)) return outcome === 'violation' || outcome === 'broken';
+  return outcome === 'violation' && !hasOnlySanitizerReports(verdict);
 }
-
-/** The preflight's verdict. Beside mere reports, it is the trial that decides whether enough was tested. */
-function adoptVacuity(preflight: SimulatedTrial, trial: SimulatedTrial): SimulatedTrial['verdict'] {
-  const { verdict } = preflight;
-  if (!hasOnlySanitizerReports(preflight) || hasReason(verdict, 'also-broken')) return verdict;
-  if (trial.verdict.outcome === 'vacuous') return { ...verdict, ...markAlsoVacuous(trial.verdict) };
-  return hasReason(verdict, 'also-vacuous') ? { ...verdict, reasons: [], codedReasons: [] } : verdict;
-}
-
-const hasOnlySanitizerReports = ({ verdict: { anomalies } }: SimulatedTrial): boolean =>
-  anomalies.length > 0 && anomalies.every(isSanitizerReport);
 
 type UnjudgedRun = Awaited<ReturnType<typeof simulateOnce>>;
 
@@ -176,23 +167,24 @@ const preflights = new WeakMap<Definitions, Map<string, Promise<SimulatedPreflig
  * Simulated faults begin with the first event, so the preflight is a separate, fault-free simulation. All seeds share
  * its result.
  */
-function getCachedPreflight(spec: CompleteSpec): Promise<SimulatedPreflight> {
+function getCachedPreflight(spec: CompleteSpec, { onRepeated }: SimulateOptions): Promise<SimulatedPreflight> {
   const { system, options, workload, model, expect, holdMs, nodes, startMs, recoveryMs, definitions } = spec;
   const programs = { system, options, environment: spec.environment, definitions };
   const tested = { ...programs, workload, model, expect, holdMs, nodes, startMs, recoveryMs };
   const cache = preflights.get(definitions) ?? new Map<string, Promise<SimulatedPreflight>>();
   const cacheKey = JSON.stringify(tested);
-  const result =
-    cache.get(cacheKey) ??
-    simulatePreflight(parseSpec({ ...tested, seed: 0, world: 'simulator', faults: [], check: { invariants: false } }));
+  const faultFree = { ...tested, seed: 0, world: 'simulator', faults: [], check: { invariants: false } };
+  const result = cache.get(cacheKey) ?? simulatePreflight(parseSpec(faultFree), onRepeated);
   preflights.set(definitions, cache.set(cacheKey, result));
   return result;
 }
 
-async function simulatePreflight(spec: CompleteSpec): Promise<SimulatedPreflight> {
-  const run = (options: SimulateOptions = {}) =>
-    simulateWithLoopDetection(spec, options, async () => (driver) => driver.startPreflightOnly());
-  const trial = systemOf(spec).runsPrograms ? await checkDeterminism(spec, run) : await judgeRun(await run());
+const runPreflight = (spec: CompleteSpec, options: SimulateOptions = {}): Promise<UnjudgedRun> =>
+  simulateWithLoopDetection(spec, options, async () => (driver) => driver.startPreflightOnly());
+
+async function simulatePreflight(spec: CompleteSpec, onRepeated?: () => void): Promise<SimulatedPreflight> {
+  const { runsPrograms } = systemOf(spec);
+  const trial = runsPrograms ? await repeatPreflight(spec, onRepeated) : await judgeRun(await runPreflight(spec));
   const { servingNodeCounts, clientMismatch } = trial.drive ?? {};
   if (clientMismatch !== undefined) return { result: { clientMismatch } };
   return { result: servingNodeCounts && { servingNodeCounts }, ...(hasFailed(trial) && { failed: trial }) };
@@ -201,31 +193,33 @@ async function simulatePreflight(spec: CompleteSpec): Promise<SimulatedPreflight
 const hasFailed = ({ verdict }: SimulatedTrial): boolean =>
   verdict.outcome === 'violation' || hasReason(verdict, 'answer-malformed');
 
-/** A runtime may fill its caches in the first run, and a trial on another thread may still do so during the second. */
-const WARM_UPS_MAX = 2;
-
 /**
- * Runs ordinary programs until two runs in a row are the same, and returns a run that failed if there is one. Throws
- * the reason if the simulator cannot run them, or if they still differ after the warm-up.
+ * For ordinary programs. Returns the last run, which is the first that failed if any did. Throws the reason if the
+ * simulator cannot run them, or not deterministically.
  */
-async function checkDeterminism(
-  spec: CompleteSpec,
-  run: (options: SimulateOptions) => Promise<UnjudgedRun>,
-): Promise<SimulatedTrial> {
-  let previousTrace: TraceEvent[] = [];
-  for (let earlierRuns = 0; ; earlierRuns++) {
+async function repeatPreflight(spec: CompleteSpec, onRepeated?: () => void): Promise<SimulatedTrial> {
+  const runs: ComparedRun[] = [];
+  const runOnce = async () => {
     const trace: TraceEvent[] = [];
-    const unjudged = await run({ trace: (event) => trace.push(event), listsFiles: earlierRuns > WARM_UPS_MAX });
+    const unjudged = await runPreflight(spec, { trace: (event) => trace.push(event), listsFiles: runs.length > 1 });
     const { failures } = unjudged.running;
     const refusal = failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
     if (refusal !== undefined) throw new ReasonError(refusal.reason);
     const trial = await judgeRun(unjudged);
-    // A crash in a later run alone may come from what the first has left behind.
-    if (failures.length > 0 ? earlierRuns === 0 : hasFailed(trial)) return trial;
-    const difference = describeFirstDifference(previousTrace, trace, nodesOf(spec));
-    if (difference === null) return trial;
-    if (failures.length > 0 || earlierRuns > WARM_UPS_MAX)
-      throw new ReasonError(await explainNondeterminism(difference, unjudged.loadedFiles));
-    previousTrace = trace;
-  }
+    runs.push({ ...toComparedRun(trial), trace });
+    return { trial, hasCrashed: failures.length > 0 };
+  };
+  let last = await runOnce();
+  let wanted = 0;
+  const { nondeterminism } = await compareAfterWarmUp(spec, async () => {
+    wanted += 2;
+    while (runs.length < wanted && !last.hasCrashed && !hasFailed(last.trial)) {
+      onRepeated?.();
+      last = await runOnce();
+    }
+    return runs.slice(-2);
+  });
+  // A wrong answer stands. A crash in a later run alone may come from what the first has left behind.
+  if (nondeterminism !== null && (last.hasCrashed || !hasFailed(last.trial))) throw new ReasonError(nondeterminism);
+  return last.trial;
 }

@@ -41,6 +41,8 @@ export interface DriveOptions {
   readonly onViolation?: (anomaly: Anomaly) => void;
   /** Called with the error of a call that has kept failing for seconds, while the preflight goes on trying. */
   readonly onPreflightError?: ((error: string) => void) | undefined;
+  /** Called for each further run that only checks determinism. */
+  readonly onRepeated?: () => void;
   /** Ends a trial on processes at its first violation. */
   readonly failFast?: boolean;
   /** Ends the trial early; the partial record is still judged and reported. */

@@ -4,12 +4,23 @@
  */
 
 import type { Notation } from '../../history/notation.ts';
-import { because, buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import { boundsOf, type Expectation, isIsolationExpectation, isWeakConsistency } from '../expectations.ts';
 import type { Verdict } from '../verdict.ts';
 
 const isSessionGuarantee = (level: Expectation): boolean =>
   isWeakConsistency(level) || (isIsolationExpectation(level) && boundsOf(level).stronger.startsWith('strong-session'));
+
+/** Strict serializability implies all session levels, whoever the clients are. */
+const claimsSessionLevel = ({ isolation }: Verdict): boolean =>
+  isolation !== undefined &&
+  !isolation.holds.includes('strict-serializable') &&
+  isolation.holds.some(isSessionGuarantee);
+
+/** Whether a corrected verdict would say more if the file named its clients. */
+export const needsClientNames = (verdict: Verdict): boolean =>
+  claimsSessionLevel(verdict) ||
+  (hasReason(verdict, 'levels-undecided') && (verdict.judging?.expect ?? []).some(isSessionGuarantee));
 
 /**
  * If the clients are unnamed, a pass of an expected session guarantee becomes unknown. A violation stands, because
@@ -18,7 +29,7 @@ const isSessionGuarantee = (level: Expectation): boolean =>
 export function retractSessionGuarantees(verdict: Verdict, notation: Notation = {}): Verdict {
   const whyUnnamed = notation.traits?.unnamed ?? (notation.anonymous ? 'the file names no clients' : null);
   if (whyUnnamed === null) return verdict;
-  const { promises: consistencyResults, isolation, outcome, judging: judgeOptions } = verdict;
+  const { promises: consistencyResults, outcome, judging: judgeOptions } = verdict;
   const expected = judgeOptions?.expect?.find(isSessionGuarantee);
   const retracted = { ...verdict, ...(consistencyResults && { promises: { ...consistencyResults, holds: [] } }) };
   if (expected !== undefined && (outcome === 'pass' || outcome === 'vacuous')) {
@@ -31,8 +42,7 @@ export function retractSessionGuarantees(verdict: Verdict, notation: Notation = 
       ...buildVerdictReasons([because('levels-undecided', { why })]),
     };
   }
-  // No caveat is needed if no session level is claimed, or under strict serializability, which implies them all.
-  if (isolation?.holds.includes('strict-serializable') || !isolation?.holds.some(isSessionGuarantee)) return retracted;
+  if (!claimsSessionLevel(verdict)) return retracted;
   return {
     ...retracted,
     ...buildVerdictReasons([...reasonsOf(verdict), `the levels with sessions were not put to the test: ${whyUnnamed}`]),

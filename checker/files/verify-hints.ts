@@ -7,10 +7,10 @@
 import { formatColumns, formatColumnsOption, guessFieldNames } from '../../history/formats/dialect/columns.ts';
 import { PAIRS_NOTE } from '../../history/formats/dialect/dialect.ts';
 import { FIELD } from '../../history/formats/dialect/field-names.ts';
-import { reasonsOf } from '../../history/reasons/reason.ts';
 import { isBuiltInModel } from '../models/registry.ts';
 import type { CheckedFile } from './checked-file.ts';
 import type { Reread } from './rereading.ts';
+import { needsClientNames } from './unnamed-clients.ts';
 
 export async function verifyHints(checked: CheckedFile, reread: Reread): Promise<CheckedFile> {
   const { error, verdict, reading: parseSummary } = checked;
@@ -30,9 +30,9 @@ export async function verifyHints(checked: CheckedFile, reread: Reread): Promise
   const whyNoTuples = checked.notes.includes(PAIRS_NOTE) ? await whyNotJudged({ tuples: true }) : null;
   const notes = checked.notes.map((note) => (note === PAIRS_NOTE && whyNoTuples ? `${note} (${whyNoTuples})` : note));
   // If the verdict suggests reading an ignored field as the client's name, try that.
-  const hint = parseSummary?.clientHint;
+  const hasHint = parseSummary?.clientHint && checked.notation?.traits?.unnamed && needsClientNames(verdict);
   const clientField = guessFieldNames(parseSummary?.ignoredFields ?? []).get(FIELD.process);
-  if (hint && clientField && reasonsOf(verdict).some(({ text }) => text.includes(hint))) {
+  if (hasHint && clientField) {
     const columns = formatColumns([['process', clientField]]);
     const why = await whyNotJudged({ columns });
     if (why !== null) notes.unshift(`${formatColumnsOption(columns)} was ${why}`);

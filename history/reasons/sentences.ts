@@ -10,6 +10,9 @@
 type StringFields<Field extends string> = { readonly [field in Field]: string };
 type NumberFields<Field extends string> = { readonly [field in Field]: number };
 
+/** A command that falls back to processes by itself leaves this advice out. */
+export const TRY_PROCESSES = '; try --world processes';
+
 export const SENTENCES = {
   /** An unforeseen error, or a message of a user-defined model. */
   other: ({ cause }: StringFields<'cause'>) => cause,
@@ -68,8 +71,7 @@ export const SENTENCES = {
   // Programs in the simulator
   'simulator-unavailable': ({ cause }: StringFields<'cause'>) =>
     `programs cannot be simulated on this machine: ${cause}`,
-  'program-unfit': ({ node, how }: StringFields<'node' | 'name' | 'how'>) =>
-    `node ${node} ${how}; try --world processes`,
+  'program-unfit': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}${TRY_PROCESSES}`,
   'call-refused': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}`,
   'call-tolerated': ({ node, how }: StringFields<'node' | 'name' | 'how'>) =>
     `node ${node} ${how}, but its first start succeeded all the same`,
@@ -86,12 +88,13 @@ export const SENTENCES = {
   'file-outlasts-trial': ({ node, file }: StringFields<'node' | 'file'>) =>
     `node ${node} wrote to ${file}, which outlasts a trial and may change the next one; keep its data in its "directory"`,
   'program-ran-away': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
-  'program-unrepeatable': ({ difference, suspect }: StringFields<'difference'> & Partial<StringFields<'suspect'>>) =>
-    `the program ran differently with the same seed (${difference}): ${suspect ? `${suspect}. Or ` : ''}` +
-    "it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory",
+  'program-unrepeatable': (data: StringFields<'difference'> & Partial<StringFields<'suspect' | 'cause'>>) =>
+    `the program ran differently with the same seed (${data.difference}): ${data.suspect ? `${data.suspect}. Or ` : ''}` +
+    (data.cause ??
+      "it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory"),
   'worlds-disagree': ({ failure }: StringFields<'name' | 'failure'>) =>
     'the worlds disagree, so the simulator may be at fault: without faults, every simulated seed that was tried failed, ' +
-    `and real processes did not (${failure}); try --world processes`,
+    `and real processes did not (${failure})${TRY_PROCESSES}`,
   'raft-unrecognised': ({ name, advice }: StringFields<'name' | 'advice'>) =>
     `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
   'variable-lacking': ({ names, advice }: StringFields<'name' | 'names' | 'advice'>) =>

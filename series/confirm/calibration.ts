@@ -1,23 +1,26 @@
 /**
- * Checks that the simulator suits a user's program or server, before a hunt or a replay relies on it. A few probe
- * trials must show that it is deterministic (two runs give the same trace hash), that it simulates within a real-time
- * limit, and that it serves requests comparably to real processes. The `require…` methods throw CannotSimulateError
- * otherwise. The caller ends with `finish`.
+ * Checks that the simulator suits a user's program or server, before a hunt or a replay relies on it. A few calibration
+ * trials must show that it is deterministic, that it simulates within a real-time limit, and that it serves requests
+ * comparably to real processes. The `require…` methods throw CannotSimulateError otherwise. The caller ends with
+ * `finish`.
  */
 
 import type { Reason } from '../../history/reasons/reason.ts';
+import { TRY_PROCESSES } from '../../history/reasons/sentences.ts';
 import { formatPercent } from '../../runtime/text.ts';
+import { compareAfterWarmUp, findLeftoverFile } from '../../trial/determinism.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { explainNondeterminism } from '../../world/simulator/programs/nondeterminism.ts';
+import { SIMULATOR_DOUBTS } from '../../trial/verdict/revisions.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { HuntPlanOptions } from '../hunt/processes/plan.ts';
 import { SIMULATOR_REFUSALS } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
 import type { TrialSummary } from '../summary.ts';
-import { buildFaultFreeSpec } from './fault-free-spec.ts';
-import { whyNotOnProcesses } from './udp-limits.ts';
+import { crossCheck } from './cross-check.ts';
+import { buildFaultFreeSpec, NO_FAULTS } from './fault-free-spec.ts';
 
 export interface CalibrationOptions extends HuntPlanOptions {
-  /** The real time for all simulated trials of the probe. */
+  /** The real time for all simulated trials of the calibration. */
   readonly limitMs: number;
 }
 
@@ -32,21 +35,19 @@ const SUCCESS_SHARE_MIN = 0.5;
 /** Simulated clients begin before the first election, so that trial is the longer one. */
 const SIMULATED_SETTINGS = { timeMs: 10_000, ratePerSecond: 20 };
 /** A program that serves in neither world must not use up the budget. */
-const PROCESS_SETTINGS = { world: 'processes', timeMs: 1500, ratePerSecond: 20, recoveryMs: 5000 } as const;
+const PROCESS_SETTINGS = { timeMs: 1500, ratePerSecond: 20, recoveryMs: 5000 } as const;
 const REAL_START_MS = 5000;
-/** The reasons for which a comparison with real processes withdraws a violation. */
-const WITHDRAWALS = ['worlds-disagree', 'failed-after-refusal'];
 
-type ProbeRunner = Pick<Runner, 'run'> & Partial<Pick<Runner, 'preflightError' | 'notePreflightError'>>;
+type CalibrationRunner = Pick<Runner, 'run'> & Partial<Pick<Runner, 'preflightError' | 'notePreflightError'>>;
 
 export class Calibration {
-  readonly #runner: ProbeRunner;
+  readonly #runner: CalibrationRunner;
   readonly #options: CalibrationOptions;
   readonly #trials: TrialSummary[] = [];
   readonly #ended = new AbortController();
   #leftMs: number;
 
-  constructor(runner: ProbeRunner, options: CalibrationOptions) {
+  constructor(runner: CalibrationRunner, options: CalibrationOptions) {
     this.#runner = runner;
     this.#options = options;
     this.#leftMs = options.limitMs;
@@ -54,15 +55,9 @@ export class Calibration {
 
   /** Runs the spec twice and compares the traces. Resolves to the first run, or to null if it was stopped. */
   async requireDeterminism(spec: CompleteSpec): Promise<TrialSummary | null> {
-    let [first, second] = await this.#simulate(spec, spec);
-    const tracesDiffer = () => first && second && first.traceHash !== second.traceHash;
-    // The first runs may differ only because the program filled a cache, so try once more.
-    if (tracesDiffer()) [first, second] = await this.#simulate(spec, spec);
-    if (!tracesDiffer()) return first ?? null;
-    const difference = `traces ${first?.traceHash} and ${second?.traceHash}`;
-    throw createRefusal(
-      await explainNondeterminism(difference, first?.execution?.loadedFiles, findLeftoverFileReason(first)?.text),
-    );
+    const { first, nondeterminism } = await compareAfterWarmUp(spec, () => this.#simulate(spec, spec));
+    if (nondeterminism !== null) throw createRefusal(nondeterminism);
+    return first ?? null;
   }
 
   /** Runs one more trial of a program that has passed the check. The check's time limit does not apply. */
@@ -72,25 +67,27 @@ export class Calibration {
 
   /**
    * Throws if far fewer requests succeed in the simulator than on processes. Runs nothing if enough succeeded in
-   * `probed`, the trial of `spec`.
+   * `brief`, the trial of `spec`.
    */
-  async requireService(spec: CompleteSpec, probed: TrialSummary): Promise<void> {
-    if (!needsComparison(spec, probed)) return;
-    requireNoLeftoverFile(probed);
+  async requireService(spec: CompleteSpec, brief: TrialSummary): Promise<void> {
+    if (!needsComparison(spec, brief)) return;
+    requireNoLeftoverFile(brief);
     // On processes, the wait for that node takes real time.
-    if (probed.reasons[0]?.code === 'node-not-ready') this.#runner.notePreflightError?.(probed.summary);
+    if (brief.reasons[0]?.code === 'node-not-ready') this.#runner.notePreflightError?.(brief.summary);
     const faultFree = buildFaultFreeSpec(spec, SIMULATED_SETTINGS);
     // A longer trial would begin with the same preflight.
-    const [simulated] = hasFailedPreflight(probed) ? [probed] : await this.#simulate(faultFree);
+    const [simulated] = hasFailedPreflight(brief) ? [brief] : await this.#simulate(faultFree);
     if (!simulated || !needsComparison(faultFree, simulated)) return;
     requireNoLeftoverFile(simulated);
-    if ((whyNotOnProcesses(probed) ?? whyNotOnProcesses(simulated)) !== null) return;
-    const onProcesses = buildFaultFreeSpec(spec, { ...PROCESS_SETTINGS, startMs: spec.startMs ?? REAL_START_MS });
-    const real = await this.#run(onProcesses);
+    const realChanges = { ...PROCESS_SETTINGS, startMs: spec.startMs ?? REAL_START_MS };
+    const plan = { simulated: [brief, simulated], changes: NO_FAULTS, realChanges, furtherSeeds: 'never' } as const;
+    const check = await crossCheck(spec, plan, (realSpec) => this.#run(realSpec));
+    if (check.real === null) return;
+    const { real, realSpec } = check;
     // A trial that is broken in both worlds is not the simulator's fault. The hunt will report its cause.
-    if (real === null || (real.outcome === 'broken' && real.reasons[0]?.code === simulated.reasons[0]?.code)) return;
+    if (real.outcome === 'broken' && real.reasons[0]?.code === simulated.reasons[0]?.code) return;
     const simulatedShare = computeSuccessShare(faultFree, simulated);
-    const realShare = computeSuccessShare(onProcesses, real);
+    const realShare = computeSuccessShare(realSpec, real);
     if (simulatedShare >= SUCCESS_SHARE_MIN * realShare) return;
     const shares = `${formatPercent(simulatedShare, 1)} of the requests succeeded in the simulator, but ${formatPercent(realShare, 1)} on processes`;
     throw new CannotSimulateError(
@@ -106,7 +103,7 @@ export class Calibration {
     for (const trial of this.#trials) {
       const neverRan = trial.outcome === 'broken' && trial.ok === 0;
       const missedDeadline = trial.doubt === 'late';
-      const isExcused = trial.world === PROCESS_SETTINGS.world ? neverRan || missedDeadline : neverRan && isRefused;
+      const isExcused = traitsOf(trial).hasRealTime ? neverRan || missedDeadline : neverRan && isRefused;
       this.#options.tally.add(isExcused ? { ...trial, purpose: 'rerun' } : trial);
     }
   }
@@ -131,14 +128,14 @@ export class Calibration {
   }
 
   #findRefusal(reasons: readonly Reason[]): CannotSimulateError | undefined {
-    const reason = reasons.find(({ code }) => SIMULATOR_REFUSALS.includes(code) || WITHDRAWALS.includes(code));
+    const reason = reasons.find(({ code }) => [...SIMULATOR_REFUSALS, ...SIMULATOR_DOUBTS].includes(code));
     if (reason !== undefined) return createRefusal(reason);
     if (!reasons.some(({ code }) => code === 'item-hung')) return undefined;
     const { preflightError } = this.#runner;
     if (preflightError)
-      return new CannotSimulateError(`the probe ran out of real time; in its preflight, ${preflightError}`);
+      return new CannotSimulateError(`the calibration ran out of real time; in its preflight, ${preflightError}`);
     return new CannotSimulateError(
-      'the probe ran out of real time: a thread hardly ever waits, or the program is too slow for the hunt’s time',
+      'the calibration ran out of real time: a thread hardly ever waits, or the program is too slow for the hunt’s time',
     );
   }
 
@@ -152,21 +149,18 @@ export class Calibration {
 
 export const hasFailedPreflight = ({ reasons }: TrialSummary): boolean => reasons[0]?.code === 'preflight-failed';
 
-const findLeftoverFileReason = (trial: TrialSummary | null | undefined): Reason | undefined =>
-  trial?.reasons.find(({ code }) => code === 'file-outlasts-trial');
-
 /**
  * Throws if the program wrote a file that outlasts its trial. Leftover data is a likelier cause of failure than the
  * simulator.
  */
 function requireNoLeftoverFile(trial: TrialSummary): void {
-  const reason = findLeftoverFileReason(trial);
+  const reason = findLeftoverFile(trial);
   if (reason === undefined) return;
   throw new CannotSimulateError(trial.outcome === 'broken' ? `${trial.reasons[0]?.text}; ${reason.text}` : reason.text);
 }
 
 const createRefusal = ({ text }: Reason): CannotSimulateError =>
-  new CannotSimulateError(text.replace(/; try --world processes$/, ''));
+  new CannotSimulateError(text.replace(TRY_PROCESSES, ''));
 
 /** A client that waits for an answer sends less, so the requests that it should have sent count too. */
 const computeSuccessShare = ({ timeMs, ratePerSecond }: CompleteSpec, { ok, operations }: TrialSummary): number =>

@@ -7,9 +7,11 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
+export const NO_FAULTS = { faults: [], schedule: [] };
+
 /** The same seed and clients, without any fault. */
 export const buildFaultFreeSpec = (spec: CompleteSpec, changes: Partial<CompleteSpec> = {}): CompleteSpec =>
-  buildAuxiliarySpec(spec, { faults: [], schedule: [], ...changes });
+  buildAuxiliarySpec(spec, { ...NO_FAULTS, ...changes });
 
 /** The same trial without the simulator's own faults. It prints no logs. */
 export function buildAuxiliarySpec(spec: CompleteSpec, changes: Partial<CompleteSpec>): CompleteSpec {

@@ -10,10 +10,10 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { effectOf } from '../purposes.ts';
 import type { Purpose, TrialSummary } from '../summary.ts';
-import { followsSuspectCall } from './after-refusal.ts';
+import { followsSuspectCall } from './compare-worlds.ts';
 import { applyWorldComparison } from './revise.ts';
 
-type EarlierRun = Pick<TrialSummary, 'traceHash' | 'worlds'>;
+type EarlierRun = Pick<TrialSummary, 'traceHash' | 'answersDigest' | 'worlds'>;
 
 export interface ConfirmOptions {
   readonly purpose: Purpose;
@@ -45,7 +45,8 @@ export async function confirmSimulatedFailure(
   compare: () => Promise<TrialSummary['worlds']>,
 ): Promise<TrialSummary> {
   if (trial.outcome !== 'violation' || !trialTraits(spec).isTraced) return trial;
-  const { purpose, store: database, origin, earlier = findStoredRun(database, origin?.repeatOf) } = options;
+  const { purpose, store: database, origin } = options;
+  const earlier = findStoredRun(database, origin?.repeatOf) ?? options.earlier;
   const effect = effectOf({ ...trial, purpose });
   const isNewFailure = DISCOVERY_PURPOSES.includes(purpose)
     ? effect !== 'none'

@@ -6,11 +6,10 @@
 import { because } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
-import { describeTrialDifference, isSameTrial, type TrialIdentity } from '../../trial/determinism.ts';
+import { findNondeterminism, type TrialIdentity } from '../../trial/determinism.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { Runner, RunnerTrialOptions } from '../runner.ts';
 import type { RecordedTrial } from '../summary.ts';
-import { addReason } from './revise.ts';
 
 export interface RecordingResult {
   /** Null if this run did not fail. What the clients saw in the first one still stands. */
@@ -23,18 +22,14 @@ export async function recordAgain(
   spec: CompleteSpec,
   earlier: TrialIdentity,
   runner: Runner,
-  options: Pick<RunnerTrialOptions, 'tally' | 'origin' | 'earlier'> & { readonly store: ResultsDatabase },
+  options: Pick<RunnerTrialOptions, 'tally' | 'origin'> & { readonly store: ResultsDatabase },
 ): Promise<RecordingResult> {
-  const trial = await runner.record(spec, { ...options, purpose: 'recording' });
-  const reportedReason = trial.reasons.find(({ code }) => code === 'program-unrepeatable');
+  const trial = await runner.record(spec, { ...options, earlier, purpose: 'recording' });
   const reason =
-    reportedReason ??
-    because('program-unrepeatable', { difference: describeTrialDifference(trial, earlier) ?? 'another verdict' });
-  if (trial.outcome !== 'violation') {
-    discardTrials(options.store, [trial.stored.id]);
-    return { kept: null, inexact: trial.outcome === 'broken' ? trial.summary : reason.text };
-  }
-  if (reportedReason === undefined && isSameTrial(trial, earlier)) return { kept: trial, inexact: null };
-  if (reportedReason === undefined) addReason(trial, reason, options.store);
-  return { kept: trial, inexact: reason.text };
+    trial.reasons.find(({ code }) => code === 'program-unrepeatable') ??
+    (await findNondeterminism(spec, trial, earlier));
+  if (trial.outcome === 'violation') return { kept: trial, inexact: reason?.text ?? null };
+  discardTrials(options.store, [trial.stored.id]);
+  const { text } = reason ?? because('program-unrepeatable', { difference: 'another verdict' });
+  return { kept: null, inexact: trial.outcome === 'broken' ? trial.summary : text };
 }

@@ -1,51 +1,33 @@
-/**
- * Revises a trial's verdict after further runs have cast doubt on it, for example a rerun on an idle machine. Each
- * function returns the new summary. If the trial is stored, it also updates the results database and rewrites the
- * report.
- */
+/** Applies a revision (trial/verdict/revisions.ts) to a finished trial: to its summary, stored verdict and report. */
 
-import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
-import { because, buildVerdictReasons, namesRefusedCall, type Reason } from '../../history/reasons/reason.ts';
+import type { CrossWorldResult } from '../../checker/verdict.ts';
+import { because, namesRefusedCall, type Reason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { truncate } from '../../runtime/text.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
+import { type Revision, reviseVerdict } from '../../trial/verdict/revisions.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { formatProcessFlags } from './udp-limits.ts';
 
-/** Withdraws a violation. The outcome becomes unknown, never a pass. */
-export function withdrawViolation(
+export function reviseTrial(
   trial: TrialSummary,
-  reason: Reason,
+  revision: Pick<Revision, 'withdrawal' | 'worlds'>,
   database: ResultsDatabase | undefined,
 ): TrialSummary {
-  const { operations, ok, virtualNs, traceHash, overloaded, stored, worlds } = trial;
-  const keptFields = {
-    operations,
-    ok,
-    virtualNs,
-    traceHash,
-    overloaded,
-    ...(stored && { stored }),
-    ...(worlds && { worlds }),
-  };
-  const changes = { ...buildVerdictReasons([reason]), anomalies: [], keys: [], valid: 'unknown' } as const;
-  return saveRevision({ ...summarizeWithoutVerdict(trial, 'unknown', reason), ...keptFields }, database, changes);
+  const { withdrawal, worlds } = revision;
+  const { operations, ok, virtualNs, traceHash, overloaded, reruns, stored } = trial;
+  const measured = { operations, ok, virtualNs, traceHash, overloaded, reruns, ...(stored && { stored }) };
+  const judged = withdrawal ? summarizeWithoutVerdict(trial, 'unknown', withdrawal) : trial;
+  const revised = { ...judged, ...measured, ...(worlds && { worlds }) };
+  if (stored === undefined || database === undefined) return revised;
+  const verdict = reviseVerdict(parseStoredVerdict(database.getTrial(stored.id)), revision);
+  database.saveVerdict(stored.id, verdict.outcome, verdict);
+  return { ...revised, stored: { ...stored, ...writeReport(database, stored.id) } };
 }
 
-/**
- * Attaches the result of comparing the simulator with real processes, and withdraws the violation if that result says
- * so.
- */
-export function applyWorldComparison(
-  trial: TrialSummary,
-  worlds: CrossWorldResult,
-  database: ResultsDatabase | undefined,
-): TrialSummary {
-  const compared = { ...trial, worlds };
-  if (!worlds.withdrawn) return saveRevision(compared, database);
-  return withdrawViolation(compared, explainWithdrawal(trial, worlds), database);
-}
+export const applyWorldComparison = (trial: TrialSummary, worlds: CrossWorldResult, database?: ResultsDatabase) =>
+  reviseTrial(trial, { worlds, withdrawal: worlds.withdrawn ? explainWithdrawal(trial, worlds) : undefined }, database);
 
 function explainWithdrawal(trial: TrialSummary, worlds: CrossWorldResult): Reason {
   const { summary, shape, reasons } = trial;
@@ -57,27 +39,4 @@ function explainWithdrawal(trial: TrialSummary, worlds: CrossWorldResult): Reaso
   const name = String(latest.data.name);
   const flags = formatProcessFlags(trial);
   return because('failed-after-refusal', { name, flags, calls, comparison: worlds.text, failure });
-}
-
-/** Adds a reason to the stored verdict, without changing its outcome. */
-export function addReason(trial: TrialSummary, reason: Reason, database: ResultsDatabase): TrialSummary {
-  const reasons = [reason, ...trial.reasons];
-  return saveRevision({ ...trial, reasons }, database, buildVerdictReasons(reasons));
-}
-
-function saveRevision(
-  trial: TrialSummary,
-  database: ResultsDatabase | undefined,
-  changes: Partial<Verdict> = {},
-): TrialSummary {
-  const { stored, outcome, worlds } = trial;
-  if (stored === undefined || database === undefined) return trial;
-  const verdict = {
-    ...parseStoredVerdict(database.getTrial(stored.id)),
-    ...changes,
-    outcome,
-    ...(worlds && { worlds }),
-  };
-  database.saveVerdict(stored.id, outcome, verdict);
-  return { ...trial, stored: { ...stored, ...writeReport(database, stored.id) } };
 }

@@ -8,8 +8,11 @@ import type { TrialSummary } from '../summary.ts';
 export const formatProcessFlags = ({ peerDatagrams }: TrialSummary): string =>
   `--world processes${peerDatagrams ? ' --network namespaces' : ''}`;
 
-/** Null if the trial can be tried there. */
-export function whyNotOnProcesses(trial: TrialSummary): string | null {
+/** Null if a trial with these simulated runs can be tried there. */
+export const whyNotOnProcesses = (runs: readonly TrialSummary[]): string | null =>
+  runs.map(findObstacle).find(Boolean) ?? null;
+
+function findObstacle(trial: TrialSummary): string | null {
   const advice = `try it yourself with ${formatProcessFlags(trial)}`;
   // A trial that ended early has no counts, but may name the datagram.
   if (trial.droppedDatagrams || trial.reasons.some(({ data }) => data.name === 'udp'))

@@ -99,7 +99,7 @@ export class TrialProcessPool {
       warnsEarly,
       examines,
       ...(origin && { origin }),
-      ...(earlier && { earlier: { traceHash: earlier.traceHash } }),
+      ...(earlier && { earlier: { traceHash: earlier.traceHash, answersDigest: earlier.answersDigest } }),
     };
     const task = { spec, files: filesOf(spec), settings, directory, isScratch: database === undefined, onlyStart };
     const stop = (): void => child.stop();

@@ -39,6 +39,7 @@ export async function runStored(
   emit: (event: TrialEvent) => void,
 ): Promise<RecordedTrial> {
   let id = '';
+  let reruns = 0;
   const watch = watchUserCode(spec, (reason) => emit({ fatal: endAsBroken(settings.store, id, reason, spec) }));
   const { verdict, durationNs, traceHash, marks, methods, ...stored } = await runTrial(spec, {
     ...settings,
@@ -48,6 +49,7 @@ export async function runStored(
       id = began;
       emit({ began });
     },
+    onRepeated: () => reruns++,
     onStopped: watch.allowLoops,
     onProgress: (progress) => emit({ progress }),
     onPreflightError: (preflightError) => emit({ preflightError }),
@@ -64,6 +66,7 @@ export async function runStored(
   return {
     ...summarizeTrial(spec, finished),
     stored: { ...stored, ...written },
+    ...(reruns > 0 && { reruns }),
     ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations) }),
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, finished)) }),

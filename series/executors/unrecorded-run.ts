@@ -28,7 +28,9 @@ export async function simulateUnrecorded(
     onPreflightError,
   }: Pick<SimulateOptions, 'signal' | 'onPreflightError'> & SummaryExtras,
 ): Promise<TrialSummary> {
-  const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal, onPreflightError });
+  let reruns = 0;
+  const listeners = { onPreflightError, onRepeated: () => reruns++ };
+  const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal, ...listeners });
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
   const { performed = [], mainBeganAt: clientsBeganAt = 0, elections, crashSites } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
@@ -37,6 +39,7 @@ export async function simulateUnrecorded(
   return {
     ...summarizeTrial(spec, simulated),
     ...(verdict.outcome === 'violation' && { answersDigest: digestAnswers(recording.operations) }),
+    ...(reruns > 0 && { reruns }),
     ...(crashSites && { crashSites }),
     ...(shrinksToScript(spec) && { frozen: freezeRun(spec, simulated) }),
     ...(examines &&

@@ -9,8 +9,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
-import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { describeTrialDifference } from '../../trial/determinism.ts';
+import { findNondeterminism } from '../../trial/determinism.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
@@ -151,21 +150,13 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const alreadyStored = options.isResumed ? database.listTrials().find(isSame) : undefined;
   if (alreadyStored !== undefined) return { id: alreadyStored.id, ...writeReport(database, alreadyStored.id) };
   const trial = await options.runner.record(spec, { purpose: 'recording', tally, store: database, earlier: find });
-  const difference = describeTrialDifference(trial, find);
-  if (difference === null) return trial.stored;
-  const mismatch = `seed ${seed} did not reproduce: ${difference}`;
-  if (trialTraits(spec).isTraced) {
-    if (trial.outcome === 'violation') return trial.stored;
-    // The violation still counts without a record, but a trial that passed must not be stored in its place.
-    discardTrials(database, [trial.stored.id]);
-    throw new Error(`${mismatch}; the program reads something that the simulator does not control`);
-  }
-  throw new NotRepeatable(
-    `${mismatch}; ` +
-      (spec.system === DEFAULT_SYSTEM
-        ? 'the simulator is not deterministic here, which is a bug in Ordeal'
-        : `perhaps ${target.system} keeps state outside "start", where all nodes and trials share it`),
-  );
+  const { isTraced } = trialTraits(spec);
+  const reason = isTraced && trial.outcome === 'violation' ? null : await findNondeterminism(spec, trial, find);
+  if (reason === null) return trial.stored;
+  if (!isTraced) throw new NotRepeatable(`seed ${seed} did not reproduce: ${reason.text}`);
+  // The violation still counts without a record, but a trial that passed must not be stored in its place.
+  discardTrials(database, [trial.stored.id]);
+  throw new Error(`seed ${seed} did not reproduce: ${reason.text}`);
 }
 
 /** Null if the failure does not recur. */

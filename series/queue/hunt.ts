@@ -88,6 +88,7 @@ const summarySchema = z.object({
   virtualNs: z.number(),
   traceHash: nameSchema.nullable(),
   answersDigest: nameSchema.optional(),
+  reruns: countSchema.optional(),
   marks: z.record(nameSchema, countSchema),
   tested: z.array(nameSchema),
   crashSites: z.object({ counts: crashCountsSchema, schedule: z.array(scheduledFaultSchema) }).optional(),

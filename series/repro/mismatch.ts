@@ -6,11 +6,8 @@
 
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import type { TrialOutcome } from '../../history/trial-records.ts';
 import { isSameTrial } from '../../trial/determinism.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
-import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
@@ -48,29 +45,18 @@ export const mayHaveChanged = ({ trial, changes, oracle }: TrialToReproduce): bo
   trial.provenance.files !== undefined ||
   trial.provenance.simulated === 'servers';
 
-const NONDETERMINISM_MESSAGE =
-  'the same code produced a different trial from the same spec: the simulator is not deterministic here';
+const NONDETERMINISM = {
+  isNondeterminism: true,
+  text: 'the same code produced a different trial from the same spec: the simulator is not deterministic here',
+};
 
 /** Why the record or the rerun cannot be trusted; null if both can. The first rule that applies decides. */
-export function findMismatch(database: ResultsDatabase, rerun: RerunResult, context: MismatchContext): string | null {
+export function findMismatch(database: ResultsDatabase, rerun: RerunResult, context: MismatchContext) {
   if (context.sameTrace === null) return null;
-  if (!context.sameTrace) return isNondeterministic(rerun, context) ? NONDETERMINISM_MESSAGE : null;
+  if (!context.sameTrace) return isNondeterministic(rerun, context) ? NONDETERMINISM : null;
   if (mayHaveChanged(context)) return null;
-  return describeChangedRecord(database, rerun, context) ?? describeChangedVerdict(rerun, context);
-}
-
-/**
- * A mismatch makes the command broken, as in a hunt: the usual cause is state that an in-process node shares between
- * trials, and that can look like a violation. Separate programs share none, so their violation stands despite
- * nondeterminism.
- */
-export function adjustOutcomeForMismatch(
-  mismatch: string | null,
-  outcome: TrialOutcome,
-  spec: CompleteSpec,
-): TrialOutcome {
-  const violationStands = outcome === 'violation' && mismatch === NONDETERMINISM_MESSAGE && trialTraits(spec).isTraced;
-  return mismatch === null || violationStands ? outcome : 'broken';
+  const text = describeChangedRecord(database, rerun, context) ?? describeChangedVerdict(rerun, context);
+  return text === null ? null : { isNondeterminism: false, text };
 }
 
 function isNondeterministic({ trials }: RerunResult, context: MismatchContext): boolean {

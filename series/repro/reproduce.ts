@@ -26,14 +26,7 @@ import {
   readRerunEnvironment,
 } from './differences.ts';
 import { completeStoredRate } from './measure-rate.ts';
-import {
-  adjustOutcomeForMismatch,
-  findMismatch,
-  hasDrifted,
-  type MismatchContext,
-  mayHaveChanged,
-  type TrialToReproduce,
-} from './mismatch.ts';
+import { findMismatch, hasDrifted, type MismatchContext, mayHaveChanged, type TrialToReproduce } from './mismatch.ts';
 import { type ProgressListener, reportTries } from './progress.ts';
 import type { RecordedFailure } from './recorded-failure.ts';
 import { decideRecurrence, type Recurrence } from './recurrence.ts';
@@ -111,6 +104,8 @@ export async function reproduceTrial(
   const isCutShort = signal.aborted && worstOutcome !== 'violation';
   const context = { ...record, probe, sameTrace, decisiveRun, interrupted: signal.aborted };
   const mismatch = isCutShort ? null : findMismatch(database, recorded, context);
+  // In-process nodes may share state between trials, and that can look like a violation. Separate programs cannot.
+  const violationStands = worstOutcome === 'violation' && mismatch?.isNondeterminism && trialTraits(spec).isTraced;
   const rerunId = recorded.trials[0]?.stored?.id;
   return {
     recurrence,
@@ -121,8 +116,8 @@ export async function reproduceTrial(
     failures,
     isCutShort,
     nearbyRate: recorded.same > 0 && mismatch === null ? await measureNearbyRate(database, record, options) : null,
-    mismatch,
-    outcome: adjustOutcomeForMismatch(mismatch, worstOutcome, spec),
+    mismatch: mismatch?.text ?? null,
+    outcome: mismatch === null || violationStands ? worstOutcome : 'broken',
     isSameHistory:
       sameTrace === false && rerunId !== undefined && findDifferingOperation(database, trial.id, rerunId) === null,
     environmentDifferences: rerunId

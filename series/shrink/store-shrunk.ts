@@ -54,7 +54,6 @@ export async function shrinkAndStore(
   const { kept, inexact } = await recordAgain(shrunk.spec, { traceHash, answersDigest }, runner, {
     tally,
     store: database,
-    earlier: { traceHash },
     ...(originalId !== null && { origin: { shrunkFrom: originalId } }),
   });
   if (kept === null || inexact !== null) {

@@ -33,6 +33,11 @@ it('sums only the trials that count, in its parent too', () => {
     });
 });
 
+it('counts the runs with which a trial checked determinism', () => {
+  const { trials, purposes } = tallyTrials([{ ...pass, purpose: 'seed', reruns: 3 }]);
+  expect({ trials, ...Object.fromEntries(purposes) }).toEqual({ trials: 1, seed: 1, rerun: 3 });
+});
+
 it('keeps five bundles of each kind of failure', () => {
   const { finds } = tallyTrials([...'aaaaaab'].map((shape) => ({ ...wrong, shape, bundle: shape })));
   expect([...finds.keys()].map(({ bundle = '-' }) => bundle).join('')).toBe('aaaaa-b');

@@ -7,10 +7,11 @@
  */
 
 import { rmSync } from 'node:fs';
-import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
+import { because } from '../../history/reasons/reason.ts';
 import type { SimulatedTrial, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
+import { reviseVerdict } from '../verdict/revisions.ts';
 import { fingerprintSoftware } from './software.ts';
 import { findMissingVariables, hashScenario, rebuildInheritedEnv } from './spec-variables.ts';
 
@@ -38,14 +39,11 @@ export async function simulateInMatchingEnvironment(
   return { ...(await simulate({ ...options, inherited })), hasOnlyRecordedVariables: true, inherited };
 }
 
-/**
- * A clean rerun proves nothing if a variable that the recorded trial needed is unset here. This also covers vacuous
- * reruns (in which something went untested), because some of those would count as clean.
- */
+/** A clean rerun proves nothing if a variable that the recorded trial needed is unset here. */
 function markUnknownIfEnvMissing(spec: CompleteSpec, trial: SimulatedTrial): SimulatedTrial {
   const [name, ...others] = findMissingVariables(spec);
-  if (name === undefined || !['pass', 'vacuous'].includes(trial.verdict.outcome)) return trial;
+  if (name === undefined) return trial;
   const advice = trialTraits(spec).simulatesServers ? `export ${name}=` : `use --set env.${name}=`;
   const reason = because('variable-lacking', { name, names: [name, ...others].join(', '), advice });
-  return { ...trial, verdict: { ...trial.verdict, outcome: 'unknown', ...buildVerdictReasons([reason]) } };
+  return { ...trial, verdict: reviseVerdict(trial.verdict, { missingVariable: reason }) };
 }

@@ -19,6 +19,7 @@ import type { SimulatedTrial, SimulateOptions } from '../simulated.ts';
 import { type CompleteSpec, SCRIPT_CALLS_MAX } from '../spec/schema.ts';
 import { clientNodesOf, nodesOf, parseSpec } from '../spec/spec.ts';
 import { selectMainPhase } from '../verdict/figures.ts';
+import { reviseVerdict } from '../verdict/revisions.ts';
 import { paddedBytesOf } from './padding.ts';
 
 type Simulate = (spec: CompleteSpec, options: SimulateOptions) => Promise<SimulatedTrial>;
@@ -54,11 +55,8 @@ export async function simulateWithValueFallback(
   }
   if (options.nodeFiles) rmSync(options.nodeFiles, { recursive: true, force: true });
   const plain = await simulate(withPlainValues(spec), options);
-  const { verdict } = plain;
-  if (verdict.coverage === undefined) return plain;
   const noLargeValues = `with ${spec.valueBytes} bytes each, ${escapeToOneLine(truncate(problem, 160))}`;
-  const allowedGaps = [...(verdict.coverage.allowedGaps ?? []), `no large values (${noLargeValues})`];
-  return { ...plain, verdict: { ...verdict, coverage: { ...verdict.coverage, noLargeValues, allowedGaps } } };
+  return { ...plain, verdict: reviseVerdict(plain.verdict, { noLargeValues }) };
 }
 
 /** Null if the trial did not get far enough to need a control. It restarts and reboots nodes if the trial did. */

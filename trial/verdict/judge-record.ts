@@ -11,6 +11,7 @@ import { InputError } from '../input-error.ts';
 import type { WithDefinitions } from '../spec/definitions.ts';
 import { parseSpecForJudging, parseStoredVerdict, saveVerdictAndFinish } from '../stored.ts';
 import { conclude } from './conclude.ts';
+import { keepsRevision } from './revisions.ts';
 import { judgeAsStored } from './stored-judging.ts';
 
 /**
@@ -61,8 +62,8 @@ function concludeAgain(
   const staysVacuous = oldVerdict?.outcome === 'vacuous' && newVerdict.outcome !== 'violation';
   const wasHistoryUntrusted =
     oldVerdict?.outcome === 'broken' && oldVerdict.valid === 'unknown' && oldVerdict.keys.length === 0;
-  const wasOverloaded = oldVerdict?.outcome === 'unknown' && hasReason(oldVerdict, 'machine-overloaded');
-  const keepsEarlierVerdict = staysVacuous || wasHistoryUntrusted || wasOverloaded;
+  const wasRevised = oldVerdict?.outcome === 'unknown' && keepsRevision(oldVerdict, newVerdict);
+  const keepsEarlierVerdict = staysVacuous || wasHistoryUntrusted || wasRevised;
   return keepsEarlierVerdict
     ? oldVerdict
     : { ...newVerdict, ...(oldVerdict?.figures && { figures: oldVerdict.figures }) };

@@ -1,7 +1,7 @@
 /**
  * Chooses the calls, among those that the simulator has refused, that a verdict names. In a violation, the reason
  * 'call-refused' marks a suspect, 'call-tolerated' an unlikely cause, and 'call-probed' one too unlikely to show. None
- * changes the outcome here: the runner first tries the failure on real processes (series/confirm/after-refusal.ts).
+ * changes the outcome here: the runner first tries the failure on real processes (series/confirm/compare-worlds.ts).
  *
  * A refusal counts on any node and at any time, because it may leave a bad file that is read much later or sent on.
  */

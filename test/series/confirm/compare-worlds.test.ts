@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { Calibration, CannotSimulateError } from '../../../series/confirm/calibration.ts';
 import { WorldComparison } from '../../../series/confirm/compare-worlds.ts';
-import { FURTHER_SEEDS } from '../../../series/confirm/further-seeds.ts';
+import { FURTHER_SEEDS } from '../../../series/confirm/cross-check.ts';
 import { applyWorldComparison } from '../../../series/confirm/revise.ts';
 import type { RunnerTrialOptions } from '../../../series/runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
@@ -105,6 +105,18 @@ it('a failure that needs faults and follows a refused call is tried on processes
     ),
     { seed: 1, numRuns: 200 },
   ));
+
+it('the worlds agree on a crash only if it has the same identity', async () => {
+  const crash = (error: string): TrialSummary => ({
+    ...ended(spec, 'loss'),
+    oracle: { violation: 'crash', invariant: null },
+    symptoms: [`crash: ${error}`],
+  });
+  const comparison = new WorldComparison();
+  const compare = (error: string) => comparison.compare(spec, crash(error), async () => crash('KeyError'));
+  expect(await compare('KeyError')).toMatchObject({ agree: true, withdrawn: false });
+  expect(await compare('TypeError')).toMatchObject({ agree: null, withdrawn: false });
+});
 
 it.each([
   [{ droppedDatagrams: 1 }, 'datagram-dropped', 'pass', false, /safe, try it yourself with --world processes\.$/],

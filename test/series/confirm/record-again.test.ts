@@ -25,3 +25,22 @@ it.each([
       }),
     ),
 );
+
+it('a violation that differs from its earlier run stands, and is stored as unrepeatable', () =>
+  withScratchDatabase((store) =>
+    withRunner({ inProcess: true }, async (runner) => {
+      const spec = parseSpec({
+        seed: 4,
+        keys: 1,
+        world: 'simulator',
+        bugs: ['follower-read'],
+        faults: [],
+        timeMs: 5000,
+      });
+      const { kept } = await recordAgain(spec, { traceHash: 'other' }, runner, { store, tally: new Tally() });
+      expect(store.getTrial(kept?.stored.id ?? '').verdict).toMatchObject({
+        outcome: 'violation',
+        codedReasons: [{ code: 'program-unrepeatable' }],
+      });
+    }),
+  ));

@@ -9,6 +9,7 @@ import { parseSpec } from '../../../trial/spec/spec.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
 import { judgeRecord } from '../../../trial/verdict/judge-record.ts';
 import { rejudge } from '../../../trial/verdict/rejudge.ts';
+import { reviseVerdict } from '../../../trial/verdict/revisions.ts';
 import { readStoredJudging } from '../../../trial/verdict/stored-judging.ts';
 import { register } from '../../../workload/register.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -73,6 +74,21 @@ describe("a trial that a user's model rejected", () => {
         await expect(again(store, trial)).rejects.toThrow('is not loaded');
       expect(await rejudge(store, { ...trial, definitions })).toMatchObject({ agrees: true, now: 'violation' });
       expect(loadTrialData(store, id).repeat.map(({ name }) => name)).not.toContain('check');
+    }
+    store.close();
+  });
+
+  it('stays unknown after any revision, although its history passes', async () => {
+    const store = openResultsDatabase(scratchDirectory(), 'write');
+    const { id, verdict } = await runTrial(parseSpec({ ...SPEC, timeMs: 1000 }), { store });
+    const data = { name: '', names: '', advice: '', failure: '', flags: '', calls: '', comparison: '' };
+    for (const revision of [
+      { withdrawal: because('worlds-disagree', data) },
+      { withdrawal: because('failed-after-refusal', data) },
+      { missingVariable: because('variable-lacking', data) },
+    ]) {
+      store.saveVerdict(id, 'unknown', reviseVerdict(verdict, revision));
+      expect((await judgeRecord(store, store.getTrial(id))).outcome).toBe('unknown');
     }
     store.close();
   });

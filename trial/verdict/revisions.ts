@@ -1,0 +1,69 @@
+/**
+ * conclude.ts judges one run by itself. This table has every change that other runs, or the circumstances of a rerun,
+ * may make to that verdict afterwards. A revision keeps the outcome or makes it unknown, so none can give a pass.
+ */
+
+import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
+import { buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
+import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts';
+
+/** What later runs have shown. */
+export interface Revision {
+  /** For a failed preflight that stands in for its trial: the verdict of that trial. */
+  readonly replacedTrial?: Verdict;
+  /** Why the trial fell back from large values to plain ones. */
+  readonly noLargeValues?: string;
+  /** A variable that the recorded trial needed is unset here. */
+  readonly missingVariable?: Reason;
+  /** Another run of the same spec differed. */
+  readonly nondeterminism?: Reason | null;
+  readonly worlds?: CrossWorldResult | undefined;
+  /** Machine load or the simulator may have caused the failure. */
+  readonly withdrawal?: Reason | undefined;
+}
+
+type Changes = Partial<Omit<Verdict, 'outcome'>> & { readonly outcome?: 'unknown' };
+
+/** Each rule returns its changes, or a falsy value if it does not apply. */
+const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | false | null | undefined)[] = [
+  // Beside mere reports of sanitizers, it is the trial that decides whether enough was tested.
+  (verdict, { replacedTrial }) => {
+    if (!replacedTrial || !hasOnlySanitizerReports(verdict) || hasReason(verdict, 'also-broken')) return false;
+    if (replacedTrial.outcome === 'vacuous') return markAlsoVacuous(replacedTrial);
+    return hasReason(verdict, 'also-vacuous') && { reasons: [], codedReasons: [] };
+  },
+  ({ coverage }, { noLargeValues }) => {
+    if (!coverage || !noLargeValues) return false;
+    const allowedGaps = [...(coverage.allowedGaps ?? []), `no large values (${noLargeValues})`];
+    return { coverage: { ...coverage, noLargeValues, allowedGaps } };
+  },
+  // Such a rerun does not show that a failure is gone. Some vacuous reruns would count as clean, too.
+  ({ outcome }, { missingVariable }) =>
+    missingVariable &&
+    (outcome === 'pass' || outcome === 'vacuous') && { outcome: 'unknown', ...buildVerdictReasons([missingVariable]) },
+  // What the clients saw stands, even if it cannot be reproduced.
+  (verdict, { nondeterminism }) => nondeterminism && buildVerdictReasons([nondeterminism, ...reasonsOf(verdict)]),
+  (_, { withdrawal }) =>
+    withdrawal && {
+      outcome: 'unknown',
+      valid: 'unknown',
+      anomalies: [],
+      keys: [],
+      ...buildVerdictReasons([withdrawal]),
+    },
+  (_, { worlds }) => worlds && { worlds },
+];
+
+/** The reasons for which a comparison of the worlds withdraws a violation. */
+export const SIMULATOR_DOUBTS = ['worlds-disagree', 'failed-after-refusal'] as const;
+
+/** Whether a revised verdict outlasts judging its record again. The record does not show why it was revised. */
+export const keepsRevision = (revised: Verdict, judgedAgain: Verdict): boolean =>
+  hasReason(revised, 'machine-overloaded', ...SIMULATOR_DOUBTS) ||
+  (hasReason(revised, 'variable-lacking') && judgedAgain.outcome !== 'violation');
+
+export function reviseVerdict(verdict: Verdict, revision: Revision): Verdict {
+  let revised = verdict;
+  for (const rule of REVISIONS) revised = { ...revised, ...rule(revised, revision) };
+  return revised;
+}
