@@ -1,7 +1,6 @@
 /**
- * Recovers codes and data from records of earlier versions, which stored only sentences. This is the only code that may
- * depend on the wording of Ordeal's messages. Current records never come here, so new and reworded sentences need no
- * pattern.
+ * Recovers codes and data from records of earlier versions, which stored only sentences. Current records never come
+ * here, so new and reworded sentences need no pattern.
  */
 
 import type { FileTraits } from '../notation.ts';
