@@ -55,7 +55,7 @@ export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier'>, Co
   /** Adds details of the execution to the summary of an unrecorded simulation. */
   readonly withExecution?: boolean;
   /** Lets the user drive the trial interactively. Needs a runner that is `inProcess`. */
-  readonly byHand?: ReplDriver;
+  readonly replDriver?: ReplDriver;
   /** Called before the trial runs a second time. */
   readonly onRerun?: () => void;
   /** Called before a simulated failure is tried on processes. */

@@ -42,7 +42,7 @@ import { reviseVerdict } from './verdict/revisions.ts';
 export interface RunOptions extends DriveOptions {
   readonly store: ResultsDatabase;
   /** Set by the `ordeal cluster` REPL, whose commands replace the workload and the fault schedule. */
-  readonly byHand?: ReplDriver;
+  readonly replDriver?: ReplDriver;
   /**
    * Keeps the record in memory, and stores only the faults unless the trial fails. That spares a thread, but a crash
    * loses the record.
@@ -91,7 +91,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     system: spec.system,
     world: spec.world,
     workload: spec.workload,
-    nodes: options.byHand?.members() ?? nodesOf(spec).slice(0, spec.nodes),
+    nodes: options.replDriver?.members() ?? nodesOf(spec).slice(0, spec.nodes),
     startedAt: Date.now(),
     provenance: {
       ...collectProvenance(),
@@ -163,7 +163,7 @@ async function compareWithOtherRun(spec: CompleteSpec, trial: SimulatedTrial, op
 
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
 async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
-  const { store, byHand: replDriver } = options;
+  const { store, replDriver } = options;
   // A write error ends the trial, because clients must not continue unrecorded.
   const onError = (error: unknown): void => {
     const reason = because('record-unwritten', { cause: reasonFor(error).text });

@@ -93,7 +93,7 @@ function runRepl(spec: CompleteSpec, folder: DataFolder | null, flags: ClusterFl
   const driver = new ReplDriver(spec, terminal, folder);
   const startedAtMs = performance.now();
   return withInterruptibleRunner({ inProcess: true }, async (runner, signal) => {
-    const options = { ...createSingleTrialOptions(), store: database, signal, byHand: driver };
+    const options = { ...createSingleTrialOptions(), store: database, signal, replDriver: driver };
     const trial = await runner.record(spec, options).finally(() => terminal.close());
     const ms = Math.round(performance.now() - startedAtMs);
     printTrial(trial, spec, loadTrialData(database, trial.stored.id), { ...flags, ms }, printStderr);

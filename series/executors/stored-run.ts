@@ -35,7 +35,7 @@ export async function runStored(
     failFast = false,
     report = true,
     ...settings
-  }: StoredRunSettings & Pick<RunOptions, 'store' | 'signal' | 'byHand'>,
+  }: StoredRunSettings & Pick<RunOptions, 'store' | 'signal' | 'replDriver'>,
   emit: (event: TrialEvent) => void,
 ): Promise<RecordedTrial> {
   let id = '';

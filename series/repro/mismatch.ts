@@ -21,7 +21,7 @@ export interface TrialToReproduce extends LoadedTrial {
 
 export interface MismatchContext extends TrialToReproduce {
   /** One more run, if the rerun differed from the record and the user's code may have changed. */
-  readonly probe: TrialSummary | null;
+  readonly secondRun: TrialSummary | null;
   readonly interrupted: boolean;
   /** Null if the traces cannot be compared, as on processes. */
   readonly sameTrace: boolean | null;
@@ -60,11 +60,11 @@ export function findMismatch(database: ResultsDatabase, rerun: RerunResult, cont
 }
 
 function isNondeterministic({ trials }: RerunResult, context: MismatchContext): boolean {
-  const { trial, changes, probe, interrupted, decisiveRun } = context;
+  const { trial, changes, secondRun, interrupted, decisiveRun } = context;
   // No code has changed.
   if (!mayHaveChanged(context) && describeVersionChange(trial) === null) return true;
   // Two runs of today's code differ.
-  if (probe !== null && trials.some((run) => !isSameTrial(run, probe))) return true;
+  if (secondRun !== null && trials.some((run) => !isSameTrial(run, secondRun))) return true;
   if (interrupted) return false;
   // A nearby seed failed, and then passed when it was recorded.
   if (decisiveRun?.outcome === 'violation' && decisiveRun.stored === undefined) return true;

@@ -89,7 +89,7 @@ export async function reproduceTrial(
     ? !hasDrifted(trial, oracle) && recorded.trials.every((run) => isSameTrial(run, { ...trial, answersDigest }))
     : null;
   // If the trace differs, one more run distinguishes changed code from nondeterminism.
-  const probe =
+  const secondRun =
     sameTrace === false && mayHaveChanged(record) ? await runner.run(spec, { purpose: 'probe', tally, signal }) : null;
 
   // Only the unchanged reruns can show that a failure is gone, but any run can show one.
@@ -102,7 +102,7 @@ export async function reproduceTrial(
   );
   const worstOutcome = worstOf([outcome, ...failures.map((run) => run.outcome)]);
   const isCutShort = signal.aborted && worstOutcome !== 'violation';
-  const context = { ...record, probe, sameTrace, decisiveRun, interrupted: signal.aborted };
+  const context = { ...record, secondRun, sameTrace, decisiveRun, interrupted: signal.aborted };
   const mismatch = isCutShort ? null : findMismatch(database, recorded, context);
   // In-process nodes may share state between trials, and that can look like a violation. Separate programs cannot.
   const violationStands = worstOutcome === 'violation' && mismatch?.isNondeterminism && trialTraits(spec).isTraced;
