@@ -12,8 +12,8 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 import { followsCluster } from '../../nemesis/lookup.ts';
 import { readRecordedTargets } from '../../nemesis/records.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
+import { planFault } from '../../nemesis/scheduling/params.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import { fieldOf } from '../../reports/json-field.ts';
 import { systemOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -29,14 +29,14 @@ export function buildRerunSpec(database: ResultsDatabase, trial: TrialRow & With
   const faults = database.readFaults(trial.id);
   // Earlier versions did not record the roles of a fault's nodes.
   const lacksRoles =
-    faults.every(({ raw: { asked: parameters } }) => fieldOf(parameters, 'leaders') === null) &&
+    faults.every(({ facts }) => facts.leaders === undefined) &&
     (systemOf(spec).roles !== undefined || database.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));
   return lacksRoles ? spec : withRecordedFaults(spec, faults, findFailureTimeNs(database, trial));
 }
 
 /**
- * Annotates each fault with the nodes that it hit, and marks it `idle` if it had no effect. In a record, `bit` means
- * that the fault took effect, and `asked` holds its parameters. `failedAtNs` is on the clock of the records.
+ * Annotates each fault with the nodes that it hit, and marks it `idle` if it had no effect. `failedAtNs` is on
+ * the clock of the records.
  */
 export function withRecordedFaults(
   spec: CompleteSpec,
@@ -57,9 +57,8 @@ export function withRecordedFaults(
         ...(showsEffects && !record.tookEffect && record.endedAt !== null && { idle: true }),
         ...(record.startedAt > failedAtNs && { afterFailure: true }),
       };
-      // If the trial was a rerun itself, its nodes may have swapped names, so prefer the parameters that it ran with
-      // (`drawn`).
-      return { ...planned, asked: fieldOf(record.raw.asked, 'drawn') ?? planned.asked, recorded };
+      // If the trial was a rerun itself, its nodes may have swapped names, so prefer the parameters that it ran with.
+      return { ...planned, ...planFault(planned.kind, planned.at, planned.durationNs, record.params), recorded };
     },
   );
   return parseSpec({ ...spec, schedule });
@@ -68,12 +67,11 @@ export function withRecordedFaults(
 /** Schedules the retries: faults that the nemesis added at the end, for kinds that had not yet taken effect. */
 function scheduleRecordedRetries({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
   const retries = faults.filter(({ index }) => index >= schedule.length);
-  return retries.map(({ kind, facts, params, startedAt, endedAt }) => ({
-    kind: schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, facts))?.kind ?? kind,
-    at: timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0)),
-    durationNs: endedAt === null ? SECOND : Math.round(endedAt - startedAt),
-    asked: params,
-  }));
+  return retries.map(({ kind, params, facts, startedAt, endedAt }) => {
+    const name = schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, facts))?.kind;
+    const at = timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0));
+    return planFault(name ?? kind, at, endedAt === null ? SECOND : Math.round(endedAt - startedAt), params);
+  });
 }
 
 /** When the proof of the first anomaly was complete. Infinity if that is not known. */
