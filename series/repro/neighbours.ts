@@ -9,6 +9,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
+import { POLLS_PER_ELECTION } from '../../nemesis/faults/chase/foreign.ts';
 import { crashesNodes, strikesRepeatedly } from '../../nemesis/lookup.ts';
 import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -31,8 +32,6 @@ const RUSH_NS = 30 * MS;
 /** A script ends with its last step. Clients with drawn operations get this long to see the damage. */
 const TAIL_MS = 1500;
 const SCALE_FACTOR_MAX = 20;
-/** How often the chase fault polls the nodes per election timeout, as set in hunt/programs/scenario.ts. */
-const POLLS_PER_ELECTION = 400;
 /** Election timeouts are random, often up to twice their minimum, so one trial says little. */
 const CALIBRATION_TRIALS = 8;
 const ELECTIONS_PER_TRIAL = 8;

@@ -73,9 +73,3 @@ export function choosePairs(pairs: readonly FaultPair[], turn: number, count: nu
     return list[Math.floor(position / lists.length) % list.length] ?? [];
   });
 }
-
-/** Counts the seeds below `seed` that have pairs. `hasPairs` must repeat after `period` seeds. */
-export function countPairTurns(seed: number, period: number, hasPairs: (seed: number) => boolean): number {
-  const slots = Array.from({ length: period }, (_, slot) => slot).filter(hasPairs);
-  return Math.floor(seed / period) * slots.length + slots.filter((slot) => slot < seed % period).length;
-}

@@ -1,44 +1,9 @@
-/**
- * The templates from which a hunt on real processes generates its random scenarios. Such a hunt has tens of trials, not
- * thousands, so consecutive seeds take the templates in rotation. scenario.ts then draws one value from each of the
- * template's lists; a value that is listed twice is twice as likely. Fields that end in `Ppm` are probabilities in
- * parts per million.
- */
+/** The scenario templates for a hunt on real processes; ../templates/template.ts explains the fields. */
 
-import { blocksLinks, crashesOnly, dropsUnsynced, type FaultPredicate } from '../../../nemesis/lookup.ts';
-import { HOT_KEY_LOAD, type LoadChoices, READ_MOSTLY_LOAD, SPARSE_LOAD } from './load.ts';
-import { drawStragglerDelays, drawUnevenDelays, type FaultTiming } from './schedule.ts';
-
-/** The facts about the system on which the timing of faults may depend. */
-export interface FailoverInfo {
-  /** How long the system takes to fail over, as stated or guessed. */
-  readonly failoverMs: number;
-  readonly isStated: boolean;
-}
-
-export interface ScenarioTemplate extends LoadChoices {
-  /** The trial gets pairs of faults (../pairs/). The fields about faults and delays apply only if no pair fits. */
-  readonly hasPairs?: boolean;
-  /** Which faults to draw. `none`: only network delays. `removing`: those that can take the leader away. */
-  readonly faults: 'none' | 'any' | 'removing';
-  /** Which faults are chosen first, with the probability `preferredFaultPpm`. */
-  readonly preferredFault?: FaultPredicate;
-  readonly preferredFaultPpm?: number;
-  /** How many different kinds of fault a trial has. */
-  readonly faultKindCounts: readonly number[];
-  /** How often a fault of another kind joins the removing ones. */
-  readonly extraFaultPpm?: number;
-  /** The lengths of the faults and of the gaps between them. `trialMs` is the length of the trial. */
-  faultTiming(timing: FailoverInfo): FaultTiming & { readonly trialMs: number };
-  /** Generates background network delays. A trial with other faults gets them with the probability `delayedPpm`. */
-  readonly delays: typeof drawUnevenDelays;
-  readonly delayedPpm: number;
-  readonly delaysMaxMs: readonly number[];
-  /** A short timeout frees the clients of a lost node. A long one lets them see its late answers. */
-  readonly timeoutsMs: readonly number[];
-}
-
-const BASE_TRIAL_MS = 5000;
+import { blocksLinks, crashesOnly, dropsUnsynced } from '../../../nemesis/lookup.ts';
+import { HOT_KEY_LOAD, READ_MOSTLY_LOAD, SPARSE_LOAD } from '../templates/load.ts';
+import { drawStragglerDelays, drawUnevenDelays } from '../templates/schedule.ts';
+import { BASE_TRIAL_MS, MIXED_KIND_COUNTS, type ScenarioTemplate } from '../templates/template.ts';
 
 /** Many brief faults, for what goes wrong as one begins or ends. Only a restart shows what a node forgets. */
 const briefFaults: ScenarioTemplate = {
@@ -82,7 +47,7 @@ const powerCuts: ScenarioTemplate = {
 };
 
 /** Many clients on a hot key, over uneven links. */
-export const hotKeyRace: ScenarioTemplate = {
+const hotKeyRace: ScenarioTemplate = {
   ...briefFaults,
   faults: 'none',
   keys: [1, 1, 1, 2],
@@ -105,7 +70,7 @@ const straggler: ScenarioTemplate = {
 export const mixedFaults: ScenarioTemplate = {
   ...briefFaults,
   faults: 'any',
-  faultKindCounts: [2, 3, 4],
+  faultKindCounts: MIXED_KIND_COUNTS,
   faultTiming: ({ failoverMs }) => ({
     trialMs: BASE_TRIAL_MS + failoverMs,
     lengthMs: [200, 500 + 2 * failoverMs],

@@ -5,8 +5,8 @@ import { isCounted } from '../../purposes.ts';
 import type { JobExecutor } from '../../series.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
-import type { PlannedHunt } from '../processes/scenario.ts';
 import type { SeedBatch } from '../seed-executor.ts';
+import type { PlannedHunt } from '../templates/draw-spec.ts';
 import { countSeedsToLearnFrom, type Learned, learnFromTrial } from './learned.ts';
 import { chooseModelSeed } from './scenario.ts';
 

@@ -17,9 +17,9 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
-import { countPairTurns } from '../pairs/catalogue.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
-import { allowsDelaysOnly, drawSpecFromTemplate, type PlannedHunt } from '../processes/scenario.ts';
+import { allowsDelaysOnly, drawSpecFromTemplate, type PlannedHunt } from '../templates/draw-spec.ts';
+import { chooseTemplate } from '../templates/template.ts';
 import { isRegister } from '../workloads.ts';
 import { type CrashSeries, drawCrashSchedule, RUSH_NS } from './crash-schedule.ts';
 import type { Learned } from './learned.ts';
@@ -36,14 +36,13 @@ const PATIENCE = { afterTrials: 20, ppm: 333_000 };
 const REVISIT = { belowTries: 4, ppm: 667_000 };
 
 export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learned): CompleteSpec {
-  const templates = listTemplates(hunt);
   const modelSeed = chooseModelSeed(seed, hunt, learned);
-  const template = templates[modelSeed % templates.length] as ServerTemplate;
-  const pairTurn = countPairTurns(seed, templates.length, (slot) => templates[slot]?.hasPairs === true);
+  const turn = chooseTemplate(modelSeed, listTemplates(hunt));
+  const { template } = turn;
   // Only registers take large values.
   const registers = template.valueBytes ? hunt.plan.workloads.filter(isRegister) : [];
   const plan = registers.length > 0 ? { ...hunt.plan, workloads: registers } : hunt.plan;
-  const spec = drawSpecFromTemplate(seed, template, pairTurn, { ...hunt, plan });
+  const spec = drawSpecFromTemplate(seed, turn, { ...hunt, plan });
   const isPatient = learned.trials >= PATIENCE.afterTrials && chance(draws(modelSeed, 'hunt.patience')(), PATIENCE.ppm);
   const series = template.crashSeries?.({ nodes: spec.nodes, isPatient });
   const valueBytes = registers.length > 0 && !learned.refusesLargeValues ? template.valueBytes : undefined;
@@ -66,7 +65,7 @@ const listTemplates = (hunt: PlannedHunt): ServerTemplate[] =>
 export function chooseModelSeed(seed: number, hunt: PlannedHunt, { crashCounts, firstSeeds }: Learned): number {
   const draw = draws(seed, 'hunt.revisit');
   const templates = listTemplates(hunt);
-  const hasSeries = (anySeed: number): boolean => templates[anySeed % templates.length]?.crashSeries !== undefined;
+  const hasSeries = (anySeed: number): boolean => chooseTemplate(anySeed, templates).template.crashSeries !== undefined;
   const countTries = (site: string): number => countCrashes(crashCounts[site]) + (crashCounts[site]?.missed ?? 0);
   const sites = Object.entries(firstSeeds).filter(([site, first]) => !isRecoverySite(site) && hasSeries(first));
   const fewest = Math.min(...sites.map(([site]) => countTries(site)));

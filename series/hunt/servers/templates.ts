@@ -1,27 +1,24 @@
 /**
  * The scenario templates for a hunt of simulated servers. Consecutive seeds take them in rotation, and draw one value
- * from each list; ../processes/templates.ts explains the fields. Simulating one operation costs about as much as a
+ * from each list; ../templates/template.ts explains the fields. Simulating one operation costs about as much as a
  * tenth of a second of idle time, so clients are few and slow, and faults may be long.
  */
 
 import { blocksLinks, compactsLogs, crashesNodes, losesMessages } from '../../../nemesis/lookup.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
-import { drawStragglerDelays, drawUnevenDelays } from '../processes/schedule.ts';
-import type { ScenarioTemplate } from '../processes/templates.ts';
+import { drawStragglerDelays, drawUnevenDelays } from '../templates/schedule.ts';
+import { hasPeers, MIXED_KIND_COUNTS, type ScenarioTemplate } from '../templates/template.ts';
 import type { CrashSeries } from './crash-schedule.ts';
 
 export interface ServerTemplate extends ScenarioTemplate {
   /** Each fault waits until the system serves again. The trial gets longer by that. */
   readonly awaitsService: boolean;
-  /** Whether the template suits a hunt. Default: always. */
-  readonly suits?: (plan: ProcessPlan) => boolean;
   /** Replaces the drawn faults by a series of crashes at crash sites. */
   readonly crashSeries?: (trial: { readonly nodes: number; readonly isPatient: boolean }) => CrashSeries;
   /** The size to which values are padded. */
   readonly valueBytes?: number;
 }
 
-const hasPeers = ({ sizes }: ProcessPlan): boolean => sizes[0] !== 1;
 const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(crashesNodes);
 /** A `--time` leaves no room to wait for rare sites. */
 const mayWaitForSites = (plan: ProcessPlan): boolean => allowsCrashes(plan) && plan.timeMs === null;
@@ -159,6 +156,7 @@ const lossyDatagrams: ServerTemplate = {
 const sequentialFaults: ServerTemplate = {
   ...baseTemplate,
   faults: 'any',
+  faultKindCounts: MIXED_KIND_COUNTS,
   faultTiming: () => ({
     trialMs: 4000,
     lengthMs: [300, 1200],

@@ -25,7 +25,7 @@ import { draws } from '../../../../seed/draw.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { holdLimitMs } from '../../../../trial/spec/timing.ts';
 import { listAppend } from '../../../../workload/list-append.ts';
-import { type LoadChoices, SPARSE_LOAD } from '../load.ts';
+import { type LoadChoices, SPARSE_LOAD } from '../../templates/load.ts';
 
 export const STANDARD_SCENARIO_NAMES = ['full speed', 'leader cut off', 'restart of all nodes', 'power cut'] as const;
 export type StandardScenarioName = (typeof STANDARD_SCENARIO_NAMES)[number];

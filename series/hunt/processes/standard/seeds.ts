@@ -10,7 +10,7 @@ import type { CompleteSpec } from '../../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../../trial/spec/system-faults.ts';
 import type { HuntTarget } from '../../target.ts';
-import { drawLoad } from '../load.ts';
+import { drawLoad } from '../../templates/load.ts';
 import type { ProcessPlan } from '../plan.ts';
 import { STANDARD_SCENARIOS, type StandardScenarioName } from './scenarios.ts';
 

@@ -1,12 +1,13 @@
 /**
- * Draws the nemesis schedule for one trial of a hunt on real processes or simulated servers: a sequence of faults, and
- * background network delays. A `movable` fault may switch to other links if its own carry no traffic.
+ * Draws the nemesis schedule for one trial of a template: a sequence of faults, and background network delays. A
+ * `movable` fault may switch to other links if its own carry no traffic.
  *
  * `draw(index, n)` is a pure function of the seed and its arguments, so each independent choice needs its own n.
  * Probabilities are in parts per million.
  */
 
 import { MS } from '../../../history/time-units.ts';
+import type { FaultParams } from '../../../history/trial-records.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
 import { resizesCluster } from '../../../nemesis/lookup.ts';
 import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
@@ -35,6 +36,8 @@ export interface FaultTiming {
   readonly gapMs: readonly [min: number, max: number];
   /** The probability that a fault targets the current leader. */
   readonly atLeaderPpm: number;
+  /** Replaces the fault's own way to target the leader. */
+  readonly leaderParams?: FaultParams;
   /** If set, a fault-free gap follows every fault, so that none overlap. */
   readonly alwaysLeavesGap?: boolean;
 }
@@ -65,7 +68,7 @@ export function drawFaultSequence(
     const occurrence = schedule.filter(({ kind }) => kind === fault.name).length;
     const drawn = drawSeedParams(fault, seed, occurrence, nodes);
     const targetsLeader = fault.leaderParams !== undefined && chance(draw(index, 3), timing.atLeaderPpm);
-    const params = { ...drawn, ...(targetsLeader && fault.leaderParams) };
+    const params = { ...drawn, ...(targetsLeader && (timing.leaderParams ?? fault.leaderParams)) };
     const planned = planFault(fault.name, atMs * MS, lengthMs * MS, params);
     const gapMs = between(draw(index, 4), ...timing.gapMs);
     schedule.push({ ...planned, ...(isNetworkFault(fault) && { movable: true }) });

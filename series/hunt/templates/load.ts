@@ -1,12 +1,10 @@
 /**
- * Draws the client load for one trial of a hunt on real processes or simulated servers: the numbers of keys and
+ * Draws the client load for one trial of a template or of a standard scenario: the numbers of keys and
  * clients, the rate, and the share of reads. The scenario supplies the choices, and the workload's own settings limit
  * them. A workload `isAdjustable` if its clients have no roles and its keys no meaning.
- *
- * `draw(n)` is the seed's n-th random number, so each independent choice needs its own n.
  */
 
-import { draws, pick } from '../../../seed/draw.ts';
+import { namedDraws, pick } from '../../../seed/draw.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec, SpecInput } from '../../../trial/spec/schema.ts';
 
@@ -24,6 +22,8 @@ export interface LoadChoices {
   /** For the register workloads, one of these overrides the drawn load. */
   readonly registerLoads: readonly ClientLoad[];
   readonly transactionLoad?: ClientLoad;
+  /** Overrides how clients behave, whatever the workload. `undefined` restores a spec's default. */
+  readonly clientSettings?: Pick<SpecInput, 'followLeader' | 'writeOnceKeys' | 'targetsOnlyRead' | 'operationsPerKey'>;
 }
 
 /**
@@ -37,7 +37,7 @@ export const SPARSE_LOAD: ClientLoad = { keys: 200, clients: 18, readPercent: 20
 export const HOT_KEY_LOAD: ClientLoad = { keys: 1, clients: 24, readPercent: 93, operationsPerKey: 500 };
 
 /** One client stays on each node. With this many, most are free to follow the leader. */
-export const CLIENTS_PER_NODE = 3;
+const CLIENTS_PER_NODE = 3;
 
 /** A store that does its work after answering cannot slow its clients down, and its backlog would look like a loss. */
 const BACKLOG_RATE_MAX = 1500;
@@ -47,30 +47,32 @@ const BACKLOG_RATE_MAX = 1500;
  * is read.
  */
 export function drawLoad(seed: number, choices: LoadChoices, spec: CompleteSpec) {
+  const draw = namedDraws(seed, 'hunt.load', ['keys', 'clients', 'operationsPerKey', 'rate', 'reads', 'registerLoad']);
   const { nodes } = spec;
-  const draw = draws(seed, 'hunt.load');
   const workload = workloadOf(spec);
   const { isAdjustable, isRegister, allowsManyClients } = workload.traits;
   const keys = pick(
-    draw(0),
+    draw('keys'),
     workload.keys === undefined ? choices.keys : isAdjustable ? [3, workload.keys] : [workload.keys],
   );
   const clientsMax = allowsManyClients ? Infinity : 6 * keys;
   const isEventuallyConsistent = workload.agreesInMs !== undefined;
   const rateMax = workload.ratePerSecond ?? (isEventuallyConsistent ? BACKLOG_RATE_MAX : Infinity);
-  const rate = Math.min(pick(draw(3), choices.rates) || Infinity, rateMax);
+  const rate = Math.min(pick(draw('rate'), choices.rates) || Infinity, rateMax);
   const load = {
     keys,
     bursts: true,
     followLeader: true,
     writeOnceKeys: true,
     readers: choices.hasReaders ?? false,
-    operationsPerKey: workload.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
+    operationsPerKey:
+      workload.operationsPerKey ?? pick(draw('operationsPerKey'), isRegister ? [30, 150, 500] : [30, 100]),
     ratePerSecond: rate === Infinity ? 0 : rate,
-    readPercent: pick(draw(4), choices.readPercents),
-    ...(isAdjustable && isRegister && pick(draw(5), choices.registerLoads)),
+    readPercent: pick(draw('reads'), choices.readPercents),
+    ...(isAdjustable && isRegister && pick(draw('registerLoad'), choices.registerLoads)),
     ...(isAdjustable && workload.needs?.includes('txn') && choices.transactionLoad),
+    ...choices.clientSettings,
   };
-  const clients = Math.max(CLIENTS_PER_NODE * nodes, pick(draw(1), choices.clients));
+  const clients = Math.max(load.followLeader ? CLIENTS_PER_NODE * nodes : 0, pick(draw('clients'), choices.clients));
   return { ...load, clients: Math.max(nodes, load.clients ?? Math.min(clients, clientsMax)) };
 }
