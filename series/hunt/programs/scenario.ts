@@ -40,8 +40,8 @@ import { ELECTIONS_PER_TRIAL, listProgramTemplates } from './templates.ts';
  */
 const GUESSED_TIMEOUTS_MS = [200, 200, 200, 1000];
 const ELECTION_MIN_MS = 20;
-/** The shortest time that a spec allows. */
-const WINDOW_MIN_MS = 100;
+/** The shortest times that a spec allows. */
+const SPEC_MIN_MS = { trial: 100, timeout: 10 };
 /**
  * From `fromPpm` of lost or very late messages on, no leader lasts. Such a network heals after the share `endsAt` of
  * the trial, so that clients can observe the result.
@@ -72,7 +72,7 @@ export function buildProgramSpec(
   const { window, hasChase, hasReliableNetwork } = turn.template;
 
   // The faults are drawn as if their window were the whole trial, and then moved into it.
-  const windowMs = Math.max(WINDOW_MIN_MS, Math.floor((window[1] - window[0]) * timeMs));
+  const windowMs = Math.max(SPEC_MIN_MS.trial, Math.floor((window[1] - window[0]) * timeMs));
   const offsetMs = Math.min(Math.floor(window[0] * timeMs), timeMs - windowMs);
   const hunt = { hunted: target, bugs: [], world: 'simulator', electionMs } as const;
   const spec = drawSpecFromTemplate(seed, turn, { ...hunt, plan: { ...choices, timeMs: windowMs } });
@@ -83,6 +83,7 @@ export function buildProgramSpec(
   // A request may be passed to the leader, and from there to a follower and back.
   const travelNs = 2 * network.latencyNs.max + (network.reorderPpm > 0 ? network.reorderNs.max : 0);
   const travelMs = travelNs / MS + 4 * Number(target.options?.latency ?? 0);
+  const timeoutMs = Math.round((spec.operationTimeoutMs * electionMs) / 1000 + travelMs);
   return parseSpec({
     ...spec,
     timeMs,
@@ -92,7 +93,7 @@ export function buildProgramSpec(
     clientsMoveOn: !spec.targetsOnlyRead && chance(draw('clientsMoveOn'), 850_000),
     ...(chance(draw('lateReplies'), LATE_REPLIES.ppm) && { lateRepliesMs: LATE_REPLIES.waitMs }),
     ratePerSecond: Math.ceil((spec.ratePerSecond * 1000) / electionMs),
-    operationTimeoutMs: Math.round((spec.operationTimeoutMs * electionMs) / 1000 + travelMs),
+    operationTimeoutMs: Math.max(SPEC_MIN_MS.timeout, timeoutMs),
     simulation: {
       replica: DEFAULT_TUNING,
       network: { ...network, ...(isHarsh && { troubledUntilNs: Math.floor(timeMs * MS * HARSH_NETWORK.endsAt) }) },

@@ -8,7 +8,7 @@ import { blocksLinks, freezesNodes } from '../../../nemesis/lookup.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { hasPeers, type ScenarioTemplate } from '../templates/template.ts';
 
-export interface ProgramTemplate extends ScenarioTemplate {
+export interface MaelstromTemplate extends ScenarioTemplate {
   /** The shares of the trial between which faults happen. Afterwards, clients observe the state that they left. */
   readonly window: readonly [from: number, to: number];
   /** Adds the chase fault, which attacks each new leader in turn. */
@@ -36,7 +36,7 @@ function timeInElections(length: Range, gap: Range, atLeader: boolean): Scenario
 
 const STAYING_CLIENTS = { followLeader: false, writeOnceKeys: false, operationsPerKey: undefined };
 
-const busy: ProgramTemplate = {
+const busy: MaelstromTemplate = {
   faults: 'any',
   faultKindCounts: [1, 1, 2],
   faultTiming: timeInElections([0.5, 3], [1, 4], false),
@@ -50,7 +50,7 @@ const busy: ProgramTemplate = {
   clientSettings: STAYING_CLIENTS,
 };
 
-const chased: ProgramTemplate = {
+const chased: MaelstromTemplate = {
   ...busy,
   suits: (plan) => hasPeers(plan) && listBasicStrikes(plan.faults).length > 0,
   hasChase: true,
@@ -58,15 +58,15 @@ const chased: ProgramTemplate = {
 };
 
 /** Under load, a leader always has a write under way, which hides what it does when it is idle. */
-const quiet: ProgramTemplate = { ...busy, suits: hasPeers, hasReliableNetwork: true, keys: [1], rates: [4, 5] };
+const quiet: MaelstromTemplate = { ...busy, suits: hasPeers, hasReliableNetwork: true, keys: [1], rates: [4, 5] };
 
 /** A pair begins after the first election, and includes its own time to recover. */
 const PAIRS = { hasPairs: true, window: [0.125, 1] } as const;
-const busyPairs: ProgramTemplate = { ...busy, ...PAIRS, clientSettings: {} };
-const quietPairs: ProgramTemplate = { ...quiet, ...PAIRS, clientSettings: { writeOnceKeys: false } };
+const busyPairs: MaelstromTemplate = { ...busy, ...PAIRS, clientSettings: {} };
+const quietPairs: MaelstromTemplate = { ...quiet, ...PAIRS, clientSettings: { writeOnceKeys: false } };
 
-/** Twice, the leader is cut off or paused and gets only reads, while the others elect a new one and write through it. */
-const stranded: ProgramTemplate = {
+/** Twice, the leader is cut off or paused and gets only reads, while the others write through a new one. */
+const stranded: MaelstromTemplate = {
   ...quiet,
   suits: (plan) => hasPeers(plan) && (plan.faults.some(blocksLinks) || plan.faults.some(freezesNodes)),
   faults: 'removing',
@@ -80,7 +80,7 @@ const stranded: ProgramTemplate = {
 };
 
 /** One long partition. In a large cluster, the leader keeps a follower. */
-const longStranded: ProgramTemplate = {
+const longStranded: MaelstromTemplate = {
   ...stranded,
   suits: (plan) => hasPeers(plan) && plan.faults.some(blocksLinks),
   preferredFault: blocksLinks,
@@ -99,8 +99,8 @@ export function listProgramTemplates(
   plan: ProcessPlan,
   isRaft: boolean,
   forbidsStaleReads: boolean,
-): ProgramTemplate[] {
-  const isSuitable = ({ suits, clientSettings }: ProgramTemplate): boolean =>
+): MaelstromTemplate[] {
+  const isSuitable = ({ suits, clientSettings }: MaelstromTemplate): boolean =>
     suits?.(plan) !== false && (forbidsStaleReads || !clientSettings?.targetsOnlyRead);
   const others = UNCHASED_ROTATION.filter(isSuitable);
   if (isRaft) return others.flatMap((other) => [chased, chased, other, chased]).filter(isSuitable);

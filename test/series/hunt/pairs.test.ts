@@ -43,6 +43,12 @@ describe('the order of pairs', () => {
   });
 });
 
+it('faults under other names form the same pairs', () => {
+  const copies = [...BUILT_IN_FAULTS.values()].map((fault) => ({ ...fault, name: fault.name.toUpperCase() }));
+  const describePair = (pair: FaultPair) => `${nameOf(pair).toLowerCase()} ${isLikely(pair)}`;
+  expect(listFaultPairs(copies, nodes.length).map(describePair)).toEqual(ALL_PAIRS.map(describePair));
+});
+
 it('every pair has valid parameters, and ends within its time', () => {
   for (const [seed, pair] of ALL_PAIRS.entries()) {
     const context = { seed, nodes, failoverMs: 170, servingMs: 205 };

@@ -42,6 +42,22 @@ it.each(['partition', 'kill', 'pause', 'lossy'])(
   },
 );
 
+it.each([20, 171, 2000])(
+  'with elections of %i ms, pairs and stranded leaders fit after the first election',
+  (electionMs) => {
+    const plan = { workload: 'lin-kv', sizes: [3], faults: ['partition'], electionMs, leftOut: {} };
+    const specs = Array.from({ length: 12 }, (_, seed) => buildProgramSpec(seed, hunted, plan, 14 * electionMs));
+    const aimed = specs.filter(
+      ({ targetsOnlyRead, schedule }) => targetsOnlyRead || schedule.some(({ paired }) => paired),
+    );
+    expect(aimed.map(({ schedule }) => schedule.length)).toEqual([1, 2, 2]);
+    for (const { at, durationNs } of aimed.flatMap(({ schedule }) => schedule)) {
+      expect(at).toBeGreaterThan(2 * electionMs * 1e6);
+      expect(at + durationNs).toBeLessThan(13 * electionMs * 1e6);
+    }
+  },
+);
+
 describe('the probe', () => {
   const spec = buildCalibrationSpec({ ...hunted, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
   const probeWith = (trials: TrialSummary[], tally = new Tally()) =>
