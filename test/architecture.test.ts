@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { BUILT_IN_FAULTS } from '../nemesis/registry.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
@@ -124,6 +125,29 @@ const files = layers.flatMap((layer) => {
   }
 });
 
+/** The code, without comments, that must work for any fault. In the REPL, each fault is a command. */
+const listFaultUsers = (): [path: string, code: string][] =>
+  files
+    .filter((path) => /^(diagnosis|reports|trial|series|service|library|cli)\/(?!repl\/)/.test(path))
+    .map((path) => [path, readFileSync(join(root, path), 'utf8').replace(/^ *(\/\/|\/?\*).*/gm, '')]);
+
+/** Where the name of a fault means something else. */
+const HOMONYMS: readonly (readonly [words: readonly string[], paths: RegExp])[] = [
+  // A kind of I/O event.
+  [['kill'], /\/io\/|log\/(filter|io-entries)|debug\/server-event/],
+  // Groups of the simulator's settings.
+  [['disk', 'clock'], /shrink\/steps\/settings/],
+  // A kind of node event.
+  [['clock'], /find-periods|nodes\/timeline|browser\/(describe|timeline\/draw-system)|log\/entries|page-data\/clocks/],
+  // Hooks and capabilities.
+  [['kill', 'pause'], /spec\/file-checks/],
+  [['power', 'membership', 'transfer'], /spec\/system-faults/],
+  // A budget for slow trials.
+  [['slow'], /cli\/hunt\/command/],
+  // The id of an HTML element.
+  [['message-type'], /browser\/controls/],
+];
+
 describe('the architecture', () => {
   it('imports run downwards only', () => {
     const wrong = files.flatMap((path) => {
@@ -168,6 +192,34 @@ describe('the architecture', () => {
     ];
     const printing = ['cli/run/output.ts'];
     expect(comparing.filter((path) => ![...starting, ...printing].includes(path))).toEqual([]);
+  });
+
+  it("decides by a fault's traits, and names no fault outside nemesis/", () => {
+    const names = [...BUILT_IN_FAULTS.keys()].join('|');
+    const naming = new RegExp(`['\`](${names})[':]|[(|^](${names})[|/]|^ +(${names}): [['\`]`, 'gm');
+    // Capabilities, seeded draws and labels have some of the same names.
+    const unrelated =
+      /(?:(?:needs|missing|abilities)\.includes|(?:\)|processes\?)\.has|drawsFor|labelRows|runCheck)\('.*?'/g;
+    const found = listFaultUsers().flatMap(([path, code]) =>
+      [...code.replace(unrelated, '').matchAll(naming)]
+        .map(([, ...groups]) => groups.join(''))
+        .filter((name) => !HOMONYMS.some(([words, paths]) => words.includes(name) && paths.test(path)))
+        .map((name) => `${path} names ${name}`),
+    );
+    expect(found).toEqual([]);
+  });
+
+  it('imports no single fault, and digs in no stored JSON of one, outside nemesis/', () => {
+    const faults = files
+      .filter((path) => path.startsWith('nemesis/faults/'))
+      .flatMap(
+        (path) => readFileSync(join(root, path), 'utf8').match(/(?<=^export const )\w+(?=: Fault | = define)/gm) ?? [],
+      );
+    expect(faults).toEqual(expect.arrayContaining(['kill', 'slow']));
+    const importing = new RegExp(`import \\{[^}]*\\b(${faults.join('|')})\\b[^}]*\\} from '.*nemesis/`);
+    const digging = /\braw(\.|: \{ )(asked|effect)\b|Object\([\w.?]*asked\)|\.asked as /;
+    const wrong = listFaultUsers().filter(([, code]) => importing.test(code) || digging.test(code));
+    expect(wrong.map(([path]) => path)).toEqual([]);
   });
 
   it('keeps promises and real time out of faults, so that each can run in the simulator', () => {

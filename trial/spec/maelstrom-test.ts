@@ -3,7 +3,7 @@
 import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { blocksLinks } from '../../nemesis/lookup.ts';
-import { FAULTS } from '../../nemesis/registry.ts';
+import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { drawParams, planFault } from '../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { between, draws, pick } from '../../seed/draw.ts';
@@ -118,7 +118,9 @@ export function buildMaelstromSpec(
   const intervalMs = Math.round(test.nemesisInterval * 1000);
   if (intervalMs < INTERVAL_MIN_MS)
     throw new InputError(`--nemesis-interval must be at least ${INTERVAL_MIN_MS / 1000}`);
-  const schedule = spec.faults.flatMap((name) => drawAlternatingSchedule(FAULTS.get(name) as Fault, spec, intervalMs));
+  const schedule = spec.faults.flatMap((name) =>
+    drawAlternatingSchedule(BUILT_IN_FAULTS.get(name) as Fault, spec, intervalMs),
+  );
   return parseSpec({ ...spec, schedule: schedule.sort((a, b) => a.at - b.at) });
 }
 

@@ -10,6 +10,7 @@ import { selectMainPhase } from '../../../trial/verdict/figures.ts';
 import { hasSurvivingWrites } from '../../../trial/verdict/surviving-writes.ts';
 import { isReadOnlyOperation } from '../../../workload/operation-kinds.ts';
 import { operation } from '../../history/formats/text.ts';
+import { editFault } from '../../reports/records.ts';
 
 const asked = { target: 'leader', order: ['n1', 'n2', 'n3'] };
 const schedule = [1000, 5000].map((atMs) => ({ kind: 'kill', at: atMs * MS, durationNs: 3000 * MS, asked }));
@@ -125,6 +126,6 @@ describe('a key shows that a write survived', () => {
     ['the read found nothing, as a weak model allows', [write, { ...read, result: null }], {}],
     ['it may have been written again', [write, { ...write, outcome: 'info' }, read], {}],
   ])('unless %s', (_, calls, fault) => {
-    expect(hasSurvivingWrites(onThreeKeys(calls), [{ ...kill, ...fault }])).toBe(false);
+    expect(hasSurvivingWrites(onThreeKeys(calls), [editFault(kill, fault)])).toBe(false);
   });
 });
