@@ -58,6 +58,13 @@ const AGENT = {
 };
 /** `check` imports these on demand, for the command lines that cli/check/fast-start.ts leaves to the whole program. */
 const EXCLUDED_FROM_FAST_START = ['*/report.ts', '*/provenance.ts', '*/project/judges.ts', '*/map-file.ts'];
+/**
+ * A history file has no faults, so the fast start gets an empty registry of them. The real one would load zod, which
+ * takes longer than most checks. A synchronous build cannot have a plugin for this.
+ */
+const FAULT_REGISTRY = './nemesis/registry.ts';
+const NO_FAULTS_BANNER = `'use strict'; require = ((load) => (path) =>
+  path.endsWith('/nemesis/registry.ts') ? { BUILT_IN_FAULTS: new Map() } : load(path))(require);`;
 const BROWSER = {
   'report-page': 'reports/browser/main.ts',
   page: 'reports/page.css',
@@ -185,7 +192,8 @@ export function buildBundle(directory, packages = []) {
       entryPoints: ['cli/check/fast-start.ts'],
       format: 'cjs',
       minifySyntax: true,
-      external: [...external, 'zod', ...EXCLUDED_FROM_FAST_START],
+      external: [...external, 'zod', FAULT_REGISTRY, ...EXCLUDED_FROM_FAST_START],
+      banner: { js: NO_FAULTS_BANNER },
       supported: { 'dynamic-import': false },
       outExtension: { '.js': '.cjs' },
     },

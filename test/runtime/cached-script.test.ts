@@ -1,8 +1,10 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 // @ts-expect-error The launcher is plain JavaScript.
 import { loadCached } from '../../bin/cached-script.mjs';
+import { ensureFreshBundle } from '../../runtime/bundle.mjs';
 import { scratchDirectory } from '../history/scratch.ts';
 
 test('a script runs without a cache, with one, and with a damaged one, which is then replaced', () => {
@@ -23,4 +25,11 @@ test('a script runs without a cache, with one, and with a damaged one, which is 
   expect(readFileSync(run('first'))).toEqual(kept);
   expect(readFileSync(run('second', (own) => writeFileSync(own, kept.subarray(0, 40)))).length).toBeGreaterThan(40);
   expect(readdirSync(folder)).toHaveLength(4);
+});
+
+test('the fast start of `check` loads zod only on demand', async () => {
+  const script = await readFile(`${ensureFreshBundle()}/fast-start.cjs`, 'utf8');
+  const loadedAtStart = script.match(/(?<=^var \w+ = require\(")[^"]+/gm);
+  expect(loadedAtStart).toContain('node:fs');
+  expect(loadedAtStart).not.toContain('zod');
 });
