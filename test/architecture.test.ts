@@ -142,6 +142,8 @@ const HOMONYMS: readonly (readonly [words: readonly string[], paths: RegExp])[] 
   // Hooks and capabilities.
   [['kill', 'pause'], /spec\/file-checks/],
   [['power', 'membership', 'transfer'], /spec\/system-faults/],
+  // The noun for any fault that blocks links.
+  [['partition'], /faults\/describe/],
   // A budget for slow trials.
   [['slow'], /cli\/hunt\/command/],
   // The id of an HTML element.

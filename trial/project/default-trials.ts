@@ -1,6 +1,11 @@
 /** The workloads and faults that a nightly run tests if the configuration names none. */
 
-import { CONVERGENCE_FAULT_SETS, DEFAULT_FAULT_SETS, MEMBER_AND_DISK_FAULT_SETS } from '../../nemesis/lists.ts';
+import {
+  CONVERGENCE_FAULT_SETS,
+  DEFAULT_FAULT_SETS,
+  HUNT_FAULTS,
+  MEMBER_AND_DISK_FAULT_SETS,
+} from '../../nemesis/lists.ts';
 import { dropsUnsynced } from '../../nemesis/lookup.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS, systemOf, workloadOf } from '../spec/definitions.ts';
@@ -50,7 +55,10 @@ export function listExtraMatrices({ system = DEFAULT_SYSTEM, workload, model, ex
 /** The usual sets of faults, without those that the system does not support or does not claim to survive. */
 export function listDefaultFaultSets(spec: CompleteSpec, isAllowed = (_fault: string) => true): string[][] {
   const tolerated = systemOf(spec).faults?.(spec.workload);
-  const possible = listPossibleFaults(spec).filter((name) => isAllowed(name) && (tolerated?.includes(name) ?? true));
+  const unlisted = tolerated?.filter((name) => !HUNT_FAULTS.includes(name));
+  const possible = listPossibleFaults(spec, unlisted).filter(
+    (name) => isAllowed(name) && (tolerated?.includes(name) ?? true),
+  );
   // A power cut tests nothing in a store that keeps no files.
   const powerCuts = systemOf(spec).syncsWithFsync ? possible.filter(dropsUnsynced) : [];
   const sets = [...DEFAULT_FAULT_SETS, powerCuts, tolerated ?? []].map((set) =>
