@@ -210,7 +210,7 @@ export function summarizeTrial(spec: CompleteSpec, run: FinishedRun): TrialSumma
 }
 
 /**
- * The faults that took effect (`bit`). A power cut of nodes that never synced may be enough for one trial to pass. A
+ * The faults that took effect. A power cut of nodes that never synced may be enough for one trial to pass. A
  * series does not count it, because it does not show that their data is on the disk that was cut.
  */
 function findEffectiveFaults(faults: readonly FaultRecord[], { outcome, coverage }: Verdict): FaultRecord[] {

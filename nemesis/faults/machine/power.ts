@@ -106,7 +106,7 @@ function whyNoEffect(cuts: readonly Evidence[]): string | null {
 }
 
 /** A node that writes through Ordeal's own disk interface loses its unsynced data in any kill. */
-export const hostedPower: Fault = {
+const hostedPower: Fault = {
   ...kill,
   name: machinePower.name,
   summary: machinePower.summary,
