@@ -51,7 +51,7 @@ describe('a rerun', () => {
       const spec = specOf({ seed, faults: ['kill', 'pause', 'partition', 'slow'] });
       const before = (await run(spec)).faults.map((one) => ({
         ...one,
-        asked: { ...(one.raw.asked as object), leaders: [] },
+        facts: { ...one.facts, leaders: [] },
       }));
       const again = await run({ ...withRecordedFaults(spec, before), seed: seed + 1 });
       const nodesOf = (one?: FaultRecord) => one?.targets.toSorted().join();
