@@ -22,7 +22,7 @@ async function huntForViolation(system: string): Promise<string> {
   const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
   const began = cpuSeconds();
   for (let seed = Number(firstSeed); cpuSeconds() - began < BUDGET_SECONDS; seed++) {
-    const spec = buildScenarioSpec(seed, { hunted: { system, definitions }, bugs: [], timeMs: 5000 });
+    const spec = buildScenarioSpec(seed, { target: { system, definitions }, bugs: [], timeMs: 5000 });
     const [anomaly] = (await simulateTrial(spec, { details: false })).verdict.anomalies;
     if (anomaly !== undefined)
       return `seed ${seed}, ${(cpuSeconds() - began).toFixed(1)} s, ${anomaly.facts.invariant ?? anomaly.violation}: ${anomaly.argument[0]?.text}`;

@@ -54,6 +54,6 @@ export function listVacuousCauses({ vacuous }: Tally): Row[] {
 }
 
 function listUnreachedStates(hunt: Hunt, { marks }: Tally): string[] {
-  const rareStates = hunt.kind === 'hosted' ? (selfTestOf(hunt.hunted.system).marks ?? []) : [];
+  const rareStates = hunt.kind === 'hosted' ? (selfTestOf(hunt.target.system).marks ?? []) : [];
   return rareStates.filter((name) => !marks.has(name));
 }

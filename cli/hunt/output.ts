@@ -132,7 +132,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
   const sites = computeSiteCoverage(main, tally);
   return formatResult(
     {
-      headline: appendTestedSystem(`${outcomeOf(result).toUpperCase()}  ${totals}.`, describeTestedSystem(main.hunted)),
+      headline: appendTestedSystem(`${outcomeOf(result).toUpperCase()}  ${totals}.`, describeTestedSystem(main.target)),
       failures: [...listFinds(result, flags), ...listBrokenOrUnknown(result, flags)],
       notes: [
         ...(tally.outcome === 'vacuous' ? listVacuousCauses(tally).slice(0, 1) : []),
@@ -323,7 +323,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
   return {
     outcome,
     valid: validityOf(outcome),
-    system: main.hunted.system ?? DEFAULT_SYSTEM,
+    system: main.target.system ?? DEFAULT_SYSTEM,
     bugs: lastPart.bugs,
     world: main.world,
     ...(result.unsimulated !== undefined && { unsimulated: result.unsimulated }),

@@ -41,7 +41,7 @@ export const scenariosSchema = z.discriminatedUnion('kind', [
 
 export type Hunt = Readonly<z.output<typeof scenariosSchema>> & {
   /** The hunt's target: the system under test, and the settings that the user has fixed for all trials. */
-  readonly hunted: HuntTarget;
+  readonly target: HuntTarget;
   /** The planted bugs to enable. */
   readonly bugs: readonly string[];
   /** Whether the summaries of its violations get `fingerprints`. */
@@ -51,7 +51,7 @@ export type Hunt = Readonly<z.output<typeof scenariosSchema>> & {
 export const createHostedHunt = (target: HuntTarget, bugs: readonly string[], timeMs: number): Hunt => ({
   kind: 'hosted',
   world: 'simulator',
-  hunted: target,
+  target,
   bugs,
   timeMs,
 });
@@ -61,12 +61,12 @@ export function buildSeedSpec(seed: number, hunt: Hunt, learned = NOTHING_LEARNE
     case 'hosted':
       return buildScenarioSpec(seed, hunt);
     case 'programs':
-      return buildProgramSpec(seed, hunt.hunted, hunt.plan, hunt.timeMs);
+      return buildProgramSpec(seed, hunt.target, hunt.plan, hunt.timeMs);
     case 'servers':
       // An expected failure must not end a trial that may hold another.
       return { ...buildServerSpec(seed, hunt, learned), ...(hunt.examines && { stopsEarly: false }) };
     case 'processes':
-      return buildProcessSpec(seed, hunt.hunted, hunt.plan, hunt.bugs);
+      return buildProcessSpec(seed, hunt.target, hunt.plan, hunt.bugs);
   }
 }
 
@@ -79,14 +79,14 @@ export const slowPlanOf = (hunt: Hunt): ProcessPlan | null =>
 
 /** The workloads that the seeds choose from. */
 export function listPlannedWorkloads(hunt: Hunt): readonly string[] {
-  if (hunt.kind === 'hosted') return chooseHostedWorkloads(hunt.hunted);
+  if (hunt.kind === 'hosted') return chooseHostedWorkloads(hunt.target);
   return hunt.kind === 'programs' ? [buildSeedSpec(0, hunt).workload] : hunt.plan.workloads;
 }
 
 /** The faults that the seeds choose from. */
 export function listPlannedFaults(hunt: Hunt): readonly string[] {
   if (hunt.kind !== 'hosted') return hunt.plan.faults;
-  const { faults = ['all'], nodes = namedSystem(hunt.hunted).size.usual } = hunt.hunted;
+  const { faults = ['all'], nodes = namedSystem(hunt.target).size.usual } = hunt.target;
   return faults.includes('all') ? listPossibleFaults({ ...buildSeedSpec(0, hunt), nodes }, faults) : faults;
 }
 
@@ -98,7 +98,7 @@ export const listRequestedNames = ({ faults = [], workload }: HuntTarget): strin
 
 /** The command that tries these seeds again. */
 export function formatHuntCommand(hunt: Hunt, from: number, seeds: number, ...extraArgs: readonly string[]): string {
-  const { hunted: target, world, bugs } = hunt;
+  const { target, world, bugs } = hunt;
   const flags = formatFlags({ system: DEFAULT_SYSTEM, ...target, world, ...timeFieldsOf(hunt), bugs: [...bugs] });
   return ordealCommand('hunt', ...flags, '--seed', from, '--seeds', seeds, ...extraArgs);
 }

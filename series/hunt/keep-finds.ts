@@ -113,7 +113,7 @@ export async function keepFinds(
         ...original,
         shrunk: await shrinkFind(original, specOf(original.find, options.parts), {
           ...options,
-          definitions: options.parts.main.hunted.definitions,
+          definitions: options.parts.main.target.definitions,
         }).catch(collectError),
       };
   }
@@ -141,7 +141,7 @@ async function keepOriginal(find: TrialSummary, options: KeepOptions): Promise<K
 async function storeFind(find: TrialSummary, options: KeepOptions): Promise<KeptTrial> {
   const { seed, bundle, traceHash } = find;
   const { store: database, parts, tally } = options;
-  const { hunted: target } = parts.main;
+  const { target } = parts.main;
   if (bundle !== undefined) return importTrialBundle(database, bundle, target);
   const spec = specOf(find, parts);
   const isSame = (row: TrialRow) =>

@@ -21,14 +21,14 @@ const OPERATIONS_PER_KEY = 60;
 const NO_CRASHES = { crashAtDiskPpm: 0, crashAtEventPpm: 0, crashInInstallPpm: 0 };
 
 export interface ScenarioOptions {
-  readonly hunted?: HuntTarget;
+  readonly target?: HuntTarget;
   readonly bugs: readonly string[];
   /** How long clients and faults run, in virtual milliseconds. */
   readonly timeMs: number;
 }
 
 export function buildScenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
-  const { hunted: target = {} } = options;
+  const { target = {} } = options;
   const system = namedSystem(target);
   const supportedFaults = listPossibleFaults({
     ...target,

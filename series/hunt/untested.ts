@@ -33,7 +33,7 @@ export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
   const system = systemOf(spec);
   // A Maelstrom node is written for one workload, although its client has the methods of all.
   const offered = system.runsPrograms ? new Set<string>() : (system.operations ?? tally.gaps.offered);
-  const { nodes = system.size.usual } = hunt.hunted;
+  const { nodes = system.size.usual } = hunt.target;
   const reasons = [
     ...findExcludedWorkloads(hunt, findSupportedWorkloads(spec, offered)),
     ...findExcludedFaults(hunt, { ...spec, nodes }),
@@ -59,12 +59,12 @@ function findExcludedWorkloads(hunt: Hunt, fitting: readonly string[]): LeftOutE
 function findExcludedFaults(hunt: Hunt, spec: CompleteSpec): LeftOutEntry[] {
   const planned = listPlannedFaults(hunt);
   const unchosen = listPossibleFaults(spec).filter((name) => !planned.includes(name));
-  if (hunt.hunted.faults !== undefined) return unchosen.map((name) => [name, UNNAMED_FAULT]);
+  if (hunt.target.faults !== undefined) return unchosen.map((name) => [name, UNNAMED_FAULT]);
   return hunt.kind === 'hosted' ? [...explainExcludedFaults(spec)] : [];
 }
 
 function findUntested(hunt: Hunt, tally: Tally): string[] {
-  const faults = withRoles(listPlannedFaults(hunt), namedSystem(hunt.hunted));
+  const faults = withRoles(listPlannedFaults(hunt), namedSystem(hunt.target));
   const planned = [...listPlannedWorkloads(hunt), ...faults, ...tally.ineffectiveFaults];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
 }

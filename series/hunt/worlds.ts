@@ -57,7 +57,7 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
   const { world, bugs, timeMs = null } = options;
   const planOnProcesses = async (): Promise<Hunt & { readonly kind: 'processes' }> => {
     const plan = await planHunt(target, runner, options);
-    return { kind: 'processes', world: 'processes', hunted: target, bugs, plan };
+    return { kind: 'processes', world: 'processes', target, bugs, plan };
   };
   const { runsPrograms = false, runsServers = false } = namedSystem(target);
   const usesBothWorlds = world === undefined && (runsPrograms || (runsServers && options.maySimulateServers === true));
@@ -69,7 +69,7 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
   if (runsServers) {
     const { plan, refusal } = await planServerHunt(target, runner, { ...options, limitMs });
     requireSimulator(refusal, options);
-    return { main: { kind: 'servers', world: 'simulator', hunted: target, bugs, plan } };
+    return { main: { kind: 'servers', world: 'simulator', target, bugs, plan } };
   }
   if (!usesBothWorlds) {
     // Parsed only for validation: this throws if the system or its settings do not suit the simulator.
@@ -86,7 +86,7 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
   const main: Hunt = {
     kind: 'programs',
     world: 'simulator',
-    hunted: target,
+    target,
     bugs,
     plan,
     timeMs: timeMs ?? defaultProgramTimeMs(plan),
@@ -100,19 +100,19 @@ async function addSimulatedServers(
   runner: Runner,
   options: CalibrationOptions,
 ): Promise<HuntParts> {
-  const { hunted: target, bugs } = onProcesses;
+  const { target, bugs } = onProcesses;
   const possible = listPossibleFaults({ ...target, world: 'simulator' }, target.faults);
-  const hunted = {
+  const simulatedTarget = {
     ...target,
     ...(target.faults && { faults: target.faults.filter((name) => name === 'all' || possible.includes(name)) }),
   };
   try {
-    const { plan, refusal } = await planServerHunt(hunted, runner, {
+    const { plan, refusal } = await planServerHunt(simulatedTarget, runner, {
       ...options,
       workloads: onProcesses.plan.workloads,
     });
     if (refusal !== null) return { main: onProcesses, unsimulated: refusal };
-    return { main: { kind: 'servers', world: 'simulator', hunted, bugs, plan }, onProcesses };
+    return { main: { kind: 'servers', world: 'simulator', target: simulatedTarget, bugs, plan }, onProcesses };
   } catch (error) {
     // The same settings are valid on processes, so it is the simulator that does not support them.
     if (!(error instanceof InputError)) throw error;

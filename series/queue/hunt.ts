@@ -106,7 +106,7 @@ const summarySchema = z.object({
 });
 
 /** A hunt without its target, which a worker takes only from its own project. */
-export const scenariosOf = ({ hunted: _, bugs: __, ...scenarios }: Hunt) => scenarios;
+export const scenariosOf = ({ target: _, bugs: __, ...scenarios }: Hunt) => scenarios;
 
 /** Offers a hunt to the workers. */
 export async function queueHunt(
@@ -114,7 +114,7 @@ export async function queueHunt(
   { from, seedsMax, keepGoing }: SeedShare & { readonly keepGoing: boolean },
   options: Omit<SenderOptions, 'files'>,
 ): Promise<SeedExecutor & { readonly sender: Sender }> {
-  const { hunted: target, bugs } = hunt;
+  const { target, bugs } = hunt;
   const work = {
     kind: 'hunt',
     scenarios: scenariosOf(hunt),
@@ -199,7 +199,7 @@ export function acceptHunt(
     capacity: () => runner.capacity(world),
     run: (job, signal) =>
       runBatch(
-        { ...scenarios, hunted: target, bugs },
+        { ...scenarios, target, bugs },
         decodePayload('job', job, batchJobSchema),
         runner,
         signal,

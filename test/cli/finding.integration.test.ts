@@ -17,7 +17,7 @@ import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { ordealInProcess } from './in-process.ts';
 
-const { hunted, runner } = sharedRunner();
+const { huntHosted, runner } = sharedRunner();
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-finding-'));
 const file = join(directory, 'file');
 writeFileSync(file, '');
@@ -31,7 +31,7 @@ let result: HuntResult;
 beforeAll(async () => {
   const bugs = ['ack-at-append'];
   const hunt = { bugs, timeMs: TIME_MS };
-  const tally = await hunted(hunt, { seedsMax: 30 });
+  const tally = await huntHosted(hunt, { seedsMax: 30 });
   result = {
     main: createHostedHunt({}, bugs, TIME_MS),
     tally,

@@ -28,7 +28,7 @@ describe.each(originals)('a copy of $name', (original) => {
   it('changes nothing unless it is named', () => {
     const describeAll = () => {
       const spec = parseSpec({ ...base, faults: ['all'] });
-      return { spec, hunted: listPossibleFaults(spec), leftOut: explainExcludedFaults(spec) };
+      return { spec, target: listPossibleFaults(spec), leftOut: explainExcludedFaults(spec) };
     };
     const before = describeAll();
     register();

@@ -12,11 +12,11 @@ import { Tally } from '../../series/tally.ts';
 export function sharedRunner(threads = 1) {
   const runner = new Runner({ max: threads });
   afterAll(() => runner.close());
-  async function hunted(options: ScenarioOptions, limits: Omit<HuntLimits, 'from' | 'tally'>): Promise<Tally> {
-    const main = createHostedHunt(options.hunted ?? {}, options.bugs, options.timeMs);
-    const tally = new Tally({ requested: listRequestedNames(main.hunted) });
+  async function huntHosted(options: ScenarioOptions, limits: Omit<HuntLimits, 'from' | 'tally'>): Promise<Tally> {
+    const main = createHostedHunt(options.target ?? {}, options.bugs, options.timeMs);
+    const tally = new Tally({ requested: listRequestedNames(main.target) });
     await runHunt({ main }, { from: 1, ...limits, tally, createExecutor: () => createLocalExecutor(main, runner) });
     return tally;
   }
-  return { runner, hunted };
+  return { runner, huntHosted };
 }

@@ -23,6 +23,6 @@ export function buildProcessSpec(
   const turn = chooseTemplate(seed, rotation, { period: STANDARD_SEED_PERIOD, has: isStandardSeed });
   return (
     buildStandardTrial(seed, target, plan, bugs)?.spec ??
-    drawSpecFromTemplate(seed, turn, { hunted: target, plan, bugs, world: 'processes' })
+    drawSpecFromTemplate(seed, turn, { target, plan, bugs, world: 'processes' })
   );
 }

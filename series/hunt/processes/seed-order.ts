@@ -101,7 +101,7 @@ export class SeedOrder {
 
   #buildTrial(seed: number): SeedTrial {
     const hunt = this.#hunt;
-    const standard = hunt.kind === 'processes' ? buildStandardTrial(seed, hunt.hunted, hunt.plan, hunt.bugs) : null;
+    const standard = hunt.kind === 'processes' ? buildStandardTrial(seed, hunt.target, hunt.plan, hunt.bugs) : null;
     return standard ?? { names: [], spec: buildSeedSpec(seed, hunt) };
   }
 

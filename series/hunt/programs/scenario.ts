@@ -74,7 +74,7 @@ export function buildProgramSpec(
   // The faults are drawn as if their window were the whole trial, and then moved into it.
   const windowMs = Math.max(SPEC_MIN_MS.trial, Math.floor((window[1] - window[0]) * timeMs));
   const offsetMs = Math.min(Math.floor(window[0] * timeMs), timeMs - windowMs);
-  const hunt = { hunted: target, bugs: [], world: 'simulator', electionMs } as const;
+  const hunt = { target, bugs: [], world: 'simulator', electionMs } as const;
   const spec = drawSpecFromTemplate(seed, turn, { ...hunt, plan: { ...choices, timeMs: windowMs } });
   const schedule = hasChase ? [drawChase(spec, plan.faults, electionMs), ...spec.schedule] : spec.schedule;
 

@@ -106,7 +106,7 @@ function adaptDrawnFaults(spec: CompleteSpec, template: ServerTemplate, plan: Pr
 const findLastFaultEndMs = (schedule: readonly ScheduledFault[]): number =>
   Math.ceil(Math.max(0, ...schedule.map(({ at, durationNs }) => at + durationNs)) / MS);
 
-function isApplicable({ faults, suits }: ServerTemplate, { hunted: target, plan }: PlannedHunt): boolean {
+function isApplicable({ faults, suits }: ServerTemplate, { target, plan }: PlannedHunt): boolean {
   if (suits?.(plan) === false) return false;
   const hasFaults = plan.faults.length > 0;
   return faults === 'none' ? !hasFaults || allowsDelaysOnly(target, plan) : hasFaults;

@@ -41,7 +41,7 @@ export const allowsDelaysOnly = ({ faults }: HuntTarget, plan: ProcessPlan): boo
   faults === undefined || plan.faults.some(delaysAnyLink);
 
 export interface PlannedHunt {
-  readonly hunted: HuntTarget;
+  readonly target: HuntTarget;
   readonly plan: ProcessPlan;
   readonly bugs: readonly string[];
   readonly world: WorldKind;
@@ -52,7 +52,7 @@ export interface PlannedHunt {
 export function drawSpecFromTemplate(
   seed: number,
   { template, pairTurn }: TemplateTurn,
-  { hunted: target, plan, bugs, world, electionMs }: PlannedHunt,
+  { target, plan, bugs, world, electionMs }: PlannedHunt,
 ): CompleteSpec {
   const draw = namedDraws(seed, 'hunt.scenario', CHOICES);
   const { workloads, sizes, startMs, recoveryMs } = plan;

@@ -81,7 +81,7 @@ export async function acceptNightlyRun(
       huntWorld = 'from' in job ? job.scenarios.world : null;
       const item = items.find(({ id }) => id === job.item);
       if ('from' in job && item?.kind === 'hunt')
-        return runBatch({ ...job.scenarios, hunted: item.hunted, bugs, examines: job.examines }, job, runner, stop);
+        return runBatch({ ...job.scenarios, target: item.hunted, bugs, examines: job.examines }, job, runner, stop);
       if (item === undefined || item.kind === 'hunt' || 'from' in job)
         throw new Error('the job is not in the plan of this nightly run');
       return canaries.get(item.id) ?? runItem(item, definitions, stop);

@@ -96,7 +96,7 @@ it('a hunt on processes that took its seeds out of order is continued without re
     const limits = { from, seedsMax: null, signal: interrupt.signal, tally: new Tally() };
     return findNextSeed(
       from,
-      await runSeeds({ kind: 'processes', world: 'processes', hunted: {}, bugs: [], plan }, hunters, limits),
+      await runSeeds({ kind: 'processes', world: 'processes', target: {}, bugs: [], plan }, hunters, limits),
     );
   };
   const next = await part(1);

@@ -63,7 +63,7 @@ async function ownRaft(): Promise<TrialData> {
   const system = writeEdited(join(folder, 'raft.js'), [MISTAKES['log-check-by-length']?.edit ?? ['', '']]);
   await addFile('system', system);
   for (let seed = 20; seed < 100; seed++) {
-    const data = await simulateSpec(buildScenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 }));
+    const data = await simulateSpec(buildScenarioSpec(seed, { target: { system, ...own }, bugs: [], timeMs: 5000 }));
     if (data.trial.outcome === 'violation') return data;
   }
   throw new Error('no seed exposed the mistake');

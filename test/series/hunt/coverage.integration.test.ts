@@ -8,13 +8,13 @@ import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { seriesLength } from '../../series-length.ts';
 import { sharedRunner } from '../shared-runner.ts';
 
-const { hunted, runner } = sharedRunner();
+const { huntHosted, runner } = sharedRunner();
 const correct = { bugs: [], timeMs: 1000 };
 const limits = { seedsMax: seriesLength({ suite: 10, nightly: 24 }), keepGoing: true };
 
 describe('hunting', () => {
   it('finds nothing wrong with the correct replica, and reaches interesting states', async () => {
-    const tally = await hunted(correct, limits);
+    const tally = await huntHosted(correct, limits);
     expect(tally.outcome).toBe('pass');
     expect(tally.marks.size).toBeGreaterThan(15);
     // Some swarm configurations use less than the maximum time.
@@ -22,7 +22,10 @@ describe('hunting', () => {
   });
 
   it.each([...FAULTS.keys(), 'power'])('injects the fault %s if it is named', async (fault) => {
-    const tally = await hunted({ ...correct, hunted: { faults: [fault] } }, { seedsMax: fault === 'chase' ? 8 : 4 });
+    const tally = await huntHosted(
+      { ...correct, target: { faults: [fault] } },
+      { seedsMax: fault === 'chase' ? 8 : 4 },
+    );
     expect(tally.outcome).toBe('pass');
     expect(tally.tested.has(fault)).toBe(true);
   });
@@ -31,7 +34,7 @@ describe('hunting', () => {
     // In seed 5, the aid breaks an invariant before the bug does.
     const seedsMax = seriesLength({ suite: 5, nightly: 12 });
     const finds = async (bug: string) => {
-      const tally = await hunted({ bugs: [bug], timeMs: 5000 }, { ...limits, seedsMax });
+      const tally = await huntHosted({ bugs: [bug], timeMs: 5000 }, { ...limits, seedsMax });
       return [...tally.finds.keys()].map(({ seed, oracle }) => `${seed} ${oracle?.invariant}`);
     };
     const byAid = await finds('aid-of-leader-local-read');

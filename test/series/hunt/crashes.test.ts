@@ -10,7 +10,7 @@ it("a hunt crashes a user's node only if it may kill it", async () => {
   const system = writeSolo(scratchDirectory());
   const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
   const crashes = (seed: number, faults: string[]): boolean => {
-    const { simulation } = buildScenarioSpec(seed, { hunted: { system, definitions, faults }, bugs: [], timeMs: 1000 });
+    const { simulation } = buildScenarioSpec(seed, { target: { system, definitions, faults }, bugs: [], timeMs: 1000 });
     return Boolean(simulation?.process.crashAtDiskPpm || simulation?.process.crashAtEventPpm);
   };
   const gentle = fc.subarray(['partition', 'pause', 'clock', 'slow']);

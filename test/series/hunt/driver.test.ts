@@ -15,7 +15,7 @@ import { buildSummary, tallyTrials } from '../summaries.ts';
 
 const plan = { workloads: ['register'], sizes: [3], faults: [], timeMs: 100, startMs: undefined, leftOut: {} };
 const simulated = createHostedHunt({}, [], 100);
-const real: Hunt = { kind: 'processes', world: 'processes', hunted: {}, bugs: [], plan };
+const real: Hunt = { kind: 'processes', world: 'processes', target: {}, bugs: [], plan };
 const trialOf = (seed: number, { world }: Hunt, outcome: TrialOutcome) =>
   summarizeWithoutVerdict({ seed, world }, outcome, because('interrupted'));
 

@@ -12,7 +12,7 @@ import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 
 const plan = { workloads: ['register'], sizes: [1], faults: ['kill'], timeMs: null, leftOut: {} };
-const hunt: Hunt = { kind: 'servers', world: 'simulator', hunted: { system: 'etcd' }, bugs: [], plan };
+const hunt: Hunt = { kind: 'servers', world: 'simulator', target: { system: 'etcd' }, bugs: [], plan };
 
 const buildPass = (seed: number, counts: CrashCounts) => ({
   ...summarizeWithoutVerdict({ seed, world: 'simulator' }, 'pass', because('interrupted')),

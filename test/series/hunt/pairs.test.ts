@@ -27,7 +27,7 @@ describe('the order of pairs', () => {
   ] as const)('skips none in a hunt of $kind', (where) => {
     const faults = ['partition', 'kill'];
     const plan = { workloads: ['register'], sizes: [3], faults, timeMs: null, leftOut: {} };
-    const hunt: Hunt = { ...where, hunted: { system: 'etcd' }, bugs: [], plan };
+    const hunt: Hunt = { ...where, target: { system: 'etcd' }, bugs: [], plan };
     const planned = Array.from({ length: 80 }, (_, at) => buildSeedSpec(5000 + at, hunt)).flatMap(({ schedule }) =>
       schedule.flatMap(({ kind, at, paired }, index) => {
         const first = schedule[index - 1];

@@ -13,9 +13,9 @@ import { sharedRunner } from '../shared-runner.ts';
 const { runner } = sharedRunner();
 const seeds = Array.from({ length: 200 }, (_, at) => at);
 
-async function specsOf(hunted: HuntTarget, timeMs: number | null = null) {
-  const plan = await planHunt(hunted, runner, { timeMs, tally: new Tally() });
-  return { plan, specs: seeds.map((seed) => buildProcessSpec(seed, hunted, plan)) };
+async function specsOf(target: HuntTarget, timeMs: number | null = null) {
+  const plan = await planHunt(target, runner, { timeMs, tally: new Tally() });
+  return { plan, specs: seeds.map((seed) => buildProcessSpec(seed, target, plan)) };
 }
 
 describe('scenarios on processes', () => {
@@ -33,16 +33,16 @@ describe('scenarios on processes', () => {
   );
 
   it('keep what is pinned, as do simulated ones', async () => {
-    const hunted = { nodes: 4, faults: ['pause'], workload: 'set' };
-    for (const spec of (await specsOf(hunted, 100)).specs) expect(spec).toMatchObject({ ...hunted, timeMs: 100 });
-    const simulated = seeds.map((seed) => buildScenarioSpec(seed, { hunted, bugs: [], timeMs: 1000 }));
+    const target = { nodes: 4, faults: ['pause'], workload: 'set' };
+    for (const spec of (await specsOf(target, 100)).specs) expect(spec).toMatchObject({ ...target, timeMs: 100 });
+    const simulated = seeds.map((seed) => buildScenarioSpec(seed, { target, bugs: [], timeMs: 1000 }));
     expect(new Set(simulated.flatMap(({ nodes, schedule }) => [nodes, ...schedule.map(({ kind }) => kind)]))).toEqual(
       new Set([4, 'pause']),
     );
   });
 
   it('keep their workloads if the usual promise is stated', async () => {
-    const workloads = async (hunted: HuntTarget) => (await planHunt(hunted, runner, { tally: new Tally() })).workloads;
+    const workloads = async (target: HuntTarget) => (await planHunt(target, runner, { tally: new Tally() })).workloads;
     expect(await workloads({ expect: 'linearizable' })).toEqual(expect.arrayContaining(['register', 'set', 'queue']));
     expect(await workloads({ expect: 'sequential' })).toEqual(['register']);
   });

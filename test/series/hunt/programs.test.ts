@@ -8,7 +8,7 @@ import { Tally } from '../../../series/tally.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../../trial/spec/definitions.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
-const hunted = {
+const target = {
   system: 'maelstrom',
   options: { node: './raft' },
   definitions: withProgram(BUILT_IN_DEFINITIONS, './raft', ['/bin/true']),
@@ -18,7 +18,7 @@ it.each(['partition', 'kill', 'pause', 'lossy'])(
   'a program that is hunted with %s suffers only what that allows',
   (fault) => {
     const plan = { workload: 'lin-kv', sizes: [3], faults: [fault], electionMs: 100, leftOut: {} };
-    const specs = Array.from({ length: 60 }, (_, seed) => buildProgramSpec(seed, hunted, plan, 1400));
+    const specs = Array.from({ length: 60 }, (_, seed) => buildProgramSpec(seed, target, plan, 1400));
     const schedules = JSON.stringify(specs.map(({ schedule }) => schedule));
     expect({
       kills: /"(kill|bounce)"/.test(schedules),
@@ -46,7 +46,7 @@ it.each([20, 171, 2000])(
   'with elections of %i ms, pairs and stranded leaders fit after the first election',
   (electionMs) => {
     const plan = { workload: 'lin-kv', sizes: [3], faults: ['partition'], electionMs, leftOut: {} };
-    const specs = Array.from({ length: 12 }, (_, seed) => buildProgramSpec(seed, hunted, plan, 14 * electionMs));
+    const specs = Array.from({ length: 12 }, (_, seed) => buildProgramSpec(seed, target, plan, 14 * electionMs));
     const aimed = specs.filter(
       ({ targetsOnlyRead, schedule }) => targetsOnlyRead || schedule.some(({ paired }) => paired),
     );
@@ -59,7 +59,7 @@ it.each([20, 171, 2000])(
 );
 
 describe('the probe', () => {
-  const spec = buildCalibrationSpec({ ...hunted, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
+  const spec = buildCalibrationSpec({ ...target, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
   const probeWith = (trials: TrialSummary[], tally = new Tally()) =>
     new Calibration(
       scriptRunner(() => trials.shift() ?? expect.unreachable('one trial too many')),

@@ -12,9 +12,9 @@ import { BUILT_IN_DEFINITIONS, namedSystem } from '../../../trial/spec/definitio
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 
-async function seedsOf(hunted: HuntTarget, timeMs: number | null = null, length = 120) {
-  const plan = await withRunner({}, (runner) => planHunt(hunted, runner, { tally: new Tally(), timeMs }, 'simulator'));
-  const hunt: Hunt = { kind: 'servers', world: 'simulator', hunted, bugs: [], plan };
+async function seedsOf(target: HuntTarget, timeMs: number | null = null, length = 120) {
+  const plan = await withRunner({}, (runner) => planHunt(target, runner, { tally: new Tally(), timeMs }, 'simulator'));
+  const hunt: Hunt = { kind: 'servers', world: 'simulator', target, bugs: [], plan };
   return { hunt, plan, specs: Array.from({ length }, (_, seed) => buildSeedSpec(seed, hunt)) };
 }
 
@@ -45,9 +45,9 @@ it.each([
   });
   const { withOptions: _, ...gossiping } = { ...namedSystem({ system: 'etcd' }), unsupportedFaults: {} };
   const definitions = { ...BUILT_IN_DEFINITIONS, systems: new Map([['etcd', gossiping]]) };
-  const hunted = { system: 'etcd', definitions, ...(faults && { faults }) };
-  const { plan } = await planServerHunt(hunted, { run } as Runner, { tally: new Tally(), limitMs: Infinity });
-  const hunt: Hunt = { kind: 'servers', world: 'simulator', hunted, bugs: [], plan };
+  const target = { system: 'etcd', definitions, ...(faults && { faults }) };
+  const { plan } = await planServerHunt(target, { run } as Runner, { tally: new Tally(), limitMs: Infinity });
+  const hunt: Hunt = { kind: 'servers', world: 'simulator', target, bugs: [], plan };
   const drawn = Array.from({ length: 8 }, (_, seed) => buildSeedSpec(seed, hunt).faults);
   expect(drawn.flat().includes('lossy')).toBe(isLossy);
 });
@@ -60,7 +60,7 @@ it.each(['etcd', 'redis', 'postgres'])(
     expect(new Set(specs.map(({ workload }) => workload))).toEqual(new Set(plan.workloads));
     for (const { ratePerSecond, timeMs } of specs) expect((ratePerSecond * timeMs) / 1000).toBeLessThan(250);
     const sent = scenariosSchema.parse(JSON.parse(JSON.stringify(scenariosOf(hunt))));
-    expect(buildSeedSpec(7, { ...sent, hunted: { system }, bugs: [] })).toEqual(specs[7]);
+    expect(buildSeedSpec(7, { ...sent, target: { system }, bugs: [] })).toEqual(specs[7]);
   },
 );
 

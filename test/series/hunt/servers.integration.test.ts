@@ -17,10 +17,10 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
 
   it('is hunted in both worlds by a nightly run, or on processes if the simulator refuses it', async () => {
     const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
-    const hunted = { system, definitions, workload: 'register', faults: ['kill'] };
+    const target = { system, definitions, workload: 'register', faults: ['kill'] };
     const planning = { maySimulateServers: true, bugs: [], tally: new Tally() };
     await withRunner({ max: 1 }, async (runner) => {
-      expect(await planHuntParts(hunted, runner, planning)).toMatchObject({
+      expect(await planHuntParts(target, runner, planning)).toMatchObject({
         main: { world: 'simulator', plan: { faults: ['kill'] } },
         onProcesses: { world: 'processes' },
       });
@@ -30,7 +30,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
         const trial = await run(spec, options);
         return trial && { ...trial, traceHash: String(traces++) };
       });
-      expect(await planHuntParts(hunted, runner, planning)).toMatchObject({
+      expect(await planHuntParts(target, runner, planning)).toMatchObject({
         main: { world: 'processes' },
         unsimulated: expect.stringContaining('ran differently'),
       });
@@ -40,9 +40,9 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
 
   it('is crashed at its own sites, and the schedule that names them gives the same trace', async () => {
     const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
-    const hunted = { system, definitions, options: { answers: 'late' }, faults: ['kill'] };
+    const target = { system, definitions, options: { answers: 'late' }, faults: ['kill'] };
     const plan = { workloads: ['register'], sizes: [1], faults: ['kill'], timeMs: null, leftOut: {} };
-    const spec = buildSeedSpec(1, { kind: 'servers', world: 'simulator', hunted, bugs: [], plan });
+    const spec = buildSeedSpec(1, { kind: 'servers', world: 'simulator', target, bugs: [], plan });
     const { verdict, traceHash, drive } = await simulateTrial(spec, { details: false });
     const { counts, schedule } = drive!.crashSites!;
     expect(verdict.outcome).toBe('pass');
@@ -53,9 +53,9 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
 
   it('loses a write at a crash point, but not once it is mended', async () => {
     const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
-    const hunted = { system, definitions, options: { answers: 'early' }, faults: ['kill'] };
+    const target = { system, definitions, options: { answers: 'early' }, faults: ['kill'] };
     const planning = { world: 'simulator', bugs: [], tally: new Tally() } as const;
-    const { main } = await withRunner({ max: 1 }, (runner) => planHuntParts(hunted, runner, planning));
+    const { main } = await withRunner({ max: 1 }, (runner) => planHuntParts(target, runner, planning));
     for (let seed = 1; seed <= 60; seed++) {
       const spec = buildSeedSpec(seed, main);
       // A plain kill may hit a slow write, too.

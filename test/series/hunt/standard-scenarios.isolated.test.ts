@@ -10,7 +10,7 @@ import { seriesLength } from '../../series-length.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
 const POSSIBLE = ['full speed', 'leader cut off', 'restart of all nodes'];
-const namesOf = (seed: number) => buildStandardTrial(seed, hunt.hunted, plan)?.names ?? [];
+const namesOf = (seed: number) => buildStandardTrial(seed, hunt.target, plan)?.names ?? [];
 
 describe('a hunt on processes', () => {
   useVirtualTime();
@@ -50,7 +50,7 @@ describe('a hunt on processes', () => {
 
 describe('the standard scenarios', () => {
   const specOf = (seed: number, changes: object = {}) =>
-    buildStandardTrial(seed, hunt.hunted, { ...plan, ...changes })?.spec;
+    buildStandardTrial(seed, hunt.target, { ...plan, ...changes })?.spec;
 
   it('give way to the faults, the size and the time that were asked for', () => {
     expect(specOf(1, { timeMs: 60_000 })).toMatchObject({ faults: ['partition'], timeMs: 60_000 });
@@ -85,7 +85,7 @@ describe('the standard scenarios', () => {
     ['beyond any usual time', { hasStatus: false, failoverMs: undefined }, { durationNs: 35e9 }],
     ['of the role that clients use', { roles: [role('db', true), role('etcd', false)] }, { asked: { aim: 'db' } }],
   ])('cut off the leader %s', (_, traits, step) => {
-    const raft = namedSystem(hunt.hunted);
+    const raft = namedSystem(hunt.target);
     const cluster = {
       seed: 1,
       system: { ...raft, ...traits },

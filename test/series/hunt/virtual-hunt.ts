@@ -17,7 +17,7 @@ export const plan = {
   startMs: undefined,
   leftOut: {},
 };
-export const hunt: Hunt = { kind: 'processes', world: 'processes', hunted: { system: 'raft' }, bugs: [], plan };
+export const hunt: Hunt = { kind: 'processes', world: 'processes', target: { system: 'raft' }, bugs: [], plan };
 
 export function useVirtualTime(): void {
   beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', 'clearInterval', 'performance'] }));

@@ -16,7 +16,7 @@ const BUG = 'no-dedupe';
 
 async function firstFailing(): Promise<{ spec: CompleteSpec; simulated: SimulatedTrial }> {
   for (let seed = 1; seed < 100; seed++) {
-    const spec = buildScenarioSpec(seed, { bugs: [BUG], timeMs: 1000, hunted: { nodes: 3 } });
+    const spec = buildScenarioSpec(seed, { bugs: [BUG], timeMs: 1000, target: { nodes: 3 } });
     const simulated = await simulateTrial(spec, { details: false });
     if (oracleOf(simulated.verdict) !== null) return { spec, simulated };
   }

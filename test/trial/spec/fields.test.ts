@@ -110,10 +110,10 @@ it('a spec without readers is printed with --no-readers, also one that was store
 it('the command that is printed for a seed of a hunt draws the same trial', async () => {
   const { workload, model, expect: promise, nodes, faults, check, startMs, recoveryMs, timeMs, seed } = general;
   const pinned = fc.record({ workload, model, expect: promise, nodes, faults, check, startMs, recoveryMs, timeMs });
-  const huntOf = async ({ world, timeMs, startMs, recoveryMs, bugs = [], ...hunted }: SpecFields): Promise<Hunt> => {
-    if (world !== 'processes') return createHostedHunt(hunted, bugs, timeMs ?? 5000);
-    const plan = await planHunt(hunted, runner, { timeMs: timeMs ?? null, startMs, recoveryMs, tally: new Tally() });
-    return { kind: 'processes', world, hunted, bugs, plan };
+  const huntOf = async ({ world, timeMs, startMs, recoveryMs, bugs = [], ...target }: SpecFields): Promise<Hunt> => {
+    if (world !== 'processes') return createHostedHunt(target, bugs, timeMs ?? 5000);
+    const plan = await planHunt(target, runner, { timeMs: timeMs ?? null, startMs, recoveryMs, tally: new Tally() });
+    return { kind: 'processes', world, target, bugs, plan };
   };
   await fc.assert(
     fc.asyncProperty(pinned, fc.constantFrom('simulator', 'processes'), seed, async (fields, world, from) => {

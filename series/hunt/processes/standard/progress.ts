@@ -60,7 +60,7 @@ export function computeStandardCoverage(hunt: Hunt, tally: Tally): StandardCover
   const plan = { ...hunt.plan, timeMs: null };
   const trials = Array.from(
     { length: STANDARD_SEED_PERIOD },
-    (_, seed) => buildStandardTrial(seed, hunt.hunted, plan) ?? [],
+    (_, seed) => buildStandardTrial(seed, hunt.target, plan) ?? [],
   ).flat();
   const singles = STANDARD_SCENARIO_NAMES.flatMap((name) => trials.find(({ names }) => names.join() === name) ?? []);
   const possible = singles.flatMap(({ names }) => names);

@@ -14,7 +14,7 @@ import { addFile, own, ownSpec } from '../../../own-definitions.ts';
 import { sharedRunner } from '../../../series/shared-runner.ts';
 import { createRecordingObserver, SECOND } from '../../../world/simulator/stub-replica.ts';
 
-const { hunted, runner } = sharedRunner();
+const { huntHosted, runner } = sharedRunner();
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-nodes-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const EXAMPLE = 'examples/my-node.js';
@@ -95,8 +95,10 @@ describe('a user-defined node', () => {
 
   it('can be hunted: a failure reproduces and shrinks to a few operations', async () => {
     await addFile('system', EXAMPLE);
-    const options = { hunted: { ...own, system: EXAMPLE, options: { acknowledge: 'early' } }, bugs: [], timeMs: 5000 };
-    const [{ seed, oracle, traceHash }] = [...(await hunted(options, { seedsMax: 20 })).finds.keys()] as [TrialSummary];
+    const options = { target: { ...own, system: EXAMPLE, options: { acknowledge: 'early' } }, bugs: [], timeMs: 5000 };
+    const [{ seed, oracle, traceHash }] = [...(await huntHosted(options, { seedsMax: 20 })).finds.keys()] as [
+      TrialSummary,
+    ];
     const spec = buildScenarioSpec(seed, options);
     expect((await simulateTrial(spec)).traceHash).toBe(traceHash);
     const shrunk = await shrinkSpec(spec, { runner, oracle: oracle as Oracle, budgetMs: Infinity });

@@ -22,7 +22,7 @@ async function loadEditedExample(edits: readonly Edit[]): Promise<string> {
 }
 
 const specOf = (system: string, seed: number) =>
-  buildScenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 });
+  buildScenarioSpec(seed, { target: { system, ...own }, bugs: [], timeMs: 5000 });
 
 /**
  * Seeds that are known to show a mistake late in the search. They only save time: if one no longer does, the search

@@ -29,11 +29,11 @@ const hunt = (node: string, ...flags: readonly string[]) =>
 async function findInSeeds(mistake: string, faults: string[], firstSeed: number, options = {}) {
   const node = writeRaft('go', folder, mistake);
   await addFile('node', node);
-  const hunted = { system: 'maelstrom', options: { node, ...options }, ...own };
+  const target = { system: 'maelstrom', options: { node, ...options }, ...own };
   const plan = { workload: 'lin-kv', sizes: [3], faults, electionMs: 170, leftOut: {} };
   for (let seed = firstSeed; seed < firstSeed + 60; seed++) {
     const { verdict, recording } = await simulateTrial(
-      buildProgramSpec(seed, hunted, plan, defaultProgramTimeMs(plan)),
+      buildProgramSpec(seed, target, plan, defaultProgramTimeMs(plan)),
       {
         details: false,
       },
