@@ -12,7 +12,7 @@ import { normaliseAsJudged } from '../diagnosis/record.ts';
 import { createLocators, describeLocation } from '../history/formats/file-history.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
-import { parseStoredSpec } from '../history/schemas/spec.ts';
+import { readSpecSettings } from '../history/schemas/spec.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
@@ -48,7 +48,7 @@ export function loadTrialSummary(database: ResultsDatabase, trial: TrialRow) {
     throw new InputError(`trial ${id} has no verdict yet (it is ${trial.state})`);
   const source = historySourceOf(trial);
   const lines = source && database.readSourceLines(id);
-  const tested = { id: source?.history ?? id, spec: parseStoredSpec(spec), seed, system, world, workload, nodes };
+  const tested = { id: source?.history ?? id, spec: readSpecSettings(spec), seed, system, world, workload, nodes };
   const times = { startedAt: new Date(trial.startedAt).toISOString(), durationNs: trial.durationNs ?? 0 };
   return {
     trial: { ...tested, ...times, provenance, traceHash, outcome, exitCode: exitCodeOf(outcome) },
@@ -192,7 +192,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   };
   // A bundle needs no check command, because repro judges it again.
   const check = bundle === null ? buildCheckCommands(trial, storeArgs) : [];
-  if (bundle === null && parseStoredSpec(trial.spec)?.script !== undefined)
+  if (bundle === null && readSpecSettings(trial.spec)?.script !== undefined)
     return [repro, buildEditCommand(trialArgs), ...check];
   if (trial.outcome !== 'violation' || trial.provenance.shrunkFrom !== undefined) return [repro, ...check];
   const shrink: SuggestedCommand = {

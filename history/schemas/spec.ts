@@ -19,5 +19,5 @@ const storedSpecSchema = someOf({
 export type StoredSpec = Readonly<z.output<typeof storedSpecSchema>> & { readonly [field: string]: Json };
 
 /** Keeps the other fields too. Null for an imported history. */
-export const parseStoredSpec = (spec: unknown): StoredSpec | null =>
+export const readSpecSettings = (spec: unknown): StoredSpec | null =>
   spec === null ? null : keepValidFields(storedSpecSchema, spec);

@@ -82,7 +82,7 @@ export function planNightlyRun(
     unplanned: [...trials.unplanned, ...corpus.deferred],
     combinations: cells.length,
     definitions: config.definitions ?? BUILT_IN_DEFINITIONS,
-    hash: hashOf([date, budgetMs, bugs, items.map(toHashedForm)]),
+    hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };
 }
 
@@ -150,10 +150,8 @@ export function createPendingItem(item: PlanItem, shard: Shard | null): NightlyI
   };
 }
 
-/** Drops paths and keeps a regression's original title, so that neither a move nor a rewording changes the hash. */
-function toHashedForm(item: PlanItem): object {
+/** Drops paths, so that the hash does not depend on the repository's location. */
+function withoutPaths(item: PlanItem): object {
   if (item.kind !== 'corpus') return item;
-  const isPlanted = !('problem' in item.regression) && item.regression.spec.bugs.length > 0;
-  const title = `${isPlanted ? 'is still found' : 'stays mended'}: ${item.entry}`;
-  return { ...item, title, directory: undefined, regression: { ...item.regression, problem: undefined } };
+  return { ...item, directory: undefined, regression: { ...item.regression, problem: undefined } };
 }

@@ -1,7 +1,7 @@
 /** The report data of simulated trials, without a store. */
 
 import { judge } from '../../checker/judge.ts';
-import { parseStoredSpec } from '../../history/schemas/spec.ts';
+import { readSpecSettings } from '../../history/schemas/spec.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -25,7 +25,7 @@ export async function simulateSpec(spec: CompleteSpec): Promise<TrialData> {
     seed,
     nodes: nodesOf(spec),
     durationNs: virtualNs,
-    spec: parseStoredSpec(spec),
+    spec: readSpecSettings(spec),
   };
   return { ...data, trial, faults, nodeEvents, messages, logs: logLines };
 }

@@ -1,13 +1,13 @@
 /** Recognises a stored trial that was typed in the `ordeal cluster` REPL, and builds the command that replays it. */
 
-import { parseStoredSpec } from '../../history/schemas/spec.ts';
+import { readSpecSettings } from '../../history/schemas/spec.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { IS_WINDOWS } from '../../runtime/platform.ts';
 import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { formatFlags } from '../spec/fields.ts';
 import type { ReplSettings } from './spec.ts';
 
-export const isReplTrial = ({ spec }: Pick<TrialRow, 'spec'>): boolean => parseStoredSpec(spec)?.byHand === true;
+export const isReplTrial = ({ spec }: Pick<TrialRow, 'spec'>): boolean => readSpecSettings(spec)?.byHand === true;
 
 /** The shell command that types the same lines into a new cluster. Null if they were not kept. */
 export function formatReplayCommand({ spec, provenance: { typed } }: TrialRow): string | null {
