@@ -17,7 +17,6 @@ export type IoEvent = Readonly<z.output<typeof ioEventSchema>>;
 export type TransferEvent = Extract<IoEvent, { kind: 'send' | 'receive' }>;
 export type WriteEvent = Extract<IoEvent, { kind: 'write' }>;
 export type SyncEvent = Extract<IoEvent, { kind: 'sync' }>;
-export type KillEvent = Extract<IoEvent, { kind: 'kill' }>;
 
 export interface IoRecord {
   /** In order of their numbers. */

@@ -60,6 +60,9 @@ export const isFinalRead = ({ f, value }: Operation): boolean => value === FINAL
 /** When an operation ended, or else when it began. */
 export const endTimeOf = ({ invokedAt, completedAt }: Operation): number => completedAt ?? invokedAt;
 
+export const isAfter = (later: Operation, earlier: Operation): boolean =>
+  earlier.completedAt !== null && later.invokedAt > earlier.completedAt;
+
 export type MutableOperation = { -readonly [field in keyof Operation]: Operation[field] };
 
 /** Sorts and renumbers operations in place. */

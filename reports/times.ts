@@ -97,10 +97,10 @@ export function formatTime(ns: number, scale: TimeScale = SECONDS): string {
 }
 
 /** Formats an interval, e.g. "5.411 to 5.412 s". */
-export function formatTimeRange(from: number, to: number, scale: TimeScale = SECONDS, separator = ' to '): string {
+export function formatTimeRange(from: number, to: number, scale: TimeScale = SECONDS): string {
   return scale.unit === 'event'
-    ? `${formatTime(from, scale)}${separator}${formatDigits(to, scale)}`
-    : `${formatDigits(from, scale)}${separator}${formatTime(to, scale)}`;
+    ? `${formatTime(from, scale)} to ${formatDigits(to, scale)}`
+    : `${formatDigits(from, scale)} to ${formatTime(to, scale)}`;
 }
 
 function formatDigits(ns: number, { unit, decimals, clock }: TimeScale): string {

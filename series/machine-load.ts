@@ -3,8 +3,8 @@
  * once), and show when the machine was so overloaded that a missed deadline says nothing about the store.
  */
 
-import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, freemem, getPriority, totalmem } from 'node:os';
+import { readTextOrEmpty } from '../runtime/optional-files.ts';
 
 export interface LoadSample {
   /** The time since the previous sample. */
@@ -64,14 +64,6 @@ function estimateFreeBytes(): number {
     readTextOrEmpty(`/sys/fs/cgroup/${controller}/memory.stat`);
   const cached = [...stat.matchAll(/^(?:in)?active_file (\d+)/gm)].reduce((sum, [, bytes]) => sum + Number(bytes), 0);
   return Math.min(freemem(), (process.availableMemory?.() ?? Infinity) + cached);
-}
-
-function readTextOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
 }
 
 /** The share of the processors to aim at, and the share above which no further trial begins. */

@@ -1,7 +1,7 @@
 /** Locates servers that Ordeal tests but does not ship. */
 
-import { accessSync, constants } from 'node:fs';
 import path from 'node:path';
+import { mayExecute } from '../runtime/optional-files.ts';
 import { IS_WINDOWS } from '../runtime/platform.ts';
 
 /** The program's path. Throws an Error that says how to install it. */
@@ -17,12 +17,7 @@ export function requireInstalledServer(program: string, debianPackage: string, b
 export function findProgram(program: string): string | null {
   for (const directory of [...(process.env.PATH ?? '').split(path.delimiter), '/usr/sbin', '/usr/local/sbin']) {
     const file = path.join(directory, IS_WINDOWS ? `${program}.exe` : program);
-    try {
-      accessSync(file, constants.X_OK);
-      return file;
-    } catch {
-      // Try the next directory.
-    }
+    if (mayExecute(file)) return file;
   }
   return null;
 }

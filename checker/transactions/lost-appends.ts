@@ -6,7 +6,7 @@
 
 import { everyStep } from '../../history/formats/builder/packed-steps.ts';
 import { mentionProcess } from '../../history/notation.ts';
-import type { Json, Operation } from '../../history/operation.ts';
+import { isAfter, type Json, type Operation } from '../../history/operation.ts';
 import { formatList } from '../explain/describe-isolation.ts';
 import type { MissedElement } from '../loss/last-reads.ts';
 import { LastReads } from '../loss/last-reads.ts';
@@ -114,9 +114,6 @@ const createRead = (operation: Operation, list: Json, length: number): Read => (
 });
 
 const elementsOf = ({ list, length }: Read): readonly Json[] => list.slice(0, length);
-
-const isAfter = (later: Operation, earlier: Operation): boolean =>
-  earlier.completedAt !== null && later.invokedAt > earlier.completedAt;
 
 /** `shape` is the kind of anomaly, `argument` its proof in sentences, and `facts` the values for its message. */
 const buildAnomaly = (

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, extname, normalize } from 'node:path';
+import { isFile } from '../../runtime/optional-files.ts';
 import { HistoryError } from '../formats/format.ts';
 import type { UnrecognisedContent } from './unrecognised.ts';
 
@@ -73,15 +74,6 @@ function addFolder(folder: Buffer, files: HistoryFile[], depth: number): void {
     else if (isFile(rawPath) && !(isJepsenRun && BESIDE_HISTORY_EDN.has(name.replace(/\.gz$/, ''))))
       files.push({ path, named: false, ...(isUtf8(rawPath) ? {} : { bytes: rawPath }) });
     if (files.length > FILES_MAX) throw new HistoryError(`${folder}: more than ${FILES_MAX} files`);
-  }
-}
-
-/** Follows symlinks; false for a dangling or circular one. */
-function isFile(path: Buffer): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
   }
 }
 

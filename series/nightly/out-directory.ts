@@ -1,15 +1,6 @@
 /** A nightly run's output directory. Preparing it leaves unrelated files alone, and every write is atomic. */
 
-import {
-  existsSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readdirSync, realpathSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { makeDirectory } from '../../history/store/directory.ts';
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
@@ -23,6 +14,7 @@ import { describeNightlyRun } from '../../reports/nightly/sentence.ts';
 import { renderProblem, renderSummary, SUMMARY_HEAD } from '../../reports/nightly/summary.ts';
 import type { NightlyFailure } from '../../reports/nightly/trends.ts';
 import { isStaticPage } from '../../reports/static-page.ts';
+import { tryReadText } from '../../runtime/optional-files.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { createWriteError } from '../../trial/write-file.ts';
 
@@ -185,12 +177,4 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
 /** Reads a directory's result file. Returns null if the nightly run never wrote one. */
 export function readResult(directory: string): string | null {
   return tryReadText(join(directory, RESULT_FILE));
-}
-
-function tryReadText(file: string): string | null {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return null;
-  }
 }

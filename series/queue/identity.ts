@@ -5,9 +5,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import { readFileSync, statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
+import { isFile } from '../../runtime/optional-files.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { listFileAndImports } from '../../runtime/user-code/user-file.ts';
 import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
@@ -52,8 +53,6 @@ function listDependencies({ role, path: file }: UserFileRecord): string[] {
     .filter(isFile)
     .flatMap((program) => (/\.[cm]?[jt]s$/.test(program) ? listFileAndImports(program) : program));
 }
-
-const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() ?? false;
 
 /** Why a worker cannot do the sender's work; null if it can. The worker may have further files. */
 export function whyIncompatible(sender: CodeIdentity, worker: CodeIdentity): string | null {

@@ -3,10 +3,11 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Readable } from 'node:stream';
+import { listFolderOrEmpty } from '../../runtime/optional-files.ts';
 import { requireRoom } from '../full-disk.ts';
 import type { ServiceLimits } from '../options.ts';
 import { Problem } from '../problem.ts';
@@ -65,7 +66,8 @@ export function removeUpload(directory: string, name: string): void {
 
 /** Removes files that no task needs, e.g. partial uploads left by a killed service. */
 export function removeOtherUploads(directory: string, keep: ReadonlySet<string>): void {
-  for (const name of listFiles(join(directory, UPLOADS_FOLDER))) if (!keep.has(name)) removeUpload(directory, name);
+  for (const name of listFolderOrEmpty(join(directory, UPLOADS_FOLDER)))
+    if (!keep.has(name)) removeUpload(directory, name);
 }
 
 function createTooLargeProblem(bytes: number): Problem {
@@ -77,16 +79,8 @@ function createTooLargeProblem(bytes: number): Problem {
 }
 
 function sumFileBytes(folder: string): number {
-  return listFiles(folder).reduce(
+  return listFolderOrEmpty(folder).reduce(
     (sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0),
     0,
   );
-}
-
-function listFiles(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
 }

@@ -1,7 +1,8 @@
 /** Parses and checks the command that runs a Maelstrom node (`--node`). */
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
+import { isFile } from '../../runtime/optional-files.ts';
 
 /**
  * The argv of each allowed command, by the name that a trial's spec uses. Only flags and the configuration can add one,
@@ -14,12 +15,11 @@ export type NodePrograms = ReadonlyMap<string, readonly string[]>;
  * files absolute.
  */
 export function splitCommand(command: string, folder = '.'): string[] {
-  const isFile = (name: string): boolean =>
-    existsSync(path.resolve(folder, name)) && statSync(path.resolve(folder, name)).isFile();
-  const args = isFile(command) ? [command] : (command.match(/"[^"]*"|'[^']*'|\S+/g) ?? []);
+  const args = isFile(path.resolve(folder, command)) ? [command] : (command.match(/"[^"]*"|'[^']*'|\S+/g) ?? []);
   return args.map((arg) => {
     const unquoted = arg.replace(/^(["'])(.*)\1$/s, '$2');
-    return isFile(unquoted) ? path.resolve(folder, unquoted) : unquoted;
+    const file = path.resolve(folder, unquoted);
+    return isFile(file) ? file : unquoted;
   });
 }
 

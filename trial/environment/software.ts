@@ -4,10 +4,11 @@
  */
 
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import { arch, cpus, homedir } from 'node:os';
 import path from 'node:path';
 import { z } from 'zod';
+import { tryReadFile } from '../../runtime/optional-files.ts';
 import { isPossibleSecretName } from '../../runtime/secrets/names.ts';
 import { findSecretsInText } from '../../runtime/secrets/patterns.ts';
 import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
@@ -124,13 +125,5 @@ function resolveFile(file: string): string[] {
     return status.isFile() && status.size > 0 && status.size <= FILE_BYTES_MAX ? [realpathSync.native(file)] : [];
   } catch {
     return [];
-  }
-}
-
-function tryReadFile(file: string): Buffer | null {
-  try {
-    return readFileSync(file);
-  } catch {
-    return null;
   }
 }

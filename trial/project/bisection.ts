@@ -1,8 +1,9 @@
 /** What git knows about the project for bisecting and other reruns. Outside a repository, every answer is empty. */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs';
+import { lstatSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
+import { isFile } from '../../runtime/optional-files.ts';
 import { isInside } from '../../runtime/slashes.ts';
 import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import type { UserFileRecord } from '../spec/definitions.ts';
@@ -31,8 +32,6 @@ function readGitFile(name: string): string {
   const file = findGitFile(name);
   return file === null ? '' : readFileSync(file, 'utf8');
 }
-
-const isFile = (file: string): boolean => existsSync(file) && statSync(file).isFile();
 
 /** Whether the bisection already takes the checked-out commit for good. */
 export const isMarkedGood = (): boolean => runGit('for-each-ref', '--points-at=HEAD', 'refs/bisect/good-*') !== '';

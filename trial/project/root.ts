@@ -1,7 +1,8 @@
 /** Finds the user's project, and spells paths relative to it so that they hold in every copy. */
 
-import { existsSync, lstatSync, readdirSync } from 'node:fs';
+import { existsSync, lstatSync } from 'node:fs';
 import path from 'node:path';
+import { listFolderOrEmpty } from '../../runtime/optional-files.ts';
 import { isInside, relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
 
@@ -13,15 +14,9 @@ export function findConfigFiles(folder: string): string[] {
   // The workflow that `init` writes is called ordeal.yml too.
   if (path.resolve(folder).endsWith(path.join('.github', 'workflows'))) return [];
   const exact = CONFIG_FILES.filter((name) => hasDirectoryEntry(path.join(folder, name)));
-  return exact.length > 0 ? exact : tryListFolder(folder).filter((name) => CONFIG_FILES.includes(name.toLowerCase()));
-}
-
-function tryListFolder(folder: string): string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    return [];
-  }
+  return exact.length > 0
+    ? exact
+    : listFolderOrEmpty(folder).filter((name) => CONFIG_FILES.includes(name.toLowerCase()));
 }
 
 function hasDirectoryEntry(file: string): boolean {

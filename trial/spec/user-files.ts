@@ -5,10 +5,11 @@
  */
 
 import { createHash } from 'node:crypto';
-import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Model } from '../../checker/models/user/user-model.ts';
 import type { Json } from '../../history/operation.ts';
+import { mayExecute } from '../../runtime/optional-files.ts';
 import { isScriptOnWindows, ONLY_EXECUTABLES_HINT } from '../../runtime/process/windows-processes.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
@@ -95,7 +96,7 @@ function withCommand(known: Definitions, name: string, command: string): Definit
   if (files.length === 0) throw new InputError(`the node ${name}: there is no such file`);
   const [program = ''] = argv;
   if (isScriptOnWindows(program)) throw new InputError(`the node ${name} can't be run: ${ONLY_EXECUTABLES_HINT}`);
-  if (path.isAbsolute(program) && !isExecutable(program))
+  if (path.isAbsolute(program) && !mayExecute(program))
     throw new InputError(
       `the node ${name} can't be run: make it executable (chmod +x ${name}), or name its interpreter ("python3 ${name}")`,
     );
@@ -110,15 +111,6 @@ function withCommand(known: Definitions, name: string, command: string): Definit
     sha256: hash.digest('hex'),
   } as const;
   return withProgram({ ...known, files: [...known.files, entry] }, name, argv);
-}
-
-function isExecutable(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 /** Imports the files that another Ordeal process or thread uses. */

@@ -5,7 +5,7 @@
  */
 
 import { mentionProcess } from '../../../history/notation.ts';
-import type { Json, Operation } from '../../../history/operation.ts';
+import { isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED, LOG } from '../../../history/operation-names.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
@@ -153,7 +153,6 @@ function reconstructLog(appends: readonly Operation[], polls: readonly Operation
 
 const messagesOf = (poll: Operation): PollResult => (poll.result ?? []) as PollResult;
 const startOf = (poll: Operation): number => (poll.value as number | null) ?? messagesOf(poll)[0]?.[0] ?? 0;
-const isAfter = (a: Operation, b: Operation): boolean => b.completedAt !== null && a.invokedAt > b.completedAt;
 
 /** A poll returns an unbroken run of the log, from the offset that it asked for. */
 function findNonContiguousPoll(

@@ -3,8 +3,9 @@
  * profiles' folder.
  */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { readTextOrEmpty } from '../../../runtime/optional-files.ts';
 
 const ENABLED = '/sys/module/apparmor/parameters/enabled';
 const PROFILES = '/etc/apparmor.d';
@@ -15,22 +16,14 @@ const DENIED = /permission denied|EACCES|(?:errcode|errno|error number):? 13\b/i
  * count too.
  */
 export function findDenyingProfile(command: readonly string[], output: readonly string[]): string | null {
-  if (!output.some((line) => DENIED.test(line)) || readFileOrEmpty(ENABLED).trim() !== 'Y') return null;
+  if (!output.some((line) => DENIED.test(line)) || readTextOrEmpty(ENABLED).trim() !== 'Y') return null;
   const programs = command.map((arg) => path.basename(arg));
   return programs.flatMap((name) => [name, `usr.sbin.${name}`, `usr.bin.${name}`]).find(isEnforced) ?? null;
 }
 
 /** Packages also ship profiles that hold only comments, or that only give a program a name. */
 function isEnforced(name: string): boolean {
-  const rules = readFileOrEmpty(`${PROFILES}/${name}`).replace(/#.*/g, '');
+  const rules = readTextOrEmpty(`${PROFILES}/${name}`).replace(/#.*/g, '');
   const isLenient = /flags\s*=\s*\([^)]*(?:complain|unconfined)/.test(rules);
   return rules.includes('{') && !isLenient && !existsSync(`${PROFILES}/disable/${name}`);
-}
-
-function readFileOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
 }

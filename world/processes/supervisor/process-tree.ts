@@ -142,8 +142,8 @@ function readEnvironments(): { readonly pid: number; readonly text: string }[] {
     .map((pid) => ({ pid, text: readOrEmpty(() => [readFileSync(`/proc/${pid}/environ`, 'latin1')]).join() }));
 }
 
-export function createChildFinder(platform = process.platform): (pid: number) => readonly number[] {
-  return (platform === 'linux' && procChildFinder) || createPsChildFinder();
+export function createChildFinder(): (pid: number) => readonly number[] {
+  return (process.platform === 'linux' && procChildFinder) || createPsChildFinder();
 }
 
 /** The kernel lists children under the thread that started them. */

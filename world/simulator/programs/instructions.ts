@@ -3,9 +3,9 @@
  * on this machine. When two runs of a seed diverge, this names a likely cause.
  */
 
-import fs from 'node:fs';
 import { release } from 'node:os';
 import path from 'node:path';
+import { isFile, tryReadFile } from '../../../runtime/optional-files.ts';
 
 /** The processor's random numbers on x86-64, and its own clock on arm64. */
 export type InstructionKind = 'random' | 'counter';
@@ -76,9 +76,5 @@ function findOffsets(code: Buffer, hex: string): number[] {
 }
 
 function readFileOrEmpty(file: string): Buffer {
-  try {
-    return fs.statSync(file).isFile() ? fs.readFileSync(file) : Buffer.alloc(0);
-  } catch {
-    return Buffer.alloc(0);
-  }
+  return (isFile(file) ? tryReadFile(file) : null) ?? Buffer.alloc(0);
 }

@@ -9,6 +9,7 @@
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { isFile, mayExecute } from '../../../runtime/optional-files.ts';
 import { type EnvVariables, inheritedVariables } from '../../environment.ts';
 
 /** The arguments that make each interpreter print its own path. */
@@ -38,21 +39,12 @@ export function resolveInterpreter(command: readonly string[], extraVariables: E
 
 function findInterpreter(name: string, env: EnvVariables): string | null {
   const candidates = (env.PATH ?? '/bin:/usr/bin').split(':').map((folder) => path.join(folder, name));
-  const found = candidates.filter(path.isAbsolute).find(isExecutable);
+  const found = candidates.filter(path.isAbsolute).filter(isFile).find(mayExecute);
   if (found === undefined || path.basename(path.dirname(found)) !== 'shims') return found ?? null;
   const args = PATH_QUERIES.find(({ pattern }) => pattern.test(name))?.args;
   if (args === undefined) return null;
   const answer = spawnSync(found, args, { env, encoding: 'utf8', timeout: TIMEOUT_MS }).stdout?.trim() ?? '';
   return path.isAbsolute(answer) && fs.existsSync(answer) ? answer : null;
-}
-
-function isExecutable(file: string): boolean {
-  try {
-    fs.accessSync(file, fs.constants.X_OK);
-    return fs.statSync(file).isFile();
-  } catch {
-    return false;
-  }
 }
 
 function readFileHead(file: string): string {

@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { compiledPath, ordealDirectory } from '../../../../runtime/compiled.ts';
+import { listFolderOrEmpty } from '../../../../runtime/optional-files.ts';
 import { PROGRAM_LINKS_FOLDER, VIRTUAL_HOME, VIRTUAL_ROOT } from '../../protocol/constants.ts';
 
 export interface VirtualMount {
@@ -63,11 +64,7 @@ function buildPackageMounts(folder: string, virtualFolders: readonly string[]): 
 }
 
 function hasPackages(folder: string): boolean {
-  try {
-    return fs.readdirSync(folder).some((name) => !name.startsWith('.'));
-  } catch {
-    return false;
-  }
+  return listFolderOrEmpty(folder).some((name) => !name.startsWith('.'));
 }
 
 /** Takes the innermost mount that holds the file, and of equal ones the first. */
