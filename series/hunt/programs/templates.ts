@@ -57,6 +57,19 @@ const chased: MaelstromTemplate = {
   faultKindCounts: [0, 0, 0, 1],
 };
 
+/**
+ * Impatient writers give each attacked leader more uncommitted entries than one message carries. With many keys, no
+ * later write hides an entry that a node applied wrongly.
+ */
+const backlog: MaelstromTemplate = {
+  ...chased,
+  clients: [16],
+  keys: [32],
+  readPercents: [20],
+  rates: [30],
+  timeoutsMs: [300],
+};
+
 /** Under load, a leader always has a write under way, which hides what it does when it is idle. */
 const quiet: MaelstromTemplate = { ...busy, suits: hasPeers, hasReliableNetwork: true, keys: [1], rates: [4, 5] };
 
@@ -103,7 +116,10 @@ export function listProgramTemplates(
   const isSuitable = ({ suits, clientSettings }: MaelstromTemplate): boolean =>
     suits?.(plan) !== false && (forbidsStaleReads || !clientSettings?.targetsOnlyRead);
   const others = UNCHASED_ROTATION.filter(isSuitable);
-  if (isRaft) return others.flatMap((other) => [chased, chased, other, chased]).filter(isSuitable);
+  if (isRaft)
+    return others
+      .flatMap((other, index) => [index % 3 === 0 ? backlog : chased, chased, other, chased])
+      .filter(isSuitable);
   return others
     .flatMap((other, index) => (index % 4 === 2 ? [other, chased] : other))
     .filter(isSuitable)
