@@ -1,11 +1,11 @@
 /** Works out what one anomaly means: which operations show it, what became of its write, and which faults were near. */
 
 import { kindOf } from '../checker/explain/kinds.ts';
-import type { Witnesses, WriteFate } from '../checker/loss/fate.ts';
+import type { Witnesses } from '../checker/loss/fate.ts';
 import { decideFate, mayShowLoss, UNKNOWN_FATE } from '../checker/loss/fate.ts';
 import type { ExaminedHistory } from '../checker/loss/losses.ts';
 import type { Anomaly } from '../checker/verdict.ts';
-import type { AnomalyFaults } from './faults/anomaly-faults.ts';
+import type { AnomalyFaults, Findings } from './faults/anomaly-faults.ts';
 import { findAnomalyFaults } from './faults/anomaly-faults.ts';
 import type { FaultPeriod } from './faults/periods.ts';
 import type { TrialRecord } from './record.ts';
@@ -13,9 +13,7 @@ import { findOperation } from './record.ts';
 import type { StaleAnswer } from './stale-answer.ts';
 import { findMissedAcknowledgedWrite, parseStaleAnswer } from './stale-answer.ts';
 
-export interface AnomalyDiagnosis extends WriteFate {
-  readonly anomaly: Anomaly;
-  readonly staleAnswer: StaleAnswer | null;
+export interface AnomalyDiagnosis extends Findings {
   /** Null if the anomaly names no operation. */
   readonly witnesses: Witnesses | null;
   readonly faults: AnomalyFaults;
@@ -33,8 +31,8 @@ export function buildAnomalyDiagnosis(
   const core = anomaly.core.flatMap((index) => findOperation(record, index) ?? []);
   const fate =
     history && witnesses && mayShowLoss(anomaly) ? decideFate(history, anomaly, witnesses, core) : UNKNOWN_FATE;
-  const faults = findAnomalyFaults(record, periods, anomaly, staleAnswer, fate.missing);
-  return { anomaly, staleAnswer, witnesses, ...fate, faults };
+  const findings = { anomaly, core, staleAnswer, witnesses, ...fate };
+  return { ...findings, faults: findAnomalyFaults(record, periods, findings) };
 }
 
 function findWitnesses(record: TrialRecord, anomaly: Anomaly, stale: StaleAnswer | null): Witnesses | null {

@@ -4,6 +4,7 @@ import { separateMalformed } from '../checker/malformed.ts';
 import { normaliseRefusedCas } from '../checker/models/mismatch.ts';
 import { findBuiltInModel } from '../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
+import type { IoRecord } from '../history/io-events.ts';
 import { countLeading } from '../history/lists.ts';
 import type { Json, Operation } from '../history/operation.ts';
 import { endTimeOf, isRecord } from '../history/operation.ts';
@@ -24,6 +25,8 @@ export interface TrialRecord {
   readonly operations: readonly Operation[];
   readonly faults: readonly FaultRecord[];
   readonly nodeEvents: readonly NodeEvent[];
+  /** The sends, receives, writes, syncs and kills of simulated servers. Absent if none were recorded. */
+  readonly io?: IoRecord | undefined;
 }
 
 /** `index` may be any fact of an anomaly. */
@@ -62,3 +65,9 @@ export function buildRecord(
 /** The nodes in which the anomaly was seen, such as one that crashed. */
 export const listFailingNodes = ({ facts: { nodes, detail } }: Anomaly): string[] =>
   [nodes, isRecord(detail) && detail.node].flat().filter((node) => typeof node === 'string');
+
+/** The steps of a transaction that the anomaly is about: their positions, each with the value that matters. */
+export function findRelevantSteps({ index }: Operation, { facts }: Anomaly): ReadonlyMap<number, Json> {
+  const steps: [transaction: number, step: number, value: Json][] = Array.isArray(facts.steps) ? facts.steps : [];
+  return new Map(steps.filter(([transaction]) => transaction === index).map(([, step, value]) => [step, value]));
+}

@@ -4,7 +4,7 @@
  */
 
 import type { Anomaly } from '../checker/verdict.ts';
-import type { Json, Operation } from '../history/operation.ts';
+import { isRecord, type Json, type Operation } from '../history/operation.ts';
 import type { TrialRecord } from './record.ts';
 import { findOperation } from './record.ts';
 
@@ -63,9 +63,8 @@ export function parseStaleAnswer(record: TrialRecord, { facts, at }: Anomaly): S
 
 function parseMissingChange(record: TrialRecord, facts: Anomaly['facts'], key: string): MissingChange | null {
   const { change, changeIndex, changeBy, changeTerm } = facts;
-  if (typeof changeIndex !== 'number' || change === null || typeof change !== 'object' || Array.isArray(change))
-    return null;
-  const { f, expected, value } = change as { readonly [name: string]: Json };
+  if (typeof changeIndex !== 'number' || !isRecord(change)) return null;
+  const { f, expected, value } = change;
   if (typeof f !== 'string') return null;
   const argument = f === 'cas' ? [expected ?? null, value ?? null] : (value ?? null);
   const names = f === 'put' ? ['put', 'write'] : [f];

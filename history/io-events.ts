@@ -36,3 +36,6 @@ const EVENT_OVERHEAD_BYTES = 256;
 /** What an event counts against the limits of a record. */
 export const sizeOfEvent = (event: IoEvent): number =>
   EVENT_OVERHEAD_BYTES + ('bytes' in event ? event.bytes.length : 0);
+
+/** The simulator lets a program run this far ahead of the others, so times of different programs may be off by it. */
+export const CLOCK_SLACK_NS = 1e6;

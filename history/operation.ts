@@ -76,3 +76,7 @@ export function sortByInvocation(operations: MutableOperation[]): void {
 /** A transaction's micro-operations as invoked, each [f, key, value]. Only some models repeat them in the result. */
 export const requestedStepsOf = ({ value }: Operation): readonly (readonly Json[])[] =>
   Array.isArray(value) ? value.filter(Array.isArray) : [];
+
+export function collectScalars(json: Json): Json[] {
+  return typeof json === 'object' ? Object.values(json ?? {}).flatMap(collectScalars) : [json];
+}

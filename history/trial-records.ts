@@ -87,7 +87,10 @@ export type LogExcerpt = {
 export type LogLine = Readonly<z.output<typeof logLineSchema>>;
 
 /** A message between nodes. The simulator records all; a trial on processes keeps those that its report needs. */
-export type MessageRecord = Readonly<z.output<typeof messageSchema>>;
+export interface MessageRecord extends Readonly<Omit<z.output<typeof messageSchema>, 'detail'>> {
+  /** Holds the whole `message`, or else the fields of a summary. */
+  readonly detail: ({ loss?: string | null; lostAt?: number; message?: Json } & { [field: string]: Json }) | null;
+}
 
 /** The `loss` of a message that was neither delivered nor lost. It is a stored code: never reword it. */
 export const STILL_IN_FLIGHT = 'under way when the trial ended';

@@ -8,7 +8,6 @@ import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { requestedStepsOf } from '../../history/operation.ts';
 import { changesState, isRead } from '../../history/operation-names.ts';
-import { LOSS_KINDS } from '../absence.ts';
 import { isNotNilRead } from '../linearizability.ts';
 import { modelTraits } from '../models/registry.ts';
 import { findMissedAppends } from '../transactions/lost-appends.ts';
@@ -16,7 +15,7 @@ import type { Verdict } from '../verdict.ts';
 import { findLostQueueElements, findMissedSetElements } from './collections.ts';
 import type { ClusterFacts, LossEvidence } from './evidence.ts';
 import { buildLossEvidence } from './evidence.ts';
-import { findLaggingNodes, findLostRegisterWrites, findVanishedRegisterWrites } from './registers.ts';
+import { findLaggingNodes, findLostRegisterWrites, findVanishedRegisterWrites, isRegisterWrite } from './registers.ts';
 
 export interface Losses {
   /** The acknowledged operations that are known to be lost, whether or not an anomaly names one. */
@@ -32,8 +31,15 @@ export interface ExaminedHistory extends Losses {
 
 export function findLosses(operations: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
   const byKey = groupByKey(verdict.judging?.nilReads === 'any' ? operations.filter(isNotNilRead) : operations);
-  // `verdict.keys` lists only the keys that did not pass.
-  const failing = verdict.keys.map(({ key }) => byKey.get(key) ?? []).filter((part) => part.some(({ f }) => isRead(f)));
+  const { holds, readBack } = modelTraits(verdict.model);
+  const hasTransactions = operations.some(({ f }) => f === 'txn');
+  // In a user's model a write need not replace the value, and a transaction may restore any key's old one.
+  const hasRegisters = holds === 'value' && !hasTransactions;
+  // `verdict.keys` lists the keys that did not pass the check of linearizability. Weaker promises leave it empty.
+  const failing = (hasRegisters ? verdict.keys : [])
+    .map(({ key }) => byKey.get(key) ?? [])
+    .filter((part) => part.some(({ f }) => isRead(f)))
+    .filter((part) => verdict.judging?.everyAnswer === undefined || !part.some(mayBeRefusal));
   const evidence = buildLossEvidence(operations, verdict, cluster, new Set(failing.flatMap(findLaggingNodes)));
   const parts = [...byKey.values()];
   const lost = new Set([
@@ -41,16 +47,16 @@ export function findLosses(operations: readonly Operation[], verdict: Verdict, c
     ...failing.flatMap((part) => findLostRegisterWrites(part, evidence)),
   ]);
   const vanished = failing.flatMap((part) => findVanishedRegisterWrites(part, evidence));
-  const hasLists = modelTraits(verdict.model).readBack === 'list' && operations.some(({ f }) => f === 'txn');
+  const hasLists = readBack === 'list' && hasTransactions;
   for (const { write, misses } of hasLists ? findMissedAppends(operations) : parts.flatMap(findMissedSetElements))
     if (evidence.endsWithFinalReads && evidence.areFromLeaderOrMajority(misses)) lost.add(write);
     else vanished.push(write);
   return { lost, notFound: new Set(vanished.filter((write) => !lost.has(write))), byKey, evidence };
 }
 
-/** If the verdict itself names a loss, it vouches for the last read, so all that this read lacks counts. */
-export const collectLostElements = ({ lost, notFound }: Losses, { anomalies }: Verdict): ReadonlySet<Operation> =>
-  anomalies.some(({ shape }) => LOSS_KINDS.includes(shape)) ? new Set([...lost, ...notFound]) : lost;
+/** In an imported history, an answer such as 0 or the value found may mean that nothing was written. */
+const mayBeRefusal = (call: Operation): boolean =>
+  call.outcome === 'ok' && isRegisterWrite(call) && call.result !== null && call.result !== true;
 
 /** Whether the operation stored something that a loss can take away. */
 export function isAcknowledgedWrite(operation: Operation): boolean {

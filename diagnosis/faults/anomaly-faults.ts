@@ -1,15 +1,15 @@
 /** Chooses the faults and restarts that may matter to an anomaly. They are near it in time; none is a proved cause. */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
-import type { MissingWrite } from '../../checker/loss/fate.ts';
+import type { MissingWrite, WriteFate } from '../../checker/loss/fate.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { endTimeOf } from '../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { blocksLinks, crashesNodes } from '../../nemesis/lookup.ts';
 import type { TrialRecord } from '../record.ts';
 import { findOperation } from '../record.ts';
 import type { StaleAnswer } from '../stale-answer.ts';
-import { findSuspectedCrash, type SuspectedCrash } from './crashes.ts';
+import { cutsOf, findSuspectedCrash, hasDroppedData, type SuspectedCrash } from './crashes.ts';
 import { findFaultBeforeRestart } from './failed-restart.ts';
 import type { NearbyFaults } from './nearby.ts';
 import { findFaultsDuring, findNearbyFaults, listSuspects, showsNoEffect } from './nearby.ts';
@@ -28,10 +28,19 @@ export interface AnomalyFaults {
   /** For a missing write: the partition during which it was acknowledged, or else the stop or fault that came next. */
   readonly nearWrite: FaultPeriod | undefined;
   readonly crash: SuspectedCrash | null;
+  /** The likeliest of the power cuts that dropped data. */
+  readonly cut: FaultPeriod | undefined;
   /** The faults that a reader must see, each with the stall of syncs that led up to it. */
   readonly relevant: readonly FaultPeriod[];
   /** Apart from the nemesis's faults, the simulator crashes nodes between two steps. These are the earlier crashes. */
   readonly simulatedCrashes: readonly NodeEvent[];
+}
+
+export interface Findings extends WriteFate {
+  readonly anomaly: Anomaly;
+  /** The operations that prove the anomaly. A crash or an outage has none. */
+  readonly core: readonly Operation[];
+  readonly staleAnswer: StaleAnswer | null;
 }
 
 const LAST_FAULTS = 2;
@@ -39,11 +48,9 @@ const LAST_FAULTS = 2;
 export function findAnomalyFaults(
   record: TrialRecord,
   periods: readonly FaultPeriod[],
-  anomaly: Anomaly,
-  staleAnswer: StaleAnswer | null,
-  missing: MissingWrite | null,
+  { anomaly, core, staleAnswer, missing }: Findings,
 ): AnomalyFaults {
-  const { at, shape, core, facts } = anomaly;
+  const { at, shape, facts } = anomaly;
   const [from, to] = staleAnswer === null ? findInterval(record, anomaly) : [staleAnswer.read?.invokedAt ?? at, at];
   const hasTime = shape !== 'judged' || core.length > 0;
   const nearby = findNearbyFaults(hasTime ? periods : [], from, to);
@@ -60,17 +67,20 @@ export function findAnomalyFaults(
   const simulatedCrashes = record.nodeEvents.filter(
     (event) => event.kind === 'exited' && event.detail?.code === 'crash' && event.at <= at,
   );
-  const crash = findSuspectedCrash(record, periods, anomaly, missing?.write);
-  return {
-    nearby,
-    beforeRestart,
-    suspects,
-    latest,
-    nearWrite,
-    crash,
-    relevant: [...stalls, ...chosen],
-    simulatedCrashes,
-  };
+  const proof = core.toSorted((a, b) => a.index - b.index);
+  const crash = findSuspectedCrash(record, periods, proof, at, missing?.write);
+  const until = proof.reduce((last, { completedAt }) => Math.max(last, completedAt ?? 0), at);
+  const cuts = periods.filter((period) => period.startedAt <= until && cutsOf(period).some(hasDroppedData));
+  const cut = chooseCut(record, cuts, missing?.write ?? proof[0], nearWrite);
+  const relevant = [...stalls, ...chosen];
+  return { nearby, beforeRestart, suspects, latest, nearWrite, crash, cut, relevant, simulatedCrashes };
+}
+
+/** A write is lost in the first cut after it, above all in one of all nodes. Otherwise the latest is the suspect. */
+function chooseCut({ trial }: TrialRecord, cuts: readonly FaultPeriod[], write?: Operation, nearWrite?: FaultPeriod) {
+  const later = cuts.filter(({ startedAt }) => startedAt >= (write?.invokedAt ?? Infinity));
+  const total = later.find((period) => cutsOf(period).length >= trial.nodes.length);
+  return later.find((period) => period === nearWrite) ?? total ?? later[0] ?? cuts.at(-1);
 }
 
 /** The time of the transaction or the call whose answer is impossible, or else the anomaly's own instant. */

@@ -1,12 +1,11 @@
 /** Finds the crash that is nearest to an anomaly, and the answers that were on their way when a node crashed. */
 
-import type { Anomaly } from '../../checker/verdict.ts';
 import { isRecoverySite } from '../../history/crash-sites.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
-import type { FaultFacts } from '../../history/trial-records.ts';
-import { crashesNodes } from '../../nemesis/lookup.ts';
-import { findOperation, type TrialRecord } from '../record.ts';
+import type { FaultFacts, FaultRecord, PowerCut } from '../../history/trial-records.ts';
+import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
+import type { TrialRecord } from '../record.ts';
 import type { FaultPeriod } from './periods.ts';
 
 /**
@@ -35,10 +34,10 @@ export const reachedCrashPointOf = ({ facts: { crashPoint }, targets }: FaultPer
 export function findSuspectedCrash(
   record: TrialRecord,
   periods: readonly FaultPeriod[],
-  { core, at }: Anomaly,
+  proof: readonly Operation[],
+  at: number,
   missingWrite: Operation | undefined,
 ): SuspectedCrash | null {
-  const proof = core.toSorted((a, b) => a - b).flatMap((index) => findOperation(record, index) ?? []);
   const from = (missingWrite ?? proof[0])?.invokedAt ?? 0;
   const crashes = periods
     .filter(crashesNodes)
@@ -66,3 +65,9 @@ export function findAnswersInFlight({ operations, nodeEvents }: TrialRecord, nod
     .filter((operation) => endTimeOf(operation) >= at && endTimeOf(operation) < until)
     .sort((a, b) => endTimeOf(a) - endTimeOf(b));
 }
+
+export const cutsOf = (fault: FaultRecord): readonly PowerCut[] =>
+  dropsUnsynced(fault) ? (fault.evidence.cuts ?? []) : [];
+
+export const hasDroppedData = ({ lost }: PowerCut): boolean =>
+  Boolean(lost?.files?.length || lost?.undone?.length || lost?.directoryChanges);

@@ -13,3 +13,7 @@ export interface FaultPeriod extends FaultRecord {
 }
 
 export const isStall = ({ kind }: FaultRecord): boolean => kind === 'stall';
+
+/** Nodes that stopped together have different periods if they came back separately. */
+export const isSameAttack = (a: FaultPeriod, b: FaultPeriod): boolean =>
+  a.index === b.index && a.kind === b.kind && a.strike === b.strike;

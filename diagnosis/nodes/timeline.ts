@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../history/lists.ts';
-import { isRecord, type Operation } from '../../history/operation.ts';
+import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { isPolledStatus, type NodeEvent, STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
 
@@ -127,6 +127,12 @@ export function nodeStateAt(
   return spans.get(node)?.findLast(({ from }) => from <= at) ?? null;
 }
 
+/** The node whose time as leader began last, even if it has stopped since. */
+export function findLatestLeader(spans: ReadonlyMap<string, readonly NodeSpan[]>, at: number): string | undefined {
+  const leading = [...spans.values()].flat().filter(({ role, from }) => role === 'leader' && from <= at);
+  return leading.sort((a, b) => a.from - b.from).findLast(({ paused }) => !paused)?.node;
+}
+
 /** The state of an operation's node at the call, and at the answer (or when the client gave up). */
 export interface ServingStates {
   readonly call: ReportedNodeState | null;
@@ -160,13 +166,8 @@ export function findServingStates(
  * Returns how far a node's clock was ahead of the trial's clock, in nanoseconds. Uses the measurement in `aheadNs` or
  * `readsNs`, or the configured `offsetNs`. Returns null if the event has none of them.
  */
-export function clockOffsetOf(event: Pick<NodeEvent, 'at' | 'detail'>): number | null {
-  const { at, detail } = event;
-  if (!isRecord(detail)) return null;
-  const { aheadNs, clockOffsetNs, readsNs, offsetNs } = detail;
-  if (typeof aheadNs === 'number') return aheadNs;
-  if (typeof clockOffsetNs === 'number') return clockOffsetNs;
-  if (typeof readsNs === 'number')
-    return readsNs - at + (typeof offsetNs === 'number' && readsNs === at ? offsetNs : 0);
-  return typeof offsetNs === 'number' ? offsetNs : null;
+export function clockOffsetOf({ at, detail }: Pick<NodeEvent, 'at' | 'detail'>): number | null {
+  const { aheadNs, clockOffsetNs, readsNs, offsetNs } = detail ?? {};
+  const measuredNs = readsNs === undefined ? undefined : readsNs - at || (offsetNs ?? 0);
+  return aheadNs ?? clockOffsetNs ?? measuredNs ?? offsetNs ?? null;
 }

@@ -9,7 +9,7 @@ import type { MessageRecord } from '../../history/trial-records.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, refineToDistinguish } from '../times.ts';
 import { faultNameOf, formatPeriod } from '../trial/faults/describe.ts';
-import { describeUndelivered, fieldsOf } from '../trial/messages/content.ts';
+import { describeUndelivered } from '../trial/messages/content.ts';
 import { describeNodeState, describeServingNode } from '../trial/nodes/describe.ts';
 import { interpolateOffset } from '../trial/page-data/clocks.ts';
 import { describeRequest, formatClient, formatValue, isRead } from '../wording.ts';
@@ -169,7 +169,7 @@ function describeNode(model: TimelineModel, node: string, at: number): Selection
 
 function describeMessage(model: TimelineModel, message: MessageRecord): SelectionDetails {
   const { id, type, from, to, term, sentAt, arrivedAt } = message;
-  const { message: content = null } = fieldsOf(message.detail);
+  const content = message.detail?.message ?? null;
   const scale = refineToDistinguish(model.scale, sentAt, arrivedAt ?? sentAt);
   const rows: DetailRow[] = [
     ['content', content !== null && JSON.stringify(content)],

@@ -1,7 +1,6 @@
 /** Summarises a trial for a comparison of systems: lost writes, longest outage and latency. */
 
-import { collectLostElements } from '../../checker/loss/losses.ts';
-import { diagnose } from '../../diagnosis/diagnose.ts';
+import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { changesState } from '../../history/operation-names.ts';
@@ -54,8 +53,8 @@ export function summarizeForComparison(
 ): SystemResult {
   const { operations, faults, trial } = data;
   const writes = operations.filter(({ f, outcome }) => outcome === 'ok' && changesState(f));
-  const { losses } = diagnose(data);
-  const lost = collectLostElements(losses, data.verdict);
+  const { primary, losses, periods } = diagnose(data);
+  const { lost, count } = (primary && diagnoseAnomaly(data, primary).loss) ?? { ...losses, count: losses.lost.size };
   // In a register, a later write hides the loss of an earlier one.
   const showsEveryLoss = writes.length > 0 && writes.every(({ f }) => f === 'add' || f === 'enqueue');
   const answered = operations.filter(({ outcome }) => outcome === 'ok');
@@ -74,7 +73,7 @@ export function summarizeForComparison(
     answeredWrongly: data.verdict.anomalies.some(({ violation }) => violation === 'linearizability'),
     report,
     confirmed: writes.length,
-    lost: showsEveryLoss && (lost.size > 0 || losses.notFound.size === 0) ? lost.size : null,
+    lost: showsEveryLoss && (count > 0 || losses.notFound.size === 0) ? count : null,
     operations: operations.length,
     unanswered: operations.length - answered.length,
     silenceNs: findLongestOutageNs(answered, beganAt, beganAt + lengthNs),
@@ -82,7 +81,7 @@ export function summarizeForComparison(
     beganAt,
     durationNs: trial.durationNs,
     faults,
-    periods: diagnose(data).periods,
+    periods,
     bins,
   };
 }

@@ -1,7 +1,7 @@
 /** Searches a trial's log for a text, also in the bytes of its I/O events. */
 
+import { createValueFinder, isDistinctive } from '../../diagnosis/io/encodings.ts';
 import { encodeAsBytes } from '../../runtime/byte-forms.ts';
-import { createValueFinder, isDistinctive } from '../trial/messages/io/encodings.ts';
 import type { TrialLogEntry } from './entries.ts';
 import { appendDecodedBase64 } from './io-text.ts';
 

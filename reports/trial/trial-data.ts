@@ -7,7 +7,6 @@
 import type { Verdict } from '../../checker/verdict.ts';
 import type { TrialRecord } from '../../diagnosis/record.ts';
 import { buildRecord } from '../../diagnosis/record.ts';
-import type { IoRecord } from '../../history/io-events.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
@@ -56,8 +55,6 @@ export interface TrialData extends TrialRecord {
   readonly messages: readonly MessageRecord[];
   /** The total number of recorded messages. Set when `messages` holds only those that the page shows. */
   readonly messageTotal?: number;
-  /** The sends, receives, writes, syncs and kills of simulated servers. Absent if none were recorded. */
-  readonly io?: IoRecord | undefined;
   readonly logs: readonly LogLine[];
   /** The command that prints the whole log. Absent if the reader has neither the results database nor a bundle. */
   readonly logCommand?: string | undefined;

@@ -60,7 +60,7 @@ export async function hostile(): Promise<TrialData> {
       operations,
       faults: [{ ...fault(0, t, [t], 5, 30, t, { [t]: t }), kind: t }],
       events: [status, { ...status, at: 35e6, kind: 'exited' as const }],
-      messages: [{ id: 1, from: t, to: t, type: t, term: 1, sentAt: 1e6, arrivedAt: 2e6, detail: t }],
+      messages: [{ id: 1, from: t, to: t, type: t, term: 1, sentAt: 1e6, arrivedAt: 2e6, detail: t as never }],
     },
     { ...verdict, reasons: [t], model: t },
   );

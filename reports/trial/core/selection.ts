@@ -4,7 +4,7 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { findOperation } from '../../../diagnosis/record.ts';
+import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { describeKey, formatOperationLabel } from '../../wording.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
@@ -24,7 +24,7 @@ export interface ShownCore {
 
 /** Looks up a core's operations. If there are too many to draw, keeps those nearest in time to the anomaly. */
 export function selectShownCore(data: TrialData, anomaly: Anomaly): ShownCore {
-  const all = anomaly.core.map((index) => findOperation(data, index)).filter((operation) => operation !== undefined);
+  const all = diagnoseAnomaly(data, anomaly).core;
   const nearest = [...all].sort(
     (a, b) => distanceFromAnomaly(a, anomaly) - distanceFromAnomaly(b, anomaly) || a.index - b.index,
   );

@@ -1,10 +1,11 @@
 /**
  * Trims an anomaly's transactions to the relevant steps (micro-operations) for display. A whole transaction may have
- * dozens, each with a long list. The checker names the relevant ones in `facts.steps`, as [transaction, step, value].
+ * dozens, each with a long list.
  */
 
 import { stepsOf } from '../../../checker/explain/describe-isolation.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { findRelevantSteps } from '../../../diagnosis/record.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
 import { ELLIPSIS } from '../../wording.ts';
@@ -13,11 +14,8 @@ import { ELLIPSIS } from '../../wording.ts';
 const NEIGHBOURS = 1;
 
 /** Returns the operation unchanged if the anomaly does not name the relevant steps. */
-export function trimToRelevantSteps(operation: Operation, { facts }: Anomaly): Operation {
-  if (!Array.isArray(facts.steps)) return operation;
-  const relevantValues = new Map<number, Json>();
-  for (const [transaction, step, value] of facts.steps as readonly (readonly [number, number, Json])[])
-    if (transaction === operation.index) relevantValues.set(step, value);
+export function trimToRelevantSteps(operation: Operation, anomaly: Anomaly): Operation {
+  const relevantValues = findRelevantSteps(operation, anomaly);
   if (relevantValues.size === 0) return operation;
   const steps = stepsOf(operation).flatMap((step, position): Json[] => {
     const value = relevantValues.get(position);

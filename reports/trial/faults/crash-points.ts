@@ -7,12 +7,12 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { findAnswersInFlight, type ReachedCrashPoint, reachedCrashPointOf } from '../../../diagnosis/faults/crashes.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { isRecoverySite } from '../../../history/crash-sites.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, truncateMiddle } from '../../wording.ts';
-import { findDroppedCopies } from '../loss/dropped-copies.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const FILE_VERBS = new Map([

@@ -14,7 +14,9 @@ import { sortNodeNames } from '../nodes/describe.ts';
 const SHAPES_WITHOUT_SIDES: readonly unknown[] = ['ring', 'one-way-in', 'one-way-out'];
 
 /** A noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
-export function faultNameOf(period: FaultPeriod): string {
+export const faultNameOf = (period: FaultPeriod): string => nameFault(period, 'full');
+
+function nameFault(period: FaultPeriod, length: 'full' | 'brief'): string {
   const { traits, strike, otherSide } = period;
   if (strike && otherSide) return nameLinkStrike(strike, sortNodeNames(otherSide));
   if (traits.strikesRepeatedly) return 'series of attacks on the leader';
@@ -23,10 +25,14 @@ export function faultNameOf(period: FaultPeriod): string {
   const targets = truncate(joinWithAnd(sortNodeNames(period.targets)), 60);
   if (traits.words !== null && targets !== '') return `${traits.words.noun} of ${targets}`;
   if (isStall(period)) return `sync stall of ${targets}`;
+  if (length === 'brief' && period.params.shape === 'ring') return 'ring partition';
   if (summary === '') return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
   if (traits.messages === 'filtered') return summary;
+  if (length === 'brief' && traits.messages !== 'blocked' && targets !== '')
+    return `${kind} fault on ${joinWithAnd(period.targets)}`;
   const hasSides = traits.messages === 'blocked' && !SHAPES_WITHOUT_SIDES.includes(period.params.shape);
-  return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
+  if (!hasSides) return `${kind} fault (${summary})`;
+  return `${kind} ${length === 'brief' ? summary.replace(' (connections cut)', '') : summary}`;
 }
 
 const nameLinkStrike = ({ strike, node, side = [node] }: Strike, others: readonly string[]): string =>
@@ -57,12 +63,12 @@ export function buildFaultSentence(
 }
 
 /** Lists faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". */
-export function listActiveFaults(periods: readonly FaultPeriod[], nameOf = faultNameOf): string {
+export function listActiveFaults(periods: readonly FaultPeriod[], length: 'full' | 'brief' = 'full'): string {
   const groups = groupPeriodsByFault(periods);
   const names = groups.slice(0, SUSPECTS_MAX).map((group) => {
     const first = group[0] as FaultPeriod;
     const targets = [...new Set(group.flatMap((period) => period.targets))];
-    const name = group.length === 1 ? nameOf(first) : faultNameOf({ ...first, targets });
+    const name = nameFault({ ...first, targets }, length);
     return `the ${name}${showsNoEffect(first) ? ' (which shows no effect)' : ''}`;
   });
   const distinct = [...new Set(names)];

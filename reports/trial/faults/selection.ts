@@ -8,8 +8,7 @@ import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { findBandsDuring } from '../../../diagnosis/faults/find-periods.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
-import { isStall } from '../../../diagnosis/faults/periods.ts';
-import { findOperation } from '../../../diagnosis/record.ts';
+import { isSameAttack, isStall } from '../../../diagnosis/faults/periods.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import type { Band } from '../../static-timeline/timeline.ts';
@@ -29,14 +28,13 @@ interface DrawnFaults {
 
 export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to: number): DrawnFaults {
   const bands = findBandsDuring(diagnose(data).periods, from, to);
-  const named = diagnoseAnomaly(data, anomaly).faults.relevant;
-  const drawn = new Set(named.map((period) => bands.find((band) => coversPeriod(band, period)) ?? period));
+  const { core, faults } = diagnoseAnomaly(data, anomaly);
+  const drawn = new Set(faults.relevant.map((period) => bands.find((band) => coversPeriod(band, period)) ?? period));
   const distance = ({ startedAt, endedAt }: FaultPeriod): number =>
     Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
   // Prefer crashes of the nodes that served the anomaly's operations.
-  const servingNodes = anomaly.core.map((index) => findOperation(data, index)?.node);
   const crashesServingNode = (band: FaultPeriod): boolean =>
-    crashesNodes(band) && band.targets.some((node) => servingNodes.includes(node));
+    crashesNodes(band) && band.targets.some((node) => core.some((call) => call.node === node));
   const ranked = bands.toSorted(
     (a, b) =>
       Number(showsNoEffect(a)) - Number(showsNoEffect(b)) ||
@@ -54,15 +52,8 @@ export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: numb
   };
 }
 
-/**
- * Whether a band stands for this period: the same fault (`index`), the same attack if it made several (`strike`), and
- * all its nodes.
- */
-const coversPeriod = (band: FaultPeriod, { index, kind, strike, targets }: FaultPeriod): boolean =>
-  band.index === index &&
-  band.kind === kind &&
-  band.strike === strike &&
-  targets.every((node) => band.targets.includes(node));
+const coversPeriod = (band: FaultPeriod, period: FaultPeriod): boolean =>
+  isSameAttack(band, period) && period.targets.every((node) => band.targets.includes(node));
 
 /** Without a label, as for the shade behind a lane. */
 export const toBand = (period: FaultPeriod): Band => ({

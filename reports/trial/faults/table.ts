@@ -127,7 +127,7 @@ export function formatEvidence(effect: Json): string {
   const valuesByField = new Map<string, string[]>();
   const walk = (json: Json, name: string): void => {
     if (json === null || json === false || json === 0 || OMITTED_FIELDS.has(name)) return;
-    if (Array.isArray(json)) for (const item of json) walk(item as Json, name);
+    if (Array.isArray(json)) for (const item of json) walk(item, name);
     else if (typeof json === 'object') for (const [key, inner] of Object.entries(json)) walk(inner, key);
     else {
       const isDuration = typeof json === 'number' && /Ns$/.test(name);

@@ -3,7 +3,7 @@
  * next command. The trial's settings and the other commands are collapsed.
  */
 
-import { diagnose } from '../../../diagnosis/diagnose.ts';
+import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
 import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
@@ -14,7 +14,6 @@ import { formatSystemLabel } from '../../tested-system.ts';
 import { formatDuration, hasTimeUnit } from '../../times.ts';
 import { capitalize } from '../../wording.ts';
 import { describeUnusedLinks } from '../coverage.ts';
-import { coreOperationsOf, createSentenceContext } from '../sentence/context.ts';
 import { summarizeVerdict } from '../sentence/short-verdict.ts';
 import { renderConsistencyLevels } from '../transaction-levels.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
@@ -54,8 +53,7 @@ function renderCaveats(data: TrialData): (Markup | null)[] {
     operation.result === null &&
     (operation.value === null || isFinalRead(operation));
   const linksNote = describeUnusedLinks(data.verdict.coverage);
-  const mayLackResults =
-    missingResultsNote !== undefined && coreOperationsOf(createSentenceContext(data, first)).some(isEmptyAnswer);
+  const mayLackResults = missingResultsNote !== undefined && diagnoseAnomaly(data, first).core.some(isEmptyAnswer);
   return [
     mayLackResults ? `Note on the file: ${truncate(missingResultsNote, 300)}.` : null,
     linksNote && `${capitalize(linksNote)}.`,

@@ -5,6 +5,8 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { findLatestLeader } from '../../../diagnosis/nodes/timeline.ts';
 import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
@@ -15,13 +17,12 @@ const AROUND_NS = 1e9;
 
 /** Also covers the time since the last fault began, but not the start-up, unless the anomaly came that early. */
 export function findLinesNearAnomaly(data: TrialData, anomaly: Anomaly): LogLine[] {
-  const { at, core } = anomaly;
+  const { at } = anomaly;
   const { clues = [] } = data.verdict;
-  const coreIndexes = new Set(core);
-  const operations = data.operations.filter(({ index }) => coreIndexes.has(index));
+  const operations = diagnoseAnomaly(data, anomaly).core;
   const times = [at, ...operations.flatMap((operation) => [operation.invokedAt, endTimeOf(operation)])];
   // The node that answered may only have forwarded the request.
-  const leaders = times.map((time) => leaderAt(data, time));
+  const leaders = times.flatMap((time) => findLatestLeader(diagnose(data).spans, time) ?? []);
   times.push(...clues.map((clue) => clue.at));
   const involvedNodes = [...operations.map(({ node }) => node), ...listFailingNodes(anomaly)];
   involvedNodes.push(...leaders, ...clues.flatMap((clue) => clue.nodes));
@@ -45,10 +46,3 @@ export function findLinesNearAnomaly(data: TrialData, anomaly: Anomaly): LogLine
 /** The time of the first operation or fault. What the nodes logged before it is mostly their banner. */
 export const startUpEndOf = ({ operations, faults }: TrialData): number =>
   Math.min(operations[0]?.invokedAt ?? Infinity, faults[0]?.startedAt ?? Infinity);
-
-/** The node that became leader last. */
-function leaderAt({ nodeEvents }: TrialData, at: number): string | null {
-  return (
-    nodeEvents.findLast((event) => event.kind === 'status' && event.role === 'leader' && event.at <= at)?.node ?? null
-  );
-}

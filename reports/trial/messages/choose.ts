@@ -11,17 +11,9 @@
 import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import { keepFirstByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { collectScalars } from '../../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
-import {
-  carriesEntry,
-  collectScalars,
-  containsValue,
-  contentOf,
-  isStillInFlight,
-  signatureOf,
-  termOf,
-  timeOf,
-} from './content.ts';
+import { carriesEntry, containsValue, contentOf, isStillInFlight, signatureOf, termOf, timeOf } from './content.ts';
 
 /** Messages that are shown together, such as a request and its reply. */
 type Exchange = readonly (MessageRecord | undefined)[];

@@ -4,23 +4,18 @@
  * or a summary.
  */
 
-import type { Json } from '../../../history/operation.ts';
+import { collectScalars, isRecord, type Json } from '../../../history/operation.ts';
 import { type MessageRecord, STILL_IN_FLIGHT } from '../../../history/trial-records.ts';
 import { truncate } from '../../../runtime/text.ts';
 
-type Fields = { readonly [name: string]: Json };
-
-export function fieldsOf(json: Json | undefined): Fields {
-  return typeof json === 'object' && json !== null && !Array.isArray(json) ? (json as Fields) : {};
-}
-
 /** The message's own fields, without its type. */
-export function contentOf({ detail }: MessageRecord): Fields {
-  const { loss: _loss, lostAt: _lostAt, message, ...summary } = fieldsOf(detail);
+export function contentOf({ detail }: MessageRecord): { readonly [name: string]: Json } {
+  if (!isRecord(detail)) return {};
+  const { loss: _loss, lostAt: _lostAt, message, ...summary } = detail;
   if (message === undefined) return summary;
-  const { type: _type, ...fields } = fieldsOf(message);
-  const isObject = message === fieldsOf(message);
-  return isObject ? fields : { content: message };
+  if (!isRecord(message)) return { content: message };
+  const { type: _type, ...fields } = message;
+  return fields;
 }
 
 /** A list that has to be cut still shows its length. */
@@ -38,7 +33,7 @@ export function termOf(message: MessageRecord): number | null {
 export const timeOf = ({ arrivedAt, sentAt }: MessageRecord): number => arrivedAt ?? sentAt;
 
 /** Neither delivered nor lost, because the trial ended first. */
-export const isStillInFlight = ({ detail }: MessageRecord): boolean => fieldsOf(detail).loss === STILL_IN_FLIGHT;
+export const isStillInFlight = ({ detail }: MessageRecord): boolean => detail?.loss === STILL_IN_FLIGHT;
 
 /** Maps the transport's code for why a message was lost to a description. */
 const LOSS_REASONS: ReadonlyMap<unknown, string> = new Map([
@@ -51,7 +46,7 @@ const LOSS_REASONS: ReadonlyMap<unknown, string> = new Map([
 /** What became of a message that did not arrive. */
 export function describeUndelivered(message: MessageRecord): string {
   if (isStillInFlight(message)) return 'still under way';
-  const { loss } = fieldsOf(message.detail);
+  const loss = message.detail?.loss;
   const reason = String(loss).startsWith(`${message.to} is `) ? `${message.to} was down` : LOSS_REASONS.get(loss);
   return reason === undefined ? 'never arrived' : `never arrived (${reason})`;
 }
@@ -68,13 +63,9 @@ export function signatureOf(message: MessageRecord): string {
   return JSON.stringify([from, to, type, term, arrivedAt === null, payloadValuesOf(message)]);
 }
 
-export function collectScalars(json: Json): Json[] {
-  return typeof json === 'object' ? Object.values(json ?? {}).flatMap(collectScalars) : [json];
-}
-
 /** Whether the message holds this value. A message that was recorded as a summary holds none. */
 export function containsValue(message: MessageRecord, value: Json): boolean {
-  return 'message' in fieldsOf(message.detail) && collectScalars(payloadValuesOf(message)).includes(value);
+  return message.detail?.message !== undefined && collectScalars(payloadValuesOf(message)).includes(value);
 }
 
 /** Whether this is a Raft leader's message with the log entry at `index`. */

@@ -30,13 +30,7 @@ import {
   describeLastFaults,
   describeLatestFault,
 } from './circumstances.ts';
-import {
-  coreOperationsOf,
-  createSentenceContext,
-  describeKeyGroup,
-  isElement,
-  type SentenceContext,
-} from './context.ts';
+import { createSentenceContext, describeKeyGroup, isElement, type SentenceContext } from './context.ts';
 import { shortenDistinctly } from './long-values.ts';
 import { buildPhrases, type Detail, formatWholeAnswer } from './phrases.ts';
 import { chooseAnomalyScale } from './precision.ts';
@@ -97,7 +91,7 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   const notes = [
     describeRecoveryWait(anomaly) ?? '',
     context.fate === 'unread' ? MAY_BE_LOST_NOTE : '',
-    data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? WRONG_FAIL_NOTE : '',
+    data.trial.provenance.client === 'program' && reliesOnFail(context) ? WRONG_FAIL_NOTE : '',
   ];
   const { missing, loss, faults } = context;
   const nearest = circumstance === '' && detail === 'brief' ? describeLatestFault(context) : circumstance;
@@ -128,10 +122,9 @@ const WRONG_FAIL_NOTE =
   'The client program answered "fail", which means that the operation surely did not happen. If it may have, the program must answer "unknown" (docs/reference/client-protocol.md, "Replies").';
 
 /** Whether the anomaly is that a failed operation took effect. Its sentence quotes the client's reason. */
-function reliesOnFail({ operations }: TrialData, { shape, core }: Anomaly): boolean {
-  const hasFailed = (operation: Operation): boolean =>
-    operation.outcome === 'fail' && !isObservedMismatch(operation) && core.includes(operation.index);
-  return shape === 'failed-write-read' || shape === 'failed-add-seen' || operations.some(hasFailed);
+function reliesOnFail({ anomaly: { shape }, core }: SentenceContext): boolean {
+  const hasFailed = core.some((operation) => operation.outcome === 'fail' && !isObservedMismatch(operation));
+  return shape === 'failed-write-read' || shape === 'failed-add-seen' || hasFailed;
 }
 
 interface Statement {
@@ -294,8 +287,7 @@ function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Det
 
 /** The fallback for anomalies without a sentence of their own. */
 function describeUnorderable(context: SentenceContext, scale: TimeScale, detail: Detail): string {
-  const { anomaly, data } = context;
-  const operations = coreOperationsOf(context);
+  const { anomaly, data, core: operations } = context;
   const key =
     anomaly.key === null
       ? ''

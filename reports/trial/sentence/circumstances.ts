@@ -6,7 +6,7 @@ import { formatTime } from '../../times.ts';
 import { formatClient, operationNounOf } from '../../wording.ts';
 import { buildFaultClause, buildFaultSentence, faultNameOf } from '../faults/describe.ts';
 import { isImportedHistory } from '../trial-data.ts';
-import { coreOperationsOf, type SentenceContext } from './context.ts';
+import type { SentenceContext } from './context.ts';
 
 const CRASHES_MAX = 2;
 
@@ -54,7 +54,7 @@ export function describeLatestFault({ data, anomaly, faults: { latest, simulated
 
 /** Names the simulator's own crashes since the start of the anomaly's proof. */
 export function describeSimulatedCrashes(context: SentenceContext): string[] {
-  const from = coreOperationsOf(context).reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
+  const from = context.core.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
   const crashes = context.faults.simulatedCrashes.filter(({ at }) => at >= from);
   if (crashes.length === 0) return [];
   const named = crashes.slice(0, CRASHES_MAX).map(({ node, at }) => `${node} at ${formatTime(at)}`);

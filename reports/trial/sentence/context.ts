@@ -5,8 +5,6 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import type { AnomalyDiagnosis } from '../../../diagnosis/anomaly.ts';
 import type { Diagnosis } from '../../../diagnosis/diagnose.ts';
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
-import { findOperation } from '../../../diagnosis/record.ts';
-import type { Operation } from '../../../history/operation.ts';
 import { formatKeyList } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 
@@ -37,10 +35,6 @@ export function describeKeyGroup(data: TrialData, key: string | null): string | 
  */
 export const isElement = (data: TrialData, key: string): boolean =>
   isCheckedByElement(data.verdict.model) && !hasKey(data, key);
-
-export function coreOperationsOf({ anomaly, data }: SentenceContext): readonly Operation[] {
-  return anomaly.core.flatMap((index) => findOperation(data, index) ?? []);
-}
 
 function isCheckedByElement(model: string): boolean {
   const { holds: dataType, finalReads } = modelTraits(model);

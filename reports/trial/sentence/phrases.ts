@@ -19,7 +19,7 @@ import {
   truncateMiddle,
 } from '../../wording.ts';
 import { describeServingNode } from '../nodes/describe.ts';
-import { coreOperationsOf, type SentenceContext } from './context.ts';
+import type { SentenceContext } from './context.ts';
 import { trimCommonPrefixes } from './long-values.ts';
 
 /** A long value is trimmed so that it differs visibly from those of this many core operations. */
@@ -40,7 +40,7 @@ export function buildPhrases(
   detail: Detail = 'full',
 ): Phrases {
   const { notation, placeOf: locateInFile } = context.data;
-  const operation = trimCommonPrefixes(recorded, coreOperationsOf(context).slice(0, COMPARED_MAX));
+  const operation = trimCommonPrefixes(recorded, context.core.slice(0, COMPARED_MAX));
   const node = detail === 'full' ? describeServingNode(context.spans, operation) : truncate(operation.node ?? '', 24);
   const formatLocation = (via: string): string => {
     const parts = [locateInFile?.(operation.index), node && (detail === 'full' ? via : 'via ') + node].filter(Boolean);

@@ -4,9 +4,9 @@
  * nearly always drops something, so the data is only listed, unless the missing value was seen in it.
  */
 
-import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
-import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { cutsOf, hasDroppedData } from '../../../diagnosis/faults/crashes.ts';
+import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { FaultRecord, PowerCut } from '../../../history/trial-records.ts';
@@ -14,7 +14,6 @@ import { dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { truncateMiddle } from '../../wording.ts';
-import { findDroppedCopies } from '../loss/dropped-copies.ts';
 import type { TrialData } from '../trial-data.ts';
 
 const NAMED_MAX = 3;
@@ -35,7 +34,7 @@ export function describePowerLoss(data: TrialData): string[] {
   const anomaly = diagnose(data).primary;
   if (anomaly === undefined) return [];
   const copies = findDroppedCopies(data, anomaly).filter(({ stop }) => dropsUnsynced(stop));
-  const cut = copies[0]?.stop ?? findLikeliestCut(data, anomaly);
+  const cut = copies[0]?.stop ?? diagnoseAnomaly(data, anomaly).faults.cut;
   if (cut === undefined) return [];
   const opening = `The power cut at ${formatTime(cut.startedAt)} dropped unsynced data`;
   if (copies.length > 0) {
@@ -46,7 +45,6 @@ export function describePowerLoss(data: TrialData): string[] {
     const places = [...byFile].map(([file, same]) => `${file} on ${joinWithAnd(same.map(({ node }) => node))}`);
     return [`${opening} that held the value: ${places.slice(0, NAMED_MAX).join('; ')}.`];
   }
-  // The core holds the indexes of the operations that prove the anomaly. It is empty for a crash or an outage.
   const hasCore = anomaly.core.length > 0;
   const failing = listFailingNodes(anomaly);
   const losses = findNodeLosses(cut).filter(({ node }) => hasCore || failing.includes(node));
@@ -56,21 +54,6 @@ export function describePowerLoss(data: TrialData): string[] {
   if (declaredSyncs !== undefined || simulated === 'servers') return [list];
   if (!hasCore) return [list, `${UNSEEN_CALLS_NOTE}.`];
   return losses.every(({ usesFsync }) => usesFsync) ? [list] : [list, UNSEEN_CALLS_WARNING];
-}
-
-/** A write is lost in the first cut after it, above all in one of all nodes. Otherwise the latest is the suspect. */
-function findLikeliestCut(data: TrialData, anomaly: Anomaly): FaultPeriod | undefined {
-  const core = new Set(anomaly.core);
-  const proof = data.operations.filter(({ index }) => core.has(index));
-  const until = proof.reduce((latest, { completedAt }) => Math.max(latest, completedAt ?? 0), anomaly.at);
-  const cuts = diagnose(data).periods.filter(
-    (period) => period.startedAt <= until && findNodeLosses(period).length > 0,
-  );
-  const { missing, faults } = diagnoseAnomaly(data, anomaly);
-  const write = missing?.write ?? proof[0];
-  const later = cuts.filter(({ startedAt }) => startedAt >= (write?.invokedAt ?? Infinity));
-  const total = later.find((period) => cutsOf(period).length >= data.trial.nodes.length);
-  return later.find((period) => period === faults.nearWrite) ?? total ?? later[0] ?? cuts.at(-1);
 }
 
 /** What the period's nodes lost. */
@@ -107,6 +90,7 @@ function listLosses(losses: readonly NodeLoss[]): string {
 
 function findNodeLosses(fault: FaultRecord): NodeLoss[] {
   return cutsOf(fault).flatMap((cut): NodeLoss[] => {
+    if (!hasDroppedData(cut)) return [];
     const node = String(cut.node);
     const { files = [], undone = [], directoryChanges: count = 0 } = cut.lost ?? {};
     const [change] = undone;
@@ -121,7 +105,6 @@ function findNodeLosses(fault: FaultRecord): NodeLoss[] {
     const changes = undone.filter((entry) => entry.kind !== 'create' || !paths.includes(entry.path));
     const items = [...files.map(describeLostBytes), ...changes.map(describeDirectoryChange)];
     // Older records only count the changes.
-    if (items.length === 0 && count === 0) return [];
     const what = items.length === 0 ? pluralize(count, 'directory change') : listFirstFew(items);
     // A single sync may only belong to the file's creation, so it takes two to show that the store uses fsync.
     return [{ node, what, usesFsync: (files[0]?.syncs ?? 0) > 1 }];
@@ -136,8 +119,6 @@ const listFirstFew = (items: readonly string[]): string =>
   joinWithAnd(items.length > NAMED_MAX ? [...items.slice(0, NAMED_MAX), 'more'] : items);
 
 const formatPath = (path: string): string => truncateMiddle(path, 80);
-
-const cutsOf = (fault: FaultRecord): readonly PowerCut[] => (dropsUnsynced(fault) ? (fault.evidence.cuts ?? []) : []);
 
 function describeLostBytes(file: LostData['files'][number]): string {
   // The time of the last sync would mislead, because Ordeal may have stalled a later one.

@@ -1,12 +1,11 @@
 /** Chooses the precision of times around an anomaly, so that a reader can verify the sentence's arithmetic. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { diagnose } from '../../../diagnosis/diagnose.ts';
+import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { chooseTimeScale, refineToDistinguish, refineToMeasure, type TimeScale } from '../../times.ts';
 import { findPrecedenceArrows } from '../core/precedence.ts';
 import type { TrialData } from '../trial-data.ts';
-import { coreOperationsOf, createSentenceContext } from './context.ts';
 
 /**
  * If a fault begins or ends this close to an operation's start or end, more digits are needed to show which came first.
@@ -20,8 +19,7 @@ const ORDERED_MAX = 36;
  * different: each one's start and end, an end and the next start, and a fault and a nearby operation.
  */
 export function chooseAnomalyScale(data: TrialData, anomaly: Anomaly): TimeScale {
-  const context = createSentenceContext(data, anomaly);
-  const { witnesses } = context;
+  const { witnesses, core: operations } = diagnoseAnomaly(data, anomaly);
   let scale = chooseTimeScale(data.trial.durationNs, data);
   const distinguish = (a: number, b: number): void => {
     scale = refineToDistinguish(scale, a, b);
@@ -42,7 +40,6 @@ export function chooseAnomalyScale(data: TrialData, anomaly: Anomaly): TimeScale
     if (contradicted !== null && anomaly.shape !== 'double-cas' && endTimeOf(contradicted) < impossible.invokedAt)
       scale = refineToMeasure(scale, endTimeOf(contradicted), impossible.invokedAt);
   }
-  const operations = coreOperationsOf(context);
   if (operations.length <= ORDERED_MAX)
     for (const [a, b] of findPrecedenceArrows(operations))
       distinguish(operations[a]?.completedAt ?? 0, operations[b]?.invokedAt ?? 0);

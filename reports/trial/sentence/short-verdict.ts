@@ -7,14 +7,14 @@ import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { type FaultPeriod, isSameAttack } from '../../../diagnosis/faults/periods.ts';
+import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
-import { blocksLinks, dropsUnsynced } from '../../../nemesis/lookup.ts';
-import { joinWithAnd, truncate } from '../../../runtime/text.ts';
+import { dropsUnsynced } from '../../../nemesis/lookup.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { capitalize, truncateMiddle } from '../../wording.ts';
-import { faultNameOf, listActiveFaults } from '../faults/describe.ts';
+import { listActiveFaults } from '../faults/describe.ts';
 import { describeLossWithFault } from '../loss/describe.ts';
-import { findDroppedCopies } from '../loss/dropped-copies.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
 import { createSentenceContext, type SentenceContext } from './context.ts';
@@ -48,7 +48,7 @@ function describeMissingWrite(context: SentenceContext, missing: MissingWrite, f
   const copy = findDroppedCopies(data, anomaly).find(({ stop }) => stop.index === fault.index && dropsUnsynced(stop));
   const file = copy === undefined ? '' : `; the cut dropped the write from ${truncateMiddle(copy.file, 60)}`;
   return (
-    describeLossWithFault(missing, fault, anomaly, nameWholeFault(data, fault)) + formatCoreLocations(context) + file
+    describeLossWithFault(missing, fault, anomaly, nameWholeFault(context, fault)) + formatCoreLocations(context) + file
   );
 }
 
@@ -61,26 +61,14 @@ function describeWithFault(context: SentenceContext): string {
   const nearby = context.faults.suspects.filter((period) => !showsNoEffect(period));
   const last = nearby.at(-1) ?? context.faults.latest;
   if (last === undefined) return claim;
-  if (anomaly.facts.healedAt !== undefined) return `${claim}; the last fault was ${nameWholeFault(data, last)}`;
+  if (anomaly.facts.healedAt !== undefined) return `${claim}; the last fault was ${nameWholeFault(context, last)}`;
   const { sinceNs = anomaly.at, boundNs = 0 } = anomaly.facts;
   const from = culprit?.invokedAt ?? Number(sinceNs) - Number(boundNs);
   const active = nearby.filter(({ endedAt }) => endedAt === null || endedAt > from);
-  return `${active.length > 0 ? `during ${listActiveFaults(active, nameBriefly)}` : `after ${nameWholeFault(data, last)}`}, ${claim}`;
+  return `${active.length > 0 ? `during ${listActiveFaults(active, 'brief')}` : `after ${nameWholeFault(context, last)}`}, ${claim}`;
 }
 
-/** Names all the nodes that stopped together, although they have different periods if they came back separately. */
-const nameWholeFault = (data: TrialData, { index, kind, strike }: FaultPeriod): string =>
-  listActiveFaults(
-    diagnose(data).periods.filter((other) => other.index === index && other.kind === kind && other.strike === strike),
-    nameBriefly,
-  );
-
-/** "clock fault (clock of n1 jumps …)" becomes "clock fault on n1". */
-function nameBriefly(period: FaultPeriod): string {
-  if (blocksLinks(period) && period.params.shape === 'ring') return 'ring partition';
-  const name = faultNameOf(period).replace(/ \(.*\)$/, '');
-  if (!name.endsWith(' fault')) return name;
-  // Without its parameters, a partition that has no sides would say nothing.
-  if (blocksLinks(period) || period.targets.length === 0) return faultNameOf(period);
-  return `${name} on ${joinWithAnd(period.targets)}`;
+function nameWholeFault({ periods }: SentenceContext, fault: FaultPeriod): string {
+  const parts = periods.filter((period) => isSameAttack(period, fault));
+  return listActiveFaults(parts, 'brief');
 }

@@ -5,17 +5,15 @@
  */
 
 import type { Witnesses } from '../../../checker/loss/fate.ts';
-import { diagnose } from '../../../diagnosis/diagnose.ts';
-import { toPeriod } from '../../../diagnosis/faults/find-periods.ts';
-import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { findInterveningFaults } from '../../../diagnosis/faults/intervening.ts';
+import { findFaultsDuring, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import { hasGroups } from '../../../diagnosis/nodes/groups.ts';
-import { deriveKillTimes } from '../../../diagnosis/nodes/kill-times.ts';
 import type { MinorityLeader } from '../../../diagnosis/nodes/minority-leaders.ts';
 import { findPartitionAt, measureSide } from '../../../diagnosis/nodes/partition-sides.ts';
 import { findServingStates, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { blocksLinks, crashesOnly, freezesNodes } from '../../../nemesis/lookup.ts';
+import { blocksLinks, freezesNodes } from '../../../nemesis/lookup.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { capitalize, isRead, operationNounOf, spellNumber } from '../../wording.ts';
@@ -64,7 +62,7 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
     if (operation === null || operation.node === null || operation.outcome !== 'ok') continue;
     const at = endTimeOf(operation);
     const partition = findPartitionAt(data, at);
-    const side = partition?.sides.find((nodes) => nodes.includes(operation.node as string));
+    const side = partition?.sides.find((nodes) => nodes.some((node) => node === operation.node));
     // The partition must cover the whole read; otherwise the answer may predate it.
     if (
       partition === null ||
@@ -105,68 +103,40 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
 
 /** Describes the kills and partitions that happened between the acknowledged write and the impossible answer. */
 function describeInterveningFaults(
-  { data }: SentenceContext,
+  { data, periods }: SentenceContext,
   { impossible, contradicted }: Witnesses,
   scale: TimeScale,
 ): string[] {
   if (contradicted === null || contradicted.outcome !== 'ok' || isRead(contradicted)) return [];
-  const acknowledgedAt = endTimeOf(contradicted);
-  const noun = `the ${operationNounOf(contradicted.f)}`;
-  const sentences: string[] = [];
-  const ack = `acknowledged at ${formatTime(acknowledgedAt, scale)}`;
-  // A fault that attacks each new leader has one record for all its attacks (strikes), so add those individually.
-  const strikes = diagnose(data).periods.filter(({ strike }) => strike !== undefined);
-  for (const fault of [...data.faults.map(toPeriod), ...strikes]) {
-    if (showsNoEffect(fault)) continue;
-    const { killedAt, deadBy } = deriveKillTimes(fault, data.nodeEvents);
-    if (killedAt <= acknowledgedAt || killedAt >= endTimeOf(impossible)) continue;
+  const ack = formatTime(endTimeOf(contradicted), scale);
+  const describeOrder = (event: string, at: number): string =>
+    `after the ${operationNounOf(contradicted.f)} was acknowledged (acknowledged at ${ack}, ${event} at ${formatTime(at, scale)})`;
+  const everyNode = data.trial.nodes.length === 2 ? 'Both nodes' : `All ${spellNumber(data.trial.nodes.length)} nodes`;
+  return findInterveningFaults(data, contradicted, impossible).map(({ fault, at, hitsAll }) => {
+    const { startedAt, endedAt, targets } = fault;
     if (blocksLinks(fault)) {
-      const isFirst = !diagnose(data).periods.some((other) => blocksLinks(other) && other.startedAt < fault.startedAt);
-      if (fault.startedAt <= impossible.invokedAt)
-        sentences.push(
-          `${isFirst ? 'The' : 'Another'} ${faultNameOf(fault)} began after ${noun} was acknowledged (${ack}, partition at ${formatTime(fault.startedAt, scale)}).`,
-        );
-    } else if (crashesOnly(fault)) {
-      const killedAll = data.trial.nodes.length > 1 && data.trial.nodes.every((node) => fault.targets.includes(node));
-      const killedWitnessNode = [impossible.node, contradicted.node].some(
-        (node) => node !== null && fault.targets.includes(node),
-      );
-      // Skip kills of uninvolved nodes. With shards or proxies, any node may hold the data, so every kill counts.
-      if (!killedAll && !killedWitnessNode && !hasGroups(data)) continue;
-      const everyNode =
-        data.trial.nodes.length === 2 ? 'Both nodes' : `All ${spellNumber(data.trial.nodes.length)} nodes`;
-      const subject = killedAll ? everyNode : joinWithAnd(sortNodeNames(fault.targets));
-      const were = killedAll || fault.targets.length > 1 ? 'were' : 'was';
-      const order = `(${ack}, kill at ${formatTime(deadBy ?? killedAt, scale)})`;
-      const restartNote = haveAllRestarted(fault)
-        ? `, and ${were} serving again by ${formatTime(fault.endedAt as number, scale)}`
-        : '';
-      sentences.push(
-        `${capitalize(truncate(subject, 80))} ${were} killed after ${noun} was acknowledged ${order}${restartNote}.`,
-      );
+      const isFirst = !periods.some((other) => blocksLinks(other) && other.startedAt < startedAt);
+      return `${isFirst ? 'The' : 'Another'} ${faultNameOf(fault)} began ${describeOrder('partition', startedAt)}.`;
     }
-  }
-  return sentences;
+    const subject = hitsAll ? everyNode : joinWithAnd(sortNodeNames(targets));
+    const were = targets.length > 1 ? 'were' : 'was';
+    const restartNote =
+      endedAt !== null && haveAllRestarted(fault) ? `, and ${were} serving again by ${formatTime(endedAt, scale)}` : '';
+    return `${capitalize(truncate(subject, 80))} ${were} killed ${describeOrder('kill', at)}${restartNote}.`;
+  });
 }
 
 /** Whether the evidence shows that every killed node served again. If so, `endedAt` is when the last one did. */
-function haveAllRestarted({ endedAt, targets, evidence: { restarted } }: FaultRecord): boolean {
-  if (endedAt === null || restarted === undefined) return false;
-  return restarted.length >= targets.length && restarted.every(({ served, serving }) => served || serving);
-}
+const haveAllRestarted = ({ targets, evidence: { restarted = [] } }: FaultRecord): boolean =>
+  restarted.length >= targets.length && restarted.every(({ served, serving }) => served || serving);
 
-function describePauses({ data, spans }: SentenceContext, witnesses: Witnesses, scale: TimeScale): string[] {
+function describePauses({ periods, spans }: SentenceContext, witnesses: Witnesses, scale: TimeScale): string[] {
   const sentences: string[] = [];
   for (const operation of [witnesses.contradicted, witnesses.impossible]) {
     if (operation === null || operation.node === null) continue;
     const { node } = operation;
-    const pause = diagnose(data).periods.find(
-      (fault) =>
-        freezesNodes(fault) &&
-        !showsNoEffect(fault) &&
-        fault.targets.includes(node) &&
-        fault.startedAt < endTimeOf(operation) &&
-        (fault.endedAt === null || fault.endedAt > operation.invokedAt),
+    const pause = findFaultsDuring(periods, operation.invokedAt, endTimeOf(operation)).find(
+      (fault) => freezesNodes(fault) && !showsNoEffect(fault) && fault.targets.includes(node),
     );
     if (pause === undefined) continue;
     const when =

@@ -1,10 +1,10 @@
 /** Chooses, checks and describes the I/O event at which a debugged replay of servers stops. */
 
+import { createValueFinder, type Scalar } from '../../../diagnosis/io/encodings.ts';
 import { CLIENT_NODE, type IoEvent, type IoRecord, type TransferEvent } from '../../../history/io-events.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { escapeBytes } from '../../../reports/log/io-text.ts';
 import { formatTime } from '../../../reports/times.ts';
-import { createValueFinder, type Scalar } from '../../../reports/trial/messages/io/encodings.ts';
 import { InputError } from '../../../trial/input-error.ts';
 import type { DefaultStop } from './default-stop.ts';
 

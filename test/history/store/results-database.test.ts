@@ -58,7 +58,16 @@ test('a trial keeps its spec, its verdict and its record, and loses all of it wh
     appliedIndex: null,
     detail: null,
   };
-  const message = { id: 1, from: 'n1', to: 'n2', type: 'append', term: 3, sentAt: 7, arrivedAt: null, detail: [1] };
+  const message = {
+    id: 1,
+    from: 'n1',
+    to: 'n2',
+    type: 'append',
+    term: 3,
+    sentAt: 7,
+    arrivedAt: null,
+    detail: { message: [1] },
+  };
   recorder.fault(fault);
   recorder.fault(editFault(fault, { endedAt: 9, bit: true, effect: { exit: 'SIGKILL' } }));
   recorder.nodeEvent(event);

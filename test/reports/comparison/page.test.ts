@@ -46,6 +46,7 @@ it('a compared trial counts lost and unanswered operations, and measures outages
     operation(6, 'add', 2),
     operation(7, 'add', 3, { outcome: 'info' }),
     operation(9, 'add', 4, { outcome: 'fail' }),
+    read(18, [1], 'n2'),
     read(19, [1]),
   ];
   const data = await trialWith({ operations }, 'set');
@@ -54,7 +55,7 @@ it('a compared trial counts lost and unanswered operations, and measures outages
   expect(compared).toMatchObject({
     confirmed: 2,
     lost: 1,
-    operations: 5,
+    operations: 6,
     unanswered: 2,
     beganAt: 5e9,
     silenceNs: 3e9,
@@ -70,8 +71,11 @@ it('a compared trial counts lost and unanswered operations, and measures outages
     trials: [{ ...compared, faults: [fault('kill', 6, 8)], periods: [toPeriod(fault('kill', 7, 8))] }],
   });
   expect(textOf(page)).toMatch(
-    /1 lost of 2 confirmed writes Longest outage 3 s .* no answer 40% .* kill of n1 2.0 to 3.0 s/,
+    /1 lost of 2 confirmed writes Longest outage 3 s .* no answer 33% .* kill of n1 2.0 to 3.0 s/,
   );
+  // As in the report, one follower's read proves no loss.
+  const unproved = await trialWith({ operations: operations.slice(0, -1) }, 'set');
+  expect(summarizeForComparison(system, unproved, null, 6e9).lost).toBeNull();
   const crashed = await trialWith({ verdict: { anomalies: [anomaly(1)] } });
   expect(summarizeForComparison(system, crashed, null, 6e9)).toMatchObject({ answeredWrongly: false, lost: null });
 });

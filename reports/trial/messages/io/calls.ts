@@ -5,16 +5,15 @@
 
 import type { Anomaly } from '../../../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
-import { CLIENT_NODE, type IoEvent, type TransferEvent } from '../../../../history/io-events.ts';
+import { isDistinctive, type Scalar, type ValueMatch } from '../../../../diagnosis/io/encodings.ts';
+import { createCallFinder, isScalar, listWrittenValues } from '../../../../diagnosis/io/written-values.ts';
+import { CLIENT_NODE, CLOCK_SLACK_NS, type IoEvent, type TransferEvent } from '../../../../history/io-events.ts';
 import { groupBy } from '../../../../history/lists.ts';
-import { endTimeOf, type Json, type Operation, requestedStepsOf } from '../../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../../history/operation.ts';
 import { isReadOnly, returnsFoundValue } from '../../../../history/operation-names.ts';
-import { trimToRelevantSteps } from '../../core/transaction-steps.ts';
 import type { ReportContext } from '../../sentence/context.ts';
 import type { TrialData } from '../../trial-data.ts';
-import { collectScalars } from '../content.ts';
-import { createValueFinder, isDistinctive, type Scalar, type ValueFinder, type ValueMatch } from './encodings.ts';
-import { bytesOf, CLOCK_SLACK_NS, type EventIndex } from './event-index.ts';
+import { bytesOf, type EventIndex } from './event-index.ts';
 
 export interface TracedCall {
   readonly operation: Operation;
@@ -27,10 +26,6 @@ export interface TracedCall {
   readonly request: TransferEvent | undefined;
   readonly answer: TransferEvent | undefined;
 }
-
-const VALUES_PER_CALL_MAX = 2;
-/** A short value counts only within this many bytes of its key. */
-const KEY_DISTANCE_MAX = 32;
 
 /** `proof` holds the operations of the proof that the diagram has room for. The central calls come first. */
 export function traceProofCalls(
@@ -46,7 +41,7 @@ export function traceProofCalls(
   const central = missed ? [...addWriter(missed), ...(impossible ? [impossible] : [])] : [];
   const hasCentralChange = central.some(({ f }) => !isReadOnly(f));
   return [...new Set([...central, ...proof.flatMap(addWriter)])].map((operation) => {
-    const values = listWrittenValues(trimToRelevantSteps(operation, anomaly));
+    const values = listWrittenValues(operation, anomaly);
     const carriers = findCarriers(context, index, operation, values);
     const isCentral = !hasCentralChange || central.includes(operation);
     return { operation, isCentral, values, carriers, ...findExchange(index, operation, carriers) };
@@ -55,20 +50,6 @@ export function traceProofCalls(
 
 export const isDuring = ({ at }: IoEvent, { invokedAt, completedAt }: Operation): boolean =>
   at >= invokedAt - CLOCK_SLACK_NS && at <= (completedAt ?? Infinity) + CLOCK_SLACK_NS;
-
-const isScalar = (json: Json): json is Scalar => typeof json === 'number' || (typeof json === 'string' && json !== '');
-
-export function listWrittenValues(operation: Operation): Scalar[] {
-  const scalars = collectScalars(writtenPartOf(operation)).filter(isScalar);
-  return (scalars.some(isDistinctive) ? scalars.filter(isDistinctive) : scalars).slice(-VALUES_PER_CALL_MAX);
-}
-
-function writtenPartOf(operation: Operation): Json {
-  const { f, value } = operation;
-  if (isReadOnly(f)) return null;
-  if (f === 'txn') return requestedStepsOf(operation).flatMap((step) => (step[0] === 'r' ? [] : step.slice(2)));
-  return f === 'cas' && Array.isArray(value) ? value.slice(1) : value;
-}
 
 /** The latest call that may have written what `reader` returned, if there is one. */
 function findWriter({ data }: ReportContext, reader: Operation): Operation[] {
@@ -104,23 +85,6 @@ function findCarriers(
   return new Map(
     candidates.map((event) => [event, find(bytesOf(event))] as const).filter(([, matches]) => matches.length > 0),
   );
-}
-
-export function createCallFinder(key: string | null, values: readonly Scalar[]): ValueFinder {
-  const finders = values.map(createValueFinder);
-  const findValues: ValueFinder = (bytes) => finders.flatMap((find) => find(bytes));
-  if (key === null || values.some(isDistinctive)) return findValues;
-  const findKey = createValueFinder(key);
-  if (values.length === 0) return findKey;
-  return (bytes) => {
-    const keys = findKey(bytes);
-    // The 7 of a neighbouring key such as "k7" is no value.
-    const isInName = ({ from, encoding }: ValueMatch) => encoding === 'text' && /[a-z]/.test(bytes.charAt(from - 1));
-    const matches = keys.length === 0 ? [] : findValues(bytes).filter((match) => !isInName(match));
-    return keys.flatMap(
-      ({ to }) => matches.find((match) => match.from >= to && match.from - to <= KEY_DISTANCE_MAX) ?? [],
-    );
-  };
 }
 
 /**

@@ -3,6 +3,7 @@
  * opens the rest: the command that stops a replay there, more bytes, and the whole stack.
  */
 
+import type { ValueMatch } from '../../../../diagnosis/io/encodings.ts';
 import {
   type CallFrame,
   CLIENT_NODE,
@@ -22,7 +23,6 @@ import { formatDuration } from '../../../times.ts';
 import { describeRequest, formatOperationLabel, truncateMiddle } from '../../../wording.ts';
 import type { TrialData } from '../../trial-data.ts';
 import type { EventFocus } from './choose.ts';
-import type { ValueMatch } from './encodings.ts';
 import { lostRangesOf, renderExcerpt } from './excerpt.ts';
 
 const SHORT_EXCERPT_WIDTH = 160;

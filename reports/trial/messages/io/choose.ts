@@ -3,23 +3,20 @@
  * in order of importance until the diagram is full. The choice is a heuristic, not a proof.
  */
 
-import { CLIENT_NODE, type IoEvent, type TransferEvent, type WriteEvent } from '../../../../history/io-events.ts';
+import {
+  CLIENT_NODE,
+  CLOCK_SLACK_NS,
+  type IoEvent,
+  type TransferEvent,
+  type WriteEvent,
+} from '../../../../history/io-events.ts';
 import { groupBy, keepFirstByKey } from '../../../../history/lists.ts';
 import { endTimeOf } from '../../../../history/operation.ts';
 import { isReadOnly } from '../../../../history/operation-names.ts';
 import type { FaultRecord } from '../../../../history/trial-records.ts';
 import { LANES_MAX } from '../choose.ts';
 import { isDuring, type TracedCall } from './calls.ts';
-import {
-  bytesOf,
-  CLOCK_SLACK_NS,
-  type EventIndex,
-  involvesClient,
-  isFailedOrLost,
-  isSend,
-  nodesOf,
-  routeOf,
-} from './event-index.ts';
+import { bytesOf, type EventIndex, involvesClient, isFailedOrLost, isSend, nodesOf, routeOf } from './event-index.ts';
 
 /** What the diagram is about. */
 export interface EventFocus extends EventIndex {

@@ -11,9 +11,6 @@ export interface EventIndex {
   readonly receives: ReadonlyMap<IoEvent, TransferEvent>;
 }
 
-/** The simulator lets a program run this far ahead of the others, so times of different programs may be off by it. */
-export const CLOCK_SLACK_NS = 1e6;
-
 export const isSend = (event: IoEvent): event is TransferEvent => event.kind === 'send';
 
 export const involvesClient = (event: IoEvent): boolean => nodesOf(event).includes(CLIENT_NODE);

@@ -3,10 +3,10 @@
  * values are highlighted, and bytes that a power cut undid are struck out.
  */
 
+import { type ByteRange, isBinary, overlaps, type ValueMatch } from '../../../../diagnosis/io/encodings.ts';
 import type { TransferEvent, WriteEvent } from '../../../../history/io-events.ts';
 import { html, type Markup } from '../../../escape.ts';
 import { escapeBytes } from '../../../log/io-text.ts';
-import { type ByteRange, isBinary, overlaps, type ValueMatch } from './encodings.ts';
 
 /** Two digits and a space. */
 const CHARACTERS_PER_HEX_BYTE = 3;

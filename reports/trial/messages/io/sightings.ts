@@ -3,12 +3,12 @@
  * say "not seen", and never that it was not sent or not written.
  */
 
+import { isDistinctive } from '../../../../diagnosis/io/encodings.ts';
 import type { IoEvent } from '../../../../history/io-events.ts';
 import { joinWithAnd } from '../../../../runtime/text.ts';
 import { describeRequest, formatValue } from '../../../wording.ts';
 import type { TracedCall } from './calls.ts';
 import type { EventFocus } from './choose.ts';
-import { isDistinctive } from './encodings.ts';
 import { isFailedOrLost } from './event-index.ts';
 
 export function describeSightings(

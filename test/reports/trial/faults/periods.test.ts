@@ -5,7 +5,6 @@ import { diagnose } from '../../../../diagnosis/diagnose.ts';
 import { findFaultPeriods } from '../../../../diagnosis/faults/find-periods.ts';
 import { buildNodeSpans } from '../../../../diagnosis/nodes/timeline.ts';
 import { faultNameOf } from '../../../../reports/trial/faults/describe.ts';
-import { fieldsOf } from '../../../../reports/trial/messages/content.ts';
 import { parseSpec } from '../../../../trial/spec/spec.ts';
 import { fault, MS } from '../../cluster-model.ts';
 import { simulateSpec } from '../../simulated.ts';
@@ -49,7 +48,7 @@ it.each(['isolate', 'narrow', 'deafen', 'mute'])(
         ({ evidence, startedAt, endedAt }) =>
           evidence.blockedLinks?.includes(link) && startedAt < to && from < (endedAt ?? Infinity),
       );
-    const lost = data.messages.filter(({ detail }) => /drop|partition|cut/.test(String(fieldsOf(detail).loss)));
+    const lost = data.messages.filter(({ detail }) => /drop|partition|cut/.test(String(detail?.loss)));
     expect(lost.length).toBeGreaterThan(0);
     for (const { from, to, sentAt } of lost) expect(isCut(`${from}>${to}`, sentAt - 1, sentAt + 50 * MS)).toBe(true);
     for (const { from, to, sentAt, arrivedAt } of data.messages)

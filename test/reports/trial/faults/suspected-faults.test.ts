@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { diagnose, diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
-import { deriveKillTimes } from '../../../../diagnosis/nodes/kill-times.ts';
+import { findInterveningFaults } from '../../../../diagnosis/faults/intervening.ts';
 import { chooseTimeScale } from '../../../../reports/times.ts';
 import { describeAnomalyCrashPoint } from '../../../../reports/trial/faults/crash-points.ts';
 import { selectFaultsToDraw } from '../../../../reports/trial/faults/selection.ts';
@@ -11,7 +11,7 @@ import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss
 import { describeSituation } from '../../../../reports/trial/sentence/situation.ts';
 import { anomaly, event, fault, operation, read, textOf, trialWith } from '../../records.ts';
 
-it('a kill is timed by the exits of its own targets, after any hang of their disks', () => {
+it('a kill is timed by the exits of its own targets, after any hang of their disks', async () => {
   const exits = [
     event(0, 'n1', 'exited'),
     event(3, 'n1', 'exited'),
@@ -19,11 +19,14 @@ it('a kill is timed by the exits of its own targets, after any hang of their dis
     event(5, 'n3', 'exited'),
     event(9, 'n1', 'exited'),
   ];
-  const timesWith = (holdNs: number, disksHung: boolean) =>
-    deriveKillTimes(fault('kill', 1, 6, { targets: ['n1', 'n2'], asked: { drawn: { holdNs }, disksHung } }), exits);
-  expect(timesWith(2e9, true)).toEqual({ killedAt: 3e9, deadBy: 4e9 });
-  expect(timesWith(2e9, false)).toEqual({ killedAt: 1e9, deadBy: 4e9 });
-  expect(timesWith(2.5e9, true).killedAt).toBe(1e9);
+  const timesWith = async (holdNs: number, disksHung: boolean) => {
+    const kill = fault('kill', 1, 6, { targets: ['n1', 'n2'], asked: { drawn: { holdNs }, disksHung } });
+    const data = await trialWith({ faults: [kill], nodeEvents: exits });
+    return findInterveningFaults(data, operation(2, 'write', 1), read(8, null)).map(({ at }) => at);
+  };
+  expect(await timesWith(2e9, true)).toEqual([4e9]);
+  expect(await timesWith(2e9, false)).toEqual([]);
+  expect(await timesWith(2.5e9, true)).toEqual([]);
 });
 
 it('a pause ends when its node is killed', async () => {

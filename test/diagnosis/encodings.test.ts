@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createValueFinder } from '../../../../../reports/trial/messages/io/encodings.ts';
+import { createValueFinder } from '../../diagnosis/io/encodings.ts';
 
 const findEncodings = (value: string | number, bytes: string): string[] =>
   createValueFinder(value)(bytes).map(({ encoding }) => encoding);

@@ -3,16 +3,15 @@
  * blame a file only with this evidence. It comes from the I/O record, which only simulated servers have.
  */
 
-import type { Anomaly } from '../../../checker/verdict.ts';
-import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
-import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
-import type { WriteEvent } from '../../../history/io-events.ts';
-import { crashesNodes, dropsUnsynced } from '../../../nemesis/lookup.ts';
-import { trimToRelevantSteps } from '../core/transaction-steps.ts';
-import { createCallFinder, listWrittenValues } from '../messages/io/calls.ts';
-import { type ByteRange, isDistinctive, overlaps } from '../messages/io/encodings.ts';
-import { CLOCK_SLACK_NS } from '../messages/io/event-index.ts';
-import type { TrialData } from '../trial-data.ts';
+import type { Anomaly } from '../../checker/verdict.ts';
+import type { WriteEvent } from '../../history/io-events.ts';
+import { CLOCK_SLACK_NS } from '../../history/io-events.ts';
+import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
+import { diagnose, diagnoseAnomaly } from '../diagnose.ts';
+import type { FaultPeriod } from '../faults/periods.ts';
+import type { TrialRecord } from '../record.ts';
+import { type ByteRange, isDistinctive, overlaps } from './encodings.ts';
+import { createCallFinder, listWrittenValues } from './written-values.ts';
 
 export interface DroppedCopy {
   readonly node: string;
@@ -22,18 +21,18 @@ export interface DroppedCopy {
 }
 
 /** Leaves out a node that kept another copy, as in a log beside a lost index. */
-export function findDroppedCopies(data: TrialData, anomaly: Anomaly | undefined): DroppedCopy[] {
-  const missing = anomaly && diagnoseAnomaly(data, anomaly).missing;
-  if (!missing || data.io === undefined) return [];
+export function findDroppedCopies(record: TrialRecord, anomaly: Anomaly | undefined): DroppedCopy[] {
+  const missing = anomaly && diagnoseAnomaly(record, anomaly).missing;
+  if (!missing || record.io === undefined) return [];
   const { write, read } = missing;
-  const values = listWrittenValues(trimToRelevantSteps(write, anomaly));
+  const values = listWrittenValues(write, anomaly);
   if (!values.some((value) => write.key !== null || isDistinctive(value))) return [];
   const findValue = createCallFinder(write.key, values);
-  const fileWrites = data.io.events.filter((event) => event.kind === 'write');
-  const stops = diagnose(data)
+  const fileWrites = record.io.events.filter((event) => event.kind === 'write');
+  const stops = diagnose(record)
     .periods.filter(crashesNodes)
     .filter(({ startedAt }) => startedAt >= write.invokedAt && startedAt <= (read?.completedAt ?? Infinity));
-  return data.trial.nodes.flatMap((node) => {
+  return record.trial.nodes.flatMap((node) => {
     const stop = stops.find(({ targets }) => targets.includes(node));
     if (stop === undefined) return [];
     const until = stop.startedAt + CLOCK_SLACK_NS;

@@ -3,7 +3,7 @@
  * strings with one character for each byte (Latin-1).
  */
 
-import { encodeAsBytes, listBase64Forms } from '../../../../runtime/byte-forms.ts';
+import { encodeAsBytes, listBase64Forms } from '../../runtime/byte-forms.ts';
 
 export type Scalar = string | number;
 
