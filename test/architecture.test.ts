@@ -36,7 +36,7 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
       'seed',
     ],
   ],
-  ['diagnosis', ['world/traits.ts', 'history', 'checker', 'nemesis']],
+  ['diagnosis', ['world/traits.ts', 'history', 'checker', 'nemesis', 'runtime']],
   ['reports', ['diagnosis', 'nemesis', 'world/traits.ts', 'history', 'checker', 'seed', 'runtime']],
   [
     'trial',

@@ -15,7 +15,7 @@ import type { Verdict } from '../verdict.ts';
 import { findLostQueueElements, findMissedSetElements } from './collections.ts';
 import type { ClusterFacts, LossEvidence } from './evidence.ts';
 import { buildLossEvidence } from './evidence.ts';
-import { findLaggingNodes, findLostRegisterWrites, findVanishedRegisterWrites, isRegisterWrite } from './registers.ts';
+import { findLaggingNodes, findLostRegisterWrites, findVanishedRegisterWrites } from './registers.ts';
 
 export interface Losses {
   /** The acknowledged operations that are known to be lost, whether or not an anomaly names one. */
@@ -38,8 +38,7 @@ export function findLosses(operations: readonly Operation[], verdict: Verdict, c
   // `verdict.keys` lists the keys that did not pass the check of linearizability. Weaker promises leave it empty.
   const failing = (hasRegisters ? verdict.keys : [])
     .map(({ key }) => byKey.get(key) ?? [])
-    .filter((part) => part.some(({ f }) => isRead(f)))
-    .filter((part) => verdict.judging?.everyAnswer === undefined || !part.some(mayBeRefusal));
+    .filter((part) => part.some(({ f }) => isRead(f)));
   const evidence = buildLossEvidence(operations, verdict, cluster, new Set(failing.flatMap(findLaggingNodes)));
   const parts = [...byKey.values()];
   const lost = new Set([
@@ -53,10 +52,6 @@ export function findLosses(operations: readonly Operation[], verdict: Verdict, c
     else vanished.push(write);
   return { lost, notFound: new Set(vanished.filter((write) => !lost.has(write))), byKey, evidence };
 }
-
-/** In an imported history, an answer such as 0 or the value found may mean that nothing was written. */
-const mayBeRefusal = (call: Operation): boolean =>
-  call.outcome === 'ok' && isRegisterWrite(call) && call.result !== null && call.result !== true;
 
 /** Whether the operation stored something that a loss can take away. */
 export function isAcknowledgedWrite(operation: Operation): boolean {

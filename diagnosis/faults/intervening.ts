@@ -1,4 +1,4 @@
-/** Finds the partitions and kills that surely began between an acknowledged write and the answer that contradicts it. */
+/** Finds the partitions and kills that surely began between an acknowledged write and an answer that lacks it. */
 
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { blocksLinks, crashesOnly } from '../../nemesis/lookup.ts';

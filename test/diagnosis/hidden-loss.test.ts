@@ -65,7 +65,6 @@ describe('no loss is claimed that the model or the promise allows', () => {
     ['an unanswered delete', [operation(4.5, 'delete', null, { outcome: 'info' }), third, ...endWith(null)], {}],
     ['ignored reads of nil', [third, ...endWith(null)], { nilReads: 'any' }],
     ['a cas that returned false', [operation(5, 'cas', [1, 3], { result: false }), ...endWith(2)], {}],
-    ['a cas that returned 0', [operation(5, 'cas', [1, 3], { result: 0 }), ...endWith(2)], { everyAnswer: true }],
     ['a transaction that restores a value', [third, txn, ...endWith(2)], { model: 'kv' }],
   ])('%s', async (_, later, options) => {
     const calls = [...lag, ...later];

@@ -108,21 +108,20 @@ function describeInterveningFaults(
   scale: TimeScale,
 ): string[] {
   if (contradicted === null || contradicted.outcome !== 'ok' || isRead(contradicted)) return [];
-  const ack = formatTime(endTimeOf(contradicted), scale);
-  const describeOrder = (event: string, at: number): string =>
-    `after the ${operationNounOf(contradicted.f)} was acknowledged (acknowledged at ${ack}, ${event} at ${formatTime(at, scale)})`;
+  const ack = `acknowledged at ${formatTime(endTimeOf(contradicted), scale)}`;
+  const order = `after the ${operationNounOf(contradicted.f)} was acknowledged`;
   const everyNode = data.trial.nodes.length === 2 ? 'Both nodes' : `All ${spellNumber(data.trial.nodes.length)} nodes`;
   return findInterveningFaults(data, contradicted, impossible).map(({ fault, at, hitsAll }) => {
     const { startedAt, endedAt, targets } = fault;
     if (blocksLinks(fault)) {
       const isFirst = !periods.some((other) => blocksLinks(other) && other.startedAt < startedAt);
-      return `${isFirst ? 'The' : 'Another'} ${faultNameOf(fault)} began ${describeOrder('partition', startedAt)}.`;
+      return `${isFirst ? 'The' : 'Another'} ${faultNameOf(fault)} began ${order} (${ack}, partition at ${formatTime(startedAt, scale)}).`;
     }
     const subject = hitsAll ? everyNode : joinWithAnd(sortNodeNames(targets));
     const were = targets.length > 1 ? 'were' : 'was';
     const restartNote =
       endedAt !== null && haveAllRestarted(fault) ? `, and ${were} serving again by ${formatTime(endedAt, scale)}` : '';
-    return `${capitalize(truncate(subject, 80))} ${were} killed ${describeOrder('kill', at)}${restartNote}.`;
+    return `${capitalize(truncate(subject, 80))} ${were} killed ${order} (${ack}, kill at ${formatTime(at, scale)})${restartNote}.`;
   });
 }
 
