@@ -6,6 +6,7 @@
 import { basename } from 'node:path';
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
+import { readSpecSettings } from '../../history/schemas/spec.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { describeTestedSystem } from '../../reports/tested-system.ts';
@@ -212,7 +213,7 @@ async function shrinkSimulated(
 /** Shrinks the history to its core, and then the trial. */
 async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Context): Promise<number> {
   const { store: database, flags } = context;
-  if (Object(trial.spec).script !== undefined)
+  if (readSpecSettings(trial.spec)?.script !== undefined)
     throw new InputError(
       `a script is shrunk only in the simulator: ${ordealCommand('run', '--spec-of', trial.id, '--world', 'simulator')}`,
     );

@@ -5,6 +5,7 @@
  */
 
 import { hasReason } from '../../history/reasons/reason.ts';
+import { readSpecSettings } from '../../history/schemas/spec.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -146,7 +147,7 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const spec = specOf(find, parts);
   const isSame = (row: TrialRow) =>
     row.traceHash === traceHash &&
-    JSON.stringify({ ...Object(row.spec), environment: undefined }) === JSON.stringify(spec);
+    JSON.stringify({ ...readSpecSettings(row.spec), environment: undefined }) === JSON.stringify(spec);
   const alreadyStored = options.isResumed ? database.listTrials().find(isSame) : undefined;
   if (alreadyStored !== undefined) return { id: alreadyStored.id, ...writeReport(database, alreadyStored.id) };
   const trial = await options.runner.record(spec, { purpose: 'recording', tally, store: database, earlier: find });
