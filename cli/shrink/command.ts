@@ -230,7 +230,13 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
   const whyUnavailable = whyNotSimulatable(trial);
   if (flags.world === 'simulator' && whyUnavailable !== null)
     throw new InputError(`--world simulator: ${whyUnavailable}`);
-  const options = { ...context, oracle, world: flags.world, budgetMs: context.timeLeftMs(BUDGET_MS.slow) };
+  const options = {
+    ...context,
+    oracle,
+    skipsSimulator: flags.world === 'processes' || whyUnavailable !== null,
+    skipsProcesses: flags.world === 'simulator',
+    budgetMs: context.timeLeftMs(BUDGET_MS.slow),
+  };
   const results = await shrinkInBothWorlds(trial, options).finally(context.clearProgress);
   const historyJson = history && { ...history, report: history.reportPath };
   if (flags.json) printJson({ from: trial.id, oracle, history: historyJson, ...buildWorldsJson(results) });

@@ -6,8 +6,7 @@
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { withOriginal } from '../../trial/spec/original.ts';
-import type { WorldKind } from '../../world/traits.ts';
-import { searchInSimulator, whyNotSimulatable } from '../repro/other-world.ts';
+import { searchInSimulator } from '../repro/other-world.ts';
 import type { ReplayResult } from '../repro/replay-in-simulator.ts';
 import { buildRerunSpec } from '../repro/rerun-spec.ts';
 import { Tally } from '../tally.ts';
@@ -24,8 +23,8 @@ export interface WorldResults {
 }
 
 interface WorldOptions extends StoreOptions {
-  /** Default: both. */
-  readonly world?: WorldKind | undefined;
+  readonly skipsSimulator?: boolean;
+  readonly skipsProcesses?: boolean;
 }
 
 /** The shares of the budget by which the simulator must have found the failure, and must have made it tiny. */
@@ -36,14 +35,13 @@ const isTiny = (size: TrialSize | undefined): boolean =>
   size !== undefined && size.faults <= 1 && size.operations <= 20;
 
 export async function shrinkInBothWorlds(trial: TrialRow, options: WorldOptions): Promise<WorldResults> {
-  const { store: database, world, signal } = options;
+  const { store: database, skipsSimulator, skipsProcesses, signal } = options;
   const deadline = performance.now() + options.budgetMs;
   const withTimeLeft = () => ({ ...options, budgetMs: deadline - performance.now() });
-  const { search, simulated } =
-    world !== 'processes' && whyNotSimulatable(trial) === null
-      ? await moveIntoSimulator(trial, options, deadline)
-      : { search: null, simulated: null };
-  const isDone = world === 'simulator' || signal.aborted || isTiny(simulated?.after);
+  const { search, simulated } = skipsSimulator
+    ? { search: null, simulated: null }
+    : await moveIntoSimulator(trial, options, deadline);
+  const isDone = skipsProcesses || signal.aborted || isTiny(simulated?.after);
   const processes = isDone ? null : await shrinkByRerunning(database, trial, withTimeLeft(), simulated?.after);
   if (simulated === null || processes?.found) return { search, simulated, processes };
   return { search, simulated: await withNearbyRate(simulated, withTimeLeft()), processes };
@@ -51,9 +49,8 @@ export async function shrinkInBothWorlds(trial: TrialRow, options: WorldOptions)
 
 /** Replays the faults in the simulator over many seeds, and shrinks a trial that fails in the same way. */
 async function moveIntoSimulator(trial: TrialRow, options: WorldOptions, deadline: number) {
-  const { store: database, oracle, budgetMs, signal, onProgress } = options;
-  const isOnlyWorld = options.world === 'simulator';
-  const shares = isOnlyWorld ? SHARES.simulator : SHARES.both;
+  const { store: database, oracle, budgetMs, signal, onProgress, skipsProcesses } = options;
+  const shares = skipsProcesses ? SHARES.simulator : SHARES.both;
   const tinyBy = abortAfter(shares.tiny * budgetMs);
   const tally = new Tally();
   const search = await searchInSimulator(trial, oracle, {
@@ -74,7 +71,7 @@ async function moveIntoSimulator(trial: TrialRow, options: WorldOptions, deadlin
     budgetMs: deadline - performance.now(),
     handOver: handOver.signal,
     failed: [...tally.finds.keys()].find(({ seed }) => seed === found.spec.seed),
-    sizeMax: isOnlyWorld ? undefined : sizeOfStored(database, original, trial.id),
+    sizeMax: skipsProcesses ? undefined : sizeOfStored(database, original, trial.id),
     onProgress(text, size) {
       smallest = size;
       onProgress?.(text, size);

@@ -1,7 +1,7 @@
 /**
  * The test of acceptance on real processes, where a failure recurs only sometimes. It is a sequential test. A candidate
  * must fail several times, or the search would drift to scenarios that hardly ever fail. It is rejected once even a
- * failure in the next run would leave it below the required rate, so one clean run rejects it only if that rate is high.
+ * failure in the next run would leave it below the required rate, so one clean run rejects it only if that is high.
  */
 
 import { setMaxListeners } from 'node:events';

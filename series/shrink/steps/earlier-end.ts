@@ -9,7 +9,7 @@ import { endOf, keepFaults } from '../schedules.ts';
 import type { FailingRun } from './step.ts';
 
 /** Clients need this time to see the damage, and a fixed store needs it to show that it serves. */
-const TAIL_MS = { quick: 1, load: 500, script: 0, processes: 1500 };
+const TAIL_MS = { quick: 1, load: 500, script: 0, flaky: 1500 };
 const TIME_MIN_MS = 100;
 /** A slow run is spent only on a trial that is at most this share as long, or has fewer faults. */
 const WORTHWHILE_SHARE = 0.8;

@@ -13,7 +13,7 @@ export function* proposeFewerFaults(failing: FailingRun): Iterable<CompleteSpec>
   const { spec, form } = failing;
   for (const kept of listSubsets(failing)) {
     yield* buildTrials(failing, kept);
-    if (form === 'processes' && kept.length === 0)
+    if (form === 'flaky' && kept.length === 0)
       yield* listRetargetedFaults(spec, spec.schedule).map((fault) => trimToFaults(spec, [fault]));
   }
 }
@@ -58,7 +58,7 @@ function buildTrials({ spec, form, calls }: FailingRun, kept: readonly FrozenFau
       }));
       return [trimToFaults({ ...spec, operations: null }, redrawn)];
     }
-    case 'processes': {
+    case 'flaky': {
       const trimmed = trimToFaults(spec, schedule);
       // A store may need the idle time, for example to fill its log.
       return trimmed.timeMs < spec.timeMs / 2 ? [trimmed, withSchedule(spec, schedule)] : [trimmed];

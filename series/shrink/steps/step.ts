@@ -13,9 +13,9 @@ import { type FrozenProof, type FrozenRun, shrinksToScript } from '../servers/fr
  * - `load`: simulated servers whose clients draw their operations. A run takes seconds, and any change alters all that
  *   follows it.
  * - `script`: a simulated list of literal calls.
- * - `processes`: real processes, where a failure recurs only sometimes.
+ * - `flaky`: real processes, where a failure recurs only sometimes.
  */
-export type TrialForm = 'quick' | 'load' | 'script' | 'processes';
+export type TrialForm = 'quick' | 'load' | 'script' | 'flaky';
 
 export interface ShrinkStep {
   readonly name: string;
@@ -60,7 +60,7 @@ export function describeFailingRun({ spec, trial }: FailingTrial): FailingRun {
 }
 
 function formOf(spec: CompleteSpec): TrialForm {
-  if (!traitsOf(spec).isDeterministic) return 'processes';
+  if (!traitsOf(spec).isDeterministic) return 'flaky';
   if (spec.script !== undefined) return 'script';
   return shrinksToScript(spec) ? 'load' : 'quick';
 }
