@@ -20,7 +20,8 @@ export const describeSizeBriefly = ({ operations, faults }: TrialSize): string =
   `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
 
 export function describeReduction({ before, after, endedEarly, change, steps }: ShrunkFind): string {
-  const sizes = `from ${describeSizeBriefly(before)} to ${describeSizeBriefly(after)}`;
+  const [from, to] = [before, after].map(describeSizeBriefly);
+  const sizes = from === to ? `it still has ${to}` : `from ${from} to ${to}`;
   const onlyProbes =
     after.operations === 0 && steps.length > 0 && 'the calls that Ordeal adds to every trial are enough';
   return [sizes, onlyProbes, endedEarly && describeEarlyEnd(endedEarly), change].filter(Boolean).join('; ');

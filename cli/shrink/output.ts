@@ -75,10 +75,7 @@ export function buildHistoryResult(
   database: ResultsDatabase,
 ): Result {
   return {
-    headline: formatShrinkHeadline(
-      describeStoredResult(loadTrialData(database, (history ?? trial).id)),
-      describeTrialSystem(trial),
-    ),
+    headline: formatShrinkHeadline(describeStoredResult(loadTrialData(database, trial.id)), describeTrialSystem(trial)),
     notes: [['history', describeShrunkHistory(history)], ...reasons],
     report: history?.reportPath,
   };
@@ -97,7 +94,11 @@ function buildShrinkResult(
   return {
     headline: formatShrinkHeadline(found.sentence, system),
     script: found.scenario === undefined ? found.steps : [found.scenario],
-    notes: [['shrunk', describeReduction(found)], ...notes],
+    notes: [
+      ['shrunk', describeReduction(found)],
+      ['hint', found.endedEarly?.cause === 'time' && 'a larger --budget searches longer'],
+      ...notes,
+    ],
     details: [['before', describeSize(found.before)], ['after', describeSize(found.after)], ...details],
     ...linkToTrial(found.trial, flags.store),
   };
@@ -151,6 +152,7 @@ function buildSearchJson({ trials: tried, virtualNs, wallMs, found, problem }: R
 
 function whyNotShrunk({ tried, minimal, problem }: ProcessShrinkResult): string {
   if (problem !== null) return `not shrunk on processes, because no run proved anything: ${problem}`;
+  if (tried === 0) return 'not shrunk on processes: the search ended early, before any run did; raise --budget';
   const why = minimal ? 'it is rare, or it has been fixed' : 'the search ended early, and may need a larger --budget';
   return `not shrunk on processes: the failure did not recur in ${pluralize(tried, 'run')}; ${why}`;
 }

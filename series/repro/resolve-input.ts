@@ -40,6 +40,8 @@ export async function resolveInput(reference: string, flags: ProjectFlags = {}):
   if (withSlashes(reference).includes('/') && !existsSync(reference))
     throw new InputError(`${reference}: there is no such file${formatMissingBundleHint(reference)}`);
   if (!isFile(reference)) return { kind: 'trial', reference };
+  if (reference.endsWith('.html'))
+    throw new InputError(`${reference} is a report: give the name of its trial, or its bundle, as its commands do`);
   return (await readSpecFile(reference, flags)) ?? { kind: 'history', file: reference };
 }
 

@@ -3,6 +3,7 @@
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { type FailureSignature, isSameFailure, opensWithFailure } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
@@ -35,19 +36,21 @@ export interface ShrinkResult extends SearchEnd {
 }
 
 export interface SpecShrinkOptions extends ShrinkOptions {
-  /** A run of the spec that was just made. It may save the first run, which no budget stops. */
+  /** A run of the spec that was just made. It may save the first run. */
   readonly failed?: TrialSummary | undefined;
   /** Ends the search before its budget does, to leave time for the other world. */
   readonly handOver?: AbortSignal;
 }
 
-/** Returns null if the spec itself does not show the given failure, or was interrupted. */
+/** Returns null if the spec itself does not show the given failure, or its run was stopped. */
 export async function shrinkSpec(spec: CompleteSpec, options: SpecShrinkOptions): Promise<ShrinkResult | null> {
   const { runner, failed, tally = new Tally(), signal = new AbortController().signal, handOver = signal } = options;
   const run = (trialSpec: CompleteSpec, stop: AbortSignal) =>
     runner.run(trialSpec, { purpose: 'shrinking', tally, signal: stop, withExecution: true });
   const startedAt = performance.now();
-  const first = failed?.frozen || failed?.execution ? failed : await run(spec, signal);
+  // Other runs take milliseconds, so even the shortest budget gives a result.
+  const firstRunEnds = trialTraits(spec).simulatesServers ? abortAfter(options.budgetMs, signal) : signal;
+  const first = failed?.frozen || failed?.execution ? failed : await run(spec, firstRunEnds);
   if (first === null || !isSameFailure(first, options)) return null;
   // To record the result may take as long as the first run did.
   const searching = abortAfter(options.budgetMs - 2 * (performance.now() - startedAt), signal, handOver);

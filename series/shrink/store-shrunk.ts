@@ -43,12 +43,16 @@ export async function shrinkAndStore(
   options: StoreOptions,
 ): Promise<StoredShrink | { readonly problem: string } | null> {
   const { store: database, runner, tally, sizeMax } = options;
+  const { simulatesServers } = trialTraits(spec);
+  const budgetMs = (simulatesServers ? SEARCH_SHARE : 1) * options.budgetMs;
+  const timeUp = abortAfter(budgetMs);
   const shrunk = await shrinkSpec(spec, {
     ...options,
     symptoms: originalId === null ? undefined : readSymptoms(database, database.getTrial(originalId)),
-    budgetMs: (trialTraits(spec).simulatesServers ? SEARCH_SHARE : 1) * options.budgetMs,
+    budgetMs,
   });
-  if (shrunk === null) return null;
+  if (shrunk === null)
+    return simulatesServers && timeUp.aborted ? { problem: 'one run takes longer than the --budget allows' } : null;
   if (sizeMax && isSmaller(sizeMax, shrunk.after)) return { problem: 'its result was larger than the original trial' };
   const { traceHash, answersDigest } = shrunk;
   const { kept, inexact } = await recordAgain(shrunk.spec, { traceHash, answersDigest }, runner, {
