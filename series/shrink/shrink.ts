@@ -42,14 +42,17 @@ export interface SpecShrinkOptions extends ShrinkOptions {
   readonly handOver?: AbortSignal;
 }
 
+/** The budget stops the first run of servers. Other runs take milliseconds, so the shortest budget gives a result. */
+export const limitFirstRun = (spec: CompleteSpec, budgetMs: number, signal: AbortSignal): AbortSignal =>
+  trialTraits(spec).simulatesServers ? abortAfter(budgetMs, signal) : signal;
+
 /** Returns null if the spec itself does not show the given failure, or its run was stopped. */
 export async function shrinkSpec(spec: CompleteSpec, options: SpecShrinkOptions): Promise<ShrinkResult | null> {
   const { runner, failed, tally = new Tally(), signal = new AbortController().signal, handOver = signal } = options;
   const run = (trialSpec: CompleteSpec, stop: AbortSignal) =>
     runner.run(trialSpec, { purpose: 'shrinking', tally, signal: stop, withExecution: true });
   const startedAt = performance.now();
-  // Other runs take milliseconds, so even the shortest budget gives a result.
-  const firstRunEnds = trialTraits(spec).simulatesServers ? abortAfter(options.budgetMs, signal) : signal;
+  const firstRunEnds = limitFirstRun(spec, options.budgetMs, signal);
   const first = failed?.frozen || failed?.execution ? failed : await run(spec, firstRunEnds);
   if (first === null || !isSameFailure(first, options)) return null;
   // To record the result may take as long as the first run did.

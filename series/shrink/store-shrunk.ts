@@ -30,6 +30,8 @@ export interface StoredShrink extends ShrinkResult, ShrunkDescription {
   readonly nearby?: FailureRate;
 }
 
+export const RUN_TOO_LONG = 'one run takes longer than the --budget allows';
+
 /** For servers, the rest of the budget is for storing the result and measuring its rate. */
 const SEARCH_SHARE = 0.85;
 
@@ -51,8 +53,7 @@ export async function shrinkAndStore(
     symptoms: originalId === null ? undefined : readSymptoms(database, database.getTrial(originalId)),
     budgetMs,
   });
-  if (shrunk === null)
-    return simulatesServers && timeUp.aborted ? { problem: 'one run takes longer than the --budget allows' } : null;
+  if (shrunk === null) return simulatesServers && timeUp.aborted ? { problem: RUN_TOO_LONG } : null;
   if (sizeMax && isSmaller(sizeMax, shrunk.after)) return { problem: 'its result was larger than the original trial' };
   const { traceHash, answersDigest } = shrunk;
   const { kept, inexact } = await recordAgain(shrunk.spec, { traceHash, answersDigest }, runner, {

@@ -50,6 +50,8 @@ export const SHRINK_STEPS: readonly ShrinkStep[] = [
     script: { limit: 12 },
     flaky: OFTEN,
   }),
+  // A failure that needs a torn write depends on each byte before it, so its script fails only with some seeds.
+  step('a script, with other seeds', proposeFirstScripts, { load: { limit: 1, seeds: 10 } }),
   step('fewer attacks on the leader', proposeSimplerHops, { quick: ONCE }),
   step('the end of the proof', proposeEndOfProof, { script: { shifts: 5 } }),
   step('fewer operations', proposeFewerOperations, {
@@ -73,8 +75,6 @@ export const SHRINK_STEPS: readonly ShrinkStep[] = [
   step('default settings', proposeDefaultSettings, { quick: ONCE }),
   step('shorter faults', proposeShorterFaults, { quick: ONCE, flaky: NEARLY_AS_OFTEN }),
   step('fewer operations, with other seeds', proposeHalves, { quick: { seeds: 16 } }),
-  // A failure that needs a torn write depends on each byte before it, so its script fails only with some seeds.
-  step('a script, with other seeds', proposeFirstScripts, { load: { seeds: 10 } }),
   step('distinctive values', proposeDistinctiveValues, { script: { shifts: 1 } }),
   // A fault may only decide who wins a later election. Another seed can do the same, but perhaps only one in five.
   step('one fault, with other seeds', proposeLikeliestFault, { script: { seeds: 16 } }),

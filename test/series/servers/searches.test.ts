@@ -54,7 +54,7 @@ async function shrunkWith(seed: number, culprit: number, ppm: number) {
     budgetMs: Infinity,
   });
   expect(store(shrunk!.spec).symptoms).toEqual(['stale-read']);
-  expect(shrunk!.tried).toBeLessThan(90);
+  expect(shrunk!.tried).toBeLessThan(60);
   return shrunk!;
 }
 
