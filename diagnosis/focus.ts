@@ -31,6 +31,9 @@ export const MESSAGES_MAX = 12_000;
 /** Everything this close to an anomaly is kept. */
 export const NEAR_NS = 2e9;
 
+/** The diagram has a lane for each node. More than this do not fit on a phone. */
+export const LANES_MAX = 9;
+
 const OPERATIONS_MAX = 4;
 const ELECTIONS_MAX = 3;
 /**

@@ -8,7 +8,7 @@
  * `logIndex`, and `sinceAt`, the time of the earlier of two conflicting events.
  */
 
-import type { DiagramFocus } from '../../../diagnosis/focus.ts';
+import { type DiagramFocus, LANES_MAX } from '../../../diagnosis/focus.ts';
 import { keepFirstByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { collectScalars } from '../../../history/operation.ts';
@@ -20,8 +20,6 @@ type Exchange = readonly (MessageRecord | undefined)[];
 /** Exchanges on one subject, the most informative first. */
 type Trail = readonly Exchange[];
 
-/** The diagram has a lane for each node. More than this do not fit on a phone. */
-export const LANES_MAX = 9;
 /** A message sent longer than this after another arrived is not taken for its reply. */
 const REPLY_DELAY_MAX_NS = 250e6;
 const EXCHANGES_MAX = 8;

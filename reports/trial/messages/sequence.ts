@@ -3,6 +3,7 @@
  * ordinary text, so the text wraps on a phone, can be searched and read aloud, and needs no script.
  */
 
+import { LANES_MAX } from '../../../diagnosis/focus.ts';
 import { nodeStateAt, type ReportedNodeState } from '../../../diagnosis/nodes/timeline.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
@@ -10,7 +11,6 @@ import { formatTime, type TimeScale } from '../../times.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
-import { LANES_MAX } from './choose.ts';
 import { type DiagramArrow, type DiagramRow, selectDiagramFaults } from './rows.ts';
 
 interface SequenceLayout {

@@ -4,6 +4,7 @@
  */
 
 import type { ValueMatch } from '../../../../diagnosis/io/encodings.ts';
+import type { EventFocus } from '../../../../diagnosis/io/event-focus.ts';
 import {
   type CallFrame,
   CLIENT_NODE,
@@ -22,7 +23,6 @@ import { renderCopyableCommand, renderParagraph } from '../../../parts.ts';
 import { formatDuration } from '../../../times.ts';
 import { describeRequest, formatOperationLabel, truncateMiddle } from '../../../wording.ts';
 import type { TrialData } from '../../trial-data.ts';
-import type { EventFocus } from './choose.ts';
 import { lostRangesOf, renderExcerpt } from './excerpt.ts';
 
 const SHORT_EXCERPT_WIDTH = 160;

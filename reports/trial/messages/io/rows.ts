@@ -4,13 +4,13 @@
  */
 
 import type { DiagramFocus } from '../../../../diagnosis/focus.ts';
+import type { EventFocus } from '../../../../diagnosis/io/event-focus.ts';
+import { involvesClient, isFailedOrLost } from '../../../../diagnosis/io/event-index.ts';
 import { CLIENT_NODE, CLOCK_SLACK_NS, type IoEvent } from '../../../../history/io-events.ts';
 import { html } from '../../../escape.ts';
 import type { ReportContext } from '../../sentence/context.ts';
 import { buildAnomalyRows, buildClientRows, buildFaultRows, buildStateRows, type DiagramRow } from '../rows.ts';
 import { renderEventCaption } from './caption.ts';
-import type { EventFocus } from './choose.ts';
-import { involvesClient, isFailedOrLost } from './event-index.ts';
 
 /** `order` is an event's number, or lies between two numbers. */
 type OrderedRow = DiagramRow & { readonly order: number };

@@ -3,13 +3,13 @@
  * say "not seen", and never that it was not sent or not written.
  */
 
+import type { TracedCall } from '../../../../diagnosis/io/calls.ts';
 import { isDistinctive } from '../../../../diagnosis/io/encodings.ts';
+import type { EventFocus } from '../../../../diagnosis/io/event-focus.ts';
+import { isFailedOrLost } from '../../../../diagnosis/io/event-index.ts';
 import type { IoEvent } from '../../../../history/io-events.ts';
 import { joinWithAnd } from '../../../../runtime/text.ts';
 import { describeRequest, formatValue } from '../../../wording.ts';
-import type { TracedCall } from './calls.ts';
-import type { EventFocus } from './choose.ts';
-import { isFailedOrLost } from './event-index.ts';
 
 export function describeSightings(
   { receives, until }: EventFocus,

@@ -3,7 +3,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { expect, it } from 'vitest';
-import { indexEvents } from '../../../../reports/trial/messages/io/event-index.ts';
+import { indexEvents } from '../../../../diagnosis/io/event-index.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
 import { lacksPtrace } from '../../../needs.ts';
 import { createTemporaryFolder } from '../../maelstrom/simulator/simulation.ts';

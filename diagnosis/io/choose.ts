@@ -9,25 +9,14 @@ import {
   type IoEvent,
   type TransferEvent,
   type WriteEvent,
-} from '../../../../history/io-events.ts';
-import { groupBy, keepFirstByKey } from '../../../../history/lists.ts';
-import { endTimeOf } from '../../../../history/operation.ts';
-import { isReadOnly } from '../../../../history/operation-names.ts';
-import type { FaultRecord } from '../../../../history/trial-records.ts';
-import { LANES_MAX } from '../choose.ts';
+} from '../../history/io-events.ts';
+import { groupBy, keepFirstByKey } from '../../history/lists.ts';
+import { endTimeOf } from '../../history/operation.ts';
+import { isReadOnly } from '../../history/operation-names.ts';
+import { LANES_MAX } from '../focus.ts';
 import { isDuring, type TracedCall } from './calls.ts';
+import type { EventFocus } from './event-focus.ts';
 import { bytesOf, type EventIndex, involvesClient, isFailedOrLost, isSend, nodesOf, routeOf } from './event-index.ts';
-
-/** What the diagram is about. */
-export interface EventFocus extends EventIndex {
-  /** Empty if no call proves the anomaly, as with a crash. */
-  readonly calls: readonly TracedCall[];
-  /** The nodes that gave the impossible answer, crashed or did not serve. */
-  readonly suspects: readonly string[];
-  /** When the anomaly was complete. */
-  readonly until: number;
-  readonly faults: readonly FaultRecord[];
-}
 
 const INITIAL_EVENTS_MAX = 28;
 const EXPANDED_EVENTS_MAX = 80;

@@ -1,7 +1,7 @@
 /** Pairs each send of an I/O record with the receive that read it, so that the diagram can draw both as one arrow. */
 
-import { CLIENT_NODE, type IoEvent, type IoRecord, type TransferEvent } from '../../../../history/io-events.ts';
-import { countLeading, groupBy } from '../../../../history/lists.ts';
+import { CLIENT_NODE, type IoEvent, type IoRecord, type TransferEvent } from '../../history/io-events.ts';
+import { countLeading, groupBy } from '../../history/lists.ts';
 
 export interface EventIndex {
   /** The events that can have a row, in order. Receives and what a node sends to itself are left out. */
