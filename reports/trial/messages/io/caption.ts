@@ -6,7 +6,6 @@
 import type { ValueMatch } from '../../../../diagnosis/io/encodings.ts';
 import type { EventFocus } from '../../../../diagnosis/io/event-focus.ts';
 import {
-  type CallFrame,
   CLIENT_NODE,
   describeChannel,
   type IoEvent,
@@ -18,16 +17,15 @@ import {
 import { isReadOnly } from '../../../../history/operation-names.ts';
 import { formatCount, pluralize, truncate } from '../../../../runtime/text.ts';
 import { type Content, html, type Markup } from '../../../escape.ts';
-import { formatFrame, selectOwnFrames } from '../../../log/io-text.ts';
 import { renderCopyableCommand, renderParagraph } from '../../../parts.ts';
 import { formatDuration } from '../../../times.ts';
 import { describeRequest, formatOperationLabel, truncateMiddle } from '../../../wording.ts';
 import type { TrialData } from '../../trial-data.ts';
 import { lostRangesOf, renderExcerpt } from './excerpt.ts';
+import { renderOwnFrames, renderStack } from './frames.ts';
 
 const SHORT_EXCERPT_WIDTH = 160;
 const LONG_EXCERPT_WIDTH = 1000;
-const OWN_FRAMES_MAX = 10;
 const FILE_NAME_MAX = 40;
 
 export function renderEventCaption(data: TrialData, focus: EventFocus, event: IoEvent): Markup {
@@ -107,21 +105,6 @@ function describePayload(event: TransferEvent | WriteEvent): string {
   const place = event.kind === 'write' ? event.file : describeChannel(event);
   const kept = isTruncated(event) ? `, of which the record kept ${formatCount(event.bytes.length)}` : '';
   return `${pluralize(event.length, 'byte')} at offset ${formatCount(event.offset)} of ${place}${kept}`;
-}
-
-function renderOwnFrames(stack: readonly CallFrame[]): Markup | null {
-  const own = selectOwnFrames(stack);
-  const frames = own.slice(0, OWN_FRAMES_MAX).map((frame, i) => {
-    // The function's name without its package and receiver. A closure keeps the name of the function around it.
-    const name = frame.function.replace(/^(.*\/)?[^.]*\.(\(.*?\)\.)?/, '');
-    return html`${i === 0 ? '' : ' ← '}<span>${truncate(name, 40)} <b>${formatFrame(frame)}</b></span>`;
-  });
-  return renderParagraph([frames, own.length > OWN_FRAMES_MAX ? ' ← …' : ''], 'frames');
-}
-
-function renderStack(stack: readonly CallFrame[]): Markup | null {
-  const lines = stack.map((frame) => `${frame.function}  ${frame.file}:${frame.line}`);
-  return lines.length === 0 ? null : html`<pre>${lines.join('\n')}</pre>`;
 }
 
 /** A reader without `logCommand` has no stored trial to replay. */
