@@ -1,5 +1,5 @@
 /**
- * I/O events: what simulated servers and their clients sent, received, wrote and synced, and when they were killed.
+ * I/O events: what simulated servers and their clients sent, received and did to files, and when they were killed.
  * A trial that is stored records them, so that a report can follow a value and `ordeal logs` can list them. Times are
  * nanoseconds since the start of the trial.
  */
@@ -7,7 +7,8 @@
 import type { z } from 'zod';
 import type { callFrameSchema, ioEventSchema } from './schemas/io-events.ts';
 
-export const IO_EVENT_KINDS = ['send', 'receive', 'write', 'sync', 'kill'] as const;
+const FILE_CALL_KINDS = ['open', 'stat', 'create', 'truncate', 'allocate', 'rename', 'link', 'remove'] as const;
+export const IO_EVENT_KINDS = ['send', 'receive', 'write', 'sync', ...FILE_CALL_KINDS, 'kill'] as const;
 
 /** The `node` or `peer` of all clients, which share one machine. */
 export const CLIENT_NODE = 'client';
@@ -17,13 +18,21 @@ export type IoEvent = Readonly<z.output<typeof ioEventSchema>>;
 export type TransferEvent = Extract<IoEvent, { kind: 'send' | 'receive' }>;
 export type WriteEvent = Extract<IoEvent, { kind: 'write' }>;
 export type SyncEvent = Extract<IoEvent, { kind: 'sync' }>;
+/** A call on the data folder that is neither a write nor a sync. */
+export type FileCallEvent = Extract<IoEvent, { kind: (typeof FILE_CALL_KINDS)[number] }>;
+export type StorageEvent = WriteEvent | SyncEvent | FileCallEvent;
 
 export interface IoRecord {
   /** In order of their numbers. */
   readonly events: readonly IoEvent[];
   /** How many events the trial had, with those that were left out. */
   readonly total: number;
+  /** How many of those were file calls. Absent from a record of version 0.3, which did not number them. */
+  readonly fileCallCount?: number | undefined;
 }
+
+export const isFileCall = (event: IoEvent): event is FileCallEvent =>
+  'file' in event && event.kind !== 'write' && event.kind !== 'sync';
 
 export const describeChannel = ({ connection, datagramTo }: TransferEvent): string =>
   datagramTo === undefined ? `connection ${connection}` : `datagram ${connection} for ${datagramTo}`;

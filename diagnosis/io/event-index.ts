@@ -1,10 +1,10 @@
 /** Pairs each send of an I/O record with the receive that read it, so that the diagram can draw both as one arrow. */
 
-import { CLIENT_NODE, type IoEvent, type IoRecord, type TransferEvent } from '../../history/io-events.ts';
+import { CLIENT_NODE, type IoEvent, type IoRecord, isFileCall, type TransferEvent } from '../../history/io-events.ts';
 import { countLeading, groupBy } from '../../history/lists.ts';
 
 export interface EventIndex {
-  /** The events that can have a row, in order. Receives and what a node sends to itself are left out. */
+  /** The events that can have a row, in order. Receives, file calls and what a node sends to itself are left out. */
   readonly events: readonly IoEvent[];
   readonly sends: readonly TransferEvent[];
   /** For a send, the receive that read its last byte, if the record has one. */
@@ -31,7 +31,7 @@ export function isFailedOrLost(event: IoEvent): boolean {
 
 export function indexEvents(record: IoRecord): EventIndex {
   const events = record.events.filter(
-    (event) => event.kind !== 'receive' && !(isSend(event) && event.peer === event.node),
+    (event) => event.kind !== 'receive' && !isFileCall(event) && !(isSend(event) && event.peer === event.node),
   );
   const sends = events.filter(isSend);
   const streams = groupBy(

@@ -67,10 +67,28 @@ const write = z.strictObject({
 /** A write with O_SYNC or O_DSYNC is followed by a sync of its own. */
 const sync = z.strictObject({ ...numbered, ...onFile, kind: z.literal('sync') });
 
+/**
+ * Any other call on the data folder. An open that makes a new file is a `create`, and one with O_TRUNC a `truncate`. A
+ * `stat` is recorded only if its file is missing. Without an `end`, the node crashed just before the call.
+ */
+const fileCall = z.strictObject({
+  ...numbered,
+  ...onFile,
+  kind: z.enum(['open', 'stat', 'create', 'truncate', 'allocate', 'rename', 'link', 'remove']),
+  /** The new name that a rename or a link gives. Either name is ".." if it lies outside the folder. */
+  to: name.exactOptional(),
+  /** Of a regular file, before the call. */
+  size: z.number().exactOptional(),
+  /** What a truncation asks for. */
+  newSize: z.number().exactOptional(),
+  /** A power cut at this time undid the call. */
+  lost: z.strictObject({ at: count }).exactOptional(),
+});
+
 /** One for each running program of the node. The end of the trial has none. */
 const kill = z.strictObject({ ...numbered, kind: z.literal('kill'), isPowerCut: z.boolean() });
 
-export const ioEventSchema = z.discriminatedUnion('kind', [transfer, write, sync, kill]);
+export const ioEventSchema = z.discriminatedUnion('kind', [transfer, write, sync, fileCall, kill]);
 
 /** In a listing, `stack` is an index into `stacks`, and `bytes` is a count. */
 const listed = { stack: count.optional() };
@@ -78,11 +96,12 @@ const listedEvent = z.discriminatedUnion('kind', [
   transfer.extend({ ...listed, bytes: count }),
   write.extend({ ...listed, bytes: count }),
   sync.extend(listed),
+  fileCall.extend(listed),
   kill.extend(listed),
 ]);
 
 export const ioListingSchema = z
-  .object({ total: count, stacks: z.array(stack), events: z.array(listedEvent) })
+  .object({ total: count, fileCallCount: count.optional(), stacks: z.array(stack), events: z.array(listedEvent) })
   .refine(({ total, stacks, events }) =>
     events.every(
       ({ number, stack = -1 }, index) =>

@@ -22,11 +22,12 @@ const UNPACKED_BYTES_MAX = 64 * 2 ** 20;
 
 export const unpackColumn = (column: Buffer): Buffer => gunzipSync(column, { maxOutputLength: UNPACKED_BYTES_MAX });
 
-export function packIoRecord({ events, total }: IoRecord): IoRecordRow {
+export function packIoRecord({ events, total, fileCallCount }: IoRecord): IoRecordRow {
   const stacks = [...new Set(events.flatMap(({ stack }) => (stack === undefined ? [] : [stack])))];
   const stackIndexes = new Map(stacks.map((stack, index) => [stack, index]));
   const listing: EventListing = {
     total,
+    fileCallCount,
     stacks,
     events: events.map((event) => {
       const stack = event.stack && stackIndexes.get(event.stack);
@@ -47,5 +48,5 @@ export function unpackIoRecord(row: IoRecordRow): IoRecord {
     end += fields.bytes;
     return { ...fields, bytes: payloads.toString('latin1', end - fields.bytes, end), ...stack };
   });
-  return { events, total: listing.total };
+  return { events, total: listing.total, fileCallCount: listing.fileCallCount };
 }

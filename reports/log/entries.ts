@@ -170,7 +170,7 @@ export const nodeColumnWidth = (nodes: readonly string[]): number => Math.max(2,
  * cannot be mistaken for another entry.
  */
 export function formatEntry({ at, kind, node, text }: TrialLogEntry, nodeWidth: number): string {
-  const columns = `${formatTimeColumn(at)}  ${escapeToOneLine(node ?? '-').padEnd(nodeWidth)}  ${kind.padEnd(7)}  `;
+  const columns = `${formatTimeColumn(at)}  ${escapeToOneLine(node ?? '-').padEnd(nodeWidth)}  ${kind.padEnd(8)} `;
   return `${columns}${escapeInvisible(text).split('\n').join(`\n${columns}`)}\n`;
 }
 

@@ -75,6 +75,7 @@ function createEventMatcher(keys: readonly string[]): (event: IoEvent) => boolea
   return (event) => {
     if (event.kind === 'kill') return true;
     if (event.kind === 'sync') return event.file === '*' || filesAwaitingSync.delete(`${event.node} ${event.file}`);
+    if (!('bytes' in event)) return false;
     const carriesKey = mentionsKey(appendDecodedBase64(event.bytes));
     if (carriesKey && event.kind === 'write') filesAwaitingSync.add(`${event.node} ${event.file}`);
     return carriesKey;

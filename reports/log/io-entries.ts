@@ -2,8 +2,9 @@
 
 import {
   describeChannel,
+  type FileCallEvent,
   type IoEvent,
-  type SyncEvent,
+  type StorageEvent,
   type TransferEvent,
   type WriteEvent,
 } from '../../history/io-events.ts';
@@ -44,11 +45,25 @@ function describeIoEvent(event: IoEvent): string {
       return `${event.file === '*' ? 'all files' : event.file}${describeEnd(event)}`;
     case 'kill':
       return event.isPowerCut ? 'by a power cut' : 'by SIGKILL';
+    default:
+      return describeFileCall(event);
   }
 }
 
+function describeFileCall(event: FileCallEvent): string {
+  const { file, to, size, newSize, lost } = event;
+  return [
+    file,
+    size === undefined ? '' : ` (${pluralize(size, 'byte')})`,
+    to === undefined ? '' : ` to ${to}`,
+    newSize === undefined ? '' : ` to ${pluralize(newSize, 'byte')}`,
+    describeEnd(event),
+    lost === undefined ? '' : `, undone by the power cut at ${formatSeconds(lost.at)}`,
+  ].join('');
+}
+
 /** Says nothing of a call that succeeded at once. */
-function describeEnd({ number, at, end }: WriteEvent | SyncEvent): string {
+function describeEnd({ number, at, end }: StorageEvent): string {
   if (end === null) return ', never ended';
   const when = `at ${formatSeconds(end.at)}${end.after === number ? '' : ` after #${end.after}`}`;
   if (end.error !== undefined) return `, failed with ${end.error} ${when}`;

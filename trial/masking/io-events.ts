@@ -22,6 +22,7 @@ export function maskIoEvents(events: readonly IoEvent[]): IoEvent[] {
     ...event,
     ...('bytes' in event && { bytes: maskedBytes.get(event) ?? '' }),
     ...('file' in event && { file: maskSecrets(event.file) }),
+    ...('to' in event && { to: maskSecrets(event.to) }),
   }));
 }
 

@@ -53,10 +53,13 @@ interface JournalRecord {
    * The number of sync calls on the inode and its directories before this record. It shows whether another followed.
    */
   readonly syncs: number;
+  readonly onUndo: (() => void) | undefined;
 }
 
 export class DiskModel {
   readonly root: Inode;
+  /** Is called if a power cut undoes a change of a name or a size that was made while it was set. */
+  onMetadataUndo: (() => void) | undefined;
   readonly #contents: FileContents;
   readonly #nowMs: () => number;
   readonly #undoBytesMax: number;
@@ -263,6 +266,7 @@ export class DiskModel {
     const records = this.#journal.splice(0);
     const lastCommitted = records[0]?.lastChange ?? this.#undoLog.lastNumber;
     for (const { replaced } of records.toReversed()) for (const entry of replaced) this.#setEntry(entry);
+    for (const { onUndo } of records) onUndo?.();
     const busiest = this.#undoLog.files
       .map((file) => ({ file, unsyncedCount: this.#undoLog.unsynced(file).length }))
       .sort((a, b) => b.unsyncedCount - a.unsyncedCount);
@@ -317,7 +321,8 @@ export class DiskModel {
     const replaced = entries.map((entry) => this.#setEntry(entry));
     const lastChange = this.#undoLog.lastNumber;
     const syncs = countSyncs(inode, replaced);
-    this.#journal.push({ atMs: this.#nowMs(), kind, inode, replaced, dataChanges, lastChange, syncs });
+    const onUndo = kind === 'data' ? undefined : this.onMetadataUndo;
+    this.#journal.push({ atMs: this.#nowMs(), kind, inode, replaced, dataChanges, lastChange, syncs, onUndo });
     this.touch(inode);
     this.#limitMemory();
   }

@@ -41,8 +41,10 @@ export async function replayUnderDebugger(
 ): Promise<DebuggedReplay | null> {
   const spec = buildRerunSpec(database, trial);
   requireDebuggable(spec);
-  const recordedEvent = database.readIoRecord(trial.id)?.events.find(({ number }) => number === event);
-  const task = { spec, files: filesOf(spec), recordedTrace: trial.traceHash, event, recordedEvent };
+  const io = database.readIoRecord(trial.id);
+  const hasEarlierNumbers = io !== undefined && io.fileCallCount === undefined;
+  const recordedEvent = io?.events.find(({ number }) => number === event);
+  const task = { spec, files: filesOf(spec), recordedTrace: trial.traceHash, event, recordedEvent, hasEarlierNumbers };
   const child = new TaskProcess<DebugTask, DebugNotice, DebugResult>('debug-child.mjs', {
     env: { ...process.env, ORDEAL_PROJECT: projectRoot() },
     showsOutput: true,

@@ -73,10 +73,10 @@ function describeAction(event: IoEvent): string {
       return `has received from ${event.peer}`;
     case 'write':
       return `is about to write to ${event.file}`;
-    case 'sync':
-      return `is about to sync ${event.file}`;
     case 'kill':
       return 'is about to be killed';
+    default:
+      return `is about to ${event.kind} ${event.file}`;
   }
 }
 

@@ -137,6 +137,14 @@ export const IO_REPORTS = [
   'sync',
   'ended',
   'kill',
+  'open',
+  'stat',
+  'create',
+  'truncate',
+  'allocate',
+  'rename',
+  'link',
+  'remove',
 ] as const;
 
 /** Returns the name for a number that the tracer has sent. */

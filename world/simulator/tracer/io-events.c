@@ -1,5 +1,5 @@
 /*
- * Numbers the sends, receives, writes, syncs and kills of all servers and clients, and reports them to the simulator
+ * Numbers the sends, receives, storage calls and kills of all servers and clients, and reports them to the simulator
  * (servers/io/recorder.ts) if it has asked for them. Recording takes no virtual time and draws nothing, so a run is the
  * same with and without it.
  */
@@ -12,6 +12,8 @@ void on_io_record(const struct record *record, const char *data) {
   (void)record, (void)data;
   is_recording = true;
 }
+
+bool is_recording_io(void) { return is_recording; }
 
 /* `thread` is stopped in the call that makes the event. It is null for a kill, which has yet to happen. */
 static int64_t number_event(struct thread *thread) {
@@ -94,15 +96,29 @@ void record_sync_begin(struct thread *thread, const char *path) {
   emit_with_data((struct record){SUBJECT_IO, IO_SYNC, strlen(path), .values = {thread->sync_event}}, path);
 }
 
+/* The record's data are the path, a NUL, and the new path if there is one. */
+void record_file_call_begin(struct thread *thread, struct file_call call) {
+  if (!is_recording) return;
+  thread->file_event = begin_event(thread);
+  const char *new_path = call.new_path == NULL ? "" : call.new_path;
+  off_t size = S_ISREG(call.status.st_mode) ? call.status.st_size : -1;
+  struct record record = {SUBJECT_IO, call.kind, strlen(call.path) + 1 + strlen(new_path),
+                          .values = {thread->file_event, size, call.new_size}};
+  memcpy(stpcpy(emit_record(record), call.path) + 1, new_path, strlen(new_path));
+}
+
 static void end_event(int64_t *number, int error) {
   if (*number != 0) emit_record((struct record){SUBJECT_IO, IO_ENDED, 0, .values = {*number, error}});
   *number = 0;
 }
 
+void record_file_call_end(struct thread *thread, long result) { end_event(&thread->file_event, MAX(-result, 0)); }
+
 /* Ends the events of the thread's call, with an errno or 0. A write with O_SYNC has two. */
 void record_call_end(struct thread *thread, int error) {
   end_event(&thread->write_event, error);
   end_event(&thread->sync_event, error);
+  end_event(&thread->file_event, error);
 }
 
 void record_kill(void) {

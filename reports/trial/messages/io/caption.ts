@@ -64,6 +64,8 @@ function renderHeadline(focus: EventFocus, event: IoEvent): Content {
       const note = focus.receives.has(event) ? null : html` <em>${event.peer} was not seen reading this</em>`;
       return html`${event.node} → ${event.peer}${renderCallLabel(focus, event)}${note}`;
     }
+    default:
+      return html`${event.node} <b>${event.kind}s</b> ${event.file}`;
   }
 }
 

@@ -66,7 +66,7 @@ function buildEventRow({ data }: ReportContext, focus: EventFocus, event: IoEven
   const { number, at } = anchorOf(focus, event);
   const row = { order: number, at, nodes: [], caption: renderEventCaption(data, focus, event) };
   if (event.kind === 'kill') return { ...row, kind: 'fault', nodes: [event.node] };
-  if (event.kind === 'write' || event.kind === 'sync') {
+  if ('file' in event) {
     const isLost = isFailedOrLost(event);
     const end = isLost ? 'lost' : event.kind === 'sync' ? 'synced' : 'arrived';
     return { ...row, kind: isLost ? 'decisive' : 'message', arrow: { from: event.node, to: null, end } };

@@ -11,6 +11,7 @@ import type { PowerCutLoss } from '../../../disk/loss.ts';
 import { DiskModel } from '../../../disk/model.ts';
 import type { UndoListener } from '../../../disk/undo-log.ts';
 import type { Clock, TearSeed } from '../../../world.ts';
+import type { IoRecorder } from '../io/recorder.ts';
 import { adoptFolder } from './adopt.ts';
 import { PageStore } from './pages.ts';
 import { applyPowerCut } from './power-cut.ts';
@@ -55,12 +56,13 @@ export class DiskTracker {
     this.#model = new DiskModel(fs.statSync(folder), this.#pages, nowMs);
   }
 
-  /** `onUndo` is for the report of a write. */
-  onReport(report: DiskReport, onUndo?: UndoListener): void {
+  /** `io` learns if a power cut undoes the reported change. */
+  onReport(report: DiskReport, io?: IoRecorder): void {
     if (this.#cancelCatchUp !== null) return;
     if (this.#clock.now() >= this.#lastWritebackNs + WRITEBACK_INTERVAL_NS) this.#runWriteback();
     try {
-      this.#apply(report, onUndo);
+      this.#model.onMetadataUndo = io?.watchLastFileCall();
+      this.#apply(report, report.kind === 'written' ? io?.watchLastWrite() : undefined);
     } catch (error) {
       if (!(error instanceof Errno)) throw error;
       this.#mismatchedPaths.add(report.path);
@@ -69,6 +71,7 @@ export class DiskTracker {
         this.#onMismatchRepaired();
       });
     }
+    this.#model.onMetadataUndo = undefined;
   }
 
   /** Whether the file changes without reports, so that a power cut will leave it whole. */

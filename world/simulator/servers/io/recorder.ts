@@ -1,6 +1,6 @@
 /**
  * Builds the I/O events of simulated servers from the tracer's reports. It adds what only the models know: the other
- * end of a connection, and the bytes that a power cut has lost. It only observes, and so cannot change a trace.
+ * end of a connection, and what a power cut has undone. It only observes, and so cannot change a trace.
  */
 
 import {
@@ -31,6 +31,8 @@ export class IoRecorder {
   #oldestNumber = 1;
   #lastNumber = 0;
   #lastWrittenNumber = 0;
+  #lastFileCallNumber = 0;
+  #fileCallCount = 0;
   #memoryBytes = 0;
 
   constructor(clock: Clock, network: ServerNetwork) {
@@ -39,7 +41,7 @@ export class IoRecorder {
   }
 
   toRecord(): IoRecord {
-    return { events: [...this.#events.values()], total: this.#lastNumber };
+    return { events: [...this.#events.values()], total: this.#lastNumber, fileCallCount: this.#fileCallCount };
   }
 
   onRecord(program: RunningProgram, record: EmittedRecord): void {
@@ -81,6 +83,11 @@ export class IoRecorder {
         break;
       case 'kill':
         this.#add({ ...report, at, node, isPowerCut: !this.#network.hasPower(node) });
+        break;
+      default:
+        this.#lastFileCallNumber = report.number;
+        this.#fileCallCount++;
+        this.#add({ ...report, at, node, end: null });
     }
   }
 
@@ -93,6 +100,12 @@ export class IoRecorder {
       // A power cut undoes the parts of a write from last to first.
       this.#update(number, { lost: { at: this.#clock.now(), ranges: [[start, end], ...(event.lost?.ranges ?? [])] } });
     };
+  }
+
+  /** Returns the function that marks a file call as undone, for the one that has just been made. */
+  watchLastFileCall(): () => void {
+    const number = this.#lastFileCallNumber;
+    return () => this.#update(number, { lost: { at: this.#clock.now() } });
   }
 
   /** Counts transferred bytes, and returns their connection and their position in it. */

@@ -1,6 +1,7 @@
 /** Decodes what the tracer (tracer/io-events.c) reports about I/O events. `number` is that of the event. */
 
 import { getSystemErrorName } from 'node:util';
+import type { FileCallEvent } from '../../../../history/io-events.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { decodeEnum, IO_REPORTS } from '../../protocol/enums.ts';
 import { readWord, WORD_BYTES } from './elf-image.ts';
@@ -16,7 +17,8 @@ export type IoReport = Readonly<
   /** A write begins, and it has reached the file. */
   | { kind: 'write' | 'written'; number: number; file: string; offset: number; length: number; bytes: string }
   | { kind: 'sync'; number: number; file: string }
-  /** A sync has ended, or a write has failed. */
+  | Pick<FileCallEvent, 'kind' | 'number' | 'file' | 'to' | 'size' | 'newSize'>
+  /** A sync or a file call has ended, or a write has failed. */
   | { kind: 'ended'; number: number; error: string | null }
   | { kind: 'kill'; number: number }
 >;
@@ -47,5 +49,16 @@ export function decodeIoReport(record: EmittedRecord): IoReport {
       return { kind, number, error: values[1] === 0 ? null : getSystemErrorName(-values[1]) };
     case 'kill':
       return { kind, number };
+    default: {
+      const [file, to] = String(data).split('\0');
+      return {
+        kind,
+        number,
+        file: file || '.',
+        ...((kind === 'rename' || kind === 'link') && { to: to || '.' }),
+        ...(values[1] >= 0 && { size: values[1] }),
+        ...(kind === 'truncate' && { newSize: values[2] }),
+      };
+    }
   }
 }

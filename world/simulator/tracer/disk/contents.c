@@ -167,9 +167,15 @@ static long resize_file(const struct open_file *file, off_t size) {
   return 0;
 }
 
+static void answer_file_call(struct thread *thread, long result) {
+  record_file_call_end(thread, result);
+  answer_call(thread, result);
+}
+
 static void on_ftruncate(struct thread *thread, struct open_file *file) {
+  record_file_call_begin(thread, (struct file_call){IO_TRUNCATE, file->path, NULL, file->status, argument(thread, 1)});
   if (check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_TRUNCATE, file->path)) return;
-  answer_call(thread, resize_file(file, argument(thread, 1)));
+  answer_file_call(thread, resize_file(file, argument(thread, 1)));
   check_file_crash_point(thread, CRASH_AFTER, CRASH_AT_TRUNCATE, file->path);
 }
 
@@ -182,12 +188,13 @@ static void on_fallocate(struct thread *thread, struct open_file *file) {
   if (mode != PUNCH && (mode & ~(KEEP | ZERO))) return refuse_call(thread, EOPNOTSUPP, "with a rare mode");
   if (length > INT64_MAX - offset) return answer_call(thread, -EFBIG);
   off_t end = offset + length;
+  record_file_call_begin(thread, (struct file_call){IO_ALLOCATE, file->path, NULL, file->status, 0});
   if (inject_write_fault(thread, mode != PUNCH && needs_space(file, end))) return;
   if (check_file_crash_point(thread, CRASH_BEFORE, CRASH_AT_ALLOCATE, file->path)) return;
   struct written_file *written = note_written(file->status.st_ino);
   bool zeroes_range = mode & ~KEEP;
   if (zeroes_range) {
-    if (fallocate(file->copy, PUNCH, offset, length) != 0) return answer_call(thread, -errno);
+    if (fallocate(file->copy, PUNCH, offset, length) != 0) return answer_file_call(thread, -errno);
     punch_shadow(file->status.st_ino, offset, length);
     report_change(REPORT_PUNCHED, file->path, offset, end);
   }
@@ -195,7 +202,7 @@ static void on_fallocate(struct thread *thread, struct open_file *file) {
     written->reserved_end = MAX(written->reserved_end, end);
     report_change(REPORT_RESERVED, file->path, offset, end);
   }
-  answer_call(thread, mode & KEEP || end <= file->status.st_size ? 0 : resize_file(file, end));
+  answer_file_call(thread, mode & KEEP || end <= file->status.st_size ? 0 : resize_file(file, end));
   check_file_crash_point(thread, CRASH_AFTER, CRASH_AT_ALLOCATE, file->path);
 }
 

@@ -58,6 +58,7 @@ void report_move(const char *real_path, const char *path);
 
 /* names.c */
 bool is_modelled_type(mode_t);
+void record_missing_file(struct thread *, const char *real_path);
 bool before_path_call(struct thread *, const char *path, const char *second_path);
 void after_path_call(struct thread *, long result);
 

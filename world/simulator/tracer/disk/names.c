@@ -1,7 +1,7 @@
 /*
  * Hooks that files/path-calls.c runs before and after each system call that may create, remove, link, rename or
  * truncate a file by its path. For a node's data folder, they inject disk faults, check the crash point, and report the
- * change to the simulator's disk model.
+ * change to the simulator's disk model. They also record these calls, and plain opens, as I/O events.
  */
 
 #include "../tracer.h"
@@ -107,6 +107,44 @@ static bool check_name_crash_point(struct thread *thread, enum crash_side side) 
   return call != CRASH_AT_NONE && check_file_crash_point(thread, side, call, (second.is_inside ? &second : &first)->path);
 }
 
+static enum io_report classify_event(const struct name *name) {
+  switch (operation.action) {
+  case TRUNCATE: return IO_TRUNCATE;
+  case CREATE: return IO_CREATE;
+  case REMOVE: return IO_REMOVE;
+  case LINK: return IO_LINK;
+  case RENAME: return IO_RENAME;
+  case NONE: return IO_STAT;
+  case OPEN: break;
+  }
+  if (operation.flags & O_PATH) return IO_OPEN;
+  if (!did_exist(name)) return is_creating() ? IO_CREATE : IO_OPEN;
+  return operation.flags & O_TRUNC && S_ISREG(name->status.st_mode) ? IO_TRUNCATE : IO_OPEN;
+}
+
+/* A real path outside the folder differs between runs. */
+static const char *to_event_path(const struct name *name) { return name->is_inside ? name->path : ".."; }
+
+static void record_path_call(struct thread *thread, const char *path, const char *second_path) {
+  if (!is_recording_io()) return;
+  struct name from = {0}, to;
+  load_name(path, &from);
+  load_name(second_path, &to);
+  if (!from.is_inside && !to.is_inside) return;
+  record_file_call_begin(thread, (struct file_call){.kind = classify_event(&from),
+                                                    .path = to_event_path(&from),
+                                                    .new_path = second_path == NULL ? NULL : to_event_path(&to),
+                                                    .status = from.status,
+                                                    .new_size = operation.action == TRUNCATE ? argument(thread, 1) : 0});
+}
+
+/* For a call whose lookup ended at this missing file or folder. Unless it is an open, it counts as a stat. */
+void record_missing_file(struct thread *thread, const char *real_path) {
+  operation = (struct operation){classify_call(thread).action == OPEN ? OPEN : NONE, 0};
+  record_path_call(thread, real_path, NULL);
+  record_file_call_end(thread, -ENOENT);
+}
+
 /* Takes real paths without links. Returns false if it has answered the call, or the node has halted. */
 bool before_path_call(struct thread *thread, const char *path, const char *second_path) {
   first.real_path = NULL;
@@ -114,6 +152,7 @@ bool before_path_call(struct thread *thread, const char *path, const char *secon
   operation = classify_call(thread);
   enum action action = operation.action;
   if (current_drive()->folder == NULL || action == NONE) return true;
+  record_path_call(thread, path, second_path);
   bool creates_or_truncates = (operation.flags & (O_CREAT | O_TRUNC)) && !(operation.flags & O_PATH);
   if (action == OPEN && !creates_or_truncates) return true;
   load_name(path, &first);
@@ -183,6 +222,7 @@ static void note_path_call(const struct thread *thread) {
 }
 
 void after_path_call(struct thread *thread, long result) {
+  record_file_call_end(thread, result);
   // Report the file at its opening: it may become stderr, whose writes the tracer does not see.
   if (operation.action == OPEN && first.real_path != NULL && result >= 0) note_changed_elsewhere(first.real_path);
   if (!first.is_inside && !second.is_inside) return;

@@ -237,7 +237,9 @@ bool handle_machine_call(struct thread *thread) {
     wrap_descriptor(thread, argument(thread, 0), &resolved);
     note_modified(&resolved);
   } else if (has_path(number)) {
+    resolved.real_path[0] = 0;
     int next_arg = resolve_argument(thread, PATH_CALLS[number], &resolved);
+    if (next_arg == -ENOENT) record_missing_file(thread, resolved.real_path);
     if (next_arg < 0) answer_call(thread, next_arg);
     else PATH_CALLS[number].handle(thread, &resolved, next_arg);
   } else if (is_other_call(number)) OTHER_CALLS[number](thread);

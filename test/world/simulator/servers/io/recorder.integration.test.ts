@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { isFileCall } from '../../../../../history/io-events.ts';
 import { quoteForPosixShell } from '../../../../../runtime/shell-quoting.ts';
 import { resolveInterpreter } from '../../../../../world/simulator/programs/interpreter.ts';
 import { IO_EVENT_BYTES_MAX } from '../../../../../world/simulator/protocol/constants.ts';
@@ -34,7 +35,12 @@ async function startNodes(scripts: readonly string[], plan: Partial<ServerPlan> 
   return {
     ...shells,
     runOneSecond: () => act<void>((done) => world.clock.after(1e9, done)),
-    listEvents: () => world.simulated.io()?.events,
+    listEvents: () => world.simulated.io()?.events.filter((event) => !isFileCall(event)),
+    /** Those that follow the prelude. */
+    listFileCalls: () => {
+      const calls = world.simulated.io()?.events.filter(isFileCall) ?? [];
+      return calls.slice(calls.findIndex(({ file }) => file === 'log') + 1);
+    },
   };
 }
 
@@ -50,13 +56,14 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('recorded I/O events'
       return { events: listEvents(), trace: world.simulated.traceHash() };
     };
     const first = await run(true);
+    const start = first.events?.[0]?.number ?? 0;
     expect(first.events).toMatchObject([
-      { number: 1, kind: 'send', node: 'n2', peer: 'n1', connection: 1, offset: 0, bytes: 'a\xff' },
-      { number: 2, kind: 'receive', node: 'n1', peer: 'n2', connection: 1, offset: 0, bytes: 'a' },
-      { number: 3, kind: 'receive', offset: 1, bytes: '\xff' },
-      { number: 4, kind: 'write', file: 'log', offset: 0, bytes: 'a\xff', end: { after: 4 } },
-      { number: 5, kind: 'sync', file: 'log', end: { after: 5 } },
-      { number: 6, kind: 'kill', node: 'n1', isPowerCut: false },
+      { number: start, kind: 'send', node: 'n2', peer: 'n1', connection: 1, offset: 0, bytes: 'a\xff' },
+      { number: start + 1, kind: 'receive', node: 'n1', peer: 'n2', connection: 1, offset: 0, bytes: 'a' },
+      { number: start + 2, kind: 'receive', offset: 1, bytes: '\xff' },
+      { number: start + 3, kind: 'write', file: 'log', offset: 0, bytes: 'a\xff', end: { after: start + 3 } },
+      { number: start + 4, kind: 'sync', file: 'log', end: { after: start + 4 } },
+      { number: start + 5, kind: 'kill', node: 'n1', isPowerCut: false },
     ]);
     expect(await run(true)).toEqual(first);
     expect(await run(false)).toEqual({ events: undefined, trace: first.trace });
@@ -101,7 +108,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('recorded I/O events'
     );
     if (isKilled) await act((done) => world.crashes.kill('n1', done));
     await act((done) => world.power.cut('n1', null, done));
-    const end = isKilled ? { after: 5 } : null;
+    const end = isKilled ? { after: listEvents()?.[4]?.number } : null;
     expect(listEvents()?.slice(1, 4)).toMatchObject([{ kind: 'write', end }, { kind: 'sync', end }, { kind: 'send' }]);
     expect(readFileSync(join(folderOf('n1'), 'log'))).toHaveLength(isKilled ? 4096 : 0);
   });
@@ -119,6 +126,49 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('recorded I/O events'
     for (const { offset, length, lost } of writes)
       expect(lost?.ranges).toEqual(offset + length > size ? [[Math.max(offset, size), offset + length]] : undefined);
     expect(listEvents()?.at(-1)).toMatchObject({ kind: 'kill', isPowerCut: true });
+  });
+
+  it('include the other calls on the data folder, and mark those that a power cut undid', async () => {
+    const { world, act, runOneSecond, listFileCalls } = await startNodes(
+      [
+        `write(log, b'abc'); mkdir('d'); link('log', 'd/old'); sync()
+open('/etc/passwd', O_RDONLY); stat('log'); access('gone', F_OK)
+try: open('gone', O_RDONLY)
+except OSError: pass
+open('log', O_RDWR | O_CREAT); ftruncate(log, 2); open('log', O_RDWR | O_TRUNC); posix_fallocate(log, 0, 9)
+open('new', O_RDWR | O_CREAT | O_TRUNC); rename('new', 'd/new'); unlink('d/old')`,
+      ],
+      { equipment: ['mount'] },
+    );
+    await runOneSecond();
+    await act((done) => world.power.cut('n1', null, done));
+    const calls = listFileCalls().map(({ kind, file, size, to, newSize, end, lost }) =>
+      [kind, file, size, to, newSize, end?.error, lost && 'undone'].filter((part) => part !== undefined).join(' '),
+    );
+    expect(calls).toEqual([
+      'create d',
+      'link log 3 d/old',
+      'stat gone ENOENT',
+      'open gone ENOENT',
+      'open log 3',
+      'truncate log 3 2 undone',
+      'truncate log 2 0 undone',
+      'allocate log 0 undone',
+      'create new undone',
+      'rename new 0 d/new undone',
+      'remove d/old 9 undone',
+    ]);
+  });
+
+  it.each(['before', 'after'] as const)('tell that a crash came %s a rename', async (when) => {
+    const { world, act, listFileCalls } = await startNodes(["rename('log', 'new')"]);
+    await act<CrashLocation | null>((done) =>
+      world.crashPoints.arm('n1', { call: 'rename', when, count: 1 }, 1e9, done),
+    );
+    await act((done) => world.crashes.kill('n1', done));
+    expect(listFileCalls()).toMatchObject([
+      { kind: 'rename', end: when === 'before' ? null : { at: expect.any(Number) } },
+    ]);
   });
 
   it('give the error of a call, and the length of a write that is too large to keep', async () => {
