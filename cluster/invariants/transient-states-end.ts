@@ -49,7 +49,8 @@ export function transientStatesEnd(
       const { backlog, unanswered } = state;
       const facts = { term, commit, lastIndex, pending: backlog.pending, unanswered: unanswered.length, waitedNs };
       const durationText = timeoutsMax === 0 ? '' : ` (for ${(waitedNs / 1e9).toFixed(3)} s)`;
-      context.reportViolation(invariant, `${id} ${description}${durationText}`, [id], facts);
+      const text = typeof description === 'string' ? description : description(state);
+      context.reportViolation(invariant, `${id} ${text}${durationText}`, [id], facts);
     });
   };
 

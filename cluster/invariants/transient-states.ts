@@ -23,7 +23,7 @@ export interface ReplicaSample {
 export interface TransientState {
   readonly invariant: 'stuck change' | 'forgotten requests' | 'stuck queue' | 'leak';
   /** Follows the node's name in a sentence. */
-  readonly description: string;
+  readonly description: string | ((node: ReplicaSample) => string);
   /** How many election timeouts it may last; 0 if it must end within the event in which it began. */
   readonly timeoutsMax: number;
   /**
@@ -100,7 +100,8 @@ const STUCK_QUEUES: readonly Omit<TransientState, 'invariant'>[] = [
       raft.waitingReads > 0 && raft.waitingReads === raft.leaderReads && isSettledLeader(view),
   },
   {
-    description: 'lets a read wait for an entry that it has applied',
+    description: ({ view, backlog }) =>
+      `lets a read wait for entry ${backlog.awaitedIndex}, although it has applied up to ${view.applied}`,
     timeoutsMax: 0,
     occurrence: ({ view, backlog }) => backlog.awaitedIndex <= view.applied,
   },
@@ -115,13 +116,14 @@ const STUCK_QUEUES: readonly Omit<TransientState, 'invariant'>[] = [
     occurrence: ({ backlog, isDiskIdle }) => isDiskIdle && backlog.awaitsDisk,
   },
   {
-    description: 'has entries that it does not count as durable, although its disk is idle',
+    description: ({ view }) =>
+      `does not count entries ${view.durableIndex + 1} to ${view.lastIndex} as durable, although its disk is idle`,
     timeoutsMax: 1,
     occurrence: ({ view, isDiskIdle }) =>
       isDiskIdle && view.durableIndex < view.lastIndex && `${view.term} ${view.durableIndex}`,
   },
   {
-    description: 'does not apply its committed entries',
+    description: ({ view }) => `does not apply its committed entries ${view.applied + 1} to ${view.commit}`,
     timeoutsMax: 1,
     occurrence: ({ view, isDiskIdle }) => isDiskIdle && view.applied < view.commit && view.applied,
   },
@@ -129,18 +131,20 @@ const STUCK_QUEUES: readonly Omit<TransientState, 'invariant'>[] = [
 
 const LEAKS: readonly Omit<TransientState, 'invariant'>[] = [
   {
-    description: 'has a count of pending requests that differs from the number that it has not answered',
+    description: ({ backlog, unanswered }) =>
+      `counts its pending requests as ${backlog.pending}, but has ${unanswered.filter((open) => !isAdmin(open)).length} to answer`,
     timeoutsMax: 0,
     occurrence: ({ backlog, unanswered }) => backlog.pending !== unanswered.filter((open) => !isAdmin(open)).length,
   },
   {
-    description: 'has a count of forwarded reads that does not fit the reads that wait',
+    description: ({ backlog, unanswered }) =>
+      `counts its forwarded reads as ${backlog.raft.forwardedReads}, but has ${unanswered.filter(isRead).length} to answer`,
     timeoutsMax: 0,
     occurrence: ({ backlog: { raft }, unanswered }) =>
       !(raft.forwardedReads >= 0 && raft.forwardedReads <= unanswered.filter(isRead).length),
   },
   {
-    description: 'still holds the reads that it took as leader',
+    description: ({ backlog }) => `still holds ${backlog.raft.leaderReads} of the reads that it took as leader`,
     timeoutsMax: 0,
     occurrence: ({ view, backlog }) => view.role !== 'leader' && backlog.raft.leaderReads > 0,
   },

@@ -68,7 +68,7 @@ export function logMatching<Entry extends ObservedEntry>(
       else if (first.entry !== entry && !sameEntry(first.entry, entry))
         group.reportViolation(
           'log matching',
-          `entry ${index} of term ${entry.term} at ${node.id} differs from the one at ${first.node}`,
+          `entry ${index} of term ${entry.term} at ${node.id} differs from the one ${first.node === node.id ? 'that it held before' : `at ${first.node}`}`,
           [first.node, node.id],
           { index, term: entry.term, entry: entry as unknown as Json, other: first.entry as unknown as Json },
         );
