@@ -51,3 +51,10 @@ export const NO_TRAITS: FaultTraits = {
   targeting: 'drawn',
   words: null,
 };
+
+/** For a restart that is no fault of its own, such as the one after a disk error. */
+export const RESTART_TRAITS: FaultTraits = {
+  ...NO_TRAITS,
+  processes: 'crashed',
+  words: { noun: 'restart', begin: 'kill', end: 'restart', happened: 'was restarted by Ordeal', label: 'restarted' },
+};

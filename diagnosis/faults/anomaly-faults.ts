@@ -7,16 +7,30 @@ import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { blocksLinks, crashesNodes } from '../../nemesis/lookup.ts';
 import type { TrialRecord } from '../record.ts';
-import { findOperation } from '../record.ts';
+import { findOperation, listFailingNodes } from '../record.ts';
 import type { StaleAnswer } from '../stale-answer.ts';
+import { isMild, selectCandidates, sortMildLast } from './candidates.ts';
 import { cutsOf, findSuspectedCrash, hasDroppedData, type SuspectedCrash } from './crashes.ts';
 import { findFaultBeforeRestart } from './failed-restart.ts';
 import type { NearbyFaults } from './nearby.ts';
-import { findFaultsDuring, findNearbyFaults, listSuspects, showsNoEffect } from './nearby.ts';
+import { findFaultsDuring, findNearbyFaults, listSuspects, RECENT_NS, showsNoEffect } from './nearby.ts';
 import type { FaultPeriod } from './periods.ts';
-import { isStall } from './periods.ts';
+import { isSameAttack, isStall } from './periods.ts';
+import { isSimulatedCrash } from './restarts.ts';
+
+/** The faults that a one-sentence verdict names. */
+export interface HeadlineFaults {
+  /**
+   * How the anomaly relates to them. A missing write was acknowledged 'before' or 'during' them, and a system that did
+   * not recover has a 'last' one.
+   */
+  readonly relation: 'before' | 'during' | 'after' | 'last';
+  readonly periods: readonly FaultPeriod[];
+}
 
 export interface AnomalyFaults {
+  /** Null if no fault can matter. */
+  readonly headline: HeadlineFaults | null;
   /** The faults at the time of the impossible answer or the event. */
   readonly nearby: NearbyFaults;
   /** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
@@ -53,28 +67,76 @@ export function findAnomalyFaults(
   const { at, shape, facts } = anomaly;
   const [from, to] = staleAnswer === null ? findInterval(record, anomaly) : [staleAnswer.read?.invokedAt ?? at, at];
   const hasTime = shape !== 'judged' || core.length > 0;
-  const nearby = findNearbyFaults(hasTime ? periods : [], from, to);
+  const since = core.reduce((first, { invokedAt }) => Math.min(first, invokedAt), from);
+  const candidates = selectCandidates(
+    periods,
+    listFailingNodes(anomaly),
+    core.length > 0 ? since : since - RECENT_NS,
+    to,
+  );
+  const nearby = findNearbyFaults(hasTime ? sortMildLast(candidates) : [], from, to);
   const beforeRestart = findFaultBeforeRestart(record, periods, anomaly);
   let suspects = beforeRestart ? [beforeRestart] : listSuspects(nearby);
-  // A node that overran a time bound did so during the faults of that whole time.
-  if (facts.boundNs) suspects = listSuspects(findNearbyFaults(periods, to - Number(facts.boundNs), to));
   if (typeof facts.healedAt === 'number')
     suspects = periods.filter((period) => period.tookEffect && !isStall(period)).slice(-LAST_FAULTS);
   const latest = periods.findLast((period) => !showsNoEffect(period) && period.startedAt <= at);
   const nearWrite = missing === null ? undefined : findFaultNearWrite(periods, missing);
-  const chosen = nearWrite ? [nearWrite] : latest && suspects.every(showsNoEffect) ? [...suspects, latest] : suspects;
+  const headline =
+    missing && nearWrite
+      ? { relation: relateWrite(missing.write, nearWrite), periods: listParts(periods, nearWrite) }
+      : chooseHeadlineFaults(anomaly, candidates, since, { nearby, beforeRestart, suspects });
+  const chosen = nearWrite ? [nearWrite] : [...new Set([...suspects, ...(headline?.periods ?? [])])];
   const stalls = periods.filter((period) => isStall(period) && chosen.some(({ index }) => index === period.index));
-  const simulatedCrashes = record.nodeEvents.filter(
-    (event) => event.kind === 'exited' && event.detail?.code === 'crash' && event.at <= at,
-  );
+  const simulatedCrashes = record.nodeEvents.filter((event) => isSimulatedCrash(event) && event.at <= at);
   const proof = core.toSorted((a, b) => a.index - b.index);
   const crash = findSuspectedCrash(record, periods, proof, at, missing?.write);
   const until = proof.reduce((last, { completedAt }) => Math.max(last, completedAt ?? 0), at);
   const cuts = periods.filter((period) => period.startedAt <= until && cutsOf(period).some(hasDroppedData));
   const cut = chooseCut(record, cuts, missing?.write ?? proof[0], nearWrite);
   const relevant = [...stalls, ...chosen];
-  return { nearby, beforeRestart, suspects, latest, nearWrite, crash, cut, relevant, simulatedCrashes };
+  return { headline, nearby, beforeRestart, suspects, latest, nearWrite, crash, cut, relevant, simulatedCrashes };
 }
+
+const listParts = (periods: readonly FaultPeriod[], fault: FaultPeriod): FaultPeriod[] =>
+  periods.filter((period) => isSameAttack(period, fault));
+
+/** It follows `nearby`, from which the longer sentences are made, so that both say "during" or both say "after". */
+function chooseHeadlineFaults(
+  { facts }: Anomaly,
+  candidates: readonly FaultPeriod[],
+  proofBeganAt: number,
+  { nearby, beforeRestart, suspects }: Pick<AnomalyFaults, 'nearby' | 'beforeRestart' | 'suspects'>,
+): HeadlineFaults | null {
+  const name = (relation: HeadlineFaults['relation'], ...faults: (FaultPeriod | undefined)[]) => {
+    const periods = new Set(faults.flatMap((fault) => (fault ? [...listParts(candidates, fault), fault] : [])));
+    return periods.size === 0 ? null : { relation, periods: [...periods] };
+  };
+  const begun = candidates.filter((period) => !showsNoEffect(period) && period.startedAt <= nearby.at);
+  if (typeof facts.healedAt === 'number') {
+    const last = suspects.at(-1);
+    const harsh = candidates.findLast((period) => period.tookEffect && !isStall(period) && !isMild(period));
+    return harsh && harsh !== last ? name('after', harsh) : name('last', last);
+  }
+  if (beforeRestart)
+    return name(
+      'after',
+      candidates.findLast(({ restart }) => restart?.partOf?.index === beforeRestart.index) ?? beforeRestart,
+    );
+  if (!nearby.active.every(showsNoEffect)) return { relation: 'during', periods: listSuspects(nearby) };
+  const last = nearby.last ?? begun.at(-1);
+  // Another fault within the proof may have done the harm.
+  const other = findFaultsDuring(begun, proofBeganAt, nearby.at)
+    .filter(({ index }) => index !== last?.index && index !== last?.restart?.partOf?.index)
+    .findLast((period) => !isMild(period) && !isStall(period));
+  return name('after', other, last);
+}
+
+/** Whether the fault stopped the write's own node after the call began. Its answer may have been on its way. */
+export const crashesWriter = (write: Operation, fault: FaultPeriod): boolean =>
+  crashesNodes(fault) && fault.targets.includes(write.node ?? '') && fault.startedAt > write.invokedAt;
+
+export const relateWrite = (write: Operation, fault: FaultPeriod): 'before' | 'during' =>
+  fault.startedAt >= endTimeOf(write) || crashesWriter(write, fault) ? 'before' : 'during';
 
 /** A write is lost in the first cut after it, above all in one of all nodes. Otherwise the latest is the suspect. */
 function chooseCut({ trial }: TrialRecord, cuts: readonly FaultPeriod[], write?: Operation, nearWrite?: FaultPeriod) {
@@ -91,12 +153,14 @@ function findInterval(record: TrialRecord, anomaly: Anomaly): [from: number, to:
     return [findOperation(record, culprit)?.invokedAt ?? at, at];
   const [call, ...others] = kindOf(anomaly).roles.map((role) => findOperation(record, facts[role]));
   if (call !== undefined && others.every(Boolean)) return [call.invokedAt, endTimeOf(call)];
-  return typeof facts.sinceNs === 'number' ? [facts.sinceNs, facts.sinceNs] : [at, at];
+  const to = typeof facts.sinceNs === 'number' ? facts.sinceNs : at;
+  // A node that overran a time bound did so during the faults of that whole time.
+  return [to - Number(facts.boundNs ?? 0), to];
 }
 
 /**
- * Prefers, in order: a partition during the write, a crash of the write's node, the next crash of any node, and the
- * next fault. For a job, the nearest partition or crash wins.
+ * Prefers, in order: a partition during the write, a crash of the write's node, the next crash of any node, a later or
+ * active fault that is not mild, and the next fault. For a job, the nearest partition or crash wins.
  */
 function findFaultNearWrite(all: readonly FaultPeriod[], { write, read }: MissingWrite): FaultPeriod | undefined {
   const periods = all.filter((period) => !showsNoEffect(period) && !isStall(period));
@@ -115,7 +179,7 @@ function findFaultNearWrite(all: readonly FaultPeriod[], { write, read }: Missin
     return nearest ?? laterFaults[0];
   }
   // A node may stop while its answer is on the way.
-  const stopsDuringWrite = active.filter((period) => crashesNodes(period) && period.startedAt > write.invokedAt);
-  const writerStop = [...stopsDuringWrite, ...stops].find(({ targets }) => targets.includes(write.node ?? ''));
-  return partitions[0] ?? writerStop ?? stops[0] ?? laterFaults[0];
+  const writerStop = [...active, ...stops].find((period) => crashesWriter(write, period));
+  const harsh = [...laterFaults, ...active].find((period) => !isMild(period));
+  return partitions[0] ?? writerStop ?? stops[0] ?? harsh ?? laterFaults[0];
 }

@@ -3,6 +3,7 @@
  * fault records, for two reasons. A record spans the nemesis's whole work, including the waits before a kill and for
  * the restart, so the real times come from the node events. And a chase, a fault that attacks each new leader, has one
  * record for many attacks (strikes). If a fault stalls syncs before it stops the nodes, the stall is a period too.
+ * So is each further restart that Ordeal made.
  */
 
 import { groupBy } from '../../history/lists.ts';
@@ -10,11 +11,19 @@ import { didDisksHang } from '../../history/reasons/legacy-sentences.ts';
 import { cutsLink, type Strike, strikesOf } from '../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
 import { NO_FAULT_DETAILS } from '../../history/trial-records.ts';
-import { dropsUnsynced, faultOfStrike, faultTraits, stopsNodes } from '../../nemesis/lookup.ts';
+import {
+  crashesNodes,
+  crashesOnly,
+  dropsUnsynced,
+  faultOfStrike,
+  faultTraits,
+  stopsNodes,
+} from '../../nemesis/lookup.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { TrialRecord } from '../record.ts';
 import { findFaultsDuring, showsNoEffect } from './nearby.ts';
-import type { FaultPeriod } from './periods.ts';
+import { type FaultPeriod, isDownAt } from './periods.ts';
+import { endAtRestart, findRestarts } from './restarts.ts';
 
 type RecordedTrial = Pick<TrialRecord, 'faults' | 'nodeEvents'> & {
   readonly trial: Pick<TrialRecord['trial'], 'nodes' | 'world'> & Partial<Pick<TrialRecord['trial'], 'provenance'>>;
@@ -51,15 +60,43 @@ export function findFaultPeriods({ faults, nodeEvents, trial }: RecordedTrial): 
   );
   const nodesAreProcesses = traitsOf(trial).hasRealTime || trial.provenance?.simulated === 'servers';
   const toleranceNs = nodesAreProcesses ? SIMULTANEOUS_NS : 0;
-  const periods = faults.flatMap((fault): FaultPeriod[] => {
+  const isNear = (a: number, b: number): boolean => Math.abs(a - b) <= toleranceNs;
+  const crashes = faults.filter(crashesNodes).map((fault) => ({ fault, stops: findStops(fault, events) }));
+  const periods = faults.flatMap((recorded): FaultPeriod[] => {
+    const fault = crashesOnly(recorded) ? omitStoppedTargets(recorded, crashes) : recorded;
     const strikes = strikesOf(fault);
     // Earlier versions did not record when a strike ended.
     if (strikes.length > 0 && strikes.every(({ endedAt }) => endedAt !== undefined))
       return strikes.map((strike) => buildStrikePeriod(fault, strike, trial.nodes, events));
-    const stops = mergeStops(findStops(fault, events), (a, b) => Math.abs(a - b) <= toleranceNs);
+    const stops = mergeStops(findStops(fault, events), isNear);
     return (stops.length > 0 ? [...findStall(fault, stops), ...stops] : [startAtFirstMessage(fault)]).map(toPeriod);
   });
-  return periods.sort((a, b) => a.startedAt - b.startedAt);
+  const explained = [...crashes.flatMap(({ stops }) => stops), ...periods.filter(crashesNodes)];
+  const restarts = mergeStops(findRestarts(faults, explained, events, toleranceNs), isNear).map(toPeriod);
+  return [...periods.map((period) => endAtRestart(period, restarts)), ...restarts].sort(
+    (a, b) => a.startedAt - b.startedAt,
+  );
+}
+
+const dueTimeOf = (fault: FaultRecord): number => fault.facts.struckAt ?? fault.startedAt + stallNsOf(fault);
+
+/** While a kill waits for its moment, another fault may stop its nodes. The kill then does nothing to them. */
+function omitStoppedTargets(
+  kill: FaultRecord,
+  crashes: readonly { readonly fault: FaultRecord; readonly stops: readonly FaultRecord[] }[],
+): FaultRecord {
+  const dueAt = dueTimeOf(kill);
+  const own = crashes.find(({ fault }) => fault === kill)?.stops ?? [];
+  const earlier = crashes
+    .filter(({ fault }) => (dueTimeOf(fault) - dueAt || fault.index - kill.index) < 0)
+    .flatMap(({ stops }) => stops);
+  const targets = kill.targets.filter((node) => {
+    const at = own.find((stop) => stop.targets.includes(node))?.startedAt ?? dueAt;
+    return !earlier.some((stop) => isDownAt(stop, node, at));
+  });
+  if (targets.length > 0 || kill.targets.length === 0) return { ...kill, targets };
+  const evidence = { noEffect: 'its nodes were already down' };
+  return { ...kill, ...NO_FAULT_DETAILS, evidence, targets, tookEffect: false, endedAt: kill.endedAt ?? dueAt };
 }
 
 /** The periods to draw in a picture of from..to. Stops of one fault that differ only outside it share a band. */
@@ -90,7 +127,7 @@ function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
   if (processes === null) return [];
   const { begins, ends } = STOP_EVENTS[processes];
   // Another fault may stop the same node during a stall, so look first for a stop after it.
-  const dueAt = fault.facts.struckAt ?? startedAt + stallNsOf(fault);
+  const dueAt = dueTimeOf(fault);
   return fault.targets.flatMap((node) => {
     const nodeEvents = events.get(node) ?? [];
     const first = [dueAt, startedAt]

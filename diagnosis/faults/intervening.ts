@@ -12,10 +12,13 @@ import { isSameAttack } from './periods.ts';
 /** `at` is when the fault had reached all its nodes. */
 export function findInterveningFaults(record: TrialRecord, write: Operation, answer: Operation) {
   const { periods } = diagnose(record);
-  const strikes = periods.filter(({ strike }) => strike !== undefined);
-  return [...record.faults.map(toPeriod), ...strikes].flatMap((fault) => {
-    const { startedAt, targets, facts } = fault;
-    const starts = periods.filter((period) => isSameAttack(period, fault)).map((period) => period.startedAt);
+  const unrecorded = periods.filter(({ strike, restart }) => strike !== undefined || restart?.wasKilled);
+  return [...record.faults.map(toPeriod), ...unrecorded].flatMap((attack) => {
+    const parts = periods.filter((period) => isSameAttack(period, attack));
+    const targets = attack.targets.filter((node) => parts.some((part) => part.targets.includes(node)));
+    const fault = { ...attack, targets };
+    const { startedAt, facts } = fault;
+    const starts = parts.map((period) => period.startedAt);
     // An exit is seen late, so only the time at which it was due shows that the write came first.
     const dueAt = startedAt + stallNsOf(fault);
     const earliest = facts.struckAt ?? (starts.every((at) => at >= dueAt) ? dueAt : startedAt);
@@ -23,7 +26,9 @@ export function findInterveningFaults(record: TrialRecord, write: Operation, ans
     const hitsAll = record.trial.nodes.length > 1 && record.trial.nodes.every((node) => targets.includes(node));
     // With shards or proxies, any node may hold the data.
     const hitsData = hitsAll || hasGroups(record) || targets.some((node) => [write.node, answer.node].includes(node));
-    const matters = blocksLinks(fault) ? startedAt <= answer.invokedAt : crashesOnly(fault) && hitsData;
+    const matters = blocksLinks(fault)
+      ? startedAt <= answer.invokedAt
+      : crashesOnly(fault) && targets.length > 0 && hitsData;
     return matters ? [{ fault, at: Math.max(earliest, ...starts), hitsAll }] : [];
   });
 }

@@ -20,7 +20,7 @@ export function findFaultsDuring<Fault extends FaultRecord>(
 }
 
 /** A fault that healed at most this long ago is still mentioned. */
-const RECENT_NS = 2e9;
+export const RECENT_NS = 2e9;
 
 /** Further active faults are only counted. */
 export const SUSPECTS_MAX = 2;
@@ -40,10 +40,13 @@ export interface NearbyFaults {
  * 3. The active faults that showed no effect.
  */
 export function findNearbyFaults(faults: readonly FaultPeriod[], from: number, to: number): NearbyFaults {
-  const active = findFaultsDuring(faults, from, to);
+  // A call that began at the instant of a heal came after the fault.
+  const active = findFaultsDuring(faults, from, to).filter(({ endedAt }) => from === to || endedAt !== from);
   const effective = active.filter((fault) => !showsNoEffect(fault));
   if (effective.length > 0) return { active: effective, at: to };
-  const ended = faults.filter((fault) => endOf(fault) <= to).sort((a, b) => endOf(b) - endOf(a));
+  const ended = faults
+    .filter((fault) => endOf(fault) <= to)
+    .sort((a, b) => endOf(b) - endOf(a) || b.startedAt - a.startedAt);
   const last = ended.find(({ tookEffect }) => tookEffect);
   const isAnyNear = active.length > 0 || ended.some((fault) => to - endOf(fault) <= RECENT_NS);
   return last !== undefined && isAnyNear ? { active: [], last, at: to } : { active, at: to };

@@ -10,7 +10,17 @@ export interface FaultPeriod extends FaultRecord {
   readonly strike?: Strike;
   /** For a strike that cut links: the nodes that were not on the leader's side. */
   readonly otherSide?: readonly string[];
+  /** Set for a restart that has no record of its own (restarts.ts). */
+  readonly restart?: {
+    /** False if the node had exited by itself. */
+    readonly wasKilled: boolean;
+    readonly partOf: Pick<FaultRecord, 'index' | 'kind'> | null;
+  };
 }
+
+/** Whether a crash had stopped the node, and it had not yet started again. A restart may take no time. */
+export const isDownAt = ({ targets, startedAt, endedAt }: FaultRecord, node: string, at: number): boolean =>
+  targets.includes(node) && (startedAt === at || (startedAt < at && at < (endedAt ?? Infinity)));
 
 export const isStall = ({ kind }: FaultRecord): boolean => kind === 'stall';
 

@@ -147,7 +147,9 @@ function renderFaultTable(trials: readonly SystemResult[]): Markup | null {
       : formatTimeRange(startedAt - beganAt, endedAt - beganAt, TENTHS_OF_SECOND);
   const rows = trialWithMostFaults.faults.map(({ index }) => {
     const cells = trials.map((trial) => {
-      const periods = trial.periods.filter((period) => period.index === index);
+      const periods = trial.periods.filter(
+        (period) => (period.restart ? period.restart.partOf : period)?.index === index,
+      );
       const lines = periods.map(
         (fault) => html`<div>${faultNameOf(fault)}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
       );

@@ -23,7 +23,7 @@ function nameFault(period: FaultPeriod, length: 'full' | 'brief'): string {
   const summary = truncate(period.facts.summary ?? '', 90);
   const kind = traits.messages === 'blocked' ? 'partition' : truncate(period.kind, 24);
   const targets = truncate(joinWithAnd(sortNodeNames(period.targets)), 60);
-  if (traits.words !== null && targets !== '') return `${traits.words.noun} of ${targets}`;
+  if (traits.words !== null && targets !== '') return `${traits.words.noun} of ${targets}${explainRestart(period)}`;
   if (isStall(period)) return `sync stall of ${targets}`;
   if (length === 'brief' && period.params.shape === 'ring') return 'ring partition';
   if (summary === '') return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
@@ -33,6 +33,14 @@ function nameFault(period: FaultPeriod, length: 'full' | 'brief'): string {
   const hasSides = traits.messages === 'blocked' && !SHAPES_WITHOUT_SIDES.includes(period.params.shape);
   if (!hasSides) return `${kind} fault (${summary})`;
   return `${kind} ${length === 'brief' ? summary.replace(' (connections cut)', '') : summary}`;
+}
+
+/** Why Ordeal restarted the nodes: " (part of the disk fault)". Empty for any other period. */
+export function explainRestart({ restart }: FaultPeriod): string {
+  if (restart === undefined) return '';
+  const fault = restart.partOf && `the ${truncate(restart.partOf.kind, 24)} fault`;
+  if (!restart.wasKilled) return fault ? ` (which had exited in ${fault})` : ' (which had exited)';
+  return fault ? ` (part of ${fault})` : ' (by Ordeal)';
 }
 
 const nameLinkStrike = ({ strike, node, side = [node] }: Strike, others: readonly string[]): string =>

@@ -2,9 +2,9 @@
 
 import type { DataLoss, MissingWrite } from '../../../checker/loss/fate.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { crashesWriter, relateWrite } from '../../../diagnosis/faults/anomaly-faults.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { crashesNodes } from '../../../nemesis/lookup.ts';
 import { pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration } from '../../times.ts';
 import { capitalize, describeKey, describeRequest, formatValue, isRead, operationNounOf } from '../../wording.ts';
@@ -33,8 +33,7 @@ export function describeLossCount(loss: Pick<DataLoss, 'write' | 'count' | 'isEx
 
 /** How the node that acknowledged the write stopped afterwards: "lost power 24 ms later". Null if it did not. */
 export function describeWriterCrash({ write }: MissingWrite, fault: FaultPeriod | undefined): string | null {
-  if (!fault?.targets.includes(write.node ?? '') || !crashesNodes(fault) || fault.startedAt <= write.invokedAt)
-    return null;
+  if (fault === undefined || !crashesWriter(write, fault)) return null;
   const crashVerb = fault.traits.words?.happened;
   if (fault.startedAt < endTimeOf(write)) return `${crashVerb} while the answer was on its way`;
   return `${crashVerb} ${formatDuration(fault.startedAt - endTimeOf(write))} later`;
@@ -51,16 +50,9 @@ export function describeLoss(missing: MissingWrite, fault: FaultPeriod | undefin
 }
 
 /** "n1 acknowledged the write of 23 to k5 before the kill of n1, but n2 later found nothing" */
-export function describeLossWithFault(
-  missing: MissingWrite,
-  fault: FaultPeriod,
-  anomaly: Anomaly,
-  faultName: string,
-): string {
-  const { write } = missing;
+export function describeLossWithFault(missing: MissingWrite, anomaly: Anomaly, faultPhrase: string): string {
   const { acknowledgement, miss } = buildClauses(missing, anomaly);
-  const isBefore = fault.startedAt >= endTimeOf(write) || describeWriterCrash(missing, fault) !== null;
-  return `${acknowledgement} ${isBefore ? 'before' : 'during'} ${faultName}, but ${miss}`;
+  return `${acknowledgement} ${faultPhrase}, but ${miss}`;
 }
 
 function buildClauses(missing: MissingWrite, { facts: { missing: element, of: listKey } }: Anomaly) {
@@ -93,6 +85,6 @@ export function describeLossFault(loss: MissingWrite, fault: FaultPeriod): strin
   if (describeWriterCrash(loss, fault) !== null && fault.startedAt < endTimeOf(write))
     return `The acknowledgement was on its way at the ${faultName}.`;
   const when =
-    fault.startedAt >= endTimeOf(write) ? `${formatDuration(fault.startedAt - endTimeOf(write))} before` : 'during';
+    relateWrite(write, fault) === 'before' ? `${formatDuration(fault.startedAt - endTimeOf(write))} before` : 'during';
   return `${capitalize(`the ${lostNounOf(loss)}`)} was acknowledged ${when} the ${faultName}.`;
 }

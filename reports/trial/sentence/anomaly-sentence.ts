@@ -189,10 +189,13 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
 /** Describes a crash, a stall or a broken invariant. These have a time but no operations. */
 function buildSystemStatement({ anomaly, data, faults }: SentenceContext, detail: Detail): Statement {
   const lead = truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
-  const { healedAt, waitedNs, withinNs } = anomaly.facts;
+  const { healedAt, waitedNs, withinNs, boundNs } = anomaly.facts;
   const { at } = faults.nearby;
+  // A fault may have covered only the earlier part of an overrun time bound.
+  const needsRange = boundNs && faults.nearby.active.some(({ endedAt }) => endedAt !== null && endedAt < at);
+  const when = `${needsRange ? `from ${formatTime(Math.max(0, at - Number(boundNs)))} to` : 'at'} ${formatTime(at)}`;
   const formatDeadline = (ns: Json | undefined, since: string): string =>
-    typeof ns === 'number' ? ` within ${formatDuration(ns)} after ${since}` : `, at ${formatTime(at)}`;
+    typeof ns === 'number' ? ` within ${formatDuration(ns)} after ${since}` : `, ${when}`;
   if (typeof healedAt === 'number')
     return detail === 'full'
       ? {
@@ -205,7 +208,7 @@ function buildSystemStatement({ anomaly, data, faults }: SentenceContext, detail
         };
   const timed = lead + formatDeadline(withinNs, formatTime(at));
   if (detail === 'full') return { lead: timed + buildCircumstanceClause(faults), circumstance: '' };
-  const circumstance = describeFaultsAt(faults, `This was at ${formatTime(at)}`);
+  const circumstance = describeFaultsAt(faults, `This was ${when}`);
   return { lead: typeof withinNs === 'number' ? timed : lead, circumstance };
 }
 

@@ -6,8 +6,7 @@
 import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
-import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { type FaultPeriod, isSameAttack } from '../../../diagnosis/faults/periods.ts';
+import type { HeadlineFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
 import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
 import { dropsUnsynced } from '../../../nemesis/lookup.ts';
@@ -38,18 +37,20 @@ export function summarizeAnomaly(data: TrialData, anomaly: Anomaly): ShortVerdic
   const context = createSentenceContext(data, anomaly);
   const { missing, faults } = context;
   const text =
-    missing && faults.nearWrite ? describeMissingWrite(context, missing, faults.nearWrite) : describeWithFault(context);
+    missing && faults.nearWrite && faults.headline
+      ? describeMissingWrite(context, missing, faults.headline)
+      : describeWithFault(context);
   return { title: anomalyTitleOf(data, anomaly), sentence: `${capitalize(text)}.` };
 }
 
 /** For a missing write, the fault that matters is the one near the write. The read may come much later. */
-function describeMissingWrite(context: SentenceContext, missing: MissingWrite, fault: FaultPeriod): string {
+function describeMissingWrite(context: SentenceContext, missing: MissingWrite, headline: HeadlineFaults): string {
   const { data, anomaly } = context;
-  const copy = findDroppedCopies(data, anomaly).find(({ stop }) => stop.index === fault.index && dropsUnsynced(stop));
-  const file = copy === undefined ? '' : `; the cut dropped the write from ${truncateMiddle(copy.file, 60)}`;
-  return (
-    describeLossWithFault(missing, fault, anomaly, nameWholeFault(context, fault)) + formatCoreLocations(context) + file
+  const copy = findDroppedCopies(data, anomaly).find(
+    ({ stop }) => stop.index === context.faults.nearWrite?.index && dropsUnsynced(stop),
   );
+  const file = copy === undefined ? '' : `; the cut dropped the write from ${truncateMiddle(copy.file, 60)}`;
+  return describeLossWithFault(missing, anomaly, describeFaults(headline)) + formatCoreLocations(context) + file;
 }
 
 function describeWithFault(context: SentenceContext): string {
@@ -58,17 +59,12 @@ function describeWithFault(context: SentenceContext): string {
   const culprit = context.witnesses?.impossible ?? findOperation(data, anomaly.culprit);
   const node = truncate(culprit?.node ?? '', 24);
   const claim = lead.includes(node) ? lead : `${lead} (seen via ${node})`;
-  const nearby = context.faults.suspects.filter((period) => !showsNoEffect(period));
-  const last = nearby.at(-1) ?? context.faults.latest;
-  if (last === undefined) return claim;
-  if (anomaly.facts.healedAt !== undefined) return `${claim}; the last fault was ${nameWholeFault(context, last)}`;
-  const { sinceNs = anomaly.at, boundNs = 0 } = anomaly.facts;
-  const from = culprit?.invokedAt ?? Number(sinceNs) - Number(boundNs);
-  const active = nearby.filter(({ endedAt }) => endedAt === null || endedAt > from);
-  return `${active.length > 0 ? `during ${listActiveFaults(active, 'brief')}` : `after ${nameWholeFault(context, last)}`}, ${claim}`;
+  const { headline } = context.faults;
+  if (headline === null) return claim;
+  return headline.relation === 'last'
+    ? `${claim}; ${describeFaults(headline)}`
+    : `${describeFaults(headline)}, ${claim}`;
 }
 
-function nameWholeFault({ periods }: SentenceContext, fault: FaultPeriod): string {
-  const parts = periods.filter((period) => isSameAttack(period, fault));
-  return listActiveFaults(parts, 'brief');
-}
+const describeFaults = ({ relation, periods }: HeadlineFaults): string =>
+  `${relation === 'last' ? 'the last fault was' : relation} ${listActiveFaults(periods, 'brief')}`;

@@ -3,6 +3,7 @@
  * in 9 of 10 runs; without the cut in 0 of 10."
  */
 
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { blocksLinks, crashesOnly, delaysMessages, faultTraits, filtersMessages } from '../../../nemesis/lookup.ts';
 import { paramsOf } from '../../../nemesis/scheduling/params.ts';
@@ -16,12 +17,13 @@ const STEPS_MAX = 6;
 
 /**
  * `control` holds the runs without faults. `records` are the faults of one failing run, which name the nodes that were
- * hit.
+ * hit, and `periods` have that run's restarts.
  */
 export function describeShrunkScenario(
   { spec, same: failures, tries }: CandidateRuns,
   control: FailureRate | null,
   records: readonly FaultRecord[],
+  periods: readonly FaultPeriod[] = [],
 ): string {
   const { schedule, clients, timeMs } = spec;
   const rate = `Fails in ${failures} of ${pluralize(tries, 'run')}`;
@@ -30,7 +32,7 @@ export function describeShrunkScenario(
     return `No fault is needed: run ${pluralize(clients, 'client')} for ${formatTime(timeMs * 1e6)}. ${rate}.`;
   const steps = schedule.slice(0, STEPS_MAX).map((fault, position) => {
     const record = records.find(({ index }) => index === position);
-    const step = `${describeFaultStep(fault, record)}${qualifiedFaultName(fault).includes(':') ? ` (${qualifiedFaultName(fault)})` : ''}`;
+    const step = `${describeFaultStep(fault, record)}${qualifiedFaultName(fault).includes(':') ? ` (${qualifiedFaultName(fault)})` : ''}${describeRestarts(periods, position)}`;
     const when =
       position > 0 && fault.awaitServiceNs !== undefined
         ? 'Once the system serves again'
@@ -39,11 +41,24 @@ export function describeShrunkScenario(
   });
   if (schedule.length > STEPS_MAX)
     steps.push(`The timeline shows ${pluralize(schedule.length - STEPS_MAX, 'more fault')}.`);
+  const exited = periods.filter(({ restart }) => restart?.partOf === null && !restart.wasKilled);
+  if (exited.length > 0) steps.push(`Restart ${listTargets(exited)} after each exit.`);
   const cause = second === undefined ? nounOf(first) : 'faults';
   const controlText = control?.tries
     ? `without the ${cause} in ${control.same} of ${control.tries}`
     : `no time was left to try without the ${cause}`;
   return `${steps.join(' ')} ${rate}; ${controlText}.`;
+}
+
+const listTargets = (periods: readonly FaultPeriod[]): string =>
+  joinWithAnd([...new Set(periods.flatMap(({ targets }) => targets))].sort());
+
+function describeRestarts(periods: readonly FaultPeriod[], faultIndex: number): string {
+  const restarts = periods.filter(({ restart }) => restart?.partOf?.index === faultIndex);
+  if (restarts.length === 0) return '';
+  const action = restarts.some(({ restart }) => restart?.wasKilled) ? 'kills and restarts' : 'restarts';
+  const isAtEnd = periods.some(({ index, traits }) => index === faultIndex && traits.files === 'failing');
+  return `, ${isAtEnd ? 'after' : 'in'} which Ordeal ${action} ${listTargets(restarts)}`;
 }
 
 function nounOf(fault: ScheduledFault): string {

@@ -3,6 +3,7 @@
  * that still fails (search.ts), and stores one failing run of that with a description and its failure rate.
  */
 
+import { findFaultPeriods } from '../../../diagnosis/faults/find-periods.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
@@ -58,7 +59,9 @@ export async function shrinkByRerunning(
   const { tries, same, other } = smallest;
   let scenario = '';
   const trial = importTrialBundle(database, smallest.failed.bundle, spec, (id) => {
-    scenario = describeShrunkScenario(smallest, control, database.readFaults(id));
+    const faults = database.readFaults(id);
+    const periods = findFaultPeriods({ trial: database.getTrial(id), faults, nodeEvents: database.readNodeEvents(id) });
+    scenario = describeShrunkScenario(smallest, control, faults, periods);
     database.addProvenance(id, { scenario, shrunkFrom: original.id });
     saveReproCount(database.directory, id, {
       commit: testedCommit(database.getTrial(id).provenance),

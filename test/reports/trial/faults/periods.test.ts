@@ -29,7 +29,9 @@ it.each([1, 2, 3, 4, 5, 6])('a stop lasts exactly as long as its nodes were down
         .map(({ at }) => at);
       expect(times).toEqual(expect.arrayContaining([startedAt, endedAt]));
     }
-  const kills = data.nodeEvents.filter(({ kind, detail }) => kind === 'exited' && detail?.code === 'SIGKILL');
+  const kills = data.nodeEvents.filter(
+    ({ kind, detail }) => kind === 'exited' && detail?.code === 'SIGKILL' && detail.was !== 'killed',
+  );
   if (seed % 2 === 0)
     for (const { node, at } of kills)
       expect(stops.some(({ targets, startedAt }) => targets.includes(node) && startedAt === at)).toBe(true);

@@ -1,0 +1,63 @@
+import { expect, it } from 'vitest';
+import { diagnose } from '../../diagnosis/diagnose.ts';
+import { isDownAt } from '../../diagnosis/faults/periods.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
+import { faultNameOf } from '../../reports/trial/faults/describe.ts';
+import { summarizeAnomaly, summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
+import { anomaly, event, fault, operation, read, trialWith } from '../reports/records.ts';
+import { simulateReportData } from '../reports/simulated.ts';
+
+const WRITE = operation(2, 'write', 1);
+
+it.each([
+  ['lost', ['n1', 'n2', 'n3'].map((node) => read(12, null, node))],
+  ['stale', [read(12, 1)]],
+])('a %s value names the restart that ends a disk fault, and not the slow links beside it', async (_, finalReads) => {
+  const data = await trialWith({
+    operations: [WRITE, read(6, null), ...finalReads],
+    faults: [fault('disk', 1, 5), fault('slow', 3, 9)],
+    nodeEvents: [event(4, 'n1', 'exited', { asked: true }), event(4.5, 'n1', 'started')],
+  });
+  for (const text of [summarizeVerdict(data).sentence, describeTrialVerdict(data)]) {
+    expect(text).toContain('restart of n1 (part of the disk fault)');
+    expect(text).not.toContain('slow');
+  }
+});
+
+it('a node that exited by itself was restarted, but not killed', async () => {
+  const nodeEvents = [event(1, 'n1', 'exited', { asked: true, reason: 'it left' }), event(4, 'n1', 'started')];
+  const { periods } = diagnose(await trialWith({ nodeEvents }));
+  expect(periods.map(faultNameOf)).toEqual(['restart of n1 (which had exited)']);
+  expect(periods).toMatchObject([{ startedAt: 4e9 }]);
+});
+
+it.each(['wipe', 'flip', 'disk', 'membership', 'chase'])('every restart under %s has one period', async (kind) => {
+  const data = await simulateReportData({ seed: 2, timeMs: 12_000, ratePerSecond: 10, faults: [kind, 'kill'] });
+  const crashes = diagnose(data).periods.filter(crashesNodes);
+  const starts = data.nodeEvents.filter((one) => one.kind === 'started').slice(data.trial.nodes.length);
+  expect(starts.length).toBeGreaterThan(0);
+  for (const { node, at } of starts) {
+    const own = crashes.filter((period) => isDownAt(period, node, period.restart?.wasKilled === false ? at : at - 1));
+    expect(own, `${node} at ${at}`).toHaveLength(1);
+  }
+});
+
+it.each([4.9, 5, 5.05, 5.1, 6])('both verdicts relate a read at 5 s alike to a heal at %d s', async (healedAt) => {
+  const operations = [WRITE, read(5, null), read(8, 1)];
+  const data = await trialWith({ operations, faults: [fault('partition', 1, healedAt)] });
+  expect(summarizeVerdict(data).sentence).toMatch(healedAt > 5 ? /^During/ : /^After/);
+  expect(describeTrialVerdict(data)).toMatch(healedAt > 5 ? /ran during/ : /had ended/);
+});
+
+it('a compaction is named only on a failing node, and after harsher faults', async () => {
+  const data = await trialWith({ faults: [fault('compact', 1, 9), fault('pause', 2, 9)] });
+  const describeOn = (node: string) => summarizeAnomaly(data, anomaly(5, { facts: { nodes: [node] } })).sentence;
+  expect(describeOn('n1')).toMatch(/^During the pause of n1 and the compact/);
+  expect(describeOn('n2')).toMatch(/^During the pause of n1,/);
+});
+
+it('the headline of a leak gives both counts', async () => {
+  const data = await simulateReportData({ seed: 1, bugs: ['refused-reads-leak'], faults: ['kill', 'partition'] });
+  expect(summarizeVerdict(data).sentence).toMatch(/pending requests as \d+, but has \d+ to answer/);
+});
