@@ -36,7 +36,7 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
       'seed',
     ],
   ],
-  ['diagnosis', ['world/traits.ts', 'history', 'checker', 'nemesis', 'runtime']],
+  ['diagnosis', ['world/traits.ts', 'history', 'checker', 'workload', 'nemesis', 'runtime']],
   ['reports', ['diagnosis', 'nemesis', 'world/traits.ts', 'history', 'checker', 'seed', 'runtime']],
   [
     'trial',

@@ -3,6 +3,8 @@
  * fail.
  */
 
+import { normaliseAsJudged } from '../diagnosis/record.ts';
+import { countScript, hasScript, type ScriptCounts } from '../diagnosis/script.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
@@ -36,8 +38,23 @@ export function countMainOperations(database: ResultsDatabase, id: string): numb
   return asVerdict(database.getTrial(id).verdict)?.coverage?.load?.ran ?? database.countOperations(id);
 }
 
+export function countStoredScript(database: ResultsDatabase, id: string): ScriptCounts | undefined {
+  const trial = database.getTrial(id);
+  const verdict = asVerdict(trial.verdict);
+  if (verdict === null || !hasScript({ verdict })) return undefined;
+  return countScript({
+    trial: { ...trial, durationNs: trial.durationNs ?? 0, outcome: verdict.outcome },
+    verdict,
+    operations: normaliseAsJudged([...database.readOperations(id)], verdict),
+    faults: database.readFaults(id),
+    nodeEvents: database.readNodeEvents(id),
+  });
+}
+
 function describeChange(database: ResultsDatabase, original: TrialRow, shrunkTrial: TrialRow): string {
-  const sizes = `${formatCount(countMainOperations(database, original.id))} → ${pluralize(countMainOperations(database, shrunkTrial.id), 'operation')}`;
+  const count = ({ id }: TrialRow): number =>
+    countStoredScript(database, id)?.operations ?? countMainOperations(database, id);
+  const sizes = `${formatCount(count(original))} → ${pluralize(count(shrunkTrial), 'operation')}`;
   return [sizes, describeAnomalyChange(original, shrunkTrial) ?? []].flat().join('; ');
 }
 

@@ -16,15 +16,13 @@ export function linkToTrial({ id, reportPath }: KeptTrial, resultsFolder: string
   return { report: reportPath, next: [['again', ordealCommand('repro', id, ...buildStoreArgs(resultsFolder))]] };
 }
 
-export const describeSizeBriefly = ({ operations, faults }: TrialSize): string =>
-  `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
+export const describeSizeBriefly = ({ operations, added, faults }: TrialSize): string =>
+  `${pluralize(operations, 'operation')}${added ? ` (${added} added by Ordeal)` : ''} and ${pluralize(faults, 'fault')}`;
 
-export function describeReduction({ before, after, endedEarly, change, steps }: ShrunkFind): string {
+export function describeReduction({ before, after, endedEarly, change }: ShrunkFind): string {
   const [from, to] = [before, after].map(describeSizeBriefly);
   const sizes = from === to ? `it still has ${to}` : `from ${from} to ${to}`;
-  const onlyProbes =
-    after.operations === 0 && steps.length > 0 && 'the calls that Ordeal adds to every trial are enough';
-  return [sizes, onlyProbes, endedEarly && describeEarlyEnd(endedEarly), change].filter(Boolean).join('; ');
+  return [sizes, endedEarly && describeEarlyEnd(endedEarly), change].filter(Boolean).join('; ');
 }
 
 export const describeEarlyEnd = (end: EarlyEnd): string =>

@@ -1,23 +1,23 @@
 /**
  * Tells a trial that ran a script as numbered steps, which can be pasted into a bug report. They come from the record,
- * so they show what each call answered and when each fault really struck. Of Ordeal's own probes and final reads, only
- * those in the proof appear, and the changes that came before a shown call on the same key.
+ * so they show what each call answered and when each fault really struck. diagnosis/script.ts chooses them.
  */
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
-import { type FaultPeriod, isStall } from '../../diagnosis/faults/periods.ts';
+import { type FaultPeriod, isDownAt, isStall } from '../../diagnosis/faults/periods.ts';
 import { isScriptedCall } from '../../diagnosis/ranking.ts';
+import { listScript } from '../../diagnosis/script.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { isReadOnly, returnsFoundValue } from '../../history/operation-names.ts';
+import { returnsFoundValue } from '../../history/operation-names.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
-import { keysOf } from '../log/entries.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { formatTime } from '../times.ts';
 import { formatClient } from '../wording.ts';
 import { describeCrashMoment } from './faults/crash-points.ts';
-import { faultNameOf } from './faults/describe.ts';
+import { explainRestart, faultNameOf } from './faults/describe.ts';
 import type { TrialData } from './trial-data.ts';
 
 interface TimedStep {
@@ -31,28 +31,15 @@ const ANSWER_CHARACTERS_MAX = 80;
 
 /** One line for each step. Empty if the trial has no script. */
 export function formatScriptSteps(data: TrialData): string[] {
-  if (data.verdict.coverage?.load?.firstScripted === undefined) return [];
+  const script = listScript(data);
+  if (script === null) return [];
   const [anomaly] = diagnose(data).anomalies;
-  const isScripted = ({ index }: Operation): boolean => isScriptedCall(data, index);
-  const isNeeded = (operation: Operation): boolean =>
-    isScripted(operation) || !!anomaly?.core.includes(operation.index);
-  const lastUses = new Map(
-    data.operations
-      .filter(isNeeded)
-      .flatMap((operation) => keysOf(operation).map((key) => [key, operation.index] as const)),
-  );
-  const setsUp = (operation: Operation): boolean =>
-    operation.outcome !== 'fail' &&
-    !isReadOnly(operation.f) &&
-    keysOf(operation).some((key) => operation.index < (lastUses.get(key) ?? 0));
-  const calls = data.operations
-    .filter((operation) => isNeeded(operation) || setsUp(operation))
-    .map((operation) => ({
-      ...describeCall(operation),
-      note: `${isScripted(operation) ? '' : ' (added by Ordeal)'}${operation.index === anomaly?.culprit ? '  ← wrong' : ''}`,
-    }));
+  const calls = script.calls.map((operation) => ({
+    ...describeCall(operation),
+    note: `${isScriptedCall(data, operation.index) ? '' : ' (added by Ordeal)'}${operation.index === anomaly?.culprit ? '  ← wrong' : ''}`,
+  }));
   const finding = anomaly?.core.length === 0 ? String(anomaly.facts.summary ?? anomaly.argument[0]?.text) : null;
-  const { valueBytes } = data.verdict.coverage;
+  const valueBytes = data.verdict.coverage?.valueBytes;
   const padding = valueBytes ? `; pad each value below to a text of ${pluralize(valueBytes, 'byte')}` : '';
   const steps: (TimedStep & { readonly note?: string })[] = [
     {
@@ -60,12 +47,10 @@ export function formatScriptSteps(data: TrialData): string[] {
       text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}${padding}`,
     },
     ...calls,
-    ...diagnose(data).periods.flatMap((period) => describeFault(period, data)),
+    ...script.periods.flatMap((period) => describeFault(period, data)),
     ...(anomaly && finding ? [{ at: anomaly.at, text: truncate(finding, 200), note: '  ← wrong' }] : []),
   ].sort((a, b) => a.at - b.at);
-  // What follows the last call of the proof only cleans up.
-  const lastAt = anomaly ? Math.max(anomaly.at, ...calls.map(({ at }) => at)) : Infinity;
-  const shown = steps.filter(({ at }) => at <= lastAt);
+  const shown = steps.filter(({ at }) => at <= script.until);
   const timeWidth = formatTime(shown.at(-1)?.at ?? 0).length;
   return shown.map(({ at, text, answeredAt = 0, note = '' }, position) => {
     const number = String(position + 1).padStart(String(shown.length).length);
@@ -89,15 +74,26 @@ function describeAnswer({ f, outcome, result, error }: Operation): string {
 function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
   const { traits, facts, targets, startedAt, endedAt } = period;
   const nodes = joinWithAnd(targets.toSorted());
-  if (targets.length === 0 && !period.tookEffect) return [];
+  if (period.restart?.wasKilled === false)
+    return [{ at: startedAt, text: `restart ${nodes}${explainRestart(period)}` }];
   if (isStall(period)) return [{ at: startedAt, text: `stall the syncs of ${nodes}` }];
-  const describeStep = (step: 'begin' | 'end'): string =>
-    traits.words === null ? `${step} the ${faultNameOf(period)}` : `${traits.words[step]} ${nodes}`;
+  const describeStep = (step: 'begin' | 'end', names = nodes): string =>
+    traits.words === null ? `${step} the ${faultNameOf(period)}` : `${traits.words[step]} ${names}`;
+  // A node that loses power while it is down starts only once.
+  const later = crashesNodes(period)
+    ? diagnose(data).periods.filter((other) => crashesNodes(other) && other.startedAt > startedAt)
+    : [];
+  const ending = targets.filter(
+    (node) => !later.some((other) => other.targets.includes(node) && isDownAt(period, node, other.startedAt)),
+  );
+  const hasEnd = endedAt !== null && (ending.length > 0 || targets.length === 0);
   const leaders = data.trial.nodes.length > 1 ? (facts.leaders ?? []) : [];
-  const action = [describeStep('begin'), describeCrashMoment(period, data)].filter(Boolean).join(' ');
+  const action = [describeStep('begin') + explainRestart(period), describeCrashMoment(period, data)]
+    .filter(Boolean)
+    .join(' ');
   return [
     { at: startedAt, text: leaders.length > 0 ? `${action}; leader: ${joinWithAnd(leaders)}` : action },
-    ...(endedAt === null ? [] : [{ at: endedAt, text: describeStep('end') }]),
+    ...(hasEnd ? [{ at: endedAt, text: describeStep('end', joinWithAnd(ending.toSorted())) }] : []),
   ];
 }
 

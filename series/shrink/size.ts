@@ -1,14 +1,16 @@
 /** How large a trial is, before and after shrinking. */
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import { countMainOperations } from '../../trial/shrunk.ts';
+import { countMainOperations, countStoredScript } from '../../trial/shrunk.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { keysOf } from '../../workload/operation-kinds.ts';
 import type { TrialSummary } from '../summary.ts';
 
+/** The counts of a script are those of its listed steps. */
 export interface TrialSize {
-  /** The number of client operations, without Ordeal's own probes and final reads. */
+  /** The number of client operations, without Ordeal's own probes and final reads unless a script lists them. */
   readonly operations: number;
+  /** For a script: how many of the operations are Ordeal's own. */
+  readonly added?: number;
   /** The number of scheduled faults. */
   readonly faults: number;
   readonly nodes: number;
@@ -19,21 +21,25 @@ export interface TrialSize {
 
 export function sizeOf(
   spec: CompleteSpec,
-  { mainOperations = 0, virtualNs }: Pick<TrialSummary, 'mainOperations' | 'virtualNs'>,
+  { mainOperations = 0, scriptCounts, virtualNs }: Pick<TrialSummary, 'scriptCounts' | 'mainOperations' | 'virtualNs'>,
 ): TrialSize {
-  const { script } = spec;
   return {
     operations: mainOperations,
     faults: spec.schedule.length,
     nodes: spec.nodes + spec.spares,
-    clients: script ? new Set(script.map(({ client }) => client)).size : spec.clients,
-    keys: script ? new Set(script.flatMap(keysOf)).size : spec.keys,
+    clients: spec.clients,
+    keys: spec.keys,
+    ...scriptCounts,
     virtualMs: Math.round(virtualNs / 1e6),
   };
 }
 
 export const sizeOfStored = (database: ResultsDatabase, spec: CompleteSpec, id: string): TrialSize =>
-  sizeOf(spec, { mainOperations: countMainOperations(database, id), virtualNs: spec.timeMs * 1e6 });
+  sizeOf(spec, {
+    mainOperations: countMainOperations(database, id),
+    scriptCounts: countStoredScript(database, id),
+    virtualNs: spec.timeMs * 1e6,
+  });
 
 /** Faults count first, because each sends the reader to other code. */
 export const isSmaller = (a: TrialSize, b: TrialSize): boolean =>

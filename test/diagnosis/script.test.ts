@@ -1,0 +1,81 @@
+import { expect, it } from 'vitest';
+import { judge } from '../../checker/judge.ts';
+import type { Coverage } from '../../checker/verdict.ts';
+import { countScript, listScript } from '../../diagnosis/script.ts';
+import type { Operation } from '../../history/operation.ts';
+import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
+import { event, fault, operation, read, trialWith } from '../reports/records.ts';
+import { simulateReportData, withOldAnswer } from '../reports/simulated.ts';
+import { seriesLength } from '../series-length.ts';
+
+/** Takes some calls for the script, so that all others stand for those that Ordeal adds. */
+function withScript(data: TrialData, firstScripted: number, ran: number): TrialData {
+  return { ...data, verdict: { ...data.verdict, coverage: { load: { firstScripted, ran } } as Coverage } };
+}
+
+const listIndexes = (data: TrialData) => listScript(data)?.calls.map(({ index }) => index);
+
+it.each(listSupportedWorkloads(systemOf(parseSpec({ seed: 1 }))))(
+  'the listed calls of %s show the anomaly, explain every other answer, and match the counts',
+  async (workload) => {
+    for (let seed = 1; seed <= seriesLength({ suite: 1, nightly: 20 }); seed++) {
+      const correct = await simulateReportData({
+        seed,
+        workload,
+        keys: 3,
+        timeMs: 400,
+        ratePerSecond: 200,
+        faults: [],
+      });
+      const findAnomalies = async ({ operations, verdict }: TrialData, indexes: readonly number[] = []) => {
+        const calls = operations.filter(({ index }) => indexes.includes(index));
+        const renumbered = calls.map((call, index) => ({ ...call, index }));
+        // Only a proof brings the final reads with it.
+        const cutShort = verdict.anomalies.length === 0;
+        return (await judge(renumbered, { ...correct.verdict.judging, cutShort })).anomalies;
+      };
+      for (const data of [correct, await withOldAnswer(correct)])
+        for (let first = 0; first < data.operations.length; first += 19) {
+          const scripted = withScript(data, first, 2);
+          const indexes = listIndexes(scripted);
+          expect(await findAnomalies(correct, indexes)).toEqual([]);
+          expect((await findAnomalies(data, indexes)).length > 0).toBe(data.verdict.anomalies.length > 0);
+          const clients = formatScriptSteps(scripted).flatMap((step) => step.match(/client \d+ to/) ?? []);
+          expect(countScript(scripted)).toMatchObject({ operations: clients.length, clients: new Set(clients).size });
+        }
+    }
+  },
+);
+
+it('lists the changes of other keys only if a returned revision counts them', async () => {
+  const listWith = async (...results: Operation['result'][]) => {
+    const writes = ['a', 'a', 'k', 'a'].map((key, at) =>
+      operation(at, 'write', 10 + at, { key, result: results[at] ?? null }),
+    );
+    return listIndexes(withScript(await trialWith({ operations: [...writes, read(5, 12)] }), 2, 1));
+  };
+  expect(await listWith(1, 2, 3, 4)).toEqual([0, 1, 2]);
+  expect(await listWith(1, 2, 1, 3)).toEqual([2]);
+  expect(await listWith(10, 11, 12, 13)).toEqual([2]);
+  expect(await listWith()).toEqual([2]);
+});
+
+it('lists the earlier changes of a workload without keys', async () => {
+  const operations = [operation(1, 'add', 1), read(2, [1]), read(3, [1])].map((call) => ({ ...call, key: null }));
+  expect(listIndexes(withScript(await trialWith({ operations }, 'set'), 2, 1))).toEqual([0, 2]);
+});
+
+it('neither lists nor counts a kill of a node that was down, or a fault after the last answer', async () => {
+  const trial = await trialWith({
+    operations: [operation(1, 'write', 1), read(8, null)],
+    faults: [fault('kill', 2, 6, { asked: { struckAt: 4e9 } }), fault('power', 3, 5), fault('partition', 9, 10)],
+    nodeEvents: [event(3, 'n1', 'exited'), event(5, 'n1', 'started')],
+  });
+  const data = withScript(trial, 0, 1);
+  expect(formatScriptSteps(data).slice(2, -1)).toEqual(['3. 3.000 s  cut the power of n1', '4. 5.000 s  restart n1']);
+  expect(countScript(data)).toEqual({ operations: 2, added: 1, faults: 1, clients: 2, keys: 1 });
+});
