@@ -5,6 +5,7 @@ import type { Witnesses } from '../checker/loss/fate.ts';
 import { decideFate, mayShowLoss, UNKNOWN_FATE } from '../checker/loss/fate.ts';
 import type { ExaminedHistory } from '../checker/loss/losses.ts';
 import type { Anomaly } from '../checker/verdict.ts';
+import type { Operation } from '../history/operation.ts';
 import type { AnomalyFaults, Findings } from './faults/anomaly-faults.ts';
 import { findAnomalyFaults } from './faults/anomaly-faults.ts';
 import type { FaultPeriod } from './faults/periods.ts';
@@ -16,6 +17,8 @@ import { findMissedAcknowledgedWrite, parseStaleAnswer } from './stale-answer.ts
 export interface AnomalyDiagnosis extends Findings {
   /** Null if the anomaly names no operation. */
   readonly witnesses: Witnesses | null;
+  /** The call whose answer is impossible. Undefined if no single one is, as in a cycle of transactions. */
+  readonly wronglyAnswered: Operation | undefined;
   readonly faults: AnomalyFaults;
 }
 
@@ -32,7 +35,8 @@ export function buildAnomalyDiagnosis(
   const fate =
     history && witnesses && mayShowLoss(anomaly) ? decideFate(history, anomaly, witnesses, core) : UNKNOWN_FATE;
   const findings = { anomaly, core, staleAnswer, witnesses, ...fate };
-  return { ...findings, faults: findAnomalyFaults(record, periods, findings) };
+  const wronglyAnswered = witnesses?.impossible ?? findOperation(record, anomaly.culprit);
+  return { ...findings, wronglyAnswered, faults: findAnomalyFaults(record, periods, findings) };
 }
 
 function findWitnesses(record: TrialRecord, anomaly: Anomaly, stale: StaleAnswer | null): Witnesses | null {

@@ -68,7 +68,7 @@ const EXAMPLES: readonly HelpExample[] = [
   },
   {
     command: 'ordeal repro latest --debug',
-    explanation: 'Stop a simulated trial where its proof begins, for a debugger',
+    explanation: 'Stop a simulated trial at its wrong answer, for a debugger',
   },
   { command: 'ordeal repro failure.ordeal', explanation: 'Reproduce the failure in a bundle that somebody sent' },
   {
@@ -124,7 +124,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     .addOption(
       new Option(
         '--debug [event]',
-        "stop a simulated trial for gdb or Node's inspector (default: where the proof's first call reaches its node)",
+        "stop a simulated trial for gdb or Node's inspector (default: where the node sends the wrong answer)",
       )
         .argParser(parseIntegerFlag)
         .conflicts(['tries', 'without', 'world', 'threads', 'bisect', 'json']),

@@ -13,7 +13,7 @@ import type { StoppedProcess } from '../../world/simulator/debug-stops.ts';
 import { print, printProblem } from '../output/print.ts';
 import { onShutdownRequest } from '../shutdown.ts';
 
-/** Without an event, it stops where the proof begins. Returns the exit code. */
+/** Without an event, it stops at the wrong answer. Returns the exit code. */
 export async function debugTrial(
   database: ResultsDatabase,
   trial: LoadedTrial['trial'],

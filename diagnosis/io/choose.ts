@@ -3,20 +3,25 @@
  * in order of importance until the diagram is full. The choice is a heuristic, not a proof.
  */
 
-import {
-  CLIENT_NODE,
-  CLOCK_SLACK_NS,
-  type IoEvent,
-  type TransferEvent,
-  type WriteEvent,
-} from '../../history/io-events.ts';
+import { CLIENT_NODE, CLOCK_SLACK_NS, type IoEvent, type WriteEvent } from '../../history/io-events.ts';
 import { groupBy, keepFirstByKey } from '../../history/lists.ts';
 import { endTimeOf } from '../../history/operation.ts';
-import { isReadOnly } from '../../history/operation-names.ts';
 import { LANES_MAX } from '../focus.ts';
+import { findEventsBeforeAnswer } from './before-answer.ts';
 import { isDuring, type TracedCall } from './calls.ts';
+import { isDistinctive } from './encodings.ts';
 import type { EventFocus } from './event-focus.ts';
-import { bytesOf, type EventIndex, involvesClient, isFailedOrLost, isSend, nodesOf, routeOf } from './event-index.ts';
+import {
+  bytesOf,
+  type EventIndex,
+  findReply,
+  involvesClient,
+  isFailedOrLost,
+  isSend,
+  nodesOf,
+  routeOf,
+} from './event-index.ts';
+import { listSightings } from './value-progress.ts';
 
 const INITIAL_EVENTS_MAX = 28;
 const EXPANDED_EVENTS_MAX = 80;
@@ -27,27 +32,37 @@ const LOST_WRITES_MAX = 3;
 
 /** The events that are shown at first, and those shown on request. Both are in order of their numbers. */
 export function chooseEvents(focus: EventFocus): { initial: IoEvent[]; expanded: IoEvent[] } {
-  const { calls, suspects } = focus;
+  const { calls, changes, wrong, missed, progress, suspects, participants, since } = focus;
   const central = calls.filter(({ isCentral }) => isCentral);
-  const changes = central.filter(({ operation }) => !isReadOnly(operation.f));
-  const since = Math.min(...(changes.length > 0 ? changes.map(({ operation }) => operation.invokedAt) : [0]));
-  const path = changes.flatMap((call) => findValuePath(focus, call));
+  const isOfParticipants = (event: IoEvent): boolean => nodesOf(event).every((node) => participants.includes(node));
+  const isForSuspect = (event: IoEvent): boolean => isSend(event) && suspects.includes(event.peer);
+  const path = changes
+    .flatMap((call) => findValuePath(focus, call))
+    .filter(
+      (event) =>
+        isOfParticipants(event) || (isForSuspect(event) && changes.some(({ carriers }) => carriers.has(event))),
+    );
   const unseen = changes.filter(({ carriers }) => [...carriers.keys()].every(involvesClient));
   const afterHeals = findExchangesAfterHeals(focus, since);
   const suspectsAfterHeals = afterHeals.filter((event) => nodesOf(event).some((node) => suspects.includes(node)));
   const writes = path.filter(({ kind }) => kind === 'write');
   // If no disk kept the value, what the nodes told each other afterwards explains little.
   const isLostOnDisks = writes.length > 0 && writes.every(isFailedOrLost);
+  const hasArrived =
+    changes.length > 0 && (missed ? [missed] : changes).every((call) => hasReachedSuspect(focus, call));
   const essential = [
     ...central.flatMap(({ request, answer }) => [request, answer]),
-    ...findKills(focus, since),
+    ...findEventsBeforeAnswer(focus),
+    ...findKills(focus, since).filter(isOfParticipants),
+    ...(progress && 'write' in progress ? [progress.write, findSyncsAround(focus, progress.write).after] : []),
     ...path,
     ...(writes.length > 0 ? [] : findLostWrites(focus, since)),
     ...unseen.flatMap((call) => findEventsDuring(focus, call)),
-    ...(changes.length === 0 ? findLastEvents(focus) : []),
-    ...(isLostOnDisks ? [] : [...findLastWritesDuringFaults(focus, since), ...suspectsAfterHeals]),
+    ...(changes.length === 0 && wrong?.answer === undefined ? findLastEvents(focus) : []),
+    ...(isLostOnDisks || hasArrived ? [] : [...findLastWritesDuringFaults(focus, since), ...suspectsAfterHeals]),
   ];
   const further = [
+    ...findKills(focus, since),
     ...calls.flatMap((call) => [call.request, call.answer, ...findValuePath(focus, call)]),
     ...path.map((event) => (event.kind === 'write' ? findSyncsAround(focus, event).before : undefined)),
     ...calls.flatMap((call) => findEventsDuring(focus, call)),
@@ -60,6 +75,14 @@ export function chooseEvents(focus: EventFocus): { initial: IoEvent[]; expanded:
     initial: takeEvents(essential, INITIAL_EVENTS_MAX),
     expanded: takeEvents([...essential, ...further], EXPANDED_EVENTS_MAX),
   };
+}
+
+function hasReachedSuspect(focus: EventFocus, call: TracedCall): boolean {
+  const { suspects, wrong, until, progress } = focus;
+  if (progress?.call !== call && !call.values.some(isDistinctive)) return false;
+  return listSightings(focus, call).some(
+    ({ node, number, at }) => suspects.includes(node) && at <= until && number < (wrong?.answer?.number ?? Infinity),
+  );
 }
 
 function takeEvents(candidates: readonly (IoEvent | undefined)[], max: number): IoEvent[] {
@@ -76,15 +99,18 @@ function takeEvents(candidates: readonly (IoEvent | undefined)[], max: number): 
 }
 
 /**
- * The first time that the value went to each node and file, and the first time that this failed, with the syncs and
- * replies that belong to them. After the anomaly, only its late arrival at a suspect matters.
+ * The first time that the value went to each node, to its disk and to each file of a suspect, and the first time that
+ * this failed, with the syncs and replies that belong to them. After the anomaly, only its late arrival at a suspect
+ * matters.
  */
 function findValuePath(focus: EventFocus, { carriers, operation }: TracedCall): IoEvent[] {
   const { receives, suspects, until } = focus;
   const inStore = [...carriers.keys()].filter((event) => !involvesClient(event));
+  const placeOf = (event: IoEvent): string =>
+    isSend(event) || suspects.includes(event.node) ? routeOf(event) : event.node;
   const firsts = keepFirstByKey(
     inStore.filter(({ at }) => at <= until),
-    (event) => `${routeOf(event)} ${receives.has(event)} ${isFailedOrLost(event)}`,
+    (event) => `${placeOf(event)} ${receives.has(event)} ${isFailedOrLost(event)}`,
   );
   const atSuspects = suspects.map((node) => inStore.find((event) => receives.get(event)?.node === node));
   const arrivals = [...carriers.keys()].flatMap((event) => receives.get(event) ?? []);
@@ -98,14 +124,6 @@ function findValuePath(focus: EventFocus, { carriers, operation }: TracedCall): 
     return isPremature ? [before, after] : [after];
   });
   return [...firsts, ...atSuspects, ...companions].filter((event) => event !== undefined);
-}
-
-/** The receiver's next send to the sender, on any connection, if it came by `until`. */
-function findReply({ sends, receives }: EventIndex, send: TransferEvent, until: number): IoEvent | undefined {
-  const received = receives.get(send)?.number ?? Infinity;
-  return sends.find(
-    ({ number, at, node, peer }) => number > received && at <= until && node === send.peer && peer === send.node,
-  );
 }
 
 /**

@@ -1,21 +1,29 @@
 /** Finds a violation in the I/O record: its calls, the nodes to suspect, and the time at which it was complete. */
 
 import type { Anomaly } from '../../checker/verdict.ts';
-import type { IoRecord } from '../../history/io-events.ts';
+import { CLOCK_SLACK_NS, type IoRecord, type TransferEvent } from '../../history/io-events.ts';
 import { endTimeOf } from '../../history/operation.ts';
+import { isReadOnly } from '../../history/operation-names.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { diagnose, diagnoseAnomaly } from '../diagnose.ts';
 import { showsNoEffect } from '../faults/nearby.ts';
 import type { TrialRecord } from '../record.ts';
-import { type TracedCall, traceProofCalls } from './calls.ts';
-import { type EventIndex, indexEvents } from './event-index.ts';
+import { isDuring, type ProofCalls, type TracedCall, traceProofCalls } from './calls.ts';
+import { type EventIndex, findReply, indexEvents, involvesClient, isSend } from './event-index.ts';
+import { findValueProgress, type ValueProgress } from './value-progress.ts';
 
 /** What the diagram is about. */
-export interface EventFocus extends EventIndex {
-  /** Empty if no call proves the anomaly, as with a crash. */
-  readonly calls: readonly TracedCall[];
+export interface EventFocus extends EventIndex, ProofCalls {
+  /** The central calls that change something. */
+  readonly changes: readonly TracedCall[];
+  /** How far the missed value had got on the suspect, if the record tells. */
+  readonly progress: ValueProgress | null;
+  /** The nodes that play a part. Others appear only where they exchange messages with a suspect. */
+  readonly participants: readonly string[];
   /** The nodes that gave the impossible answer, crashed or did not serve. */
   readonly suspects: readonly string[];
+  /** When the first of the `changes` began, or else 0. */
+  readonly since: number;
   /** When the anomaly was complete. */
   readonly until: number;
   readonly faults: readonly FaultRecord[];
@@ -24,17 +32,57 @@ export interface EventFocus extends EventIndex {
 export function chooseEventFocus(record: TrialRecord, io: IoRecord, anomaly: Anomaly): EventFocus {
   const { operations, nodes, at } = diagnose(record).focus;
   const index = indexEvents(io);
-  const calls = traceProofCalls(record, index, anomaly, operations);
-  const culprit = calls.find(({ operation }) => operation.index === anomaly.culprit);
-  const answeredBy = culprit?.answer?.node ?? culprit?.operation.node;
+  const proof = traceProofCalls(record, index, anomaly, operations);
+  const { calls, wrong, missed } = proof;
+  const answeredBy = wrong?.answer?.node ?? wrong?.operation.node;
+  const suspects = answeredBy ? [answeredBy] : nodes;
+  const central = calls.filter(({ isCentral }) => isCentral);
+  const changes = central.filter(({ operation }) => !isReadOnly(operation.f));
+  const progress = missed && wrong ? findValueProgress(record, io, index, { call: missed, wrong }) : null;
+  // Other replicas explain nothing if the suspect still had the value, or lost it for want of a sync.
+  const isLocal =
+    (progress?.stage === 'synced' && !diagnoseAnomaly(record, anomaly).missing) ||
+    (progress?.stage === 'never-synced' && progress.isUndone);
+  const participants = [
+    ...suspects,
+    ...central.flatMap(({ request, operation }) => request?.peer ?? operation.node ?? []),
+    ...changes.flatMap((call) => (isLocal ? [] : listAcknowledgers(index, call))),
+  ];
   const answerTimes = calls.flatMap(({ operation }) => (operation.outcome === 'ok' ? endTimeOf(operation) : []));
   // An outage is dated at the start of the recovery, and lasts to the end. So does the absence of a queue's element.
   const lastsToEnd = anomaly.violation === 'liveness' || diagnoseAnomaly(record, anomaly).loss?.read === null;
   return {
     ...index,
-    calls,
-    suspects: answeredBy ? [answeredBy] : nodes,
+    ...proof,
+    changes,
+    progress,
+    participants: changes.length === 0 ? record.trial.nodes : [...new Set(participants)],
+    suspects,
+    since: changes.length === 0 ? 0 : Math.min(...changes.map(({ operation }) => operation.invokedAt)),
     until: lastsToEnd ? record.trial.durationNs : Math.max(at, ...answerTimes),
     faults: diagnose(record).periods.filter((period) => !showsNoEffect(period)),
   };
+}
+
+/** The nodes that were sent a call's value, and replied before the call ended. */
+function listAcknowledgers(index: EventIndex, { carriers, operation }: TracedCall): string[] {
+  return [...carriers.keys()]
+    .filter(isSend)
+    .filter((send) => !involvesClient(send) && isDuring(send, operation))
+    .flatMap((send) => findReply(index, send, endTimeOf(operation))?.node ?? []);
+}
+
+/**
+ * Whether a partition kept a message from its receiver. TCP delivers it afterwards ('held'), unless the connection or
+ * the trial ends first ('blocked').
+ */
+export function findObstruction({ faults, receives }: EventFocus, send: TransferEvent): 'held' | 'blocked' | null {
+  const readAt = receives.get(send)?.at ?? Infinity;
+  const isObstructed = faults.some(({ evidence, startedAt, endedAt }) => {
+    const healedAt = endedAt ?? Infinity;
+    const isOnLink = evidence.blockedLinks?.includes(`${send.node}>${send.peer}`);
+    return isOnLink && send.at >= startedAt - CLOCK_SLACK_NS && send.at < healedAt && readAt >= healedAt;
+  });
+  if (!isObstructed) return null;
+  return receives.has(send) ? 'held' : 'blocked';
 }

@@ -49,3 +49,11 @@ export function indexEvents(record: IoRecord): EventIndex {
   }
   return { events, sends, receives };
 }
+
+/** The receiver's next send to the sender, on any connection, if it came by `until`. */
+export function findReply({ sends, receives }: EventIndex, send: TransferEvent, until: number): IoEvent | undefined {
+  const received = receives.get(send)?.number ?? Infinity;
+  return sends.find(
+    ({ number, at, node, peer }) => number > received && at <= until && node === send.peer && peer === send.node,
+  );
+}

@@ -20,6 +20,11 @@ const numbered = {
   node: name,
   /** For a call of a Go program: its stack, the innermost frame first. */
   stack: stack.exactOptional(),
+  /**
+   * On the first event of a step in which the program logged. For the node's log lines with the time `at`, from
+   * position `first` on, `after` has the number of the last event before each.
+   */
+  output: z.strictObject({ at: count, first: count, after: z.array(count).readonly() }).exactOptional(),
 };
 
 const payload = {

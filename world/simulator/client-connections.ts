@@ -59,7 +59,21 @@ export class ClientConnections {
     request.response = response;
     if (this.isLost(request.connection, RESPONSE_LOSS)) return;
     const latency = scaleToRange(state.network.clientLatencyNs, this.draw(request.connection, RESPONSE_LATENCY));
-    state.heap.push(state.now + latency, EVENT.response, request.node.index, request);
+    const answerArrivesAt = state.now + latency;
+    const stopAtCall = state.parts.findDebugStop?.({
+      event: state.events,
+      at: state.now,
+      node: request.node.id,
+      request: request.request.id,
+      answerArrivesAt,
+    });
+    stopAtCall?.(this.sendAnswer);
+    this.sendAnswer(request, answerArrivesAt);
+  }
+
+  private sendAnswer(request: OpenRequest, arrivesAt: number): void {
+    // `repro --debug` stops here. The node's own code is further down the backtrace.
+    this.state.heap.push(arrivesAt, EVENT.response, request.node.index, request);
   }
 
   /** A response reaches its client. */

@@ -17,7 +17,7 @@ export interface GdbStop {
   onStopped(process: StoppedProcess): void;
 }
 
-/** An event that a hosted node is about to handle. */
+/** An event that a hosted node is about to handle, or in which it is about to answer a client. */
 export interface NodeDelivery {
   /** Counts all events of the world, from 1. */
   readonly event: number;
@@ -25,14 +25,16 @@ export interface NodeDelivery {
   readonly node: NodeId;
   /** The id of a client's request, or null for another kind of event. */
   readonly request: number | null;
+  /** Set for an answer: when it will reach the client. */
+  readonly answerArrivesAt?: number;
 }
 
-/** Gets the function that is about to handle an event. */
+/** Gets the function that is about to handle an event or send an answer. */
 export type HandlerListener = (handler: unknown) => void;
 
 /**
- * For hosted nodes, which run in this process. It is asked before each of their events, and returns a listener for the
- * one at which to stop. `operation` is the index of the call that a request belongs to.
+ * For hosted nodes, which run in this process. It is asked before each of their events and answers, and returns a
+ * listener for the one at which to stop. `operation` is the index of the call that a request belongs to.
  */
 export type InspectorStop = (delivery: NodeDelivery, operation: number | null) => HandlerListener | undefined;
 

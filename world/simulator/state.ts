@@ -33,7 +33,7 @@ export interface SimulatorParts<P extends NodeProtocol = NodeProtocol> {
   readonly usesHostDisks?: boolean;
   /** Called for every event of the trace, after it was absorbed into the hash. */
   readonly trace?: (event: TraceEvent) => void;
-  /** Asked before each event of a node. It returns a listener if a debugger stops there. */
+  /** Asked before each event and answer of a node. It returns a listener if a debugger stops there. */
   readonly findDebugStop?: ((delivery: NodeDelivery) => HandlerListener | undefined) | undefined;
   /** Checks invariants after every event. */
   createWatch?(state: SimulatorState<P>): InvariantWatch;

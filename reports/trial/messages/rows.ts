@@ -8,7 +8,7 @@ import { findFaultsDuring, showsNoEffect } from '../../../diagnosis/faults/nearb
 import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import { type NodeSpan, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { keepLowestRanked } from '../../../history/lists.ts';
-import type { MessageRecord } from '../../../history/trial-records.ts';
+import type { LogLine, MessageRecord } from '../../../history/trial-records.ts';
 import { stopsNodes } from '../../../nemesis/lookup.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
@@ -40,8 +40,8 @@ export interface DiagramArrow {
   readonly from: string;
   /** Null for the node's own disk. */
   readonly to: string | null;
-  /** `pending` is not known to have arrived, nor to be lost. */
-  readonly end: 'arrived' | 'pending' | 'lost' | 'synced';
+  /** `pending` is not known to have arrived, nor to be lost. `held` has met a partition. */
+  readonly end: 'arrived' | 'pending' | 'held' | 'lost' | 'synced';
   readonly term?: number | null;
 }
 
@@ -90,16 +90,7 @@ export function buildDiagramRows(
     ),
   );
   const relevantLines = lines.length <= contextRowsMax ? lines : lines.filter((line) => nearestLines.has(line));
-  const logs = keepLowestRanked(relevantLines.reverse(), contextRowsMax, distance)
-    .reverse()
-    .map(
-      (line): DiagramRow => ({
-        kind: 'log',
-        at: line.at,
-        nodes: [line.node],
-        caption: html`${line.node} logs: <code>${truncate(describeLine(line), TEXT_MAX)}</code>`,
-      }),
-    );
+  const logs = keepLowestRanked(relevantLines.reverse(), contextRowsMax, distance).reverse().map(buildLogRow);
   const undelivered = mainRows.filter(({ message }) => message?.arrivedAt === null);
   // The sort is stable, so at one instant an arrival comes before what it caused.
   return [
@@ -110,6 +101,11 @@ export function buildDiagramRows(
     ...undelivered,
     ...buildAnomalyRows(context, focus),
   ].sort((a, b) => a.at - b.at);
+}
+
+export function buildLogRow(line: LogLine): DiagramRow {
+  const caption = html`${line.node} logs: <code>${truncate(describeLine(line), TEXT_MAX)}</code>`;
+  return { kind: 'log', at: line.at, nodes: [line.node], caption };
 }
 
 function buildMessageRow(

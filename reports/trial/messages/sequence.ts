@@ -97,7 +97,7 @@ function renderArrow(arrow: DiagramArrow, lanes: readonly string[], x: (lane: nu
   const from = lanes.indexOf(arrow.from);
   const to = arrow.to === null ? from + DISK_OFFSET : lanes.indexOf(arrow.to);
   const direction = to < from ? -1 : 1;
-  const isUndelivered = arrow.end === 'lost' || arrow.end === 'pending';
+  const isUndelivered = arrow.end === 'lost' || arrow.end === 'pending' || arrow.end === 'held';
   const end = x(isUndelivered && arrow.to !== null ? to - 0.35 * direction : to);
   const line = html`<line x1="${x(from)}" x2="${end}" y1="${MARK_Y}" y2="${MARK_Y}"/>`;
   const tip = html`<svg x="${end}" y="${MARK_Y}">${renderArrowTip(arrow, direction)}</svg>`;
@@ -106,6 +106,7 @@ function renderArrow(arrow: DiagramArrow, lanes: readonly string[], x: (lane: nu
 
 function renderArrowTip({ end }: DiagramArrow, direction: number): Markup {
   if (end === 'lost') return html`<path class="cross" d="M-4-4 4 4M-4 4 4-4"/>`;
+  if (end === 'held') return html`<path class="barrier" d="M0-7v14"/>`;
   if (end === 'synced') return html`<path class="synced" d="M-3-3h6v6h-6z"/>`;
   return html`<path class="arrowhead" d="M${-2 * direction} 0l${-8 * direction} -4v8z"/>`;
 }

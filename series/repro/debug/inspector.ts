@@ -10,7 +10,12 @@ const LOOPBACK = '127.0.0.1';
 /** The inspector can name only what an expression reaches. */
 const HANDLER_GLOBAL = 'ordealDebuggedHandler';
 
-function isDue(stop: DefaultStop | number, { event, at, node }: NodeDelivery, operation: number | null): boolean {
+function isDue(stop: DefaultStop | number, delivery: NodeDelivery, operation: number | null): boolean {
+  const { event, at, node, answerArrivesAt } = delivery;
+  // A call's earlier answers, such as redirects, arrive before it completes.
+  if (typeof stop !== 'number' && 'answerTo' in stop)
+    return operation === stop.answerTo.index && answerArrivesAt === stop.answerTo.completedAt;
+  if (answerArrivesAt !== undefined) return false;
   if (typeof stop === 'number') return event >= stop;
   if ('calls' in stop) return stop.calls.some((call) => call.index === operation && node === (call.node ?? node));
   return typeof stop.event === 'number' ? event >= stop.event : at >= stop.at && node === (stop.node ?? node);
@@ -24,7 +29,8 @@ export function createInspectorStop(stop: DefaultStop | number, notify: (notice:
     hasStopped = true;
     const { event, at, node } = delivery;
     const subject = operation === null ? 'it' : `operation ${operation}`;
-    const place = `event ${event}, ${formatTime(at)}: ${node} is about to handle ${subject}`;
+    const verb = delivery.answerArrivesAt === undefined ? 'handle' : 'answer';
+    const place = `event ${event}, ${formatTime(at)}: ${node} is about to ${verb} ${subject}`;
     return (handler) => {
       if (inspector.url() === undefined) inspector.open(0, LOOPBACK);
       notify({ kind: 'inspector', place, pid: process.pid, url: inspector.url() ?? '' });

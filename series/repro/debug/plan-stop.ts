@@ -28,11 +28,12 @@ export function planStop(
     const text = `the trial no longer runs as recorded, as after a rebuild; its outcome is now: ${verdict.outcome}`;
     notify({ kind: 'warning', text });
   }
-  const defaultStop = chooseDefaultStop(buildRunData(task.spec, rehearsal));
+  const record = buildRunData(task.spec, rehearsal);
+  const defaultStop = chooseDefaultStop(record);
   if (!trialTraits(task.spec).simulatesServers)
     return { inspector: createInspectorStop(task.event ?? defaultStop, notify) };
 
-  const number = task.event ?? findDefaultEvent(io, defaultStop);
+  const number = task.event ?? findDefaultEvent(record, io, defaultStop);
   const event = maskIoEvents(io.events).find((candidate) => candidate.number === number);
   const { recordedEvent } = task;
   if (hasChanged && recordedEvent !== undefined && !(event && isSameAction(event, recordedEvent)))

@@ -1,8 +1,10 @@
 /** Chooses, checks and describes the I/O event at which a debugged replay of servers stops. */
 
-import { createValueFinder, type Scalar } from '../../../diagnosis/io/encodings.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
+import { traceCall } from '../../../diagnosis/io/calls.ts';
+import { indexEvents } from '../../../diagnosis/io/event-index.ts';
+import type { TrialRecord } from '../../../diagnosis/record.ts';
 import { CLIENT_NODE, type IoEvent, type IoRecord, type TransferEvent } from '../../../history/io-events.ts';
-import type { Json, Operation } from '../../../history/operation.ts';
 import { escapeBytes } from '../../../reports/log/io-text.ts';
 import { formatTime } from '../../../reports/times.ts';
 import { InputError } from '../../../trial/input-error.ts';
@@ -21,32 +23,17 @@ function findOtherEnd(events: readonly IoEvent[], { kind, node, connection, offs
     .find((other) => other.offset <= offset && offset < other.offset + other.length);
 }
 
-function listScalars(value: Json): Scalar[] {
-  if (value === null || typeof value === 'boolean') return [];
-  return typeof value === 'object' ? Object.values(value).flatMap(listScalars) : [value];
-}
-
-/** Calls overlap, so this takes the first of the sends during the call that have most of its key and values. */
-function findArrival(events: readonly IoEvent[], { key, value, node, invokedAt, completedAt }: Operation) {
-  const sends = events
-    .filter(isTransfer)
-    .filter((event) => event.kind === 'send' && event.node === CLIENT_NODE)
-    .filter(({ at }) => at >= invokedAt && at <= (completedAt ?? Infinity));
-  const finders = listScalars([key, value]).map((scalar) => createValueFinder(scalar));
-  const scoreOf = ({ bytes, peer }: TransferEvent): number =>
-    finders.filter((find) => find(bytes).length > 0).length + Number(peer === node);
-  const [send] = sends.sort((a, b) => scoreOf(b) - scoreOf(a));
-  return send && findOtherEnd(events, send);
-}
-
 /** Returns its number. Throws InputError if the record has no such event. */
-export function findDefaultEvent({ events }: IoRecord, stop: DefaultStop): number {
-  if ('calls' in stop) {
-    for (const call of stop.calls) {
-      const arrival = findArrival(events, call);
-      if (arrival !== undefined) return arrival.number;
+export function findDefaultEvent(record: TrialRecord, io: IoRecord, stop: DefaultStop): number {
+  const { events } = io;
+  if (!('at' in stop)) {
+    const index = indexEvents(io);
+    for (const call of 'calls' in stop ? stop.calls : [stop.answerTo]) {
+      const { request, answer } = traceCall(record, index, call, diagnose(record).primary);
+      const event = 'answerTo' in stop && answer ? answer : request && index.receives.get(request);
+      if (event !== undefined) return event.number;
     }
-    throw new InputError(`--debug: no call of the proof was seen to reach a node, so name an event; ${LIST_ADVICE}`);
+    throw new InputError(`--debug: the call to stop at was not seen to reach a node, so name an event; ${LIST_ADVICE}`);
   }
   const last = events.findLast(
     ({ kind, node, at }) => at <= stop.at && kind !== 'kill' && node !== CLIENT_NODE && node === (stop.node ?? node),

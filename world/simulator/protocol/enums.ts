@@ -145,6 +145,7 @@ export const IO_REPORTS = [
   'rename',
   'link',
   'remove',
+  'output',
 ] as const;
 
 /** Returns the name for a number that the tracer has sent. */

@@ -6,6 +6,8 @@
 
 #include "tracer.h"
 
+#include <sys/ioctl.h>
+
 static bool is_recording;
 
 void on_io_record(const struct record *record, const char *data) {
@@ -47,8 +49,18 @@ static void emit_go_stack(const struct thread *thread) {
   emit_with_data(record, addresses);
 }
 
+/* What the program has written to a stream in this step. Reading the pipe now could change the run. */
+static int64_t count_output(int pipe, const struct bytes *drained) {
+  int unread = 0;
+  ioctl(pipe, FIONREAD, &unread);
+  return drained->length + unread;
+}
+
 /* Returns the event's number. The caller must emit its record next, because the stack belongs to that. */
 static int64_t begin_event(struct thread *thread) {
+  int64_t stdout_bytes = count_output(program->stdout_pipe, &step_stdout);
+  int64_t stderr_bytes = count_output(program->stderr_pipe, &step_stderr);
+  emit_record((struct record){SUBJECT_IO, IO_OUTPUT, 0, .values = {stdout_bytes, stderr_bytes}});
   if (thread->process->is_go) emit_go_stack(thread);
   return number_event(thread);
 }

@@ -4,7 +4,7 @@
  */
 
 import type { ValueMatch } from '../../../../diagnosis/io/encodings.ts';
-import type { EventFocus } from '../../../../diagnosis/io/event-focus.ts';
+import { type EventFocus, findObstruction } from '../../../../diagnosis/io/event-focus.ts';
 import {
   CLIENT_NODE,
   describeChannel,
@@ -61,7 +61,10 @@ function renderHeadline(focus: EventFocus, event: IoEvent): Content {
       return renderFileHeadline(event);
     case 'send':
     case 'receive': {
-      const note = focus.receives.has(event) ? null : html` <em>${event.peer} was not seen reading this</em>`;
+      const obstruction = findObstruction(focus, event);
+      const delay =
+        obstruction === null ? `${event.peer} was not seen reading this` : `${obstruction} by the partition`;
+      const note = obstruction === null && focus.receives.has(event) ? null : html` <em>${delay}</em>`;
       return html`${event.node} → ${event.peer}${renderCallLabel(focus, event)}${note}`;
     }
     default:

@@ -1,21 +1,26 @@
 /** Renders the report's section that follows a violation's values through the I/O events of simulated servers. */
 
+import { LANES_MAX } from '../../../../diagnosis/focus.ts';
+import { findLinesBeforeAnswer } from '../../../../diagnosis/io/before-answer.ts';
 import { diagnoseEvents } from '../../../../diagnosis/io/diagnose-events.ts';
 import { nodesOf } from '../../../../diagnosis/io/event-index.ts';
 import { CLIENT_NODE, type IoEvent, type IoRecord } from '../../../../history/io-events.ts';
-import { isReadOnly } from '../../../../history/operation-names.ts';
 import { formatCount, pluralize } from '../../../../runtime/text.ts';
 import { type Content, html, type Markup } from '../../../escape.ts';
 import { describeOmissions } from '../../../log/io-text.ts';
 import { renderCollapsed, renderParagraph, renderSection } from '../../../parts.ts';
 import { SECONDS, withDecimals } from '../../../times.ts';
+import { sortNodeNames } from '../../nodes/describe.ts';
 import type { ReportContext } from '../../sentence/context.ts';
-import { chooseLanes, renderSequence } from '../sequence.ts';
+import { renderSequence } from '../sequence.ts';
+import { renderProgress } from './progress.ts';
 import { buildEventRows } from './rows.ts';
 import { describeSightings } from './sightings.ts';
 
 /** A program's system calls are microseconds apart. */
 const SCALE = withDecimals(SECONDS, 6);
+const INITIAL_LINES_MAX = 3;
+const EXPANDED_LINES_MAX = 12;
 
 /** Null unless the trial has a violation and recorded I/O events. */
 export function renderEventDiagram(context: ReportContext): Markup | null {
@@ -23,20 +28,28 @@ export function renderEventDiagram(context: ReportContext): Markup | null {
   const diagnosis = diagnoseEvents(context.data);
   if (io === undefined || diagnosis === null) return null;
   const { focus, initial, expanded } = diagnosis;
-  const renderEvents = (events: readonly IoEvent[]): Markup => {
-    const involved = [CLIENT_NODE, ...events.flatMap(nodesOf), ...focus.suspects];
-    const disks = chooseLanes(context, involved).filter((lane) => lane !== CLIENT_NODE);
-    const rows = buildEventRows(context, context.focus, focus, events, disks);
+  const renderEvents = (events: readonly IoEvent[], linesMax: number): Markup => {
+    const involved = new Set([...events.flatMap(nodesOf), ...focus.suspects]);
+    const disks = sortNodeNames([...involved].filter((lane) => lane !== CLIENT_NODE).slice(0, LANES_MAX - 1));
+    const lines = findLinesBeforeAnswer(focus, io, context.data.logs, linesMax);
+    const rows = buildEventRows(context, focus, events, lines, disks);
     return renderSequence(context, { lanes: [CLIENT_NODE, ...disks], disks, scale: SCALE }, rows);
   };
-  const changes = focus.calls.filter(({ isCentral, operation }) => isCentral && !isReadOnly(operation.f));
+  const { changes, progress } = focus;
   const body = [
-    changes.map((call) => renderParagraph(describeSightings(focus, call, trial.nodes), 'sightings')),
+    progress === null
+      ? changes.map((call) => renderParagraph(describeSightings(focus, call, trial.nodes), 'sightings'))
+      : renderParagraph(renderProgress(focus, progress), 'sightings'),
     renderParagraph(describeOmissions(io), 'sequence-key'),
     initial.length === 0
       ? null
-      : [renderEvents(initial), renderParagraph(renderLegend(initial.length, io, logCommand), 'sequence-key')],
-    expanded.length > initial.length ? renderCollapsed(`Show ${expanded.length} events`, renderEvents(expanded)) : null,
+      : [
+          renderEvents(initial, INITIAL_LINES_MAX),
+          renderParagraph(renderLegend(initial.length, io, logCommand), 'sequence-key'),
+        ],
+    expanded.length > initial.length
+      ? renderCollapsed(`Show ${expanded.length} events`, renderEvents(expanded, EXPANDED_LINES_MAX))
+      : null,
   ];
   const hasValue = changes.some(({ values }) => values.length > 0);
   return renderSection(hasValue ? 'The path of the value' : 'The events that led to it', body, 'events');

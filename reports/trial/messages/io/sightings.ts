@@ -7,21 +7,16 @@ import type { TracedCall } from '../../../../diagnosis/io/calls.ts';
 import { isDistinctive } from '../../../../diagnosis/io/encodings.ts';
 import type { EventFocus } from '../../../../diagnosis/io/event-focus.ts';
 import { isFailedOrLost } from '../../../../diagnosis/io/event-index.ts';
-import type { IoEvent } from '../../../../history/io-events.ts';
+import { listSightings } from '../../../../diagnosis/io/value-progress.ts';
 import { joinWithAnd } from '../../../../runtime/text.ts';
 import { describeRequest, formatValue } from '../../../wording.ts';
 
-export function describeSightings(
-  { receives, until }: EventFocus,
-  { operation, values, carriers }: TracedCall,
-  nodes: readonly string[],
-): string {
+export function describeSightings(focus: EventFocus, call: TracedCall, nodes: readonly string[]): string {
+  const { operation, values } = call;
   if (values.length === 0)
     return `The ${describeRequest(operation)} has no value to follow, so events during that call are shown.`;
   const name = values.map(formatValue).join(' or ');
-  const sightings = [...carriers.keys()]
-    .flatMap((event): IoEvent[] => [event, receives.get(event) ?? event])
-    .filter(({ at }) => at <= until);
+  const sightings = listSightings(focus, call).filter(({ at }) => at <= focus.until);
   const reached = nodes.filter((node) => sightings.some((event) => event.node === node));
   const isShort = !values.some(isDistinctive);
   const limit = operation.key === null ? 'during its call' : 'just after its key';

@@ -22,16 +22,28 @@ describe.skipIf((await lacksPtrace()) || lacks('gdb'))('repro --debug of a simul
 
   it('lets gdb break, step, watch and read but not write, and ends with the recorded trace', async () => {
     const replay = await startStoppedReplay(folder);
-    const [, value] = /n1 has received from client: \d+ (\d+)/.exec(replay.notice) ?? [];
+    expect(replay.notice).toContain('n1 is about to send to client');
     const canWatch = process.arch === 'x64';
     const commands = [
-      ...['break put', 'continue', 'print value', 'set var value = -1', 'disable', 'finish', 'next', 'next', 'next'],
+      ...[
+        'bt',
+        'break put',
+        'continue',
+        'print value',
+        'set var value = -1',
+        'disable',
+        'finish',
+        'next',
+        'next',
+        'next',
+      ],
       ...(canWatch ? ['watch writes', 'continue', 'delete 2'] : []),
       ...['enable', 'ignore 1 1000', 'continue'],
     ];
     const flags = commands.map((command) => `-ex ${quoteForPosixShell(command)}`).join(' ');
     const { output } = await startProgram(folder, 'sh', '-c', `exec ${replay.command} -nx -batch ${flags}`).ended;
-    expect(output).toContain(`$1 = ${value}\n`);
+    expect(output).toMatch(/in serve .*store\.c:31/);
+    const [, value] = /\$1 = (\d+)\n/.exec(output) ?? [];
     expect(output).toContain(`Value returned is $2 = ${value}\n`);
     expect(output).toMatch(/usleep\(100\);.*dprintf\(peer/s);
     if (canWatch) expect(output).toMatch(/Switching to Thread.*New value = \d+\n.*put \(key=/s);

@@ -5,7 +5,7 @@ import { scratchDirectory } from '../../../history/scratch.ts';
 import { ordealIn } from '../../command.ts';
 import { RECORDED_END, startProgram, startStoppedReplay } from './stopped-replay.ts';
 
-it("repro --debug breaks in a defined node's handler, and ends with the recorded trace", async () => {
+it('repro --debug breaks where a defined node gives the wrong answer, and ends with the recorded trace', async () => {
   const folder = scratchDirectory();
   copyFileSync(new URL('../../../../examples/my-node.js', import.meta.url), join(folder, 'my-node.js'));
   const flags =
@@ -14,9 +14,11 @@ it("repro --debug breaks in a defined node's handler, and ends with the recorded
   const replay = await startStoppedReplay(folder);
   expect(replay.command).toMatch(/^node inspect 127\.0\.0\.1:\d+$/);
   const inspector = startProgram(folder, process.execPath, ...replay.command.split(' ').slice(1));
-  await inspector.awaitOutput('request(operation, reply)');
-  inspector.child.stdin.write('exec operation.f.toUpperCase()\n');
-  await inspector.awaitOutput('WRITE');
+  await inspector.awaitOutput('break in');
+  inspector.child.stdin.write('bt\n');
+  await inspector.awaitOutput('my-node.js');
+  inspector.child.stdin.write('exec request.request.f.toUpperCase()\n');
+  await inspector.awaitOutput('READ');
   inspector.child.stdin.write('cont\n');
   expect(await replay.ended).toEqual(RECORDED_END);
 });

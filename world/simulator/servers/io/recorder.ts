@@ -16,6 +16,7 @@ import type { EmittedRecord } from '../../programs/records.ts';
 import type { ConnectionEnd, ServerNetwork } from '../network/network.ts';
 import type { RunningProgram } from '../running-program.ts';
 import { type GoSymbols, loadGoSymbols } from './go-symbols.ts';
+import { OutputOrder } from './output-order.ts';
 import { decodeIoReport } from './records.ts';
 
 /** Beyond this, the oldest events are dropped. Which ones matter is known only after the trial. */
@@ -27,6 +28,7 @@ export class IoRecorder {
   readonly #events = new Map<number, IoEvent>();
   readonly #streamOffsets = new WeakMap<ConnectionEnd, { send: number; receive: number }>();
   readonly #goProcesses = new Map<number, { readonly symbols: GoSymbols | null; readonly entryAddress: number }>();
+  readonly #outputOrder = new OutputOrder();
   #nextStack: readonly CallFrame[] | null = null;
   #oldestNumber = 1;
   #lastNumber = 0;
@@ -42,6 +44,16 @@ export class IoRecorder {
 
   toRecord(): IoRecord {
     return { events: [...this.#events.values()], total: this.#lastNumber, fileCallCount: this.#fileCallCount };
+  }
+
+  /** Takes a step's stdout and stderr before its records. Returns the function to call after them. */
+  watchOutput(node: string, streams: readonly Buffer[]): (loggedCount: number) => void {
+    const before = this.#lastNumber;
+    this.#outputOrder.beginStep(streams, before);
+    return (loggedCount) => {
+      const output = this.#outputOrder.endStep(node, this.#clock.now(), loggedCount);
+      if (output !== undefined) this.#update(before + 1, { output });
+    };
   }
 
   onRecord(program: RunningProgram, record: EmittedRecord): void {
@@ -62,6 +74,9 @@ export class IoRecorder {
         this.#nextStack = process?.symbols?.resolveStack(report.returnAddresses, process.entryAddress) ?? null;
         break;
       }
+      case 'output':
+        this.#outputOrder.noteEvent(this.#lastNumber + 1, report.written);
+        break;
       case 'send':
       case 'receive': {
         const { socket, ...transfer } = report;

@@ -13,6 +13,8 @@ export type IoReport = Readonly<
   | { kind: 'executable'; process: number; path: string; entryAddress: number }
   /** It belongs to the next event. */
   | { kind: 'stack'; process: number; returnAddresses: number[] }
+  /** How many bytes the program's step wrote to stdout and to stderr before the next event. */
+  | { kind: 'output'; written: number[] }
   | { kind: 'send' | 'receive'; number: number; socket: number; length: number; bytes: string }
   /** A write begins, and it has reached the file. */
   | { kind: 'write' | 'written'; number: number; file: string; offset: number; length: number; bytes: string }
@@ -34,6 +36,8 @@ export function decodeIoReport(record: EmittedRecord): IoReport {
       const words = Array.from({ length: data.length / WORD_BYTES }, (_, index) => readWord(data, index * WORD_BYTES));
       return { kind, process: values[0], returnAddresses: words };
     }
+    case 'output':
+      return { kind, written: [values[0], values[1]] };
     case 'send':
     case 'receive':
       return { kind, number, socket: values[1], length: values[2], bytes: data.toString('latin1') };

@@ -26,6 +26,21 @@ const kill = (ms: number, isPowerCut: boolean): object => ({ kind: 'kill', at: m
 const REQUEST = transfer(5000, 'client', 'n1', `put k1 ${VALUE}`);
 const ANSWER = transfer(5099, 'n1', 'client', 'done');
 const READ = [...transfer(6000, 'client', 'n1', 'get k1'), ...transfer(6099, 'n1', 'client', 'none')];
+const COPY = write(5010, `${VALUE}`);
+const VIA_N2 = [...transfer(5000, 'client', 'n2', `put k1 ${VALUE}`, 9), ...transfer(5099, 'n2', 'client', 'done', 9)];
+const PARTITION = {
+  ...parseFault({
+    index: 0,
+    kind: 'partition',
+    targets: ['n2'],
+    asked: {},
+    effect: {},
+    bit: true,
+    startedAt: 4000 * MS,
+    endedAt: 5500 * MS,
+  }),
+  evidence: { blockedLinks: ['n1>n2', 'n2>n1'] },
+};
 
 /** n1 acknowledges a write between 5 and 5.1 s, and a second later a read finds nothing. */
 async function buildLostWrite(drafts: readonly object[], value = VALUE): Promise<TrialData> {
@@ -93,23 +108,48 @@ describe('the path of a value', () => {
     expect(text).toMatch(/n1 syncs wal .*answers: write.*n1 ends the sync #4/);
   });
 
-  it('shows the first exchanges of the nodes that a fault had kept apart', async () => {
+  it('shows the first exchanges after a heal only if the value had not reached the node', async () => {
     const beats = (ms: number) => [...transfer(ms, 'n1', 'n3', 'beat', 3), ...transfer(ms + 2, 'n3', 'n1', 'beat', 3)];
     const healed = [...transfer(5600, 'n1', 'n2', 'I have 24', 2), ...transfer(5610, 'n2', 'n1', 'take 25', 2)];
-    const data = await buildLostWrite([REQUEST, ANSWER, beats(5300), healed, beats(5700), READ]);
-    const period = { startedAt: 4000 * MS, endedAt: 5500 * MS };
-    const fault = parseFault({
-      index: 0,
-      kind: 'partition',
-      targets: ['n2'],
-      asked: {},
-      effect: {},
-      bit: true,
-      ...period,
-    });
-    const { text } = render({ ...data, faults: [fault] });
-    expect(text).toMatch(/not seen on n2 or n3.*ends n1 → n2 I have 24 n2 → n1 take 25/);
-    expect(text).not.toContain('beat');
+    const renderAfter = async (...call: object[]) =>
+      render({ ...(await buildLostWrite([...call, beats(5300), healed, beats(5700), READ])), faults: [PARTITION] });
+    expect((await renderAfter(VIA_N2)).text).toMatch(/ends n1 → n2 I have 24 n2 → n1 take 25/);
+    expect((await renderAfter(REQUEST, ANSWER)).text).not.toContain('take 25');
+  });
+
+  it('draws a message that a partition holds, and its delivery', async () => {
+    const [sent = {}, read] = transfer(5200, 'n2', 'n1', `${VALUE}`, 2);
+    const data = await buildLostWrite([VIA_N2, sent, { ...read, at: 5501 * MS }, READ]);
+    const { text, markup } = render({ ...data, faults: [PARTITION] });
+    expect(text).toMatch(/n2 → n1 held by the partition.*ends n1 reads #5 from n2/);
+    expect(markup).toContain('class="barrier"');
+  });
+
+  it('shows what the node last received and logged, in true order, without polls or bystanders', async () => {
+    const at = 6098 * MS;
+    const [vote = {}, read] = transfer(6097, 'n2', 'n1', 'vote', 2);
+    const stored = [REQUEST, COPY, sync(5020), transfer(5030, 'n1', 'n3', `${VALUE}`, 3), ANSWER];
+    const election = [
+      transfer(6050, 'n1', 'n2', 'elect me', 2),
+      vote,
+      { ...read, output: { at, first: 0, after: [14, 16, 16, 16, 17] } },
+    ];
+    const poll = transfer(6098, 'client', 'n1', 'status', 4);
+    const data = await buildLostWrite([...stored, READ.slice(0, 2), ...election, poll, READ.slice(2)]);
+    const logs = ['<b>won', 'poll 1', 'poll 2', 'poll 3', 'too late'].map((text) => ({
+      at,
+      node: 'n1',
+      level: 'info' as const,
+      text,
+    }));
+    const { rows, text } = render({ ...data, logs });
+    expect(rows.slice(-6, -2)).toEqual([
+      'n1 → n2 elect me',
+      'n2 → n1 vote',
+      'n1 logs: &lt;b&gt;won',
+      'n1 logs: poll 3',
+    ]);
+    expect(text).not.toMatch(/n3|status|too late/);
   });
 
   it('follows a short value only beside its key, and says so', async () => {
@@ -121,7 +161,7 @@ describe('the path of a value', () => {
       READ,
     ];
     const { text } = render(await buildLostWrite(events, 2));
-    expect(text).toMatch(/may still match by chance.*k1=2/);
+    expect(text).toMatch(/It appears that n1 wrote 2.*match by chance.*k1=2/);
     expect(text).not.toContain('k16');
   });
 
@@ -146,5 +186,53 @@ describe('the path of a value', () => {
     const { text, rows } = render({ ...data, verdict: { ...data.verdict, anomalies } });
     expect(text).toMatch(/^The events that led to it.*never finished.*n1 is killed/);
     expect(rows.at(-2)).toContain(last);
+  });
+});
+
+describe('the fact above the path', () => {
+  const end = (after: number, error?: string) => ({ end: { at: 5030 * MS, after, error } });
+  const undo = (from: number) => write(5010, `${VALUE} tail`, { lost: { at: 5200 * MS, ranges: [[from, 112]] } });
+
+  it.each<[string, object[], string]>([
+    ['a sync', [COPY, sync(5020)], 'had synced 7310014 to wal, and still answered without it'],
+    ['a sync of all files', [COPY, sync(5020, { file: '*' })], 'had synced'],
+    ['O_DSYNC', [{ ...COPY, ...end(4) }, sync(5010, end(4))], 'had synced'],
+    ['a sync that overlaps the write', [{ ...COPY, ...end(4) }, sync(5020)], 'never synced it'],
+    ['a sync by another node', [COPY, sync(5020, { node: 'n2' })], 'never synced it'],
+    ['a sync of another file', [COPY, sync(5020, { file: 'index' })], 'synced only other paths'],
+    ['a sync that ends after the answer', [COPY, sync(5020, end(9))], 'its sync had not ended when it answered'],
+    ['a failed sync and its retry', [COPY, sync(5020, end(4, 'EIO')), sync(5040)], 'its sync failed'],
+    ['a sync after an overwrite', [COPY, write(5015, 'other'), sync(5020)], 'was not seen to sync it'],
+    ['a rename', [COPY, sync(5015, { kind: 'rename', to: 'db' }), sync(5020, { file: 'db' })], 'not seen to sync it'],
+    ['a sync after a power cut', [undo(100), kill(5020, true), sync(5030)], 'lost power. A power cut undid'],
+    ['a cut that spares the value', [undo(108), kill(5020, true)], 'never synced it before it lost power. client'],
+    ['a failed write', [{ ...COPY, ...end(3, 'ENOSPC') }, sync(5040)], 'its write to wal failed'],
+    ['an unfinished write', [{ ...COPY, end: null }, kill(5020, false)], 'had not finished writing'],
+    ['a mapped file', [sync(5020)], 'was not seen writing the value'],
+  ])('is true of %s', async (_, events, fact) => {
+    expect(render(await buildLostWrite([REQUEST, ...events, ANSWER, READ])).text).toContain(fact);
+  });
+
+  it('says "never" only if the record leaves no other way', async () => {
+    const hello = transfer(4000, 'n2', 'n1', 'hello', 2);
+    const late = transfer(6200, 'n2', 'n1', `${VALUE}`, 2);
+    const renderWithGap = (data: TrialData) =>
+      render({ ...data, io: { total: 99, events: data.io?.events.filter(({ at }) => at !== 5500 * MS) ?? [] } }).text;
+    const cutOff = await buildLostWrite([hello, VIA_N2, sync(5500), READ, late]);
+    const compressed = await buildLostWrite([hello, VIA_N2, transfer(5500, 'n2', 'n1', 'zip', 2), READ]);
+    expect(render(cutOff).text).toMatch(/n1 never got 7310014 before it answered.*came 102 ms after/);
+    expect(render(compressed).text).toContain('n1 was not seen to get');
+    expect(renderWithGap(cutOff)).toContain('n1 was not seen to get');
+    expect(renderWithGap(await buildLostWrite([REQUEST, COPY, ANSWER, sync(5500), READ]))).toContain(
+      'not seen to sync',
+    );
+  });
+
+  it('is left out if another call carries the value, or if no value is missing', async () => {
+    const data = await buildLostWrite([REQUEST, COPY, sync(5020), ANSWER, READ]);
+    const rival = { ...data.operations[0]!, index: 2, f: 'cas', value: [VALUE, 1], outcome: 'fail' as const };
+    const anomalies = data.verdict.anomalies.map((anomaly) => ({ ...anomaly, shape: 'from-the-future' as const }));
+    expect(render({ ...data, operations: [...data.operations, rival] }).text).not.toContain('had synced');
+    expect(render({ ...data, verdict: { ...data.verdict, anomalies } }).text).not.toContain('without it');
   });
 });

@@ -69,6 +69,17 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('recorded I/O events'
     expect(await run(false)).toEqual({ events: undefined, trace: first.trace });
   });
 
+  it('tell which event each log line followed', async () => {
+    const { runOneSecond, listEvents } = await startNodes([
+      `${ACCEPT}; time.sleep(0.5); write(2, b'a\\n'); read(peer, 1); write(2, b'b\\n'); read(peer, 1); write(1, b'c\\n')`,
+      `${CONNECT}; s.send(b'12')`,
+    ]);
+    await runOneSecond();
+    const { number = 0, output } = listEvents()?.find(({ kind }) => kind === 'receive') ?? {};
+    // The log has a step's stdout before its stderr.
+    expect(output).toMatchObject({ first: 0, after: [number + 1, number - 1, number] });
+  });
+
   it('include a write that an answer overtook, and that never ended', async () => {
     const { world, act, listEvents } = await startNodes([
       `${ACCEPT}; _thread.start_new_thread(write, (log, b'late')); time.sleep(0.0003); write(peer, b'ok')`,

@@ -1,0 +1,166 @@
+/**
+ * Decides how far a missing value had got on the node that answered without it. Finding a value in some bytes is
+ * evidence; not finding it is none, because it may be compressed, split or in a mapped file. So the stages tell
+ * "did not happen" from "was not seen".
+ */
+
+import {
+  CLIENT_NODE,
+  CLOCK_SLACK_NS,
+  type IoEvent,
+  type IoRecord,
+  type SyncEvent,
+  type WriteEvent,
+} from '../../history/io-events.ts';
+import { collectScalars, endTimeOf, type Operation } from '../../history/operation.ts';
+import { isReadOnly } from '../../history/operation-names.ts';
+import type { TrialRecord } from '../record.ts';
+import type { TracedCall } from './calls.ts';
+import { type ByteRange, isDistinctive, overlaps } from './encodings.ts';
+import { type EventIndex, nodesOf } from './event-index.ts';
+
+/** What became of one copy of the value in a file. Of several copies, the one that comes first here counts. */
+const COPY_STAGES = [
+  'synced',
+  'sync-unfinished',
+  'sync-failed',
+  /** The record has a gap, or the bytes were moved or overwritten before a sync. */
+  'sync-unseen',
+  'other-file-synced',
+  'never-synced',
+  'write-unfinished',
+  'write-failed',
+] as const;
+
+export interface DiskCopy {
+  readonly stage: (typeof COPY_STAGES)[number];
+  readonly write: WriteEvent;
+  /** Whether a power cut before the answer undid the value's bytes. */
+  readonly isUndone: boolean;
+  /** The node's first kill between the write and the answer. The stage is as of then. */
+  readonly kill: Extract<IoEvent, { kind: 'kill' }> | undefined;
+}
+
+export type ValueProgress = {
+  readonly node: string;
+  readonly call: TracedCall;
+  /** False if the bytes that matched may be something else, or if the answer was not found among the events. */
+  readonly isCertain: boolean;
+} & (
+  | DiskCopy
+  /** With 'cut-off', the node read nothing at all from other nodes between the call and the answer. */
+  | { readonly stage: 'cut-off' | 'arrival-unseen'; readonly lateByNs: number | null }
+  | { readonly stage: 'write-unseen' }
+);
+
+/** The nodes' events that show them to have a call's value, in order. A message counts for a node once it is read. */
+export function listSightings({ receives }: EventIndex, { carriers, operation }: TracedCall): IoEvent[] {
+  return [...carriers.keys()]
+    .filter((event) => event.node !== CLIENT_NODE || event.at <= endTimeOf(operation))
+    .flatMap((event) => [event, receives.get(event) ?? event])
+    .filter(({ node }) => node !== CLIENT_NODE)
+    .sort((a, b) => a.number - b.number);
+}
+
+/**
+ * `wrong` is the call whose answer lacks what `call` wrote. Null if that value was seen nowhere, or if another call
+ * could account for the bytes that matched.
+ */
+export function findValueProgress(
+  { operations }: TrialRecord,
+  io: IoRecord,
+  index: EventIndex,
+  { call, wrong }: { readonly call: TracedCall; readonly wrong: TracedCall },
+): ValueProgress | null {
+  const { values, carriers } = call;
+  const node = wrong.answer?.node ?? wrong.operation.node;
+  const answer = wrong.answer ?? io.events.find(({ at }) => at > endTimeOf(wrong.operation));
+  const sightings = listSightings(index, call);
+  if (node === null || answer === undefined || values.length === 0 || sightings.length === 0) return null;
+  const own = sightings.filter((event) => event.node === node);
+  const inTime = own.filter(({ number }) => number < answer.number);
+  const [copy] = inTime
+    .filter((event) => event.kind === 'write')
+    .flatMap((write) => (carriers.get(write) ?? []).map((match) => followCopy(io, write, match, answer)))
+    .sort((a, b) => COPY_STAGES.indexOf(a.stage) - COPY_STAGES.indexOf(b.stage));
+  const evidence = copy?.write ?? inTime[0];
+  if (evidence === undefined) {
+    const lateByNs = own[0] === undefined ? null : Math.max(0, own[0].at - answer.at);
+    return {
+      node,
+      call,
+      isCertain: true,
+      stage: wasCutOff(io, node, call, answer) ? 'cut-off' : 'arrival-unseen',
+      lateByNs,
+    };
+  }
+  if (operations.some((other) => other.invokedAt <= evidence.at && mayLookAlike(call, other))) return null;
+  const isCertain = wrong.answer !== undefined && values.length === 1 && values.every(isDistinctive);
+  return { node, call, isCertain, ...(copy ?? { stage: 'write-unseen' }) };
+}
+
+/** A compare-and-set that expects a value carries it too. A short value may match in any change of its key. */
+function mayLookAlike({ operation, values }: TracedCall, other: Operation): boolean {
+  if (other === operation) return false;
+  if (values.some(isDistinctive)) return values.some((value) => collectScalars(other.value).includes(value));
+  return other.key === operation.key && !isReadOnly(other.f) && endTimeOf(other) >= operation.invokedAt;
+}
+
+/** The recorded events after `first` and before `last`, and whether these are all. */
+function sliceEvents({ events }: IoRecord, first: IoEvent, last: IoEvent) {
+  const between = events.filter(({ number }) => number > first.number && number < last.number);
+  return { between, isComplete: between.length === last.number - first.number - 1 };
+}
+
+function wasCutOff(io: IoRecord, node: string, { operation, request }: TracedCall, answer: IoEvent): boolean {
+  const start = io.events.findLast(({ at }) => at < operation.invokedAt - CLOCK_SLACK_NS);
+  if (start === undefined || request === undefined || request.peer === node) return false;
+  const isFromPeer = (event: IoEvent): boolean =>
+    event.kind === 'receive' && event.node === node && event.peer !== node && !nodesOf(event).includes(CLIENT_NODE);
+  const { between, isComplete } = sliceEvents(io, start, answer);
+  // A node that never reads from others may share a file or a Unix socket with them, which makes no events.
+  return isComplete && !between.some(isFromPeer) && io.events.some(isFromPeer);
+}
+
+function followCopy(io: IoRecord, write: WriteEvent, match: ByteRange, answer: IoEvent): DiskCopy {
+  const kill = sliceEvents(io, write, answer)
+    .between.filter((event) => event.kind === 'kill')
+    .find(({ node }) => node === write.node);
+  const range = { from: write.offset + match.from, to: write.offset + match.to };
+  const { lost } = write;
+  const isUndone =
+    lost !== undefined && lost.at <= answer.at && lost.ranges.some(([from, to]) => overlaps(range, { from, to }));
+  const stage = decideStage(io, write, range, kill ?? answer);
+  return { stage: isUndone && stage === 'synced' ? 'sync-unseen' : stage, write, isUndone, kill };
+}
+
+/** `range` is the value's place in the file. */
+function decideStage(io: IoRecord, write: WriteEvent, range: ByteRange, deadline: IoEvent): DiskCopy['stage'] {
+  const { end, file } = write;
+  if (end === null || end.after >= deadline.number) return 'write-unfinished';
+  if (end.error !== undefined) return 'write-failed';
+  const { between, isComplete } = sliceEvents(io, write, deadline);
+  const own = between.filter(({ node }) => node === write.node);
+  // A sync covers the writes that ended before it began. With O_DSYNC, the two are one call.
+  const isSameCall = (sync: SyncEvent): boolean => sync.number === write.number + 1 && sync.end?.at === end.at;
+  const syncs = own
+    .filter((event) => event.kind === 'sync')
+    .filter((sync) => sync.number > end.after || isSameCall(sync));
+  const covering = syncs.filter((sync) => sync.file === file || sync.file === '*');
+  // After a failed sync, a later one may succeed without having written the bytes.
+  const sync = covering.find((candidate) => candidate.end !== null && candidate.end.after < deadline.number);
+  if (own.some((event) => event.number < (sync ?? deadline).number && displaces(event, file, range)))
+    return 'sync-unseen';
+  if (sync !== undefined) return sync.end?.error === undefined ? 'synced' : 'sync-failed';
+  if (!isComplete) return 'sync-unseen';
+  if (covering.length > 0) return 'sync-unfinished';
+  return syncs.length > 0 ? 'other-file-synced' : 'never-synced';
+}
+
+/** Whether these bytes of the file may be others after the event. */
+function displaces(event: IoEvent, file: string, range: ByteRange): boolean {
+  if (event.kind === 'rename' || event.kind === 'remove') return event.file === file || event.to === file;
+  if (event.kind === 'truncate') return event.file === file && (event.newSize ?? 0) < range.to;
+  if (event.kind !== 'write' || event.file !== file) return false;
+  return overlaps(range, { from: event.offset, to: event.offset + event.length });
+}

@@ -1,0 +1,68 @@
+/** Words the fact that narrows the search: how far a missing value had got on the node that answered without it. */
+
+import { isDistinctive } from '../../../../diagnosis/io/encodings.ts';
+import type { EventFocus } from '../../../../diagnosis/io/event-focus.ts';
+import { type DiskCopy, listSightings, type ValueProgress } from '../../../../diagnosis/io/value-progress.ts';
+import { joinWithAnd } from '../../../../runtime/text.ts';
+import { html, type Markup } from '../../../escape.ts';
+import { formatDuration } from '../../../times.ts';
+import { formatValue } from '../../../wording.ts';
+import { sortNodeNames } from '../../nodes/describe.ts';
+
+export function renderProgress(focus: EventFocus, progress: ValueProgress): Markup {
+  const { node, call, isCertain, stage } = progress;
+  const [fact, ...notes] = describeStage(progress, call.values.map(formatValue).join(' or '));
+  const others = listSightings(focus, call).filter((event) => event.node !== node && event.at <= focus.until);
+  const holders = sortNodeNames([...new Set(others.map((event) => event.node))]);
+  if (stage !== 'synced' && holders.length > 0) notes.push(`Elsewhere, the value was seen on ${joinWithAnd(holders)}.`);
+  if (!call.values.some(isDistinctive))
+    notes.push('So short a value may be missed, or match by chance. A shrunk trial usually has longer ones.');
+  const hedge = isCertain ? '' : 'It appears that ';
+  return html`<b>${hedge}${node} ${fact}.</b> ${notes.join(' ')}`;
+}
+
+/** What the node did, and whole sentences that add to it. */
+function describeStage(progress: ValueProgress, value: string): [fact: string, ...notes: string[]] {
+  if ('lateByNs' in progress) {
+    const { stage, lateByNs } = progress;
+    const late =
+      lateByNs === null ? [] : [`The value came ${lateByNs > 0 ? formatDuration(lateByNs) : 'just'} after the answer.`];
+    return stage === 'cut-off'
+      ? [
+          `never got ${value} before it answered`,
+          'It had read nothing from another node since the write began.',
+          ...late,
+        ]
+      : [`was not seen to get ${value} before it answered`, ...late, 'A compressed or split copy would not be seen.'];
+  }
+  if (progress.stage === 'write-unseen')
+    return [
+      `got ${value}, and still answered without it`,
+      'It was not seen writing the value to disk, but a mapped or compressed file would not show that.',
+    ];
+  return [describeCopy(progress, value), ...(progress.isUndone ? ['A power cut undid the write.'] : [])];
+}
+
+function describeCopy({ stage, write: { file }, kill }: DiskCopy, value: string): string {
+  const stopped = kill && (kill.isPowerCut ? 'lost power' : 'was killed');
+  const end = `it ${stopped ?? 'answered'}`;
+  const wrote = `wrote ${value} to ${file}, but`;
+  switch (stage) {
+    case 'synced':
+      return `had synced ${value} to ${file}${stopped ? ` before ${end}` : ''}, and still answered without it`;
+    case 'sync-unfinished':
+      return `${wrote} its sync had not ended when ${end}`;
+    case 'sync-failed':
+      return `${wrote} its sync failed`;
+    case 'sync-unseen':
+      return `${wrote} was not seen to sync it there before ${end}`;
+    case 'other-file-synced':
+      return `${wrote} then synced only other paths before ${end}`;
+    case 'never-synced':
+      return `${wrote} never synced it before ${end}`;
+    case 'write-unfinished':
+      return `got ${value}, but had not finished writing it to ${file} when ${end}`;
+    case 'write-failed':
+      return `got ${value}, but its write to ${file} failed`;
+  }
+}
