@@ -138,8 +138,7 @@ function fitToDescription(drawn: Case): Case {
   const speaksHttp = description !== 'defineNode' && description !== 'maelstrom';
   const hasOwnFaults = description === 'javascript' || description === 'hooks';
   const faults = drawn.faults?.filter((fault) => fault !== 'jam' || hasOwnFaults) ?? null;
-  // A restart would change the role again, perhaps twice between two polls.
-  const reportsRoles = description === 'javascript' && drawn.command === 'run' && faults?.length === 0;
+  const reportsRoles = description === 'javascript' && ['run', 'hunt'].includes(drawn.command);
   const invariant = description === 'defineNode' ? drawn.invariant : null;
   return {
     ...drawn,
@@ -291,12 +290,16 @@ function fitToCommand(drawn: Case): Case {
     return { ...spelling, inConfig, threads: flags.includes('threads') ? spelling.threads : 1 };
   };
   // Shrinking takes a minute wherever a trial starts processes.
-  const shrinksQuickly = drawn.description === 'defineNode' && world !== 'processes';
+  // Servers are slow to shrink. It is worth the time for roles, because a shrunk trial ends just after its anomaly.
+  const mayShrink =
+    drawn.description === 'defineNode'
+      ? world !== 'processes'
+      : world === 'simulator' && drawn.quirks.includes('changes-role');
   return {
     ...drawn,
     command,
     world,
-    switches: drawn.switches.filter((name) => flags.includes(name) && (name !== 'shrink' || shrinksQuickly)),
+    switches: drawn.switches.filter((name) => flags.includes(name) && (name !== 'shrink' || mayShrink)),
     spelling: possible(drawn.spelling),
     otherSpelling: drawn.otherSpelling && possible(drawn.otherSpelling),
   };

@@ -21,6 +21,13 @@ export type FoundCases = { readonly [what: string]: FoundCase };
 
 const SIMULATED = { world: 'simulator' } as const;
 const CUT_IN_BOTH_WORLDS = { ...SIMULATED, description: 'javascript', faults: ['power'], inBothWorlds: true } as const;
+const CHANGES_ROLE = {
+  ...SIMULATED,
+  description: 'javascript',
+  flaws: ['stale'],
+  quirks: ['changes-role'],
+  faults: [],
+} as const;
 
 export const SIMULATED_NODES: FoundCases = {
   'a store that only hides its data for a while': {
@@ -117,6 +124,7 @@ export const SIMULATED_NODES: FoundCases = {
 };
 
 export const SIMULATED_PROGRAMS: FoundCases = {
+  'a role that changes after the last regular poll': { fields: CHANGES_ROLE, outcome: 'violation', says: /VIOLATION/ },
   'a regression whose store refuses everything': {
     fields: {
       ...SIMULATED,
@@ -237,13 +245,10 @@ export const ON_PROCESSES: FoundCases = {
 
 /** Only the nightly job runs these. In the suite, the tests named above each check the same behaviour. */
 export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
-  // test/reports/trial/sentence/claims
-  'a role that changes between two polls': {
-    ...SIMULATED,
-    description: 'javascript',
-    flaws: ['loses'],
-    quirks: ['changes-role'],
-  },
+  // test/trial/polls
+  'a role that changes at the end of a shrunk trial': { ...CHANGES_ROLE, command: 'hunt', switches: ['shrink'] },
+  'a role that changes before a kill or a pause': { ...CHANGES_ROLE, faults: ['kill', 'pause'] },
+  'a role that changes at the end of a trial on processes': { ...CHANGES_ROLE, world: 'processes' },
   // test/series/every-trial
   'a violation in the baseline alone': {
     command: 'repro-spec',

@@ -21,7 +21,8 @@ import {
   simulatesServers,
   statesHoldTime,
 } from './case.ts';
-import { whyLossIsUntrue, whyRoleIsUntrue } from './oracle/claims.ts';
+import { whyLossIsUntrue } from './oracle/claims.ts';
+import { whyRoleIsUntrue } from './oracle/roles.ts';
 import { wasFelt } from './oracle/truth.ts';
 import { EXIT, type Run } from './run-case.ts';
 import { isWorker } from './store/worker.ts';
@@ -112,7 +113,7 @@ export const PROPERTIES = {
 
   'no more is called lost than the store has lost': whyLossIsUntrue,
 
-  'a node had the role that a sentence gives it': whyRoleIsUntrue,
+  'a node had the role that a report gives it': whyRoleIsUntrue,
 
   'a broken invariant is never passed'(run) {
     return passed(run) && run.truth.notes.has('invariant broken') ? 'the invariant said that it was broken' : null;

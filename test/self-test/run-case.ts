@@ -3,9 +3,10 @@
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Operation } from '../../history/operation.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import type { FaultRecord } from '../../history/trial-records.ts';
+import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
 import { PLAIN, repeatsFailure, simulatesServers } from './case.ts';
 import { type Attempt, ENTRY, wordsOf } from './command-line.ts';
 import { findRoundTripLoss } from './oracle/round-trip.ts';
@@ -24,6 +25,8 @@ export interface Ended {
 
 export interface StoredTrial extends TrialRow {
   readonly faults: readonly FaultRecord[];
+  readonly operations: readonly Operation[];
+  readonly nodeEvents: readonly NodeEvent[];
   /** The HTML of its report; empty if it has none. */
   readonly report: string;
 }
@@ -98,7 +101,13 @@ function listStoredTrials(folder: string): StoredTrial[] {
   try {
     return store
       .listTrials()
-      .map((trial) => ({ ...trial, faults: store.readFaults(trial.id), report: readReport(trial) }))
+      .map((trial) => ({
+        ...trial,
+        faults: store.readFaults(trial.id),
+        operations: [...store.readOperations(trial.id)],
+        nodeEvents: store.readNodeEvents(trial.id),
+        report: readReport(trial),
+      }))
       .reverse();
   } finally {
     store.close();

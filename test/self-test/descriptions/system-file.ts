@@ -1,6 +1,7 @@
 /** The store as a system file, whose servers Ordeal starts. */
 
 import { defineSystem, type Node } from 'ordeal';
+import type { Status } from '../store/journal.ts';
 import { thisCase } from '../store/this-case.ts';
 import { client, jam } from './client-fields.ts';
 import { plainFields, programOf, recoveryField, roleFields, serverFields } from './plain-fields.ts';
@@ -11,7 +12,7 @@ const peersOf = (node: Pick<Node, 'id' | 'role' | 'nodes' | 'peers' | 'addressOf
 
 async function status({ host, port }: Node) {
   const response = await fetch(`http://${host}:${port}/role`);
-  return { role: await response.text() };
+  return (await response.json()) as Status;
 }
 
 export default defineSystem({

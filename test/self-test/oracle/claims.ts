@@ -1,4 +1,4 @@
-/** Compares what Ordeal's output and reports say about losses and roles with the store's journal. */
+/** Compares what Ordeal's output and reports say about losses with the store's journal. */
 
 import { decodeEmbeddedData } from '../../reports/embedded-data.ts';
 import { textOf } from '../../reports/records.ts';
@@ -9,10 +9,8 @@ import type { Run } from '../run-case.ts';
 const HONEST_AT_THE_END: readonly Flaw[] = ['loses', 'forgets-on-restart', 'hides-on-restart'];
 
 const LOSS_CLAIM = /Acknowledged write lost|Lost element|(\d+) acknowledged \w+ (?:was|were) lost/g;
-/** Only the primary's role changes. */
-const ROLE_CLAIM = /read of (\w+) from [^']*'s write of (\d+) \(n1, (leader|follower)\)/g;
 
-function collectClaims({ out, stored }: Run): string {
+export function collectClaims({ out, stored }: Run): string {
   const reports = stored.flatMap(({ outcome, report }) => (outcome === 'violation' && report !== '' ? report : []));
   const anomalies = reports.flatMap((report) => decodeEmbeddedData(report).record.anomalies);
   return [out, ...reports.map(textOf), ...anomalies.map(({ title, sentence }) => `${title}: ${sentence}`)].join('\n');
@@ -25,15 +23,4 @@ export function whyLossIsUntrue(run: Run): string | null {
   const losses = Math.max(0, ...truth.trials.map((trial) => trial.losses));
   const untrue = [...collectClaims(run).matchAll(LOSS_CLAIM)].find(([, count = 1]) => Number(count) > losses);
   return untrue === undefined ? null : `it says "${untrue[0]}", but the store lost ${losses}`;
-}
-
-export function whyRoleIsUntrue(run: Run): string | null {
-  // Nobody can know of a change after the last poll, and on a busy machine a poll may be late.
-  if (!run.truth.notes.has('reported leader') || run.attempt.faults?.length !== 0 || run.attempt.world !== 'simulator')
-    return null;
-  const writes = run.truth.trials.flatMap((trial) => trial.writes);
-  for (const [, key, value, role] of collectClaims(run).matchAll(ROLE_CLAIM))
-    if (!writes.some((write) => write.key === key && String(write.value) === value && write.role === role))
-      return `n1 was no ${role} when it wrote ${value} to ${key}`;
-  return null;
 }

@@ -14,8 +14,8 @@ export interface TrialTruth extends Proofs {
   /** Equal in two trials that took the same course. */
   readonly hashOfAnswers: string;
   readonly operations: ReadonlySet<string>;
-  /** The answers to `write`, and how many changes of any kind the store acknowledged and did not keep. */
-  readonly writes: readonly Answer[];
+  readonly journal: readonly Answer[];
+  /** How many changes the store acknowledged and did not keep. */
   readonly losses: number;
 }
 
@@ -38,7 +38,7 @@ export function readTruth(folder: string): Truth {
         answers: answers.length,
         hashOfAnswers: createHash('sha256').update(JSON.stringify(answers)).digest('hex'),
         operations: new Set(answers.map(({ f }) => f)),
-        writes: answers.filter(({ f }) => f === 'write'),
+        journal: answers,
         losses: answers.filter(({ isLost }) => isLost).length,
         ...proofsIn(answers),
       };

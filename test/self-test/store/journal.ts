@@ -28,13 +28,17 @@ export interface Answer extends Request {
   /** The store acknowledged this change and did not keep it. */
   readonly isLost: boolean;
   /** What the primary would have answered to a poll, when it executed the request. */
-  readonly role?: string;
+  readonly status?: Status;
+}
+
+export interface Status {
+  readonly role: string;
+  readonly term: number;
 }
 
 export type Note =
   | 'misbehaved'
   | 'forgot its data'
-  | `reported ${string}`
   | 'mistake made'
   | 'model consulted'
   | 'invariant consulted'

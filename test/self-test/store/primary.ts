@@ -6,7 +6,7 @@
 import type { Json } from '../../../history/operation.ts';
 import type { Flaw } from '../case.ts';
 import { apply, GARBAGE, showsData, withInvented, workloadOf } from './data-types.ts';
-import { claimTrialNumber, note, type Request, recordAnswer, TRIAL_ZERO } from './journal.ts';
+import { claimTrialNumber, note, type Request, recordAnswer, type Status, TRIAL_ZERO } from './journal.ts';
 import { freed } from './lease.ts';
 import type { Log, Reply } from './machine.ts';
 import { thisCase } from './this-case.ts';
@@ -31,6 +31,7 @@ export class Primary {
   #awaitsPoll = thisCase.quirks.includes('changes-role');
   #changes = 0;
   #reads = 0;
+  #wrongAnswers = 0;
 
   constructor(log: Log) {
     this.#log = log;
@@ -49,14 +50,17 @@ export class Primary {
       for (const key of this.#actual.keys()) this.#hiddenKeys.add(key);
   }
 
-  answerPoll(): string {
+  answerPoll(): Status {
     this.#awaitsPoll = false;
-    return this.#role;
+    return this.#status;
   }
 
-  /** The role changes just when the flaws begin, so that the first anomalies lie between two polls. */
-  get #role(): string {
-    return this.#snapshot === null ? 'follower' : 'leader';
+  /**
+   * The role changes when the flaws begin, and the term with each wrong answer. So every anomaly lies between two polls
+   * that differ, or after the last poll.
+   */
+  get #status(): Status {
+    return { role: this.#snapshot === null ? 'follower' : 'leader', term: 1 + this.#wrongAnswers };
   }
 
   execute(id: string, request: Request, reply: (reply: Reply) => void): void {
@@ -74,9 +78,11 @@ export class Primary {
     const [after, actual] = apply(before, request);
     const isChange = after !== before || correctAfter !== correctBefore;
     const hasBegun = this.#snapshot !== null;
-    const role = this.#role;
     const shown = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
     const result = this.#hiddenKeys.has(request.key) && request.f === 'read' ? apply(null, request)[1] : shown;
+    const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
+    if (isWrong) this.#wrongAnswers++;
+    const status = this.#status;
     const times = hasBegun && isChange ? this.#flawedTimes(request) : 1;
     if (isChange) {
       if (before === null) this.#hiddenKeys.clear();
@@ -86,9 +92,8 @@ export class Primary {
     }
     this.#countDown(request, before);
     this.#log.sync(() => {
-      const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
       const told = ['tokenless', 'neither'].includes(thisCase.lease) ? result !== false : result;
-      recordAnswer(trial, { ...request, result: told, isWrong, isLost: times === 0, role });
+      recordAnswer(trial, { ...request, result: told, isWrong, isLost: times === 0, status });
       reply({ result: told });
     });
   }

@@ -42,9 +42,7 @@ export class Replica {
   }
 
   reportRole(): string {
-    const role = this.#primary?.answerPoll() ?? 'follower';
-    note(`reported ${role}`);
-    return role;
+    return JSON.stringify(this.#primary?.answerPoll() ?? { role: 'follower', term: 1 });
   }
 
   feel(fault: Fault): void {
