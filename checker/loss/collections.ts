@@ -5,13 +5,15 @@ import { endTimeOf } from '../../history/operation.ts';
 import { toMapKey } from '../explain/detection.ts';
 import type { MissedElement } from './last-reads.ts';
 import { LastReads } from './last-reads.ts';
+import { isSetWrite } from './spread.ts';
 
 /** Leaves out the elements that may have been removed. */
 export function findMissedSetElements(operations: readonly Operation[]): MissedElement[] {
   const reads = new LastReads();
   for (const read of selectOk(operations, 'read')) if (Array.isArray(read.result ?? [])) reads.add(read, read.result);
   const removed = new Set(operations.filter(({ f }) => f === 'remove').map(({ value }) => toMapKey(value)));
-  return selectOk(operations, 'add')
+  return operations
+    .filter((operation) => isSetWrite(operation) && operation.outcome === 'ok')
     .filter(({ value }) => !removed.has(toMapKey(value)))
     .flatMap((add) => reads.findMissed(add, add.value) ?? []);
 }

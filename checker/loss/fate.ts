@@ -10,6 +10,7 @@ import type { Anomaly } from '../verdict.ts';
 import type { ExaminedHistory } from './losses.ts';
 import { isAcknowledgedWrite } from './losses.ts';
 import { isRegisterWrite, listMissesOf, writtenValueOf } from './registers.ts';
+import { findMessageElsewhere, isSetWrite } from './spread.ts';
 
 /**
  * The two operations that an anomaly sets against each other, such as a stale read and the write that it missed.
@@ -41,16 +42,19 @@ export interface WriteFate {
    * - lost, not-found: see `Losses`.
    * - forgotten: a node found a key empty after it had served several of its values.
    * - late: the node lagged, or a later read saw the write.
+   * - not-spread: a node never showed an element that another node still has, or may have.
    * - unread: an element was missed, and the history stopped before the final reads that would show its fate.
    * - unknown: the history does not tell, or the anomaly is about something else.
    */
-  readonly fate: 'lost' | 'not-found' | 'forgotten' | 'late' | 'unread' | 'unknown';
+  readonly fate: 'lost' | 'not-found' | 'forgotten' | 'late' | 'not-spread' | 'unread' | 'unknown';
   /** Set if the write was lost or not found. */
   readonly missing: MissingWrite | null;
   /** Set if it was lost. */
   readonly loss: DataLoss | null;
   /** Set if the write was only late for this read, but went missing afterwards. */
   readonly missingLater?: Operation;
+  /** For an element that did not spread: a final read that has it, if there is one. */
+  readonly heldBy?: Operation | null;
 }
 
 export const UNKNOWN_FATE: WriteFate = { fate: 'unknown', missing: null, loss: null };
@@ -86,17 +90,26 @@ export function decideFate(
 }
 
 /** Sets and lists are read whole, so all their losses are known. */
-const isSetOrListWrite = ({ f }: Operation): boolean => f === 'add' || f === 'txn';
+const isSetOrListWrite = (write: Operation): boolean => isSetWrite(write) || write.f === 'txn';
 
 /** A model knows nothing of nodes, so the final read on which its loss rests may come from one that is behind. */
-function confirmLoss(history: ExaminedHistory, { facts }: Anomaly, { impossible, contradicted }: Witnesses): WriteFate {
+function confirmLoss(
+  history: ExaminedHistory,
+  { shape, facts }: Anomaly,
+  { impossible, contradicted }: Witnesses,
+): WriteFate {
   const write = contradicted ?? impossible;
   // The verdict may blame the write itself, such as an enqueue whose element never came out.
   const read = write === impossible ? null : impossible;
+  const heldBy =
+    shape === 'lost-message'
+      ? findMessageElsewhere(history.byKey.get(impossible.key) ?? [], impossible, Number(facts.offset))
+      : history.surviving.get(write);
   const isLost =
     read === null ||
     history.lost.has(write) ||
     (!isSetOrListWrite(write) && history.evidence.areFromLeaderOrMajority([read]));
+  if (!isLost && heldBy !== undefined) return { ...UNKNOWN_FATE, fate: 'not-spread', heldBy };
   if (!isLost || !isAcknowledgedWrite(write)) return UNKNOWN_FATE;
   // Of logs, jobs and queues, only the verdict knows how many are missing.
   const countMin = isSetOrListWrite(write) ? 0 : Number(facts.lost ?? Number(facts.more ?? 0) + 1);

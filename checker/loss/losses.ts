@@ -15,7 +15,9 @@ import type { Verdict } from '../verdict.ts';
 import { findLostQueueElements, findMissedSetElements } from './collections.ts';
 import type { ClusterFacts, LossEvidence } from './evidence.ts';
 import { buildLossEvidence } from './evidence.ts';
+import type { MissedElement } from './last-reads.ts';
 import { findLaggingNodes, findLostRegisterWrites, findVanishedRegisterWrites } from './registers.ts';
+import { findSurvivingAdds } from './spread.ts';
 
 export interface Losses {
   /** The acknowledged operations that are known to be lost, whether or not an anomaly names one. */
@@ -27,11 +29,13 @@ export interface Losses {
 export interface ExaminedHistory extends Losses {
   readonly byKey: ReadonlyMap<string | null, readonly Operation[]>;
   readonly evidence: LossEvidence;
+  /** See `findSurvivingAdds`. */
+  readonly surviving: ReadonlyMap<Operation, Operation | null>;
 }
 
 export function findLosses(operations: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
   const byKey = groupByKey(verdict.judging?.nilReads === 'any' ? operations.filter(isNotNilRead) : operations);
-  const { holds, readBack } = modelTraits(verdict.model);
+  const { holds, readBack, finalReads } = modelTraits(verdict.model);
   const hasTransactions = operations.some(({ f }) => f === 'txn');
   // In a user's model a write need not replace the value, and a transaction may restore any key's old one.
   const hasRegisters = holds === 'value' && !hasTransactions;
@@ -47,10 +51,15 @@ export function findLosses(operations: readonly Operation[], verdict: Verdict, c
   ]);
   const vanished = failing.flatMap((part) => findVanishedRegisterWrites(part, evidence));
   const hasLists = readBack === 'list' && hasTransactions;
-  for (const { write, misses } of hasLists ? findMissedAppends(operations) : parts.flatMap(findMissedSetElements))
+  const surviving = new Map(parts.flatMap((part) => findSurvivingAdds(part, finalReads === 'converging')));
+  // Where nodes may lag, even a majority can still get an element from the one node that has it. A leader will not.
+  const mayStillSpread = ({ write, misses }: MissedElement): boolean =>
+    ['converging', 'repeated'].includes(finalReads) && surviving.has(write) && !misses.some(cluster.wasSentToLeader);
+  const missed = hasLists ? findMissedAppends(operations) : parts.flatMap(findMissedSetElements);
+  for (const { write, misses } of missed.filter((element) => !mayStillSpread(element)))
     if (evidence.endsWithFinalReads && evidence.areFromLeaderOrMajority(misses)) lost.add(write);
     else vanished.push(write);
-  return { lost, notFound: new Set(vanished.filter((write) => !lost.has(write))), byKey, evidence };
+  return { lost, notFound: new Set(vanished.filter((write) => !lost.has(write))), byKey, evidence, surviving };
 }
 
 /** Whether the operation stored something that a loss can take away. */
@@ -58,5 +67,5 @@ export function isAcknowledgedWrite(operation: Operation): boolean {
   const { f, outcome } = operation;
   if (outcome !== 'ok') return false;
   if (f === 'txn') return requestedStepsOf(operation).some(([name]) => String(name).endsWith('append'));
-  return f === 'submit' || changesState(f);
+  return f === 'submit' || f === 'broadcast' || changesState(f);
 }

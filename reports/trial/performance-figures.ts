@@ -26,7 +26,7 @@ export function formatPerformanceRows(
     ...rows,
     [
       'Elements',
-      `${formatCount(stable)} stable (${formatCount(stale)} stale at first), ${formatCount(lost)} lost, ${formatCount(neverRead)} never read`,
+      `${formatCount(stable)} stable (${formatCount(stale)} stale at first), ${formatCount(lost)} missing from the last read, ${formatCount(neverRead)} never read`,
     ],
   ];
 }

@@ -51,7 +51,7 @@ const ROWS: Record<string, Row[]> = {
     ['has such a follower without a client', { store: 'wedged' }, /through n2/, { nodes: 2, clients: 1 }],
     ['cannot read its old data', { store: 'damaged' }, /Unreadable data: read\("k\d+"\).*bad checksum/],
     ['waits for an operator who never comes', { store: 'needs-operator' }, /No progress/],
-    ['leaves behind a node without a client', { store: 'n3-hears-nothing', client: 'keyless' }, /Lost element.*n3/, { ...gossip, clients: 2 }],
+    ['leaves behind a node without a client', { store: 'n3-hears-nothing', client: 'keyless' }, /Element did not spread.*n3/, { ...gossip, clients: 2 }],
     ['converges, but never takes a write again', { store: 'read-only', client: 'keyless' }, /no add succeeded/, { workload: converging }],
   ],
   broken: [

@@ -16,8 +16,8 @@ const defineLogKind = (title: string, meaning: string, describeProblem: (facts: 
 export const LOG_KINDS = {
   'lost-message': defineLogKind(
     'Lost message',
-    'A message that was acknowledged or polled must stay in the log, on every node. This one is gone.',
-    ({ message }, log) => `message ${message} is gone from ${log}`,
+    'A message that was acknowledged or polled must stay in the log, on every node. This one is missing.',
+    ({ message }, log) => `message ${message} is missing from ${log}`,
   ),
   'duplicate-message': defineLogKind(
     'Duplicate message',

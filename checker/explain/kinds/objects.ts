@@ -44,7 +44,8 @@ export const OBJECT_KINDS = {
   }),
   'lost-element': defineKind({
     title: 'Lost element',
-    meaning: 'An acknowledged element must stay until a client removes it. This one vanished without being removed.',
+    meaning:
+      'An acknowledged element must stay until a client removes it. This one is missing, although nobody removed it.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, facts) =>
       `${read.answered(buildExcerpt('without', facts))}, although ${other.name} ${other.acknowledgedBefore(read)}${facts.isFinal === true ? '; this was the final read' : '; nobody found it later'}`,

@@ -1,5 +1,6 @@
 /** Turns the operations of a proof into labelled bars, each with a note on its part in the anomaly. */
 
+import { isSetWrite } from '../../../checker/loss/spread.ts';
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -43,11 +44,13 @@ export function listOperationMarks(context: SentenceContext): LaneMark[] {
 function describePart(context: SentenceContext, { index, f, outcome }: Operation): string {
   const { data, anomaly } = context;
   if (outcome !== 'ok') return outcome === 'fail' ? 'failed' : 'outcome unknown';
-  const { loss } = diagnoseAnomaly(data, anomaly);
+  const { loss, fate, witnesses } = diagnoseAnomaly(data, anomaly);
   if (index === loss?.write.index) return 'acknowledged, then lost';
   // The label of a long set cannot show what is missing.
-  if (index === loss?.read?.index && loss.write.f === 'add') return `lacks ${formatValue(loss.write.value)}`;
+  const missed = fate === 'not-spread' ? witnesses?.contradicted : loss?.write;
+  if (index === witnesses?.impossible.index && missed && isSetWrite(missed))
+    return `lacks ${formatValue(missed.value)}`;
   if (isCulprit(anomaly, index)) return 'impossible answer';
   if (anomaly.shape === 'lease-held-twice') return 'holds the lease';
-  return index === context.witnesses?.contradicted?.index && !isReadOnly(f) ? 'acknowledged' : '';
+  return index === witnesses?.contradicted?.index && !isReadOnly(f) ? 'acknowledged' : '';
 }

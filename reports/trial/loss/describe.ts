@@ -18,6 +18,7 @@ const NOUNS: { readonly [f: string]: string } = {
   submit: 'job',
   append: 'message',
   send: 'message',
+  broadcast: 'message',
 };
 
 /** What was acknowledged, in the singular. */

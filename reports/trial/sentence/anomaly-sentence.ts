@@ -19,7 +19,15 @@ import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '..
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
-import { describeKey, formatKeyName, formatValue, isRead, nameProcessesAsClients, spellNumber } from '../../wording.ts';
+import {
+  describeKey,
+  formatClient,
+  formatKeyName,
+  formatValue,
+  isRead,
+  nameProcessesAsClients,
+  spellNumber,
+} from '../../wording.ts';
 import { buildFaultSentence } from '../faults/describe.ts';
 import { describeLoss, describeLossCount, describeLossFault, describeWriterCrash } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -54,6 +62,11 @@ const STALE_OR_LOST = {
   meaning: 'A read must see every element that was acknowledged before the read began. This one lacks an element.',
 };
 
+const NOT_SPREAD = {
+  title: 'Element did not spread',
+  meaning: 'Every node must end up with every acknowledged element. This one had not reached a node by its final read.',
+};
+
 const LOST_WRITE = {
   title: 'Acknowledged write lost',
   meaning:
@@ -80,6 +93,7 @@ export function anomalyTitleOf(data: TrialData, anomaly: Anomaly): string {
 export function displayedKindOf(data: TrialData, anomaly: Anomaly): Pick<AnomalyKind, 'title' | 'meaning'> {
   const { fate, missing } = diagnoseAnomaly(data, anomaly);
   if (fate === 'unread') return STALE_OR_LOST;
+  if (fate === 'not-spread') return NOT_SPREAD;
   if (missing?.isOfRegister) return fate === 'lost' ? LOST_WRITE : WRITE_NOT_FOUND;
   return missing?.write.f === 'add' ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
 }
@@ -89,6 +103,7 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   const scale = chooseAnomalyScale(data, anomaly);
   const { lead: claim, proof: lead = claim, circumstance } = buildStatement(context, scale, detail);
   const notes = [
+    ...describeSpread(context),
     describeRecoveryWait(anomaly) ?? '',
     context.fate === 'unread' ? MAY_BE_LOST_NOTE : '',
     data.trial.provenance.client === 'program' && reliesOnFail(context) ? WRONG_FAIL_NOTE : '',
@@ -104,6 +119,20 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   const premises = describePremises(context, scale, detail, premisesOfLoss(context, missing));
   const story = `${describeLoss(missing, faults.nearWrite, anomaly)}${formatCoreLocations(context)}${premises}.`;
   return { lead: loss === null ? story : `${story} ${describeLossCount(loss)}`, details, faultSentence };
+}
+
+/** Says where an element that did not spread still is, and whether others fared worse. */
+function describeSpread({ fate, heldBy, losses: { lost } }: SentenceContext): string[] {
+  if (fate !== 'not-spread') return [];
+  const [write] = lost;
+  return [
+    heldBy
+      ? `The final read of ${truncate(heldBy.node ?? formatClient(heldBy), 24)} has it.`
+      : 'The node that acknowledged it gave no final read.',
+    write === undefined
+      ? ''
+      : `Apart from it, ${describeLossCount({ write, count: lost.size, isExact: false }).toLowerCase()}`,
+  ];
 }
 
 function describeMissingWriteFault({ missing, faults }: SentenceContext, detail: Detail): string | null {
@@ -170,7 +199,10 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
       ? { ...anomaly.facts, summary: nameProcessesAsClients(summary, data.notation) }
       : anomaly.facts;
   if (hasAllRoles) {
-    const lead = (detail === 'full' ? sentence : headline)(phrases, facts);
+    const lead = (detail === 'full' ? sentence : headline)(
+      phrases,
+      context.fate === 'not-spread' ? { ...facts, isFinal: true } : facts,
+    );
     const premises = describePremises(context, scale, detail, premisesOf(context));
     return {
       lead,

@@ -36,14 +36,14 @@ describe('ordeal maelstrom test', () => {
     expect(quantilesMs[1]).toBeGreaterThan(0);
   });
 
-  it('shows the message that a node without retries lost', async () => {
+  it('shows the message that a node without retries did not spread', async () => {
     const spec = await buildChallengeSpec('broadcast', '--nemesis partition --time-limit 2', 'no-retries');
     const store = openResultsDatabase(path.join(folder, 'store'), 'write');
     onTestFinished(() => store.close());
     // The command has no flag for this, and would wait 30 s for the element.
     const { id, verdict } = await runTrial({ ...spec, recoveryMs: 300 }, { store });
     const { reportPath } = writeReport(store, id);
-    expect(describeTrialVerdict(loadTrialData(store, id))).toMatch(/^Lost element/);
+    expect(describeTrialVerdict(loadTrialData(store, id))).toMatch(/^Element did not spread/);
     expect(verdict.figures?.stableLatency?.lost).toBeGreaterThan(0);
     const [, diagram = ''] = / id="messages"(.*?)<\/ol>/s.exec(readFileSync(reportPath ?? '', 'utf8')) ?? [];
     const [, element] = /asks n\d: <b>\D+(\d+)/.exec(diagram) ?? [];

@@ -11,7 +11,7 @@ const AVAILABLE = `${CUT} --availability total --consistency-models read-committ
 describe('ordeal maelstrom test', () => {
   it.each([
     ['g-set', 'none', CUT, /^Pass/],
-    ['g-set', 'no-retries', CUT, /^Lost element/],
+    ['g-set', 'no-retries', CUT, /^Element did not spread/],
     ['g-counter', 'none', CUT, /^Pass/],
     ['g-counter', 'ignores-conflicts', BUSY, /^Count too low/],
     ['pn-counter', 'none', '', /^Pass/],
