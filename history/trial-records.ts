@@ -52,12 +52,14 @@ export interface NodeEvent extends Readonly<z.output<typeof nodeEventSchema>> {
   readonly mistake?: NodeMistake;
 }
 
-/** How often a server is asked for its status. Only an answer that differs from the one before is recorded. */
+/** How often a server is asked for its status. trial/polls.ts says which answers are recorded. */
 export const STATUS_POLL_INTERVAL_MS = 200;
 
 /** Whether the status answers a poll. A node that announces each change itself also gives its members or its log. */
 export const isPolledStatus = ({ kind, commitIndex, detail }: NodeEvent): boolean =>
-  kind === 'status' && commitIndex === null && (detail === null || groupOfEvent({ detail }) !== '');
+  kind === 'status' &&
+  commitIndex === null &&
+  (detail === null || detail.addedAtEnd === true || groupOfEvent({ detail }) !== '');
 
 /** A mistake in the file of a node. `name` is the function concerned. */
 export interface NodeMistake {

@@ -189,6 +189,7 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
       : trialRun.driveRepl(systemRun, replDriver, options));
     if (replDriver !== undefined) store.addProvenance(id, replDriver.provenance());
     durationNs = systemRun.system.world.clock.now();
+    await trialRun.finishPolls(systemRun);
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') throw error;
     trialRun.recordFailure(durationNs, reasonFor(error));

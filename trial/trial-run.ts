@@ -21,6 +21,7 @@ import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import { createMaskingRecorder, maskVerdict } from './masking/record.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
+import { PollRecord } from './polls.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
@@ -68,6 +69,9 @@ export class TrialRun {
   readonly #sanitizerReports = new Map<number, Anomaly>();
   readonly #terms = new TermRegressionCheck();
   readonly #coverage = new CoverageCounter();
+  readonly #polls = new PollRecord();
+  /** Set while a simulation runs on after its trace has ended. Nothing that happens then belongs to the trial. */
+  #isSealed = false;
   #liveJudge: Pick<LiveJudge, 'changes' | 'stop'> | null = null;
   /** Limits of the simulator that the servers ran into, such as an unreachable host. */
   #refusals: readonly RefusedCall[] = [];
@@ -87,14 +91,17 @@ export class TrialRun {
     this.workload = workloadOf(spec);
     this.observer = {
       nodeEvent: (event) => {
+        if (this.#isSealed) return;
+        this.#polls.onNodeEvent(event);
         this.#coverage.onNodeEvent(event);
         this.#terms.onNodeEvent(event);
         recorder.nodeEvent(event);
       },
-      logLine: (line) => recorder.logLine(line),
+      logLine: (line) => this.#isSealed || recorder.logLine(line),
       message: (record) => recorder.message(record),
-      termPolled: (poll) => this.#terms.onPoll(poll),
+      termPolled: (poll) => this.#isSealed || this.#terms.onPoll(poll),
       failure: (reason, detail) => {
+        if (this.#isSealed) return;
         if (reason.code === 'sanitizer-report') {
           const { serial, at } = detail as SanitizerDetail;
           this.#sanitizerReports.set(serial, toSanitizerAnomaly(reason, at));
@@ -107,6 +114,7 @@ export class TrialRun {
         this.#clues.push({ rule, text, at, nodes, messages: facts.messages as RaftClue['messages'] }),
       operationOf: (client) => this.#operationOf(client),
       invariantBroken: (violation, client) => {
+        if (this.#isSealed) return;
         const anomaly = toInvariantAnomaly(violation, client === null ? null : this.#operationOf(client));
         if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#fallbackAnomalies.push(anomaly);
         else {
@@ -189,6 +197,13 @@ export class TrialRun {
     if (trialTraits(spec).startsFaultFree) await this.#coverage.inspectLinks(run);
   }
 
+  /** Completes the record of polled roles. Time passes meanwhile, so take the trial's duration and trace first. */
+  async finishPolls(run: SystemRun): Promise<void> {
+    this.#isSealed = run.simulated !== null;
+    for (const event of await this.#polls.finish(run)) this.recorder.nodeEvent(event);
+    this.#isSealed = false;
+  }
+
   /** Like `drive`, for typed commands. They go on after a violation: only a failure of Ordeal itself ends them. */
   async driveRepl({ system }: SystemRun, driver: ReplDriver, { signal }: DriveOptions): Promise<void> {
     this.#now = () => system.world.clock.now();
@@ -252,11 +267,13 @@ export class TrialRun {
         return index;
       },
       complete: (index, completion) => {
+        if (this.#isSealed) return;
         recorder.complete(index, completion);
         this.#liveJudge?.changes?.completed(index, completion);
         this.#terms.onCompleted(index, completion);
       },
       fault: (record: FaultRecord) => {
+        if (this.#isSealed) return;
         faults.set(record.index, record);
         recorder.fault(record);
       },

@@ -38,6 +38,20 @@ export interface AdminAnswer {
 export const ADMIN_ABILITIES = ['membership', 'transfer', 'compact'] as const;
 export type AdminAbility = (typeof ADMIN_ABILITIES)[number];
 
+export interface PolledStatus {
+  readonly node: NodeId;
+  readonly role: string;
+  readonly term: number | null;
+  readonly group: string;
+}
+
+/** What polls have shown besides the changes, which are reported as they happen. */
+export interface PollSummary {
+  /** The polls that got the same answer as the one before, by how long before `finishPolls` they were sent. */
+  readonly repeats: readonly { readonly status: PolledStatus; readonly askedAgoNs: readonly number[] }[];
+  readonly final: readonly PolledStatus[];
+}
+
 export interface Operator {
   /** The kinds of order that the nodes support. */
   readonly abilities: readonly AdminAbility[];
@@ -56,6 +70,8 @@ export interface Operator {
   mayLead?(node: NodeId): boolean;
   /** Why a node that a user's hooks were to add is still no member; null if there is none. */
   unfinishedChange?(): string | null;
+  /** Present if the status is polled. Polls the running nodes one last time, and calls `done` within `timeoutNs`. */
+  finishPolls?(timeoutNs: number, done: (summary: PollSummary) => void): void;
   /** Sends the order to one node, without retries. Calls `done` exactly once, within `timeoutNs`. */
   ask(node: NodeId, order: AdminOrder, timeoutNs: number, done: (answer: AdminAnswer) => void): void;
 }

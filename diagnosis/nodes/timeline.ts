@@ -1,14 +1,23 @@
 /**
  * Reconstructs each node's state over time from the recorded node events (its role, its term, and whether it was up or
- * paused).
+ * paused). A role that a node announces holds until its next one. A polled role holds only between two polls that
+ * agree; any other time is a gap.
  */
 
 import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
-import { MS } from '../../history/time-units.ts';
-import { isPolledStatus, type NodeEvent, STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
+import { isPolledStatus, type NodeEvent } from '../../history/trial-records.ts';
 
-/** A node's last reported state at some time. */
+export type RoleAndTerm = Pick<ReportedNodeState, 'role' | 'term'>;
+
+/** The polls around a time of unknown role. Null where a start, an exit or the end of the record comes first. */
+export interface RoleGap {
+  readonly before: RoleAndTerm | null;
+  readonly after: RoleAndTerm | null;
+  readonly endsInExit: boolean;
+}
+
+/** A node's state at some time. */
 export interface ReportedNodeState {
   readonly up: boolean;
   readonly paused: boolean;
@@ -18,8 +27,8 @@ export interface ReportedNodeState {
   readonly leader: string | null;
   /** The node's replication group, such as its shard, if each group has its own leader. */
   readonly group?: string;
-  /** Set between two polls that differ. The role and the term are then null. */
-  readonly isChanging?: boolean;
+  /** If set, the role and the term are null. */
+  readonly gap?: RoleGap;
 }
 
 /** A period in which a node's role, term and liveness did not change. The last span runs to the end of the record. */
@@ -32,25 +41,9 @@ export interface NodeSpan extends ReportedNodeState {
 /** The role shown for a node that is serving but never reports a role. */
 export const RUNNING = 'running';
 
-/** How long before its record a polled change may have happened: one interval, and the time that an answer takes. */
-const POLL_GAP_NS = (STATUS_POLL_INTERVAL_MS + 50) * MS;
-
 /** Splits each node's history into spans, in order of time. Nodes without events have no spans. */
 export function buildNodeSpans(events: readonly NodeEvent[], endNs: number): ReadonlyMap<string, readonly NodeSpan[]> {
-  const polls = new Set(events.filter(isPolledStatus).map(({ node, at }) => `${node} ${at}`));
-  const splitBeforePoll = (span: NodeSpan, next: NodeSpan | undefined): NodeSpan[] => {
-    if (span.role === null || next === undefined || !polls.has(`${next.node} ${next.from}`)) return [span];
-    const from = Math.max(span.from, span.to - POLL_GAP_NS);
-    const gap = { ...span, from, role: null, term: null, isChanging: true };
-    // A role that only one poll saw keeps a span without length.
-    return [{ ...span, to: from }, gap];
-  };
-  return new Map(
-    [...buildReportedSpans(events, endNs)].map(([node, spans]) => [
-      node,
-      spans.flatMap((span, position) => splitBeforePoll(span, spans[position + 1])),
-    ]),
-  );
+  return new Map(listStatesByNode(events).map(([node, states]) => [node, mergeStates(markGaps(states), endNs)]));
 }
 
 /** Like `buildNodeSpans`, but each role lasts until the next is reported. That is a guess, and must not be shown. */
@@ -58,28 +51,60 @@ export function buildReportedSpans(
   events: readonly NodeEvent[],
   endNs: number,
 ): ReadonlyMap<string, readonly NodeSpan[]> {
+  const reported = events.filter(({ detail }) => !detail?.addedAtEnd);
+  return new Map(listStatesByNode(reported).map(([node, states]) => [node, mergeStates(states, endNs)]));
+}
+
+interface StateAfterEvent {
+  readonly event: NodeEvent;
+  readonly state: ReportedNodeState;
+}
+
+function listStatesByNode(events: readonly NodeEvent[]): [string, StateAfterEvent[]][] {
   const byNode = groupBy(events, (event) => event.node);
-  const spans = new Map<string, NodeSpan[]>();
   // A store without elections reports term 0 throughout.
   const hasTerms = events.some(({ term }) => (term ?? 0) > 0);
-  for (const node of [...byNode.keys()].sort()) {
+  return [...byNode.keys()].sort().map((node) => {
     const nodeEvents = (byNode.get(node) ?? []).slice().sort((a, b) => a.at - b.at);
-    const spansOfNode: NodeSpan[] = [];
     const reportsRole = nodeEvents.some(({ kind }) => kind === 'status');
-    let state: ReportedNodeState | null = null;
-    let from = 0;
+    const states: StateAfterEvent[] = [];
     for (const event of nodeEvents) {
-      const updated = applyEvent(state, hasTerms ? event : { ...event, term: null });
-      const next = event.kind === 'serving' && !reportsRole ? { ...updated, role: RUNNING } : updated;
-      if (state !== null && isSameState(state, next)) continue;
-      if (state !== null && event.at > from) spansOfNode.push({ node, from, to: event.at, ...state });
-      state = next;
-      from = event.at;
+      const state = applyEvent(states.at(-1)?.state ?? null, hasTerms ? event : { ...event, term: null });
+      states.push({ event, state: event.kind === 'serving' && !reportsRole ? { ...state, role: RUNNING } : state });
     }
-    if (state !== null) spansOfNode.push({ node, from, to: Math.max(endNs, from), ...state });
-    spans.set(node, spansOfNode);
+    return [node, states];
+  });
+}
+
+function markGaps(states: readonly StateAfterEvent[]): readonly StateAfterEvent[] {
+  if (!states.some(({ event }) => isPolledStatus(event))) return states;
+  const marked: StateAfterEvent[] = [];
+  let ahead: Omit<RoleGap, 'before'> = { after: null, endsInExit: false };
+  for (const { event, state } of states.slice().reverse()) {
+    const before = state.role === null ? null : { role: state.role, term: state.term };
+    const isGap = state.up && !isSameRole(before, ahead.after);
+    marked.push({ event, state: isGap ? { ...state, role: null, term: null, gap: { before, ...ahead } } : state });
+    if (['status', 'started', 'exited'].includes(event.kind)) ahead = { after: before, endsInExit: !state.up };
   }
-  return spans;
+  return marked.reverse();
+}
+
+function mergeStates(states: readonly StateAfterEvent[], endNs: number): NodeSpan[] {
+  const starts: StateAfterEvent[] = [];
+  for (const next of states) {
+    // The final poll ends the last span, and begins none.
+    if (next.event.detail?.addedAtEnd && next.event.at >= endNs) continue;
+    const last = starts.at(-1);
+    if (last !== undefined && isSameState(last.state, next.state)) continue;
+    if (last?.event.at === next.event.at) starts.pop();
+    starts.push(next);
+  }
+  return starts.map(({ event: { node, at }, state }, position) => ({
+    node,
+    from: at,
+    to: starts[position + 1]?.event.at ?? Math.max(endNs, at),
+    ...state,
+  }));
 }
 
 /**
@@ -114,8 +139,15 @@ function applyEvent(state: ReportedNodeState | null, event: NodeEvent): Reported
 }
 
 function isSameState(a: ReportedNodeState, b: ReportedNodeState): boolean {
-  return a.up === b.up && a.paused === b.paused && a.role === b.role && a.term === b.term && a.leader === b.leader;
+  const isSameGap = isSameRole(a.gap?.before, b.gap?.before) && isSameRole(a.gap?.after, b.gap?.after);
+  return a.up === b.up && a.paused === b.paused && a.leader === b.leader && isSameRole(a, b) && isSameGap;
 }
+
+export const isSameRole = (a?: RoleAndTerm | null, b?: RoleAndTerm | null): boolean =>
+  a?.role === b?.role && a?.term === b?.term;
+
+/** What the node had last reported. In a gap, that may no longer hold. */
+export const lastReportOf = (state: ReportedNodeState): RoleAndTerm => state.gap?.before ?? state;
 
 /** A node's state at `at`, or null if none was recorded. */
 export function nodeStateAt(
@@ -129,7 +161,12 @@ export function nodeStateAt(
 
 /** The node whose time as leader began last, even if it has stopped since. */
 export function findLatestLeader(spans: ReadonlyMap<string, readonly NodeSpan[]>, at: number): string | undefined {
-  const leading = [...spans.values()].flat().filter(({ role, from }) => role === 'leader' && from <= at);
+  const leading = [...spans.values()].flatMap((ofNode) =>
+    ofNode.filter((span, position) => {
+      const isEndOfRole = span.gap !== undefined && ofNode[position - 1]?.role === 'leader';
+      return lastReportOf(span).role === 'leader' && span.from <= at && !isEndOfRole;
+    }),
+  );
   return leading.sort((a, b) => a.from - b.from).findLast(({ paused }) => !paused)?.node;
 }
 

@@ -78,6 +78,8 @@ export const nodeEventDetailSchema = someOf({
   faultedDependency: z.string(),
   // 'status'
   group: z.string(),
+  /** A poll that only shows how long a role held. Unstored trials lack these, so no decision may use them. */
+  addedAtEnd: z.boolean(),
   leader: z.string().nullable(),
   voters: z.array(z.string()).readonly(),
   // 'clock'. Each world gives the offset in its own way.

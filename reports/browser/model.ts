@@ -96,7 +96,10 @@ export function buildTimelineModel(page: PageData): TimelineModel {
     if (operation.key !== null) keyCounts.set(operation.key, (keyCounts.get(operation.key) ?? 0) + 1);
   }
   end = Math.max(end, 1);
-  const events = groupBy(page.nodeEvents, (event) => event.node);
+  const events = groupBy(
+    [...page.nodeEvents].sort((a, b) => a.at - b.at),
+    (event) => event.node,
+  );
   const nodes = [...new Set([...page.trial.nodes, ...events.keys()])];
   const spans = buildNodeSpans(page.nodeEvents, end);
   const { lanes, laneOf, sharesLanes } = assignLanes(page.operations, end);

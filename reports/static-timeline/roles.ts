@@ -45,13 +45,14 @@ function renderSpan(span: PlacedSpan, scale: TimeScale): Markup {
     describeNodeState({ ...span, leader: null }),
     describeRole(span),
     describeNodeState(span, true),
+    span.gap ? '→' : '',
   ];
   return renderState(styleOf(span), span, `${state}, ${formatTimeRange(span.from, span.to, scale)}`, wordings);
 }
 
 function renderRun(run: readonly PlacedSpan[]): Markup {
   const count = pluralize(run.length - 1, 'change');
-  const text = `${count}: ${truncate(joinWithAnd([...new Set(run.map(describeRole))]), 100)}`;
+  const text = `${count}: ${truncate(joinWithAnd([...new Set(run.map(({ gap, ...span }) => describeRole({ ...span, ...gap?.before })))]), 100)}`;
   return renderState('unreported', { left: run[0]?.left ?? 0, right: run.at(-1)?.right ?? 0 }, text, [text, count]);
 }
 

@@ -18,6 +18,7 @@ import { formatTime } from '../times.ts';
 import { formatClient } from '../wording.ts';
 import { describeCrashMoment } from './faults/crash-points.ts';
 import { explainRestart, faultNameOf } from './faults/describe.ts';
+import { describeLeaders } from './nodes/describe.ts';
 import type { TrialData } from './trial-data.ts';
 
 interface TimedStep {
@@ -87,12 +88,13 @@ function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
     (node) => !later.some((other) => other.targets.includes(node) && isDownAt(period, node, other.startedAt)),
   );
   const hasEnd = endedAt !== null && (ending.length > 0 || targets.length === 0);
-  const leaders = data.trial.nodes.length > 1 ? (facts.leaders ?? []) : [];
+  const leaders =
+    data.trial.nodes.length > 1 && facts.leaders ? describeLeaders(diagnose(data).spans, facts.leaders, startedAt) : [];
   const action = [describeStep('begin') + explainRestart(period), describeCrashMoment(period, data)]
     .filter(Boolean)
     .join(' ');
   return [
-    { at: startedAt, text: leaders.length > 0 ? `${action}; leader: ${joinWithAnd(leaders)}` : action },
+    { at: startedAt, text: [action, ...leaders].join('; ') },
     ...(hasEnd ? [{ at: endedAt, text: describeStep('end', joinWithAnd(ending.toSorted())) }] : []),
   ];
 }

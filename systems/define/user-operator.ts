@@ -2,12 +2,22 @@
  * Adapts the `status` and `admin` functions of a user's system file to `Operator`, through which the nemesis finds
  * leaders and requests membership changes, leadership transfers and compactions. It polls each running node's status,
  * and records each change of role or term.
+ *
+ * In the simulator, the time of such a change is part of the trace, and each reading of a clock adds to it. V8 also
+ * reads the clock to compile a function. So a further reading or function in a poll can change stored traces.
  */
 
 import { because } from '../../history/reasons/reason.ts';
 import { STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
 import { describeUserValue, isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
-import type { AdminAbility, AdminOrder, NodeStatus, Operator } from '../../world/operator.ts';
+import type {
+  AdminAbility,
+  AdminOrder,
+  NodeStatus,
+  Operator,
+  PolledStatus,
+  PollSummary,
+} from '../../world/operator.ts';
 import { type NodeId, requireNode, type WorldObserver } from '../../world/world.ts';
 import type { SystemObserver } from '../running-system.ts';
 import { readResponseBody } from './client/call-outcome.ts';
@@ -42,6 +52,8 @@ export class UserOperator implements Operator {
   readonly #world: NodeControl;
   readonly #nodes: ReadonlyMap<NodeId, Node>;
   readonly #statuses = new Map<NodeId, NodeStatus>();
+  /** Each node's recorded changes, with the times at which the polls were sent that repeated them. */
+  readonly #repeats = new Map<NodeId, { readonly status: PolledStatus; readonly askedAtNs: bigint[] }[]>();
   /** The nodes for which `status` has ever answered. */
   readonly nodesWithStatus = new Set<NodeId>();
   readonly #shards = new Map<NodeId, string>();
@@ -80,10 +92,11 @@ export class UserOperator implements Operator {
       for (const node of reporting) {
         const { state } = world.view(node.id);
         if (state !== 'running' && state !== 'paused') this.#statuses.delete(node.id);
-        if (state !== 'running' || Date.now() - (pendingSinceMs.get(node.id) ?? 0) < STATUS_TIMEOUT_MS) continue;
+        if (state !== 'running') continue;
         const askedAtMs = Date.now();
+        if (askedAtMs - (pendingSinceMs.get(node.id) ?? 0) < STATUS_TIMEOUT_MS) continue;
         pendingSinceMs.set(node.id, askedAtMs);
-        void this.#pollStatus(node, askedAtMs).finally(() => {
+        void this.#pollStatus(node, askedAtMs, process.hrtime.bigint()).finally(() => {
           pendingSinceMs.delete(node.id);
           this.onChange();
         });
@@ -96,6 +109,24 @@ export class UserOperator implements Operator {
   stop(): void {
     if (this.#timer !== null) clearInterval(this.#timer);
     this.#timer = null;
+  }
+
+  finishPolls(timeoutNs: number, done: (summary: PollSummary) => void): void {
+    this.stop();
+    const now = process.hrtime.bigint();
+    const repeats = [...this.#repeats.values()].flat().map(({ status, askedAtNs }) => ({
+      status,
+      askedAgoNs: askedAtNs.map((askedAt) => Number(now - askedAt)),
+    }));
+    const final: PolledStatus[] = [];
+    const polls = [...this.#nodes.values()].map(async (node) => {
+      const report = this.#world.view(node.id).state === 'running' ? await this.#fetchReport(node) : undefined;
+      if (typeof report?.role !== 'string') return;
+      const term = Number.isSafeInteger(report.term) ? Number(report.term) : null;
+      final.push({ node: node.id, role: report.role, term, group: this.groupOf(node.id) });
+    });
+    const timeout = new Promise<void>((resolve) => this.#world.clock.after(timeoutNs, resolve));
+    void Promise.race([Promise.allSettled(polls), timeout]).then(() => done({ repeats, final }));
   }
 
   /** Ends the trial if `status` has answered, but never with a role. No fault or rule has then known a leader. */
@@ -142,7 +173,7 @@ export class UserOperator implements Operator {
     );
   }
 
-  async #pollStatus(node: Node, askedAtMs: number): Promise<void> {
+  async #pollStatus(node: Node, askedAtMs: number, askedAtNs: bigint): Promise<void> {
     try {
       const report = await this.#fetchReport(node);
       if (typeof report?.role === 'string') this.#statusProblem = null;
@@ -166,6 +197,7 @@ export class UserOperator implements Operator {
         this.#members.onMembersReported(members);
       }
       const previous = this.status(node.id);
+      const repeats = this.#repeats.get(node.id) ?? [];
       if (typeof role === 'string' && (role !== previous?.role || !Object.is(term, previous.term))) {
         const eventFields = {
           role,
@@ -175,7 +207,9 @@ export class UserOperator implements Operator {
           detail: group === '' ? null : { group },
         };
         this.#observer.nodeEvent({ at: this.#world.clock.now(), node: node.id, kind: 'status', ...eventFields });
-      }
+        repeats.push({ status: { node: node.id, role, term: eventFields.term, group }, askedAtNs: [] });
+        this.#repeats.set(node.id, repeats);
+      } else if (typeof role === 'string') repeats.at(-1)?.askedAtNs.push(askedAtNs);
       if (this.#system.raft && Number.isSafeInteger(term) && !this.#members.changedNodes.has(node.id))
         this.#onTermPolled({ node: node.id, group, role: role.toLowerCase(), term, askedAtMs });
       this.#statuses.set(node.id, { role, term, voters: members, firstIndex: 0, lastIndex: 0, commitIndex: 0 });

@@ -57,12 +57,13 @@ export function event(
   return { at: toNs(at), node, kind, role: null, term: null, commitIndex: null, appliedIndex: null, detail };
 }
 
+/** One that the node announced. With a null `detail`, it answers a poll. */
 export function status(
   at: number,
   node: string,
   role: string,
   term: number,
-  detail: NodeEvent['detail'] = null,
+  detail: NodeEvent['detail'] = { leader: null },
 ): NodeEvent {
   return { ...event(at, node, 'status', detail), role, term };
 }

@@ -96,7 +96,7 @@ export function drawNodeRow(pen: Pen, row: TimelineRow & { readonly kind: 'node'
   const height = BAR_HEIGHT;
   const spans = model.spans.get(row.node) ?? [];
   // In a system that reports roles, a node without a role has not reported one yet.
-  const reportsRoles = spans.some(({ role }) => role !== null);
+  const reportsRoles = spans.some(({ role, gap }) => role !== null || gap);
   for (let i = countLeading(spans, (span) => span.to < state.from); i < spans.length; i++) {
     const span = spans[i];
     if (span === undefined || span.from > state.to) break;
@@ -127,7 +127,9 @@ export function drawNodeRow(pen: Pen, row: TimelineRow & { readonly kind: 'node'
     context.font = isLeader ? FONT_BOLD : FONT;
     const roleText = describeNodeState(span, true) || (reportsRoles ? 'running' : '');
     context.fillStyle = isLeader && !span.paused ? palette['leader-ink'] : palette.ink;
-    const text = truncateToWidth(context, roleText, width - 10);
+    // The first half of a gap would read as a role that held.
+    const isGapCut = span.gap !== undefined && measureText(context, roleText) > width - 10;
+    const text = truncateToWidth(context, isGapCut ? (span.paused ? 'paused' : '→') : roleText, width - 10);
     if (span.paused || !span.up) drawTextBackground(pen, text, x + 5, y + 12);
     drawText(context, text, x + 5, y + 12);
   }

@@ -73,6 +73,8 @@ function renderLanesFigure({ data, anomaly }: SentenceContext, story: StaticTime
       : 'Time is not to scale.',
     story.lanes.some(({ spans }) => spans?.some(({ role }) => role?.endsWith('candidate'))) &&
       'A yellow role is a candidate.',
+    story.lanes.some(({ spans }) => spans?.some(({ gap }) => gap)) &&
+      'Roles are polled: “→” joins the role and term before and after a gap.',
     marks.length > 0 && 'A bar runs from the call to the answer.',
     marks.some(({ operation }) => operation?.f === 'cas') && '“cas” is a compare-and-set.',
     marks.some(({ label }) => /\bnil\b/.test(label)) && '“nil” means no value.',

@@ -16,7 +16,7 @@ import { describeLine } from '../../log/structured.ts';
 import { formatDuration } from '../../times.ts';
 import { capitalize, describeRequest, formatClient, formatOperationLabel } from '../../wording.ts';
 import { faultNameOf } from '../faults/describe.ts';
-import { describeNodeState } from '../nodes/describe.ts';
+import { describeGap, describeNodeState } from '../nodes/describe.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { anomalyTitleOf } from '../sentence/verdict.ts';
@@ -170,11 +170,10 @@ export function buildClientRows({ operations, at: end }: DiagramFocus): DiagramR
 }
 
 export function buildStateRows(spans: readonly NodeSpan[]): DiagramRow[] {
-  // A leader whose role is unknown between two polls has not been seen to step down.
-  const known = spans.filter(({ isChanging }) => !isChanging);
-  return known.flatMap((span, position): DiagramRow[] => {
-    const change = describeStateChange(known[position - 1] ?? span, span);
-    const caption = html`<b>${span.node} ${change}</b>${renderTerm(span.term)}`;
+  return spans.flatMap((span, position): DiagramRow[] => {
+    const before = spans[position - 1] ?? span;
+    const change = describeStateChange(before, span);
+    const caption = html`<b>${span.node} ${change}</b>${renderTerm(before.gap ? null : span.term)}`;
     return change === null ? [] : [{ kind: 'state', at: span.from, nodes: [span.node], caption }];
   });
 }
@@ -183,6 +182,10 @@ export function buildStateRows(spans: readonly NodeSpan[]): DiagramRow[] {
 function describeStateChange(before: NodeSpan, now: NodeSpan): string | null {
   if (before.up !== now.up) return now.up ? 'restarts' : 'goes down';
   if (before.paused !== now.paused) return now.paused ? 'is paused' : 'resumes';
+  const { gap } = before;
+  if (gap && before !== now && [gap.before?.role, gap.after?.role].includes('leader'))
+    return `is polled: ${describeGap(gap)}`;
+  if (gap || now.gap) return null;
   if (now.role === 'leader') return 'becomes leader';
   return before.role === 'leader' ? 'steps down' : null;
 }

@@ -1,9 +1,9 @@
 /** Describes a node's role, term and liveness for reports. */
 
-import type { NodeSpan, ReportedNodeState } from '../../../diagnosis/nodes/timeline.ts';
-import { findServingStates, RUNNING } from '../../../diagnosis/nodes/timeline.ts';
+import type { NodeSpan, ReportedNodeState, RoleAndTerm, RoleGap } from '../../../diagnosis/nodes/timeline.ts';
+import { findServingStates, nodeStateAt, RUNNING } from '../../../diagnosis/nodes/timeline.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { truncate } from '../../../runtime/text.ts';
+import { joinWithAnd, truncate } from '../../../runtime/text.ts';
 
 /**
  * Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the node
@@ -12,11 +12,38 @@ import { truncate } from '../../../runtime/text.ts';
 export function describeNodeState(state: ReportedNodeState | null, isShort = false): string {
   if (state === null) return '';
   if (!state.up) return 'down';
-  if (state.isChanging) return isShort ? '?' : 'role unknown';
+  if (state.gap) return `${state.paused ? 'paused, ' : ''}${describeGap(state.gap)}`;
   if (state.role === null || (state.paused && state.role === RUNNING)) return state.paused ? 'paused' : '';
   const leaderSuffix = state.leader === null || isShort ? '' : ` of ${truncate(state.leader, 16)}`;
   const term = state.term === null ? '' : `${isShort ? ' t' : ', term '}${state.term}`;
   return `${state.paused ? 'paused ' : ''}${truncate(state.role, 20)}${leaderSuffix}${term}`;
+}
+
+/** "follower 7 → leader 9". It ends in "?" if the node answered no further poll. */
+export function describeGap({ before, after, endsInExit }: RoleGap): string {
+  const describeEnd = ({ role, term }: RoleAndTerm): string => `${truncate(role ?? '', 20)} ${term ?? ''}`.trim();
+  return `${before ? describeEnd(before) : 'started'} → ${after ? describeEnd(after) : endsInExit ? 'down' : '?'}`;
+}
+
+/**
+ * Who led just before `at`: "leader: n2", or "n2: leader 4 → follower 5" where the polls leave it open. `assumed` are
+ * the nodes that the nemesis took for leaders.
+ */
+export function describeLeaders(
+  spans: ReadonlyMap<string, readonly NodeSpan[]>,
+  assumed: readonly string[],
+  at: number,
+): string[] {
+  const stateOf = (node: string) => spans.get(node)?.findLast(({ from }) => from < at);
+  const leaders = assumed.filter((node) =>
+    [stateOf(node), nodeStateAt(spans, node, at)].some((state) => state?.role === 'leader'),
+  );
+  const gaps = [...spans.keys()].flatMap((node) => {
+    const gap = stateOf(node)?.gap;
+    const mayLead = gap?.before?.role === 'leader' || (assumed.length === 0 && gap?.after?.role === 'leader');
+    return gap && mayLead ? `${node}: ${describeGap(gap)}` : [];
+  });
+  return leaders.length > 0 ? [`leader: ${joinWithAnd(leaders)}`, ...gaps] : gaps;
 }
 
 /** Like `describeNodeState`, but omits "running", which is obvious for a node that served an operation. */
@@ -44,7 +71,7 @@ export function describeServingNode(spans: ReadonlyMap<string, readonly NodeSpan
   const singleRole =
     roleAtEnd === '' || roleAtCall === roleAtEnd
       ? roleAtCall
-      : roleAtCall === '' || (ok && end?.role === 'leader' && !call?.isChanging)
+      : roleAtCall === '' || (ok && end?.role === 'leader' && !call?.gap)
         ? roleAtEnd
         : null;
   if (singleRole === null)

@@ -9,6 +9,7 @@ import { MESSAGES_MAX, NEAR_NS } from '../../../diagnosis/focus.ts';
 import { groupByKey, keepLowestRanked } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
+import { isPolledStatus } from '../../../history/trial-records.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findPerKeyModel } from './judging.ts';
 import type { PageSample } from './page-data.ts';
@@ -140,7 +141,10 @@ export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
   const rank = new Map<NodeEvent, number>();
   for (const event of data.nodeEvents) {
     const state = `${event.kind} ${event.role} ${event.term}`;
-    rank.set(event, (last.get(event.node) === state ? UNCHANGED_STATE_PENALTY : 0) + distanceOf(event.at));
+    rank.set(
+      event,
+      (last.get(event.node) === state && !isPolledStatus(event) ? UNCHANGED_STATE_PENALTY : 0) + distanceOf(event.at),
+    );
     last.set(event.node, state);
   }
   return {

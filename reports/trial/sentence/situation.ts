@@ -10,7 +10,7 @@ import { findFaultsDuring, showsNoEffect } from '../../../diagnosis/faults/nearb
 import { hasGroups } from '../../../diagnosis/nodes/groups.ts';
 import type { MinorityLeader } from '../../../diagnosis/nodes/minority-leaders.ts';
 import { findPartitionAt, measureSide } from '../../../diagnosis/nodes/partition-sides.ts';
-import { findServingStates, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
+import { findServingStates, isSameRole, lastReportOf, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { blocksLinks, freezesNodes } from '../../../nemesis/lookup.ts';
@@ -85,7 +85,7 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
     const { call, end } = findServingStates(context.spans, operation);
     // Don't mention a majority if the node's role or term changed since the call. It would wrongly seem to justify the
     // answer.
-    const hasRoleOrTermChanged = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
+    const hasRoleOrTermChanged = call !== null && end !== null && (end.gap !== undefined || !isSameRole(call, end));
     const majorityNote = isMajority ? (hasRoleOrTermChanged ? '' : ', a majority') : ', not a majority';
     const share = `${formatCount(size)} of ${formatCount(total)} ${unit}${majorityNote}`;
     const term = end?.term ?? null;
@@ -143,10 +143,9 @@ function describePauses({ periods, spans }: SentenceContext, witnesses: Witnesse
         ? `from ${formatTime(pause.startedAt, scale)} on`
         : `from ${formatTimeRange(pause.startedAt, pause.endedAt, scale)}`;
     const stateAtPause = nodeStateAt(spans, node, pause.startedAt);
-    const roleNote =
-      stateAtPause?.role === 'leader'
-        ? `, as leader${stateAtPause.term === null ? '' : ` of term ${stateAtPause.term}`}`
-        : '';
+    const report = stateAtPause && lastReportOf(stateAtPause);
+    const leader = `leader${report?.term === null ? '' : ` of term ${report?.term}`}`;
+    const roleNote = report?.role === 'leader' ? `, ${stateAtPause?.gap ? 'last polled as' : 'as'} ${leader}` : '';
     sentences.push(`${introduceNode(operation, witnesses)} was paused ${when}${roleNote}.`);
   }
   return sentences;
@@ -157,7 +156,7 @@ export function describeMinorityLeader(leader: MinorityLeader, scale: TimeScale)
   const { node, term, electedAt, share, until, acknowledgedWrites } = leader;
   const needed = Math.floor(share.total / 2) + 1;
   const name = truncate(node, 24);
-  const elected = `${name} became leader of term ${term} at ${formatTime(electedAt, scale)} with at most ${share.size} of ${share.total} ${share.unit} reachable; ${needed} are needed (split brain).`;
+  const elected = `${name} became leader of term ${term} ${leader.isPolled ? 'by' : 'at'} ${formatTime(electedAt, scale)} with at most ${share.size} of ${share.total} ${share.unit} reachable; ${needed} are needed (split brain).`;
   if (acknowledgedWrites === 0) return elected;
   return `${elected} It acknowledged ${pluralize(acknowledgedWrites, 'change')} in the next ${formatDuration(until - electedAt)}.`;
 }

@@ -24,7 +24,7 @@ function message(
 }
 
 function event(ms: number, node: string, kind: NodeEvent['kind'], role: string | null = null): NodeEvent {
-  return { at: ms * MS, node, kind, role, term: 2, commitIndex: null, appliedIndex: null, detail: null };
+  return { at: ms * MS, node, kind, role, term: 2, commitIndex: 0, appliedIndex: null, detail: null };
 }
 
 /** n2 votes for n1, restarts, and a thousand messages later votes for n3 in the same term. */

@@ -17,6 +17,7 @@ it('leaders are concurrent only within one shard, and while both run', () => {
     event(4, 'n1', 'paused'),
     event(5, 'n1', 'resumed'),
     event(6, 'n2', 'exited'),
+    status(8, 'n3', 'leader', 1, { group: 'other' }),
   ];
   expect(findConcurrentLeaders(buildNodeSpans(events, 9e9))).toEqual([
     { from: 2e9, to: 4e9, description: 'n1 t1, n2 t2' },
@@ -52,7 +53,11 @@ it('a side is measured against the voters that it last reported, and half is no 
 it('a minority leader is charged only with the writes that it acknowledged while it led', async () => {
   const data = await trialWith({
     faults: [cutOff],
-    nodeEvents: [status(0, 'n1', 'follower', 1), status(2, 'n1', 'leader', 2), status(7, 'n1', 'follower', 3)],
+    nodeEvents: [
+      ...[0, 1.8].map((at) => status(at, 'n1', 'follower', 1, null)),
+      ...[2, 6.75].map((at) => status(at, 'n1', 'leader', 2, null)),
+      status(7, 'n1', 'follower', 3, null),
+    ],
     operations: [
       operation(1, 'write', 1),
       operation(3, 'write', 2),

@@ -5,9 +5,10 @@ import { buildNodeSpans, nodeStateAt } from '../../../../diagnosis/nodes/timelin
 import type { Operation } from '../../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../../history/trial-records.ts';
 import { buildFaultClause, buildFaultSentence, faultNameOf } from '../../../../reports/trial/faults/describe.ts';
-import { describeNodeState, describeServingNode } from '../../../../reports/trial/nodes/describe.ts';
+import { buildStateRows } from '../../../../reports/trial/messages/rows.ts';
+import { describeLeaders, describeNodeState, describeServingNode } from '../../../../reports/trial/nodes/describe.ts';
 import { fault } from '../../cluster-model.ts';
-import { editFault } from '../../records.ts';
+import { editFault, status, textOf } from '../../records.ts';
 
 function event(
   at: number,
@@ -83,6 +84,32 @@ describe("a node's state at a given time", () => {
     expect(nodeStateAt(spans, 'n9', 50)).toBeNull();
     expect(nodeStateAt(spans, null, 50)).toBeNull();
     expect(nodeStateAt(spans, 'n1', 1)).toBeNull();
+  });
+});
+
+describe('a polled leader that is deposed during a pause', () => {
+  const polls = [
+    status(1, 'n1', 'leader', 4, null),
+    status(2, 'n1', 'leader', 4, null),
+    status(5, 'n1', 'follower', 5, null),
+  ];
+  const spans = buildNodeSpans([...polls, event(3e9, 'paused'), event(4e9, 'resumed')], 9e9);
+
+  test("is named in a script's step only while polls confirm it", () => {
+    expect([1.5e9, 3e9, 6e9].map((at) => describeLeaders(spans, ['n1'], at))).toEqual([
+      ['leader: n1'],
+      ['n1: leader 4 → follower 5'],
+      [],
+    ]);
+  });
+
+  test('has one row in a diagram for its gap', () => {
+    const rows = buildStateRows(spans.get('n1') ?? []).filter(({ at }) => at > 1e9);
+    expect(rows.map(({ caption }) => textOf(caption))).toEqual([
+      'n1 is paused',
+      'n1 resumes',
+      'n1 is polled: leader 4 → follower 5',
+    ]);
   });
 });
 

@@ -68,11 +68,18 @@ it("a script's own calls go before a loss among Ordeal's probes", async () => {
 });
 
 it.each([
-  { changedAt: 2.2, detail: null, says: '(n1, role unknown)' },
-  { changedAt: 3, detail: null, says: '(n1, follower, term 12)' },
-  { changedAt: 2.2, detail: { voters: NODES }, says: '(n1, follower, term 12)' },
-])('a role is unknown only just before a poll that differs (case %#)', async ({ changedAt, detail, says }) => {
-  const nodeEvents = [status(0, 'n1', 'follower', 12, detail), status(changedAt, 'n1', 'leader', 21, detail)];
+  { later: [status(3, 'n1', 'leader', 21, null)], says: '(n1, follower 12 → leader 21)' },
+  { later: [status(3, 'n1', 'follower', 12, { addedAtEnd: true })], says: '(n1, follower, term 12)' },
+  { later: [], says: '(n1, follower 12 → ?)' },
+  { later: [event(3, 'n1', 'paused')], says: '(n1, follower 12 → ?)' },
+  { later: [...RESTARTS, status(4, 'n1', 'follower', 12, null)], says: '(n1, follower 12 → down)' },
+  {
+    detail: { voters: NODES },
+    later: [status(2.2, 'n1', 'leader', 21, { voters: NODES })],
+    says: '(n1, follower, term 12)',
+  },
+])('a polled role holds only between two polls that agree (case %#)', async ({ detail = null, later, says }) => {
+  const nodeEvents = [status(0, 'n1', 'follower', 12, detail), ...later];
   expect(describeTrialVerdict(await trialWith({ operations: LOST, nodeEvents }))).toContain(says);
 });
 

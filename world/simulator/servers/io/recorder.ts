@@ -42,8 +42,13 @@ export class IoRecorder {
     this.#network = network;
   }
 
+  /** A snapshot: the servers run on for the final poll of their roles. */
   toRecord(): IoRecord {
-    return { events: [...this.#events.values()], total: this.#lastNumber, fileCallCount: this.#fileCallCount };
+    return {
+      events: Array.from(this.#events.values(), (event) => ({ ...event })),
+      total: this.#lastNumber,
+      fileCallCount: this.#fileCallCount,
+    };
   }
 
   /** Takes a step's stdout and stderr before its records. Returns the function to call after them. */
