@@ -3,6 +3,7 @@
 import type { IoEvent, IoRecord } from '../../history/io-events.ts';
 import { groupBy, keepFirstByKey } from '../../history/lists.ts';
 import type { LogLine } from '../../history/trial-records.ts';
+import { locateAnswer } from './calls.ts';
 import type { EventFocus } from './event-focus.ts';
 import { involvesClient, isSend } from './event-index.ts';
 
@@ -18,8 +19,9 @@ const STEP_START_NS = 5000;
 
 /** Clients' traffic is left out: it is mostly status polls and other calls, and the proof's calls are shown anyway. */
 export function findEventsBeforeAnswer({ events, sends, receives, wrong, since }: EventFocus): IoEvent[] {
-  if (wrong?.answer === undefined || wrong.request === undefined) return [];
-  const { answer, request } = wrong;
+  const answer = locateAnswer(events, wrong);
+  if (answer === undefined) return [];
+  const askedIn = wrong?.request?.number ?? 0;
   const arrivalOf = (send: IoEvent): number => receives.get(send)?.number ?? Infinity;
   const [received] = sends
     .filter((send) => send.peer === answer.node && !involvesClient(send) && arrivalOf(send) < answer.number)
@@ -31,10 +33,10 @@ export function findEventsBeforeAnswer({ events, sends, receives, wrong, since }
   // What the node asked during the call, and that message may answer.
   const question = own
     .filter(isSend)
-    .findLast(
-      (send) => send.number > request.number && send.peer === received?.node && arrivalOf(send) < received.number,
-    );
-  return [received, question, own.at(-1)].filter((event) => event !== undefined);
+    .findLast((send) => send.number > askedIn && send.peer === received?.node && arrivalOf(send) < received.number);
+  // Its sends to other nodes while it waited are usually copies of that question.
+  const action = own.findLast((event) => event.number > (question && received ? arrivalOf(received) : 0));
+  return [received, question, action].filter((event) => event !== undefined);
 }
 
 /** The node's last line however old, and more since the proof began. In order. */
@@ -44,7 +46,7 @@ export function findLinesBeforeAnswer(
   logs: readonly LogLine[],
   max: number,
 ): PlacedLine[] {
-  const answer = wrong?.answer;
+  const answer = locateAnswer(io.events, wrong);
   if (answer === undefined) return [];
   const lines = logs.filter(({ node, at }) => node === answer.node && at <= answer.at);
   const latestFirst = placeLatestLines(io, answer.node, lines)

@@ -15,7 +15,7 @@ import {
 import { collectScalars, endTimeOf, type Operation } from '../../history/operation.ts';
 import { isReadOnly } from '../../history/operation-names.ts';
 import type { TrialRecord } from '../record.ts';
-import type { TracedCall } from './calls.ts';
+import { type EventPlace, locateAnswer, type TracedCall } from './calls.ts';
 import { type ByteRange, isDistinctive, overlaps } from './encodings.ts';
 import { type EventIndex, nodesOf } from './event-index.ts';
 
@@ -73,10 +73,10 @@ export function findValueProgress(
   { call, wrong }: { readonly call: TracedCall; readonly wrong: TracedCall },
 ): ValueProgress | null {
   const { values, carriers } = call;
-  const node = wrong.answer?.node ?? wrong.operation.node;
-  const answer = wrong.answer ?? io.events.find(({ at }) => at > endTimeOf(wrong.operation));
+  const answer = locateAnswer(io.events, wrong);
   const sightings = listSightings(index, call);
-  if (node === null || answer === undefined || values.length === 0 || sightings.length === 0) return null;
+  if (answer === undefined || values.length === 0 || sightings.length === 0) return null;
+  const { node } = answer;
   const own = sightings.filter((event) => event.node === node);
   const inTime = own.filter(({ number }) => number < answer.number);
   const [copy] = inTime
@@ -107,12 +107,12 @@ function mayLookAlike({ operation, values }: TracedCall, other: Operation): bool
 }
 
 /** The recorded events after `first` and before `last`, and whether these are all. */
-function sliceEvents({ events }: IoRecord, first: IoEvent, last: IoEvent) {
+function sliceEvents({ events }: IoRecord, first: IoEvent, last: EventPlace) {
   const between = events.filter(({ number }) => number > first.number && number < last.number);
   return { between, isComplete: between.length === last.number - first.number - 1 };
 }
 
-function wasCutOff(io: IoRecord, node: string, { operation, request }: TracedCall, answer: IoEvent): boolean {
+function wasCutOff(io: IoRecord, node: string, { operation, request }: TracedCall, answer: EventPlace): boolean {
   const start = io.events.findLast(({ at }) => at < operation.invokedAt - CLOCK_SLACK_NS);
   if (start === undefined || request === undefined || request.peer === node) return false;
   const isFromPeer = (event: IoEvent): boolean =>
@@ -122,7 +122,7 @@ function wasCutOff(io: IoRecord, node: string, { operation, request }: TracedCal
   return isComplete && !between.some(isFromPeer) && io.events.some(isFromPeer);
 }
 
-function followCopy(io: IoRecord, write: WriteEvent, match: ByteRange, answer: IoEvent): DiskCopy {
+function followCopy(io: IoRecord, write: WriteEvent, match: ByteRange, answer: EventPlace): DiskCopy {
   const kill = sliceEvents(io, write, answer)
     .between.filter((event) => event.kind === 'kill')
     .find(({ node }) => node === write.node);
@@ -135,7 +135,7 @@ function followCopy(io: IoRecord, write: WriteEvent, match: ByteRange, answer: I
 }
 
 /** `range` is the value's place in the file. */
-function decideStage(io: IoRecord, write: WriteEvent, range: ByteRange, deadline: IoEvent): DiskCopy['stage'] {
+function decideStage(io: IoRecord, write: WriteEvent, range: ByteRange, deadline: EventPlace): DiskCopy['stage'] {
   const { end, file } = write;
   if (end === null || end.after >= deadline.number) return 'write-unfinished';
   if (end.error !== undefined) return 'write-failed';

@@ -152,6 +152,12 @@ describe('the path of a value', () => {
     expect(text).not.toMatch(/n3|status|too late/);
   });
 
+  it('works backwards from the end of the call if the answer made no event', async () => {
+    const data = await buildLostWrite([COPY, sync(5020), transfer(6050, 'n2', 'n1', 'vote', 2)]);
+    const { text } = render({ ...data, logs: [{ at: 6060 * MS, node: 'n1', level: 'info', text: 'won' }] });
+    expect(text).toMatch(/It appears that n1 had synced.*vote n1 logs: won/);
+  });
+
   it('follows a short value only beside its key, and says so', async () => {
     const events = [
       transfer(5000, 'client', 'n1', 'put k1 2'),
