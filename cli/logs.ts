@@ -59,7 +59,7 @@ export function createLogsCommand(setExitCode: (exitCode: number) => void): Comm
     .option('--kind <kinds>', `only these kinds of line: ${ENTRY_KINDS.join(', ')}`, parseKindsFlag)
     .option('--messages', 'add the recorded messages between nodes')
     .option('--events', 'add the numbered sends, receives, storage calls and kills of simulated servers')
-    .option('--stacks', 'print the events of Go programs with their stacks')
+    .option('--stacks', 'print the events with their stacks in Go, C, C++ and Rust')
     .option('--verbose', 'print each line as the node wrote it; with --key, add all faults and node events')
     .option('--json', 'print each line as a JSON object, with all recorded bytes of an event')
     .option('--store <dir>', 'the results folder', DEFAULT_RESULTS_FOLDER)

@@ -5,7 +5,7 @@
  */
 
 import type { z } from 'zod';
-import type { callFrameSchema, ioEventSchema } from './schemas/io-events.ts';
+import type { callFrameSchema, ioEventSchema, nativeStacksSchema } from './schemas/io-events.ts';
 
 const FILE_CALL_KINDS = ['open', 'stat', 'create', 'truncate', 'allocate', 'rename', 'link', 'remove'] as const;
 export const IO_EVENT_KINDS = ['send', 'receive', 'write', 'sync', ...FILE_CALL_KINDS, 'kill'] as const;
@@ -14,6 +14,7 @@ export const IO_EVENT_KINDS = ['send', 'receive', 'write', 'sync', ...FILE_CALL_
 export const CLIENT_NODE = 'client';
 
 export type CallFrame = Readonly<z.output<typeof callFrameSchema>>;
+export type NativeStacks = Readonly<z.output<typeof nativeStacksSchema>>;
 export type IoEvent = Readonly<z.output<typeof ioEventSchema>>;
 export type TransferEvent = Extract<IoEvent, { kind: 'send' | 'receive' }>;
 export type WriteEvent = Extract<IoEvent, { kind: 'write' }>;
@@ -25,6 +26,7 @@ export type StorageEvent = WriteEvent | SyncEvent | FileCallEvent;
 export interface IoRecord {
   /** In order of their numbers. */
   readonly events: readonly IoEvent[];
+  readonly nativeStacks?: NativeStacks | undefined;
   /** How many events the trial had, with those that were left out. */
   readonly total: number;
   /** How many of those were file calls. Absent from a record of version 0.3, which did not number them. */

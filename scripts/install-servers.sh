@@ -25,6 +25,7 @@ need cc gcc
 need cc libc6-dev /usr/include/stdio.h
 need c++ g++
 need musl-gcc musl-tools
+need rustc rustc
 need gdb gdb
 need go golang-go
 need javac default-jdk-headless

@@ -34,7 +34,7 @@ const BINDS_DNS_PORT = "dgram.createSocket('udp4').on('listening', process.exit)
 export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
   | ('etcdctl' | 'zookeeper' | 'kazoo' | 'nginx')
-  | ('cc' | 'c++' | 'musl-gcc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
+  | ('cc' | 'c++' | 'musl-gcc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby' | 'rustc')
   | ('bash' | 'gdb' | 'git' | 'openssl')
   | ('chromium' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 

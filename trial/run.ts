@@ -15,6 +15,7 @@ import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { maskSecrets } from '../runtime/secrets/mask.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import { flushOutputFiles } from '../world/processes/supervisor/output-file.ts';
+import type { NativeCode } from '../world/simulator/servers/io/native-code.ts';
 import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
 import { findNondeterminism, type TrialIdentity, toComparedRun } from './determinism.ts';
 import { distrustFailuresWithoutSpace, watchDisk } from './disk-watch.ts';
@@ -56,6 +57,15 @@ export interface RunOptions extends DriveOptions {
   readonly onBegan?: (id: string) => void;
   /** Called once a system on processes has been stopped, before its history is judged. */
   readonly onStopped?: () => void;
+  /** Called for a violation of simulated servers. */
+  readonly onReplayable?: (input: ReplayInput) => void;
+}
+
+/** What it takes to replay a violation of simulated servers for its stacks. */
+export interface ReplayInput extends Pick<SimulatedTrial, 'traceHash'> {
+  readonly spec: CompleteSpec;
+  readonly inherited: SimulatedTrial['inherited'];
+  readonly nativeCode: NativeCode;
 }
 
 export interface TrialResult {
@@ -149,6 +159,9 @@ async function runInSimulator(given: CompleteSpec, id: string, options: RunOptio
   await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (rerunOptions) =>
     simulateTrial(spec, rerunOptions),
   );
+  const { nativeCode, inherited } = simulated;
+  if (nativeCode !== undefined && checked.outcome === 'violation')
+    options.onReplayable?.({ spec, inherited, traceHash, nativeCode });
   return { verdict: paths.rewriteData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }
 

@@ -8,6 +8,7 @@ import type { FaultRecord } from '../history/trial-records.ts';
 import type { EnvVariables } from '../world/environment.ts';
 import type { DebugStops } from '../world/simulator/debug-stops.ts';
 import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
+import type { NativeCode } from '../world/simulator/servers/io/native-code.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { ClientMethods } from './client-methods.ts';
 import type { DriveResult } from './phases/driver.ts';
@@ -35,6 +36,7 @@ export interface SimulatedTrial {
   batch(): RecordBatch;
   /** The I/O events of simulated servers, in a run with details. Secrets are not masked yet. */
   readonly io?: IoRecord | undefined;
+  readonly nativeCode?: NativeCode | undefined;
   /** The driver's result; null if the trial could not run. */
   readonly drive: DriveResult | null;
   readonly faults: readonly FaultRecord[];

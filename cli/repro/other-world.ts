@@ -99,7 +99,8 @@ async function reproduceInSimulator(context: Context): Promise<SearchResult> {
   const counts = { tries: trials, same: found === null ? 0 : 1 };
   const failed = [...tally.finds.keys()].find(({ seed }) => found === null || seed === found.spec.seed);
   if (failed?.spec === undefined) return { ...counts, failed, isExact: false, problem };
-  const { kept, inexact } = await recordAgain(failed.spec, failed, runner, { store: database, tally });
+  const recording = { store: database, tally, stacksSignal: context.signal };
+  const { kept, inexact } = await recordAgain(failed.spec, failed, runner, recording);
   return { ...counts, failed: kept ?? failed, isExact: inexact === null, problem: inexact };
 }
 

@@ -4,11 +4,15 @@ import { z } from 'zod';
 import { count, name } from './fields.ts';
 
 export const callFrameSchema = z.strictObject({
-  /** With its package, such as "go.etcd.io/etcd/wal.(*WAL).Save". */
+  /** With its package, such as "go.etcd.io/etcd/wal.(*WAL).Save". Empty if no symbol names it. */
   function: z.string(),
-  /** The path that the compiler recorded. */
+  /** The path that the compiler recorded. Without line tables, the name of the program or library, and line 0. */
   file: z.string(),
   line: z.int(),
+  /** The code lies in an interpreter, or in a library such as libc. */
+  isRuntime: z.literal(true).exactOptional(),
+  /** The lines around `line`, as the project had them when the trial ran. */
+  source: z.strictObject({ firstLine: count, lines: z.array(z.string()).max(64).readonly() }).exactOptional(),
 });
 const stack = z.array(callFrameSchema).max(4096).readonly();
 
@@ -18,13 +22,15 @@ const numbered = {
   /** A program runs up to a millisecond ahead of the others, so a higher number may have an earlier time. */
   at: count,
   node: name,
-  /** For a call of a Go program: its stack, the innermost frame first. */
+  /** The innermost frame first. In Go each call has one, and in native code those that the report shows. */
   stack: stack.exactOptional(),
   /**
    * On the first event of a step in which the program logged. For the node's log lines with the time `at`, from
    * position `first` on, `after` has the number of the last event before each.
    */
   output: z.strictObject({ at: count, first: count, after: z.array(count).readonly() }).exactOptional(),
+  /** That of the thread which last woke this one, as it did so. It has often decided what this one only sends. */
+  wakerStack: stack.exactOptional(),
 };
 
 const payload = {
@@ -95,6 +101,16 @@ const kill = z.strictObject({ ...numbered, kind: z.literal('kill'), isPowerCut: 
 
 export const ioEventSchema = z.discriminatedUnion('kind', [transfer, write, sync, fileCall, kill]);
 
+/** What the replay for native stacks has yielded, apart from the stacks of events. */
+export const nativeStacksSchema = z.strictObject({
+  /** Why there are none. */
+  problem: z.enum(['no-gdb', 'gdb-failed', 'other-trace', 'stopped']).exactOptional(),
+  /** The names of the store's programs and libraries that have no symbols. */
+  stripped: z.array(name).readonly(),
+  /** The processes that died of a signal such as SIGSEGV. */
+  crashes: z.array(z.strictObject({ node: name, at: count, signal: name, stack })).readonly(),
+});
+
 /** In a listing, `stack` is an index into `stacks`, and `bytes` is a count. */
 const listed = { stack: count.optional() };
 const listedEvent = z.discriminatedUnion('kind', [
@@ -106,7 +122,13 @@ const listedEvent = z.discriminatedUnion('kind', [
 ]);
 
 export const ioListingSchema = z
-  .object({ total: count, fileCallCount: count.optional(), stacks: z.array(stack), events: z.array(listedEvent) })
+  .object({
+    total: count,
+    fileCallCount: count.optional(),
+    stacks: z.array(stack),
+    nativeStacks: nativeStacksSchema.optional(),
+    events: z.array(listedEvent),
+  })
   .refine(({ total, stacks, events }) =>
     events.every(
       ({ number, stack = -1 }, index) =>

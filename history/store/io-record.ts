@@ -22,13 +22,14 @@ const UNPACKED_BYTES_MAX = 64 * 2 ** 20;
 
 export const unpackColumn = (column: Buffer): Buffer => gunzipSync(column, { maxOutputLength: UNPACKED_BYTES_MAX });
 
-export function packIoRecord({ events, total, fileCallCount }: IoRecord): IoRecordRow {
+export function packIoRecord({ events, nativeStacks, total, fileCallCount }: IoRecord): IoRecordRow {
   const stacks = [...new Set(events.flatMap(({ stack }) => (stack === undefined ? [] : [stack])))];
   const stackIndexes = new Map(stacks.map((stack, index) => [stack, index]));
   const listing: EventListing = {
     total,
     fileCallCount,
     stacks,
+    nativeStacks,
     events: events.map((event) => {
       const stack = event.stack && stackIndexes.get(event.stack);
       return 'bytes' in event ? { ...event, stack, bytes: event.bytes.length } : { ...event, stack };
@@ -48,5 +49,5 @@ export function unpackIoRecord(row: IoRecordRow): IoRecord {
     end += fields.bytes;
     return { ...fields, bytes: payloads.toString('latin1', end - fields.bytes, end), ...stack };
   });
-  return { events, total: listing.total, fileCallCount: listing.fileCallCount };
+  return { events, nativeStacks: listing.nativeStacks, total: listing.total, fileCallCount: listing.fileCallCount };
 }

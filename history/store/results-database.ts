@@ -332,7 +332,7 @@ export class ResultsDatabase {
     const number = this.#requireTrialNumber(id);
     const { listing, payloads } = packIoRecord(record);
     this.#translateErrors(() =>
-      this.#db.prepare('INSERT INTO io_records VALUES (?, ?, ?)').run(number, listing, payloads),
+      this.#db.prepare('INSERT OR REPLACE INTO io_records VALUES (?, ?, ?)').run(number, listing, payloads),
     );
   }
 

@@ -12,6 +12,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { formatTimeColumn, type TrialLogEntry } from './entries.ts';
 import { escapeBytes } from './io-text.ts';
+import { formatStacks } from './stack-text.ts';
 
 export interface IoEntryOptions {
   readonly showsStacks: boolean;
@@ -22,10 +23,10 @@ export interface IoEntryOptions {
 const SHOWN_BYTES_MAX = 512;
 
 export function toIoEntry(event: IoEvent, { showsStacks, soughtBytes }: IoEntryOptions): TrialLogEntry {
-  const { number, at, kind, node, stack = [] } = event;
+  const { number, at, kind, node } = event;
   const lines = [
     describeIoEvent(event) + ('bytes' in event ? `: ${excerptPayload(event, soughtBytes)}` : ''),
-    ...(showsStacks ? stack.map((frame) => `    ${frame.function}  ${frame.file}:${frame.line}`) : []),
+    ...(showsStacks ? formatStacks(event).map((line) => `    ${line}`) : []),
   ];
   return { at, kind, node, text: lines.map((line) => `#${number} ${escapeToOneLine(line)}`).join('\n'), event };
 }

@@ -1,6 +1,6 @@
-/** Shows and searches the bytes and stacks of I/O events. Bytes are held as Latin-1 text, one character for each. */
+/** Shows and searches the bytes of I/O events. Bytes are held as Latin-1 text, one character for each. */
 
-import { type CallFrame, type IoRecord, isTruncated } from '../../history/io-events.ts';
+import { type IoRecord, isTruncated } from '../../history/io-events.ts';
 import { formatCount, pluralize } from '../../runtime/text.ts';
 
 const SHORT_ESCAPES: { readonly [byte: string]: string } = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '\\': '\\\\' };
@@ -19,17 +19,6 @@ export function appendDecodedBase64(bytes: string): string {
   const words = (bytes.match(/[A-Za-z\d+/]{2,}={0,2}/g) ?? []).filter((word) => word.length % 4 === 0);
   return [bytes, ...words.map((word) => atob(word))].join('\n');
 }
-
-/** The packages of Go's standard library through which I/O passes. A module's own name need not have a dot. */
-const STANDARD_PACKAGE =
-  /^(?:archive|bufio|bytes|compress|context|crypto|database|encoding|fmt|html|internal|io|log|mime|net|os|reflect|runtime|strings|sync|syscall|text|time|vendor)[./]/;
-
-/** Leaves out Go's standard library. */
-export const selectOwnFrames = (stack: readonly CallFrame[]): CallFrame[] =>
-  stack.filter((frame) => !STANDARD_PACKAGE.test(frame.function));
-
-/** Such as "raft.go:249". */
-export const formatFrame = ({ file, line }: CallFrame): string => `${file.slice(file.lastIndexOf('/') + 1)}:${line}`;
 
 /** Says what the record has left out. Null if it is complete. */
 export function describeOmissions({ events, total }: IoRecord): string | null {

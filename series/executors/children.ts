@@ -38,6 +38,7 @@ type TrialChild = TaskProcess<ChildTask, TrialEvent, ChildResult>;
 
 /** A process is replaced now and then, in case a client library leaks. */
 const TRIALS_PER_PROCESS_MAX = 100;
+const REPORT_MS_MAX = 600_000;
 
 export class TrialProcessPool {
   /** Each living process, and how many trials it has run. */
@@ -84,6 +85,7 @@ export class TrialProcessPool {
     const {
       store: database,
       signal,
+      stacksSignal,
       onlyStart = false,
       onEvent = () => {},
       failFast,
@@ -103,15 +105,22 @@ export class TrialProcessPool {
     };
     const task = { spec, files: filesOf(spec), settings, directory, isScratch: database === undefined, onlyStart };
     const stop = (): void => child.stop();
+    // The child has yet to write the report, and must not be killed for that.
+    const stopStacks = (): void => child.stop(REPORT_MS_MAX);
     let id: string | undefined;
     const ended = child.run(task, limitMs, (event) => {
       if ('began' in event) id = event.began;
+      if ('readsStacks' in event) {
+        stacksSignal?.addEventListener('abort', stopStacks);
+        if (stacksSignal?.aborted) stopStacks();
+      }
       onEvent(event);
     });
     signal?.addEventListener('abort', stop);
     if (signal?.aborted) stop();
     const end = await ended;
     signal?.removeEventListener('abort', stop);
+    stacksSignal?.removeEventListener('abort', stopStacks);
 
     const trials = (this.#trialCounts.get(child) ?? 0) + 1;
     this.#trialCounts.set(child, trials);

@@ -7,14 +7,16 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
 import { digestAnswers } from '../../trial/determinism.ts';
-import { type RunOptions, runTrial } from '../../trial/run.ts';
+import { type ReplayInput, type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
+import { addStacks } from '../stacks/add-stacks.ts';
 import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
 
 export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier' | 'storesOnlyFailure'> {
@@ -25,13 +27,19 @@ export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier'
   readonly examines?: boolean | undefined;
   /** Checks the history while it grows, to report a violation before the trial ends. */
   readonly warnsEarly?: boolean | undefined;
+  /** Gives up on a violation's native stacks, but lets the trial itself finish. */
+  readonly stacksSignal?: AbortSignal | undefined;
 }
+
+/** The replay for stacks may take this much longer than the trial and its reruns did. */
+const STACKS_SLACK_MS = 60_000;
 
 export async function runStored(
   spec: CompleteSpec,
   {
     warnsEarly,
     examines,
+    stacksSignal,
     failFast = false,
     report = true,
     ...settings
@@ -40,6 +48,8 @@ export async function runStored(
 ): Promise<RecordedTrial> {
   let id = '';
   let reruns = 0;
+  let replayInput: ReplayInput | undefined;
+  const startedAt = performance.now();
   const watch = watchUserCode(spec, (reason) => emit({ fatal: endAsBroken(settings.store, id, reason, spec) }));
   const { verdict, durationNs, traceHash, marks, methods, ...stored } = await runTrial(spec, {
     ...settings,
@@ -50,11 +60,20 @@ export async function runStored(
       emit({ began });
     },
     onRepeated: () => reruns++,
+    onReplayable(input) {
+      replayInput = input;
+    },
     onStopped: watch.allowLoops,
     onProgress: (progress) => emit({ progress }),
     onPreflightError: (preflightError) => emit({ preflightError }),
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
+  if (report && replayInput !== undefined) {
+    emit({ readsStacks: true });
+    const limitMs = performance.now() - startedAt + STACKS_SLACK_MS;
+    const signals = [settings.signal, stacksSignal].filter((signal) => signal !== undefined);
+    await addStacks(settings.store, stored.id, replayInput, abortAfter(limitMs, ...signals));
+  }
   const written = report ? writeReport(settings.store, stored.id) : { reportPath: null, reportError: null };
   const faults = settings.store.readFaults(stored.id);
   const recording = {

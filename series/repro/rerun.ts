@@ -135,14 +135,14 @@ export async function rerun(
 export async function storeDecisiveRun(
   run: TrialSummary | undefined,
   allRuns: readonly TrialSummary[],
-  { runner, database, repeatOf, keepsRuns, parent: tally = new Tally() }: Omit<RerunOptions, 'failure'>,
+  { runner, database, repeatOf, keepsRuns, signal, parent: tally = new Tally() }: Omit<RerunOptions, 'failure'>,
 ): Promise<TrialSummary | undefined> {
   if (database === undefined) return run;
   const otherIds = allRuns.flatMap(({ stored }) => (stored && stored !== run?.stored ? stored.id : []));
   if (!keepsRuns && otherIds.length > 0) discardTrials(database(), otherIds);
   if (run?.spec === undefined || run.stored !== undefined) return run;
   const origin = repeatOf ? { repeatOf } : {};
-  const { kept } = await recordAgain(run.spec, run, runner, { store: database(), origin, tally });
+  const { kept } = await recordAgain(run.spec, run, runner, { store: database(), origin, tally, stacksSignal: signal });
   // A nondeterministic program may not fail again. Its violation still counts.
   return kept ?? run;
 }

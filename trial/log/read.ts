@@ -25,6 +25,7 @@ import { describeOmissions } from '../../reports/log/io-text.ts';
 import { selectKeyStory } from '../../reports/log/key-story.ts';
 import { toReadableEntries } from '../../reports/log/repeats.ts';
 import { describeSilentNodes } from '../../reports/log/silent-nodes.ts';
+import { describeMissingStacks, toCrashEntries } from '../../reports/log/stack-text.ts';
 import { searchEntries } from '../../reports/log/text-search.ts';
 import { anomalyTitleOf } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import { listByteForms } from '../../runtime/byte-forms.ts';
@@ -57,7 +58,8 @@ export const DEFAULT_ENTRY_KINDS: readonly EntryKind[] = ['log', 'client', 'faul
 const CHUNK_CHARS = 64 * 1024;
 const NO_EVENTS_HINT =
   'This trial has no recorded events. Only servers in the simulator have them; `ordeal repro` records them for an older trial.';
-const NO_STACKS_HINT = 'No event has a stack. Only programs that were built with Go 1.13 or later have them.';
+const NO_STACKS_HINT =
+  'No event has a stack. Go programs have one at each event, and C, C++ and Rust at those that the report of a violation shows.';
 const NO_MESSAGES_HINT = 'Add --events to see what simulated servers sent and received.';
 
 /** Throws InputError for a node that the trial does not have. */
@@ -85,6 +87,7 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
     streamEntries('client', records.invocations, toInvocationEntry),
     streamEntries('message', records.messages, toMessageEntry),
     filterByTime(toIoEntries(io, query)),
+    filterByTime(query.showsStacks && io ? toCrashEntries(io) : []),
     filterByTime(toNodeEntries(nodeEvents)),
     streamEntries('log', records.lines, toLineEntry),
     streamEntries('client', records.completions, toCompletionEntry),
@@ -96,7 +99,9 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
   const hints = [
     describeSilentNodes(selectedNodeEvents, new Set(loggingNodes)),
     wantsIo && (io === undefined ? NO_EVENTS_HINT : describeOmissions(io)),
-    query.showsStacks && io?.events.every(({ stack }) => stack === undefined) && NO_STACKS_HINT,
+    query.showsStacks &&
+      io &&
+      (describeMissingStacks(io) ?? (io.events.every(({ stack }) => !stack) && NO_STACKS_HINT)),
     !wantsIo && kinds.includes('message') && trial.provenance.simulated === 'servers' && NO_MESSAGES_HINT,
   ];
   const matches = searchEntries(filterEntries(entries, { ...query, kinds }, trial.system), query.text ?? '');

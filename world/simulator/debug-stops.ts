@@ -2,7 +2,14 @@
 
 import type { NodeId } from '../world.ts';
 
+/**
+ * A moment at which a replay of servers can stop. A positive one is the number of an I/O event. Negative ones count the
+ * moments at which a thread wakes another, or gets a signal that may be fatal.
+ */
+export type StopPoint = number;
+
 export interface StoppedProcess {
+  readonly point: StopPoint;
   /** The kernel's id, not the one that the program sees. */
   readonly pid: number;
   /** The Unix socket on which the tracer waits for gdb. If a connection just closes, the simulation goes on. */
@@ -11,8 +18,8 @@ export interface StoppedProcess {
 
 /** For servers, which the tracer stops (tracer/debugger/). */
 export interface GdbStop {
-  /** The number of an I/O event. */
-  readonly event: number;
+  /** The connection of one stop must close before the next. */
+  readonly points: readonly StopPoint[];
   /** The thread blocks after this call, until gdb lets the server go on. */
   onStopped(process: StoppedProcess): void;
 }

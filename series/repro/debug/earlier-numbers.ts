@@ -20,8 +20,9 @@ export function planWithoutFileCalls(io: IoRecord, plan: (renumbered: IoRecord) 
     ...('end' in event && event.end && { end: { ...event.end, after: renumber(event.end.after) } }),
   }));
   const { gdb } = plan({ events, total });
-  const event = gdb && kept[gdb.event - droppedCount - 1];
+  const [point = 0] = gdb?.points ?? [];
+  const event = kept[point - droppedCount - 1];
   if (gdb === undefined || event === undefined)
     throw new InputError('--debug: the record of this long trial leaves that event out; name a later one');
-  return { gdb: { ...gdb, event: event.number } };
+  return { gdb: { ...gdb, points: [event.number] } };
 }

@@ -43,5 +43,5 @@ export function planStop(
     );
   requireNodeEvent(io, number);
   const place = event === undefined ? `event ${number}, which the record leaves out` : describeServerEvent(event);
-  return { gdb: { event: number, onStopped: (stopped) => notify({ kind: 'gdb', place, ...stopped }) } };
+  return { gdb: { points: [number], onStopped: (stopped) => notify({ kind: 'gdb', place, ...stopped }) } };
 }

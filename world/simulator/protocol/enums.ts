@@ -130,6 +130,10 @@ export const OBSERVATIONS = ['read-shifted-clock', 'left-processes'] as const;
 export const IO_REPORTS = [
   'executable',
   'stack',
+  'caller',
+  'library',
+  'signal',
+  'crashed',
   'send',
   'receive',
   'write',

@@ -20,20 +20,58 @@ bool is_recording_io(void) { return is_recording; }
 /* `thread` is stopped in the call that makes the event. It is null for a kill, which has yet to happen. */
 static int64_t number_event(struct thread *thread) {
   static int64_t count;
-  stop_if_debugged_event(++count, thread);
+  if (thread != NULL) program->latest_io_process_id = thread->process->id;
+  stop_if_chosen(++count, thread);
   return count;
+}
+
+/* Wake-ups and signals are no events, but a replay can stop at them (StopPoint in debug-stops.ts). */
+static int64_t number_other_point(const struct thread *thread) {
+  static int64_t point;
+  stop_if_chosen(--point, thread);
+  return point;
 }
 
 static void emit_with_data(struct record record, const void *data) { memcpy(emit_record(record), data, record.length); }
 
-/* Runs after each exec. The address of the entry point tells where the executable was loaded. */
-void record_executable(const struct process *process) {
-  if (!is_recording || !process->is_go) return;
+static void emit_with_executable(enum io_report kind, const struct process *process, int64_t value) {
   char link[32], path[PATH_MAX];
   snprintf(link, sizeof link, "/proc/%d/exe", process->pid);
   ssize_t length = readlink(link, path, sizeof path);
-  struct record record = {SUBJECT_IO, IO_EXECUTABLE, MAX(length, 0), .values = {process->id, process->entry_address}};
-  emit_with_data(record, path);
+  emit_with_data((struct record){SUBJECT_IO, kind, MAX(length, 0), .values = {process->id, value}}, path);
+}
+
+/* Runs after each exec. The address of the entry point tells where the executable was loaded. */
+void record_executable(const struct process *process) {
+  if (is_recording && process->is_go) emit_with_executable(IO_EXECUTABLE, process, process->entry_address);
+}
+
+/* Goes by the name of a file that is being opened. Its contents are read only if the trial fails. */
+void record_if_library(const char *path) {
+  if (is_recording && (strstr(path, ".so") != NULL || strstr(path, ".node") != NULL))
+    emit_with_data((struct record){SUBJECT_IO, IO_LIBRARY, .length = strlen(path)}, path);
+}
+
+void record_wake(const struct thread *waker, struct thread *woken) {
+  if (is_recording) woken->wake_point = number_other_point(waker);
+}
+
+static bool is_crash_signal(int signal) {
+  return signal == SIGSEGV || signal == SIGABRT || signal == SIGBUS || signal == SIGILL || signal == SIGFPE ||
+         signal == SIGTRAP;
+}
+
+/* A handler may yet catch the signal, so only the end of the process shows whether it was fatal. */
+void record_signal(const struct thread *thread, int signal) {
+  struct process *process = thread->process;
+  if (!is_recording || process->is_go || !is_crash_signal(signal)) return;
+  process->signal_point = number_other_point(thread);
+  emit_with_executable(IO_SIGNAL, process, process->signal_point);
+}
+
+void record_process_end(const struct process *process, int status) {
+  if (process->signal_point != 0 && WIFSIGNALED(status) && is_crash_signal(WTERMSIG(status)))
+    emit_record((struct record){SUBJECT_IO, IO_CRASHED, 0, .values = {process->id, WTERMSIG(status)}});
 }
 
 /* Go keeps frame pointers. On both processors, one points to the caller's, which the return address follows. */
@@ -62,12 +100,15 @@ static int64_t begin_event(struct thread *thread) {
   int64_t stderr_bytes = count_output(program->stderr_pipe, &step_stderr);
   emit_record((struct record){SUBJECT_IO, IO_OUTPUT, 0, .values = {stdout_bytes, stderr_bytes}});
   if (thread->process->is_go) emit_go_stack(thread);
+  else if (!thread->is_aio_worker) emit_with_executable(IO_CALLER, thread->process, thread->wake_point);
   return number_event(thread);
 }
 
 void record_transfer(struct thread *thread, enum io_report kind, int socket_id, const char *data, size_t length) {
   if (!is_recording) return;
   int64_t number = begin_event(thread);
+  // What the thread does next follows from these bytes, and no longer from its wake-up.
+  if (kind == IO_RECEIVE) thread->wake_point = 0;
   struct record record = {SUBJECT_IO, kind, MIN(length, IO_EVENT_BYTES_MAX), .values = {number, socket_id, length}};
   emit_with_data(record, data);
 }

@@ -22,7 +22,7 @@ import { formatDuration } from '../../../times.ts';
 import { describeRequest, formatOperationLabel, truncateMiddle } from '../../../wording.ts';
 import type { TrialData } from '../../trial-data.ts';
 import { lostRangesOf, renderExcerpt } from './excerpt.ts';
-import { renderOwnFrames, renderStack } from './frames.ts';
+import { renderOwnFrames, renderStacks } from './frames.ts';
 
 const SHORT_EXCERPT_WIDTH = 160;
 const LONG_EXCERPT_WIDTH = 1000;
@@ -37,7 +37,7 @@ export function renderEventCaption(data: TrialData, focus: EventFocus, event: Io
   const serverEvents = [event, ...(receive ? [receive] : [])].filter(({ node }) => node !== CLIENT_NODE);
   const [main = event] = serverEvents;
   const details = [
-    serverEvents.map((own) => [renderDebugCommand(data, own), renderStack(own.stack ?? [])]),
+    serverEvents.map((own) => [renderDebugCommand(data, own), renderStacks(own)]),
     'bytes' in event
       ? renderParagraph([`${describePayload(event)}: `, renderExcerpt(event, matches, LONG_EXCERPT_WIDTH)])
       : null,
@@ -47,7 +47,7 @@ export function renderEventCaption(data: TrialData, focus: EventFocus, event: Io
     'bytes' in event
       ? renderParagraph([renderExcerpt(event, matches, SHORT_EXCERPT_WIDTH), renderEncoding(matches)], 'bytes')
       : null,
-    event.node === CLIENT_NODE ? null : renderOwnFrames(event.stack ?? []),
+    event.node === CLIENT_NODE ? null : renderOwnFrames(focus, event),
   ];
   return html`${lines}<details><summary title="debug this event">#${main.number}</summary>${details}</details>`;
 }

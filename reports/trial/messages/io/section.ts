@@ -8,11 +8,13 @@ import { CLIENT_NODE, type IoEvent, type IoRecord } from '../../../../history/io
 import { formatCount, pluralize } from '../../../../runtime/text.ts';
 import { type Content, html, type Markup } from '../../../escape.ts';
 import { describeOmissions } from '../../../log/io-text.ts';
+import { describeMissingStacks } from '../../../log/stack-text.ts';
 import { renderCollapsed, renderParagraph, renderSection } from '../../../parts.ts';
 import { SECONDS, withDecimals } from '../../../times.ts';
 import { sortNodeNames } from '../../nodes/describe.ts';
 import type { ReportContext } from '../../sentence/context.ts';
 import { renderSequence } from '../sequence.ts';
+import { renderCrashStacks } from './frames.ts';
 import { renderProgress } from './progress.ts';
 import { buildEventRows } from './rows.ts';
 import { describeSightings } from './sightings.ts';
@@ -40,7 +42,9 @@ export function renderEventDiagram(context: ReportContext): Markup | null {
     progress === null
       ? changes.map((call) => renderParagraph(describeSightings(focus, call, trial.nodes), 'sightings'))
       : renderParagraph(renderProgress(focus, progress), 'sightings'),
+    renderCrashStacks(io),
     renderParagraph(describeOmissions(io), 'sequence-key'),
+    renderParagraph(describeMissingStacks(io), 'sequence-key'),
     initial.length === 0
       ? null
       : [

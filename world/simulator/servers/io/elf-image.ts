@@ -9,9 +9,17 @@ interface Segment {
 export const WORD_BYTES = 8;
 
 /** The offsets of fields in the structures of elf(5). */
-const FILE_HEADER = { entry: 24, segments: 32, sections: 40, segmentCount: 56, sectionCount: 60 };
+export const FILE_HEADER = {
+  entry: 24,
+  segments: 32,
+  sections: 40,
+  segmentCount: 56,
+  sectionCount: 60,
+  nameSection: 62,
+  bytes: 64,
+};
 const SEGMENT_HEADER = { type: 0, flags: 4, offset: 8, address: 16, size: 32, bytes: 56 };
-const SECTION_HEADER = { type: 4, offset: 24, size: 32, bytes: 64 };
+export const SECTION_HEADER = { name: 0, type: 4, offset: 24, size: 32, bytes: 64 };
 const RELOCATION = { address: 0, type: 8, addend: 16, bytes: 24 };
 const PT_LOAD = 1;
 const PF_W = 2;

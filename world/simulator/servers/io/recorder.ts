@@ -16,6 +16,7 @@ import type { EmittedRecord } from '../../programs/records.ts';
 import type { ConnectionEnd, ServerNetwork } from '../network/network.ts';
 import type { RunningProgram } from '../running-program.ts';
 import { type GoSymbols, loadGoSymbols } from './go-symbols.ts';
+import { NativeCode } from './native-code.ts';
 import { OutputOrder } from './output-order.ts';
 import { decodeIoReport } from './records.ts';
 
@@ -23,6 +24,7 @@ import { decodeIoReport } from './records.ts';
 const MEMORY_BYTES_MAX = 192 * 2 ** 20;
 
 export class IoRecorder {
+  readonly nativeCode = new NativeCode();
   readonly #clock: Clock;
   readonly #network: ServerNetwork;
   readonly #events = new Map<number, IoEvent>();
@@ -81,6 +83,12 @@ export class IoRecorder {
       }
       case 'output':
         this.#outputOrder.noteEvent(this.#lastNumber + 1, report.written);
+        break;
+      case 'caller':
+      case 'library':
+      case 'signal':
+      case 'crashed':
+        if (program.node !== null) this.nativeCode.onReport(report, { node, at, nextEvent: this.#lastNumber + 1 });
         break;
       case 'send':
       case 'receive': {
@@ -144,6 +152,7 @@ export class IoRecorder {
     this.#memoryBytes += sizeOfEvent(event);
     while (this.#memoryBytes > MEMORY_BYTES_MAX) {
       const oldest = this.#events.get(this.#oldestNumber);
+      this.nativeCode.callers.delete(this.#oldestNumber);
       this.#events.delete(this.#oldestNumber++);
       if (oldest !== undefined) this.#memoryBytes -= sizeOfEvent(oldest);
     }

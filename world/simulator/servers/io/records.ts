@@ -15,6 +15,12 @@ export type IoReport = Readonly<
   | { kind: 'stack'; process: number; returnAddresses: number[] }
   /** How many bytes the program's step wrote to stdout and to stderr before the next event. */
   | { kind: 'output'; written: number[] }
+  /** Outside Go: the executable that makes the next event, and where its thread was woken, or 0. */
+  | { kind: 'caller'; executable: string; point: number }
+  | { kind: 'library'; path: string }
+  /** A process gets a signal such as SIGSEGV, and it has died of the latest. */
+  | { kind: 'signal'; process: number; executable: string; point: number }
+  | { kind: 'crashed'; process: number; signal: number }
   | { kind: 'send' | 'receive'; number: number; socket: number; length: number; bytes: string }
   /** A write begins, and it has reached the file. */
   | { kind: 'write' | 'written'; number: number; file: string; offset: number; length: number; bytes: string }
@@ -38,6 +44,13 @@ export function decodeIoReport(record: EmittedRecord): IoReport {
     }
     case 'output':
       return { kind, written: [values[0], values[1]] };
+    case 'caller':
+    case 'signal':
+      return { kind, process: values[0], executable: String(data), point: values[1] };
+    case 'library':
+      return { kind, path: String(data) };
+    case 'crashed':
+      return { kind, process: values[0], signal: values[1] };
     case 'send':
     case 'receive':
       return { kind, number, socket: values[1], length: values[2], bytes: data.toString('latin1') };

@@ -1,6 +1,6 @@
 /*
  * The connection to gdb, and the framing of its packets: "$DATA#CHECKSUM". The socket lies in the tracer's folder,
- * which only this user can enter, and takes one connection.
+ * which only this user can enter, and takes one connection at each stop point.
  */
 
 #include "debugger.h"
@@ -19,11 +19,11 @@ static struct {
   ssize_t next, length;
 } input;
 
-void await_gdb(pid_t stopped) {
+void await_gdb(int64_t point, pid_t stopped) {
   struct sockaddr_un address = {AF_UNIX, GDB_SOCKET};
   int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (bind(listener, (struct sockaddr *)&address, sizeof address) != 0 || listen(listener, 1) != 0) die(GDB_SOCKET);
-  announce_debug_stop(stopped);
+  announce_debug_stop(point, stopped);
   await_ready_or_exit(listener, POLLIN);
   gdb = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
   if (gdb < 0) die(GDB_SOCKET);

@@ -1,6 +1,7 @@
 /*
- * A stub of gdb's remote protocol, for `ordeal repro --debug`. A process can have only one tracer, so gdb cannot attach
- * by itself. It follows one process, and can stop and read it but not change it, so the trace stays the same.
+ * A stub of gdb's remote protocol, for `ordeal repro --debug` and for stacks. A process can have only one tracer, so
+ * gdb cannot attach by itself. It follows one process, and can stop and read it but not change it, so the trace stays
+ * the same.
  */
 
 #include "../tracer.h"
@@ -21,7 +22,7 @@ struct resumption {
 };
 
 /* connection.c */
-void await_gdb(pid_t stopped);
+void await_gdb(int64_t point, pid_t stopped);
 void close_gdb(void);
 const char *receive_packet(void);
 bool has_gdb_interrupted(void);

@@ -1,5 +1,5 @@
 /*
- * Stops the replay at the chosen event, and then wherever gdb wants. These stops happen below the scheduler, within
+ * Stops the replay at the chosen points, and then wherever gdb wants. These stops happen below the scheduler, within
  * what it takes for one run of a thread, so it chooses the same threads at the same times as without gdb. While gdb has
  * the prompt, the tracer serves nothing else, and so the whole simulation stands still.
  */
@@ -9,12 +9,24 @@
 #define STOP_REPLY_BYTES 96
 
 struct process *debuggee;
-static int64_t chosen_event;
+static struct chosen_point {
+  struct chosen_point *next;
+  int64_t point;
+} *chosen_points;
 static struct resumption resumption;
 /* Where the stepped thread stood when gdb resumed it. */
 static uint64_t step_origin;
 
-void choose_debugged_event(int64_t number) { chosen_event = number; }
+void choose_stop_point(int64_t point) {
+  struct chosen_point *chosen = xrealloc(NULL, sizeof *chosen);
+  *chosen = (struct chosen_point){chosen_points, point};
+  chosen_points = chosen;
+}
+
+static bool is_chosen(int64_t point) {
+  EACH(chosen, chosen_points) if (chosen->point == point) return true;
+  return false;
+}
 
 /* The protocol has its own numbers for signals. */
 static int encode_signal(int signal) {
@@ -69,14 +81,13 @@ static const struct thread *choose_shown_thread(int id) {
 }
 
 /* A kill has no thread. It shows the process of the program's latest event, since the first may be only a shell. */
-void stop_if_debugged_event(int64_t number, const struct thread *thread) {
-  if (thread != NULL) program->latest_io_process_id = thread->process->id;
-  if (number != chosen_event) return;
-  struct process *latest = find_process(program->latest_io_process_id);
+void stop_if_chosen(int64_t point, const struct thread *thread) {
+  if (!is_chosen(point)) return;
+  struct process *latest = thread != NULL ? thread->process : find_process(program->latest_io_process_id);
   debuggee = latest != NULL && !latest->has_ended ? latest : program->root;
   if (thread == NULL) thread = choose_shown_thread(0);
   open_traps();
-  await_gdb(debuggee->pid);
+  await_gdb(point, debuggee->pid);
   char reply[STOP_REPLY_BYTES];
   snprintf(reply, sizeof reply, "T%02xthread:%x;", SIGTRAP, thread->id);
   serve_stop(thread, reply);

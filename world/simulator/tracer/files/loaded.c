@@ -23,6 +23,7 @@ void note_opened(const struct thread *thread, const char *path) {
   if (!is_at && call_number(thread) != SYS_open) return;
   int directory = is_at ? (int)argument(thread, 0) : AT_FDCWD, flags = argument(thread, 1 + is_at);
   if ((flags & O_ACCMODE) != O_RDONLY || (flags & O_DIRECTORY)) return;
+  if (is_server()) record_if_library(path);
   char link[32] = "cwd";
   if (directory != AT_FDCWD) snprintf(link, sizeof link, "fd/%d", directory);
   log_file(thread, OPENED_MARK[0], path[0] == '/' ? NULL : link, path);

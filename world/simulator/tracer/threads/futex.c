@@ -69,9 +69,10 @@ struct thread *find_first_waiter(struct futex futex, uint32_t bits) {
   return first;
 }
 
-int wake_futex(struct futex futex, int count_max, uint32_t bits) {
+int wake_futex(const struct thread *waker, struct futex futex, int count_max, uint32_t bits) {
   int woken = 0;
   for (struct thread *first; woken < count_max && (first = find_first_waiter(futex, bits)) != NULL; woken++) {
+    record_wake(waker, first);
     answer_call(first, 0);
     wake_program(first->process->program);
   }
@@ -80,7 +81,7 @@ int wake_futex(struct futex futex, int count_max, uint32_t bits) {
 
 /* Wakes waiters of the futex that an argument points to. As on Linux, a count below 1 means 1. */
 static int wake_argument(const struct thread *thread, int arg_index, int count, uint32_t bits) {
-  return bits == 0 ? -EINVAL : wake_futex(futex_argument(thread, arg_index), MAX(count, 1), bits);
+  return bits == 0 ? -EINVAL : wake_futex(thread, futex_argument(thread, arg_index), MAX(count, 1), bits);
 }
 
 static void enqueue_waiter(struct thread *thread, struct futex futex) {
@@ -113,7 +114,7 @@ static int requeue_waiters(const struct thread *thread) {
   if (to_wake < 0 || to_move < 0 || argument(thread, 4) % sizeof(uint32_t) != 0) return -EINVAL;
   int error = operation_of(thread) == FUTEX_CMP_REQUEUE ? compare_word(thread, argument(thread, 5)) : 0;
   if (error != 0) return error;
-  int woken = wake_futex(futex_argument(thread, 0), to_wake, ALL_BITS);
+  int woken = wake_futex(thread, futex_argument(thread, 0), to_wake, ALL_BITS);
   // Tickets give the order of arrival. The two futexes may be the same, so stop at a waiter that was already moved.
   for (uint64_t first_new = next_ticket(); moved < to_move; moved++) {
     struct thread *waiter = find_first_waiter(futex_argument(thread, 0), ALL_BITS);

@@ -107,7 +107,7 @@ void on_thread_exit(struct thread *thread) {
   abandon_futexes(thread);
   // The kernel does this too, but its wake-up does not reach the threads that we have parked.
   write_memory(thread, thread->clear_child_tid, &(int){0}, sizeof(int));
-  wake_futex((struct futex){thread->process->pid, thread->clear_child_tid, false}, 1, ALL_BITS);
+  wake_futex(thread, (struct futex){thread->process->pid, thread->clear_child_tid, false}, 1, ALL_BITS);
   thread->exits_alone = true;
   // The kernel does not report the exit of a thread group's leader until all other threads have exited.
   if (thread->tid == thread->process->pid && count_live_threads(thread->process) > 1)
@@ -122,6 +122,7 @@ void on_process_exit(struct thread *thread) { abandon_all_futexes(thread->proces
 
 static void end_process(struct process *process, int status) {
   report_exit_to_gdb(process, status);
+  record_process_end(process, status);
   process->has_ended = true;
   delete_aio_contexts(process);
   close(process->pidfd);

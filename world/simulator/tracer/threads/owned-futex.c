@@ -49,7 +49,7 @@ static void abandon_futex(const struct thread *thread, uint64_t address) {
   if (owner_of(word) == thread->id) write_word(thread, address, (word & FUTEX_WAITERS) | FUTEX_OWNER_DIED);
   // With no owner, the thread may have ended between unlocking and waking.
   else if (owner_of(word) != 0) return;
-  wake_futex((struct futex){thread->process->pid, address, false}, 1, ALL_BITS);
+  wake_futex(thread, (struct futex){thread->process->pid, address, false}, 1, ALL_BITS);
 }
 
 /* Releases the futexes in the thread's robust list. The lowest bit of a link marks a PI futex, and is masked off. */

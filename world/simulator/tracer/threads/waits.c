@@ -41,6 +41,7 @@ void park_thread(struct thread *thread, enum thread_state state, int64_t deadlin
   thread->parked_at = now();
   thread->requested_deadline = thread->deadline = deadline;
   if (state == ON_DISK) return;
+  thread->wake_point = 0;
   // A wait of under a microsecond counts as a poll. Any other resets the counters that detect busy threads.
   bool is_poll = deadline >= now() && deadline < now() + US;
   if (!is_poll) thread->calls = thread->empty_polls = 0;

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { selectOwnFrames } from '../../../../../reports/log/io-text.ts';
+import { selectOwnFrames } from '../../../../../diagnosis/io/own-frames.ts';
 import { loadGoSymbols } from '../../../../../world/simulator/servers/io/go-symbols.ts';
 import { scratchDirectory } from '../../../../history/scratch.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';

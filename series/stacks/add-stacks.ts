@@ -1,0 +1,87 @@
+/**
+ * Completes the stored I/O events of a violation: those that its report shows get their native stacks, from one replay,
+ * and the lines of their source. It runs in the process that ran the trial, since only that knows all its secrets.
+ */
+
+import path from 'node:path';
+import { diagnoseEvents } from '../../diagnosis/io/diagnose-events.ts';
+import { CLIENT_NODE, type IoEvent } from '../../history/io-events.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
+import { projectRoot } from '../../trial/project/root.ts';
+import type { ReplayInput } from '../../trial/run.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
+import type { StopPoint } from '../../world/simulator/debug-stops.ts';
+import type { NativeCode } from '../../world/simulator/servers/io/native-code.ts';
+import { listOwnBinaries, type OwnBinary } from './binaries.ts';
+import { replayForStacks } from './replay.ts';
+import { addSourceLines } from './source-lines.ts';
+
+/** A node that is restarted may crash again and again. */
+const CRASHES_MAX = 3;
+
+/** Never rejects: the verdict and the report stand without stacks. */
+export async function addStacks(
+  database: ResultsDatabase,
+  id: string,
+  input: ReplayInput,
+  signal: AbortSignal,
+): Promise<void> {
+  try {
+    const data = loadTrialData(database, id);
+    const diagnosis = diagnoseEvents(data);
+    if (data.io === undefined || diagnosis === null) return;
+    const shown = diagnosis.expanded
+      .flatMap((event) => [event, diagnosis.focus.receives.get(event) ?? event])
+      .filter(({ node }) => node !== CLIENT_NODE);
+    const { points, stripped } = planStops(input.nativeCode, shown);
+    const { stacks, problem } = await replayForStacks(input, points, signal);
+
+    const root = projectRoot();
+    const shownNumbers = new Set(shown.map(({ number }) => number));
+    const events = data.io.events.map((event) => {
+      if (!shownNumbers.has(event.number)) return event;
+      const stack = event.stack ?? stacks.get(event.number);
+      const wakePoint = input.nativeCode.callers.get(event.number)?.wakePoint;
+      const wakerStack = wakePoint ? stacks.get(wakePoint) : undefined;
+      return {
+        ...event,
+        ...(stack && { stack: addSourceLines(stack, root) }),
+        ...(wakerStack && { wakerStack: addSourceLines(wakerStack, root) }),
+      };
+    });
+    const crashes = input.nativeCode.crashes.flatMap(({ point, executable: _, ...crash }) => {
+      const stack = stacks.get(point);
+      return stack === undefined ? [] : { ...crash, stack: addSourceLines(stack, root) };
+    });
+    database.writeIoRecord(id, {
+      ...data.io,
+      events,
+      nativeStacks: { stripped, crashes, ...(problem && { problem }) },
+    });
+  } catch (error) {
+    console.error(`ordeal: the stacks of ${id} could not be stored: ${messageOf(error)}`);
+  }
+}
+
+/** A stop is worthwhile only in a process that has native code of the store's own, with symbols. */
+function planStops({ callers, libraries, crashes }: NativeCode, shown: readonly IoEvent[]) {
+  const binariesByProgram = new Map<string, OwnBinary[]>();
+  const hasSymbols = (node: string, executable: string): boolean => {
+    const key = `${node} ${executable}`;
+    const binaries = binariesByProgram.get(key) ?? listOwnBinaries(executable, libraries.get(node) ?? []);
+    binariesByProgram.set(key, binaries);
+    return binaries.some((binary) => binary.hasSymbols);
+  };
+  const points = new Set<StopPoint>();
+  for (const { number, node } of shown) {
+    const caller = callers.get(number);
+    if (caller === undefined || !hasSymbols(node, caller.executable)) continue;
+    points.add(number);
+    if (caller.wakePoint !== null) points.add(caller.wakePoint);
+  }
+  for (const { node, executable, point } of crashes.slice(0, CRASHES_MAX))
+    if (hasSymbols(node, executable)) points.add(point);
+  const stripped = [...binariesByProgram.values()].flat().filter((binary) => !binary.hasSymbols);
+  return { points: [...points], stripped: [...new Set(stripped.map(({ file }) => path.basename(file)))] };
+}

@@ -1,0 +1,55 @@
+/**
+ * Replays a trial, and reads the stack at each of the given points. The replay blocks at each stop, so it runs in a
+ * child process (executors/stacks-main.ts), which can be killed at any moment.
+ */
+
+import type { CallFrame, NativeStacks } from '../../history/io-events.ts';
+import { TaskProcess } from '../../runtime/process/task-process.ts';
+import { findProgram } from '../../systems/installed-server.ts';
+import { projectRoot } from '../../trial/project/root.ts';
+import type { ReplayInput } from '../../trial/run.ts';
+import { filesOf, type UserFileRecord } from '../../trial/spec/definitions.ts';
+import type { StopPoint, StoppedProcess } from '../../world/simulator/debug-stops.ts';
+import { StackReader } from './stack-reader.ts';
+
+export interface StacksTask extends Pick<ReplayInput, 'spec' | 'inherited'> {
+  readonly files: readonly UserFileRecord[];
+  readonly points: readonly StopPoint[];
+}
+
+interface ReplayedStacks extends Pick<NativeStacks, 'problem'> {
+  /** Empty after a problem: only the recorded trace shows that the points were those of the trial. */
+  readonly stacks: ReadonlyMap<StopPoint, readonly CallFrame[]>;
+}
+
+const failWith = (problem: NonNullable<NativeStacks['problem']>): ReplayedStacks => ({ stacks: new Map(), problem });
+
+export async function replayForStacks(
+  { spec, inherited, traceHash }: ReplayInput,
+  points: readonly StopPoint[],
+  signal: AbortSignal,
+): Promise<ReplayedStacks> {
+  const stacks = new Map<StopPoint, readonly CallFrame[]>();
+  if (points.length === 0) return { stacks };
+  const gdb = findProgram('gdb');
+  if (gdb === null) return failWith('no-gdb');
+  if (signal.aborted) return failWith('stopped');
+  const reader = new StackReader(gdb, projectRoot());
+  const child = new TaskProcess<StacksTask, StoppedProcess, string>('stacks-child.mjs', {
+    env: { ...process.env, ORDEAL_PROJECT: projectRoot() },
+  });
+  const kill = (): void => child.stop(0);
+  signal.addEventListener('abort', kill);
+  try {
+    const end = await child.run({ spec, files: filesOf(spec), inherited, points }, Infinity, (stopped) => {
+      reader.read(stopped).then((stack) => stacks.set(stopped.point, stack), kill);
+    });
+    if (end.result === traceHash) return { stacks };
+    if (signal.aborted) return failWith('stopped');
+    return failWith(end.result === undefined ? 'gdb-failed' : 'other-trace');
+  } finally {
+    signal.removeEventListener('abort', kill);
+    reader.close();
+    await child.close();
+  }
+}

@@ -1,0 +1,58 @@
+import { symlinkSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { isOwnFrame } from '../../../diagnosis/io/own-frames.ts';
+import { shortenFunction } from '../../../reports/log/stack-text.ts';
+import { isRuntimeBinary } from '../../../series/stacks/binaries.ts';
+import { addSourceLines } from '../../../series/stacks/source-lines.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
+
+describe('a native frame', () => {
+  it.each([
+    ['sync.part.0', 'sync'],
+    ['db::(anonymous namespace)::File::Append(db::Slice const&) const [clone .cold]', 'File::Append'],
+    ['void db::flush<std::vector<int, std::allocator<int> > >(int)', 'flush'],
+    ['db::Log::operator<<(int)', 'Log::operator<<'],
+    ['db::Log::run()::{lambda(int)#1}::operator()(int) const', 'Log::run'],
+    ['db::wal::Wal<T>::sync::{{closure}}::h0123456789abcdef', 'Wal::sync'],
+    ['<db::wal::Wal<T> as core::ops::drop::Drop>::drop', 'Wal::drop'],
+    ['db::net::{impl#2}::serve::{async_fn#0}<fn() -> u8>', 'serve'],
+  ])('%s is the store’s own %s', (name, short) => {
+    const frame = { function: name, file: 'db', line: 0 };
+    expect({ isOwn: isOwnFrame(frame), short: shortenFunction(frame) }).toEqual({ isOwn: true, short });
+  });
+
+  it.each([
+    ['<&std::fs::File as std::io::Write>::write', 'db', 0],
+    ['core::ops::function::FnOnce::call_once', 'db', 0],
+    ['__libc_write', 'db', 0],
+    ['poll', '/home/me/.cargo/registry/src/index/tokio-1.40.0/src/runtime/task/raw.rs', 7],
+    ['operator()', '/usr/include/c++/12/bits/std_thread.h', 7],
+  ])('%s in %s is folded', (name, file, line) => {
+    expect(isOwnFrame({ function: name, file, line })).toBe(false);
+  });
+
+  it.each([
+    ['/usr/bin/node', '/usr/bin/node', true],
+    ['/lib/x86_64-linux-gnu/libstdc++.so.6', '/db/server', true],
+    ['/opt/jdk/lib/server/libjvm.so', '/opt/jdk/bin/java', true],
+    ['/usr/lib/python3.11/lib-dynload/_json.so', '/usr/bin/python3.11', true],
+    ['/opt/py/lib/python3.11/site-packages/lmdb/cpython.so', '/opt/py/bin/python3.11', false],
+    ['/usr/lib/libmdbx.so', '/usr/bin/node', false],
+    ['/db/target/release/node', '/db/target/release/node', false],
+  ])('in %s, under %s, is the runtime’s: %s', (file, executable, expected) => {
+    expect(isRuntimeBinary(file, executable)).toBe(expected);
+  });
+
+  it('quotes only source files that lie in the project', () => {
+    const project = scratchDirectory();
+    const outside = join(scratchDirectory(), 'other.c');
+    for (const file of [outside, join(project, '.env'), join(project, 'wal.go')]) writeFileSync(file, 'a\nb\nc\nd\n');
+    symlinkSync(outside, join(project, 'link.c'));
+    const files = [outside, relative(project, outside), 'link.c', '.env', 'gone.c', 'wal.go'];
+    const stack = files.map((file) => ({ function: 'save', file, line: 1 }));
+    expect(addSourceLines(stack, project).filter(({ source }) => source)).toMatchObject([
+      { file: 'wal.go', source: { firstLine: 1, lines: ['a', 'b', 'c'] } },
+    ]);
+  });
+});

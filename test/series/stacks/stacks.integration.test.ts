@@ -1,0 +1,146 @@
+import { execSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
+import { describeMissingStacks } from '../../../reports/log/stack-text.ts';
+import { addStacks } from '../../../series/stacks/add-stacks.ts';
+import { loadSpec } from '../../../trial/project/recorded.ts';
+import { type ReplayInput, runTrial } from '../../../trial/run.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { ordealIn } from '../../cli/command.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
+import { lacks, lacksPtrace } from '../../needs.ts';
+import { until } from '../../until.ts';
+
+const cannotReplay = (await lacksPtrace()) || lacks('gdb');
+const BUILD_HOST = "cc -O2 -g -fomit-frame-pointer -pthread -Wl,-rpath,'$ORIGIN' -o store host.c -ldl";
+
+function buildStore(...commands: string[]): string {
+  const folder = mkdtempSync(join(tmpdir(), 'ordeal é stacks-'));
+  cpSync(new URL('store', import.meta.url), folder, { recursive: true });
+  cpSync(new URL('../../cli/repro/debug/system.mjs', import.meta.url), join(folder, 'system.mjs'));
+  execSync([BUILD_HOST, ...commands].join(' && '), { cwd: folder });
+  return folder;
+}
+
+describe.skipIf(cannotReplay || lacks('c++'))('a violation of an optimized store in C and C++', () => {
+  let folder: string;
+  let page: string;
+  let text: string;
+
+  beforeAll(async () => {
+    folder = buildStore(
+      'c++ -O2 -g -shared -fPIC -o engine.so engine.cc',
+      'objcopy --only-keep-debug store host.debug',
+      'objcopy --strip-all --add-gnu-debuglink=host.debug store',
+    );
+    const flags = '--system ./system.mjs --world simulator --faults none --time 400ms --rate 100 --seed 1 --json';
+    const { code, out } = await ordealIn(folder, 'run', ...flags.split(' '));
+    expect(code, out).toBe(1);
+    page = readFileSync(join(folder, 'ordeal-data/reports', `${JSON.parse(out).trial}.html`), 'utf8');
+    text = page.replace(/<[^>]*>/g, '');
+  });
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+  it.each([
+    [
+      'a write in a library that a child has loaded',
+      'Log::append engine.cc:5 ← engine_put engine.cc:10 ← serve host.c:30',
+    ],
+    ['the thread that decided an answer', 'woken by another thread in decide host.c:24 ← serve host.c:35'],
+    ['an abort', 'died of SIGABRT in serve host.c:37'],
+  ])('names the lines of %s', (_, frames) => {
+    expect(text.includes(frames), frames).toBe(true);
+  });
+
+  it('quotes the source as text, without secrets', () => {
+    expect(/24 +sem_post.*/.exec(page)?.[0]).toContain('(&amp;decided); /* &lt;b&gt;postgres://admin:');
+    expect(page.includes('hunter2secret')).toBe(false);
+  });
+
+  it('keeps its stacks in a bundle', async () => {
+    await ordealInProcess(folder, 'export', 'latest', '--bundle', 'a.ordeal');
+    const { out } = await ordealInProcess(scratchDirectory(), 'logs', join(folder, 'a.ordeal'), '--stacks');
+    expect(out).toMatch(/woken by another thread in:\n.*of the runtime\)\n.*decide {2}host\.c:24/);
+    expect(out).toContain('a process dies of SIGABRT');
+  });
+});
+
+describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a Rust library', () => {
+  let folder: string;
+  let store: ResultsDatabase;
+  let id: string;
+  let input: ReplayInput;
+
+  beforeAll(async () => {
+    folder = buildStore('strip store', 'rustc -O --crate-type cdylib -o engine.so engine.rs');
+    vi.stubEnv('ORDEAL_PROJECT', folder);
+    store = openResultsDatabase(join(folder, 'ordeal-data'), 'write');
+    const system = join(folder, 'system.mjs');
+    const settings = { system, world: 'simulator', faults: [], timeMs: 400, ratePerSecond: 100, seed: 1 };
+    const onReplayable = (given: ReplayInput): void => {
+      input = given;
+    };
+    ({ id } = await runTrial(parseSpec(await loadSpec(settings, { system })), { store, onReplayable }));
+    expect(store.getTrial(id).outcome).toBe('violation');
+  });
+  afterEach(() => vi.unstubAllEnvs());
+  afterAll(() => {
+    store.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  async function replay(changes: Partial<ReplayInput> = {}, signal = new AbortController().signal) {
+    vi.stubEnv('ORDEAL_PROJECT', folder);
+    const before = store.readIoRecord(id)!;
+    await addStacks(store, id, { ...input, ...changes }, signal);
+    const io = store.readIoRecord(id)!;
+    store.writeIoRecord(id, before);
+    const functions = io.events.flatMap(({ stack = [] }) => stack.map((frame) => frame.function));
+    return { functions, hint: describeMissingStacks(io) };
+  }
+
+  function replaceGdb(script: string): string {
+    const bin = scratchDirectory();
+    writeFileSync(join(bin, 'gdb'), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    vi.stubEnv('PATH', `${bin}:${process.env.PATH}`);
+    return bin;
+  }
+
+  const withoutStacks = (hint: string) => ({ functions: [], hint: expect.stringContaining(hint) });
+
+  it('names functions without line tables, and says how to get lines', async () => {
+    const { functions, hint } = await replay();
+    expect(functions.join('\n')).toMatch(/engine::Log>?::append.*\nengine_put/);
+    expect(hint).toContain('debug = true');
+  });
+
+  it('drops the stacks of another trace', async () => {
+    expect(await replay({ traceHash: 'other' })).toEqual(withoutStacks('did not have the recorded trace'));
+  });
+
+  it('says that gdb is missing, or has failed', async () => {
+    replaceGdb('exit 1');
+    expect(await replay()).toEqual(withoutStacks('gdb or its replay failed'));
+    vi.stubEnv('PATH', '');
+    expect(await replay()).toEqual(withoutStacks('apt-get install gdb'));
+  });
+
+  it('can be stopped while gdb hangs', async () => {
+    const bin = replaceGdb('touch "$0.started"; exec sleep 1000');
+    const stop = new AbortController();
+    const replayed = replay({}, stop.signal);
+    await until(() => existsSync(join(bin, 'gdb.started')), 'the start of gdb');
+    stop.abort();
+    expect(await replayed).toEqual(withoutStacks('interrupted'));
+  });
+
+  it('is not tried without any symbols', async () => {
+    execSync('strip engine.so', { cwd: folder });
+    replaceGdb('exit 1');
+    expect(await replay()).toEqual(withoutStacks('store has no symbols'));
+  });
+});
