@@ -51,7 +51,8 @@ export function shortenFunction(frame: CallFrame): string {
     .split('::')
     .filter((part) => !/^(?:\{.*|h[\da-f]{16}|)$/.test(part));
   const isMethod = /^[A-Z]/.test(parts.at(-2) ?? '');
-  return parts.slice(isMethod ? -2 : -1).join('::') || '?';
+  // With only line tables, Rust calls a closure just "{closure#0}".
+  return parts.slice(isMethod ? -2 : -1).join('::') || removeBrackets(frame.function);
 }
 
 export const formatPlace = ({ file, line }: CallFrame): string => (line === 0 ? file : `${file}:${line}`);

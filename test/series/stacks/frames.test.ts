@@ -10,6 +10,7 @@ import { scratchDirectory } from '../../history/scratch.ts';
 describe('a native frame', () => {
   it.each([
     ['sync.part.0', 'sync'],
+    ['{closure#0}<u8>', '{closure#0}'],
     ['db::(anonymous namespace)::File::Append(db::Slice const&) const [clone .cold]', 'File::Append'],
     ['void db::flush<std::vector<int, std::allocator<int> > >(int)', 'flush'],
     ['db::Log::operator<<(int)', 'Log::operator<<'],
