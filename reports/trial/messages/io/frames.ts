@@ -56,7 +56,11 @@ function renderFrame(frame: CallFrame): Markup {
 }
 
 function renderChain(stack: Stack, lead = ''): Markup | null {
-  const own = selectOwnFrames(stack).filter((frame) => frame.function !== '');
+  const named = selectOwnFrames(stack).filter((frame) => frame.function !== '');
+  // A closure often has the line of the function around it.
+  const own = named.filter(
+    ({ file, line }, i) => line === 0 || line !== named[i + 1]?.line || file !== named[i + 1]?.file,
+  );
   if (own.length === 0) return null;
   const frames = own.slice(0, OWN_FRAMES_MAX).map((frame, index) => [index === 0 ? lead : ' ← ', renderFrame(frame)]);
   return renderParagraph([frames, own.length > OWN_FRAMES_MAX ? ' ← …' : ''], 'frames');
