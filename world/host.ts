@@ -13,7 +13,7 @@ import type { NodeId } from './world.ts';
  * whole or in part, even in the middle. For each 512-byte sector (counted from the start of the file), a crash keeps
  * all of the unsynced bytes, a prefix, or none. Bytes lost at the end shorten the file; gaps before surviving bytes
  * read as zeros. Callbacks arrive in call order. A name has no slash and does not end in ".new". The host has copied
- * any bytes that it is given when the call returns.
+ * any bytes that it is given when the call returns. Whatever a node finds at its start is durable.
  */
 export interface Disk {
   /** Lists the files. May be called only while the node is being constructed, before it writes. */
@@ -42,6 +42,15 @@ export interface Disk {
    * durable.
    */
   remove(name: string): void;
+}
+
+/** The disk as a world provides it. A user's node gets the plain `Disk`, after `syncExistingFiles`. */
+export interface HostDisk extends Disk {
+  /**
+   * Makes the existing files and their directory entries durable before it returns. A node must call this before it
+   * reads: a kill between a write and its sync leaves data in the page cache, which a later power cut would take back.
+   */
+  syncExistingFiles(): void;
 }
 
 /** A Buffer's own `slice` does not copy. */
@@ -80,6 +89,7 @@ export interface NodeHost {
 export type HaltCode = 'corrupt' | 'disk-full' | 'removed' | 'unsupported';
 
 export interface Host<P extends NodeProtocol = NodeProtocol> extends NodeHost {
+  readonly disk: HostDisk;
   /** Sends one frame to another node. It may be lost, duplicated or reordered. */
   send(to: NodeId, frame: PeerFrame): void;
   /** Answers a client's request. Silently dropped when the connection is gone. */

@@ -179,6 +179,15 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     replica: { promisesAwaitSync: false },
   },
   {
+    name: 'unsynced-restart',
+    group: 'replication',
+    what: 'a restarted node takes the log that it reads as durable, without syncing it',
+    exposedBy: 'in the simulator, kill a node between a write and its sync, let it acknowledge, cut its power',
+    breaks: ['durability', 'leader completeness'],
+    source: 'this cluster, up to Ordeal 0.3.0',
+    replica: { syncsAtStart: false },
+  },
+  {
     name: 'torn-tail-accepted',
     group: 'replication',
     what: 'a torn batch at the end of the log is accepted as valid; a partial entry keeps only its index and term',

@@ -11,6 +11,8 @@ export interface ReplicaRules extends MachineRules {
   // ── the log on disk ──
   /** Votes and acknowledgements are sent only after the state they promise has been synced. */
   readonly promisesAwaitSync: boolean;
+  /** A node syncs its files before it recovers from them, because it takes all that it reads as durable. */
+  readonly syncsAtStart: boolean;
   /**
    * Splits new entries into separately synced batches. Correct: a single batch. `previous` holds the previous batch's
    * entries that are still in the log. (An entry replaces the one at its index and all after it.)
@@ -62,6 +64,7 @@ export interface ReplicaRules extends MachineRules {
 export const CORRECT_REPLICA_RULES: ReplicaRules = {
   ...CORRECT_MACHINE_RULES,
   promisesAwaitSync: true,
+  syncsAtStart: true,
   entryBatches: (_previous, entries) => [entries],
   acceptedFromBadTail: () => null,
   onCorruptLog: 'halt',

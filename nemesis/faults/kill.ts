@@ -7,7 +7,15 @@
 import { z } from 'zod';
 import { MS } from '../../history/time-units.ts';
 import { between, chance, type Draw } from '../../seed/draw.ts';
-import { type Evidence, type HostDiskFault, type NodeId, requireControl, type World } from '../../world/world.ts';
+import {
+  type Crashes,
+  type Evidence,
+  type HostDiskFault,
+  type NodeAction,
+  type NodeId,
+  requireControl,
+  type World,
+} from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 import { NO_TRAITS } from '../traits.ts';
@@ -46,7 +54,12 @@ export const kill: Fault = {
       ? between(draw(occurrence, DRAW_KEY.hold), 5, 150) * MS
       : 0,
   }),
-  begin(context, params, done) {
+  begin: beginCrashWith((crashes) => crashes.kill),
+};
+
+/** A kill and the power cut of a hosted node differ only in the action that stops the node. */
+export function beginCrashWith(chooseAction: (crashes: Crashes) => NodeAction): Fault['begin'] {
+  return (context, params, done) => {
     const { world, lostNodes } = context;
     const { holdNs: requestedHoldNs, point, ...target } = schema.parse(params);
     const holdNs = killLosesUnsynced(world) ? requestedHoldNs : 0;
@@ -57,7 +70,7 @@ export const kill: Fault = {
     }
     const targetKind = actualTargetKind(context, target, nodes);
     const killNodes = (facts: Evidence, restoreDisks = (then: () => void) => then()): void =>
-      mapConcurrently(nodes, requireControl(world, 'crashes').kill, (evidence) =>
+      mapConcurrently(nodes, chooseAction(requireControl(world, 'crashes')), (evidence) =>
         restoreDisks(() =>
           done({
             targets: nodes,
@@ -74,8 +87,8 @@ export const kill: Fault = {
     if (point && world.crashPoints)
       waitForCrashPoint(context, nodes, point, (facts) => killNodes({ disksHung: false, ...facts }));
     else stallSyncs(world, nodes, holdNs, (restoreDisks) => killNodes({ disksHung: holdNs > 0 }, restoreDisks));
-  },
-};
+  };
+}
 
 export const killLosesUnsynced = (world: World): boolean => world.hostDisks !== undefined;
 

@@ -2,6 +2,9 @@
  * A node's in-memory disk, with realistic failures. A crash may lose or tear each unsynced sector, and may lose a new,
  * never-synced file entirely. Removals take effect in order and become durable with the next durable operation.
  * `replace` is atomic. This file store has no notion of time; the world decides when a sync finishes (`complete`).
+ *
+ * A kill loses unsynced data too, because a real node holds it in its own memory until the sync. But what survives a
+ * kill has reached only the page cache: the next start reads it, and a power cut can still take it back.
  */
 
 import { below, chance, type Draw } from '../../seed/draw.ts';
@@ -21,8 +24,10 @@ interface File {
   /** Grows by doubling; only the first `length` bytes count. */
   bytes: Uint8Array;
   length: number;
-  /** Bytes up to here survive a crash. */
+  /** Bytes up to here survive any crash. */
   durable: number;
+  /** The length that the last crash left, or null for a newer file. A kill loses neither these bytes nor the file. */
+  cached: number | null;
   /** Whether the directory entry is durable. If not, a crash may lose the whole file. */
   hasDurableEntry: boolean;
 }
@@ -38,6 +43,8 @@ interface PendingOperation {
   /** The number of removals requested before this operation. They become durable when it does. */
   readonly removals: number;
 }
+
+export type CrashKind = 'kill' | 'power-cut';
 
 /** The effect of a crash on unsynced data. */
 export interface CrashDamage {
@@ -94,13 +101,29 @@ export class SimulatedFiles {
     if (file === undefined || file.length <= length) return;
     this.total -= file.length - length;
     file.length = length;
-    file.durable = Math.min(file.durable, length);
+    if (file.cached !== null) file.cached = Math.min(file.cached, length);
+    file.durable = Math.min(lengthSafeFrom('kill', file), length);
+  }
+
+  /** Makes durable what the last crash has left. */
+  syncPageCache(): void {
+    for (const file of this.files.values()) {
+      if (file.cached === null) continue;
+      file.durable = lengthSafeFrom('kill', file);
+      file.hasDurableEntry = true;
+    }
   }
 
   append(name: string, bytes: Uint8Array): void {
     let file = this.files.get(name);
     if (file === undefined) {
-      file = { bytes: new Uint8Array(Math.max(1024, bytes.length * 2)), length: 0, durable: 0, hasDurableEntry: false };
+      file = {
+        bytes: new Uint8Array(Math.max(1024, bytes.length * 2)),
+        length: 0,
+        durable: 0,
+        cached: null,
+        hasDurableEntry: false,
+      };
       this.files.set(name, file);
     }
     const length = file.length + bytes.length;
@@ -142,9 +165,9 @@ export class SimulatedFiles {
 
   /**
    * Simulates a crash: `draw` decides which pending operations completed, whether unsynced sectors are kept, torn or
-   * lost, and which recent removals are undone. Everything that remains is durable.
+   * lost, and which recent removals are undone. After a power cut, everything that remains is durable.
    */
-  crash(options: DiskOptions, draw: Draw): CrashDamage {
+  crash(kind: CrashKind, options: DiskOptions, draw: Draw): CrashDamage {
     // A draw's first key is a file's number, from 1, or 0 for a decision about the whole disk.
     let drawIndex = 0;
     // The disk works in order, so a prefix of the pending operations may have completed without being reported.
@@ -169,23 +192,26 @@ export class SimulatedFiles {
     let fileNumber = 0;
     for (const [name, file] of [...this.files].sort(([a], [b]) => (a < b ? -1 : 1))) {
       fileNumber++;
-      if (!file.hasDurableEntry && chance(draw(fileNumber, 0, DRAW_KEY.fileLoss), NEW_FILE_LOSS_PPM)) {
+      const isEntrySafe = file.hasDurableEntry || (kind === 'kill' && file.cached !== null);
+      if (!isEntrySafe && chance(draw(fileNumber, 0, DRAW_KEY.fileLoss), NEW_FILE_LOSS_PPM)) {
         this.files.delete(name);
         this.total -= file.length;
         unsyncedBytes += file.length;
         continue;
       }
-      file.hasDurableEntry = true;
-      if (file.durable === file.length) continue;
-      const unsynced = file.length - file.durable;
-      const kept = damageUnsyncedSectors(file, options, (sector, decision) => draw(fileNumber, sector, decision));
+      const safeLength = lengthSafeFrom(kind, file);
+      const unsynced = file.length - safeLength;
+      const kept = damageUnsyncedSectors(file, safeLength, options, (sector, decision) =>
+        draw(fileNumber, sector, decision),
+      );
       unsyncedBytes += unsynced;
       keptBytes += kept.bytes;
       holes += kept.holes;
       if (kept.bytes > 0 && kept.bytes < unsynced) tornFiles++;
-      this.total -= unsynced - (file.length - file.durable);
-      file.durable = file.length;
+      this.total -= unsynced - (file.length - safeLength);
+      file.cached = file.length;
     }
+    if (kind === 'power-cut') this.syncPageCache();
     return { operationsUnderWay, unsyncedBytes, keptBytes, tornFiles, holes };
   }
 
@@ -210,7 +236,8 @@ export class SimulatedFiles {
     if (content !== null) {
       const old = this.files.get(name);
       this.total += content.length - (old?.length ?? 0);
-      this.files.set(name, { bytes: content, length: content.length, durable: content.length, hasDurableEntry: true });
+      const { length } = content;
+      this.files.set(name, { bytes: content, length, durable: length, cached: null, hasDurableEntry: true });
     } else if (file !== null) {
       file.durable = Math.max(file.durable, Math.min(operation.length, file.length));
       file.hasDurableEntry = true;
@@ -219,19 +246,24 @@ export class SimulatedFiles {
   }
 }
 
+function lengthSafeFrom(kind: CrashKind, { durable, cached }: File): number {
+  return kind === 'kill' ? Math.max(durable, cached ?? 0) : durable;
+}
+
 /**
  * Keeps, tears or drops each unsynced sector of a file (counted from the file's start), and shortens the file
  * accordingly.
  */
 function damageUnsyncedSectors(
   file: File,
+  safeLength: number,
   options: DiskOptions,
   draw: (sector: number, decision: number) => number,
 ): { readonly bytes: number; readonly holes: number } {
   let bytes = 0;
   let holes = 0;
-  let end = file.durable;
-  for (let offset = file.durable; offset < file.length; ) {
+  let end = safeLength;
+  for (let offset = safeLength; offset < file.length; ) {
     const sector = Math.floor(offset / SECTOR_BYTES);
     const sectorEnd = Math.min(file.length, (sector + 1) * SECTOR_BYTES);
     const fate = below(draw(sector, DRAW_KEY.sectorFate), 1_000_000);

@@ -4,13 +4,13 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import { chance, type Draw, draws } from '../../seed/draw.ts';
+import { chance, type Draw, draws, pick } from '../../seed/draw.ts';
 import type { HaltCode } from '../host.ts';
 import type { HostedNode, HostedStatus } from '../hosted-node.ts';
 import { addCrashCause } from '../lifecycle/crash-cause.ts';
 import type { Evidence } from '../world.ts';
 import type { ClientConnections } from './client-connections.ts';
-import type { CrashDamage } from './disk.ts';
+import type { CrashDamage, CrashKind } from './disk.ts';
 import type { MessageTransport, SimulatedMessage } from './message-transport.ts';
 import { scaleToRange } from './network.ts';
 import {
@@ -30,6 +30,7 @@ import { digestOfData, digestOfFrame, digestOfName, EVENT } from './trace.ts';
 const CAMPAIGNING: ReadonlySet<string> = new Set(['pre-candidate', 'candidate', 'leader']);
 /** With the usual timeouts, this delay spans more than one election. */
 const LATE_NS = 1_000_000_000;
+const CRASH_KINDS: readonly CrashKind[] = ['kill', 'power-cut'];
 
 type NodeSubject = SimulatedMessage | OpenRequest | NodeTimer | DiskDone;
 
@@ -40,6 +41,7 @@ export class SimulatedLifecycle implements IncarnationContext {
   private readonly startDraw: Draw;
   private readonly downDraw: Draw;
   private readonly crashDraw: Draw;
+  private readonly crashKindDraw: Draw;
   private readonly damageDraws: readonly Draw[];
 
   constructor(state: SimulatorState, transport: MessageTransport, clients: ClientConnections) {
@@ -49,6 +51,7 @@ export class SimulatedLifecycle implements IncarnationContext {
     this.startDraw = draws(state.seed, 'simulator.start');
     this.downDraw = draws(state.seed, 'simulator.down');
     this.crashDraw = draws(state.seed, 'simulator.crash-at-event');
+    this.crashKindDraw = draws(state.seed, 'simulator.crash-kind');
     this.damageDraws = state.nodes.map(({ id }) => draws(state.seed, `simulator.damage ${id}`));
   }
 
@@ -93,7 +96,7 @@ export class SimulatedLifecycle implements IncarnationContext {
   }
 
   crash(node: SimulatedNode, at: string): void {
-    const damage = this.end(node, 'killed');
+    const damage = this.end(node, 'killed', pick(this.crashKindDraw(node.index, node.crashes), CRASH_KINDS));
     this.state.report(node, 'exited', { code: 'crash', at, ...damage });
     node.selfCrashed = true;
     const number = ++node.crashes;
@@ -151,7 +154,11 @@ export class SimulatedLifecycle implements IncarnationContext {
   }
 
   /** Ends the current incarnation, if any: unsynced data may be lost, and the node's connections break. */
-  end(node: SimulatedNode, endState: 'killed' | 'exited'): CrashDamage | Record<string, never> {
+  end(
+    node: SimulatedNode,
+    endState: 'killed' | 'exited',
+    crashKind: CrashKind = 'kill',
+  ): CrashDamage | Record<string, never> {
     const { incarnation } = node;
     node.state = endState;
     this.state.conditions.noteNodeChange(node.index, this.state.now);
@@ -170,10 +177,11 @@ export class SimulatedLifecycle implements IncarnationContext {
     this.clients.breakAllConnections(incarnation);
     const draw = this.damageDraws[node.index] as Draw;
     // A draw takes three keys, so the file and the kind of decision, which is below 16, share one.
-    const damage = node.files.crash(this.state.disk, (file = 0, sector = 0, decision = 0) =>
+    const damage = node.files.crash(crashKind, this.state.disk, (file = 0, sector = 0, decision = 0) =>
       draw(node.starts, file * 16 + decision, sector),
     );
     if (damage.operationsUnderWay > 0) this.state.markWorld('sync-lost-in-crash');
+    if (crashKind === 'kill' && damage.keptBytes > 0) this.state.markWorld('write-left-in-cache');
     if (damage.tornFiles > 0) this.state.markWorld('write-torn');
     if (damage.holes > 0) this.state.markWorld('write-with-hole');
     return damage;

@@ -5,7 +5,7 @@
  */
 
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
-import type { Disk, HaltCode, Host, LogLevel } from '../host.ts';
+import type { HaltCode, Host, HostDisk, LogLevel } from '../host.ts';
 import type { HostedNode, HostedStatus, NodeProtocol, NodeResponse, PeerFrame, RequestResult } from '../hosted-node.ts';
 import type { Evidence, HostDiskFault, NodeId, NodeState, WorldObserver } from '../world.ts';
 import { NodeClock } from './clock.ts';
@@ -130,7 +130,7 @@ export class SimulatedIncarnation implements Host {
   readonly node: SimulatedNode;
   /** Number of earlier starts of the node. */
   readonly number: number;
-  readonly disk: Disk;
+  readonly disk: HostDisk;
   hosted: HostedNode | null = null;
   alive = true;
   readonly requests = new Map<number, OpenRequest>();
@@ -294,9 +294,10 @@ export class SimulatedIncarnation implements Host {
     } satisfies DiskDone);
   }
 
-  private openDisk(): Disk {
+  private openDisk(): HostDisk {
     const { files } = this.node;
     return {
+      syncExistingFiles: () => files.syncPageCache(),
       list: () => files.list(),
       read: (name) => files.read(name),
       truncate: (name, length) => {

@@ -12,6 +12,7 @@ import {
   CLEAR_LINK,
   type Clock,
   type Crashes,
+  type Done,
   type HostDisks,
   type LinkAbility,
   type Links,
@@ -22,6 +23,7 @@ import {
   type TimerClocks,
 } from '../world.ts';
 import { ClientConnections } from './client-connections.ts';
+import type { CrashKind } from './disk.ts';
 import { createDiskFaults, createWipeAction } from './disk-faults.ts';
 import { MessageTransport, type SimulatedMessage } from './message-transport.ts';
 import { scaleToRange } from './network.ts';
@@ -163,15 +165,8 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
   }
 
   readonly crashes: Crashes = {
-    kill: (id, done) => {
-      const node = this.node(id);
-      const was = node.state;
-      // Cancel any automatic restart: the caller decides when the node comes back.
-      node.selfCrashed = false;
-      const damage = this.lifecycle.end(node, 'killed');
-      this.state.report(node, 'exited', { code: 'SIGKILL', was, ...damage });
-      this.state.after(0, () => done({ was, state: 'killed', ...damage }));
-    },
+    kill: (id, done) => this.crash(id, 'kill', done),
+    cutPower: (id, done) => this.crash(id, 'power-cut', done),
     restart: (id, done) => {
       const node = this.node(id);
       if (node.up) {
@@ -264,6 +259,16 @@ export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements Ho
   /** A node by its name. Throws RangeError if there is none. */
   node(id: NodeId): SimulatedNode {
     return this.state.node(id);
+  }
+
+  private crash(id: NodeId, kind: CrashKind, done: Done): void {
+    const node = this.node(id);
+    const was = node.state;
+    // Cancel any automatic restart: the caller decides when the node comes back.
+    node.selfCrashed = false;
+    const damage = this.lifecycle.end(node, 'killed', kind);
+    this.state.report(node, 'exited', { code: 'SIGKILL', was, ...damage });
+    this.state.after(0, () => done({ was, state: 'killed', ...damage }));
   }
 
   private createLinks(abilities: readonly LinkAbility[]): Links {

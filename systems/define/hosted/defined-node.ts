@@ -68,6 +68,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
     { file, options }: DefinedProtocol['settings'],
     guard = UNGUARDED,
   ) {
+    host.disk.syncExistingFiles();
     this.#host = host;
     this.#id = id;
     this.#nodes = nodes;

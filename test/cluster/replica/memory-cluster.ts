@@ -91,6 +91,7 @@ export class MemoryCluster {
       },
       respond: (connection, response) => alive() && this.responses.set(connection, response),
       disk: {
+        syncExistingFiles: () => {},
         list: () => disk.list(),
         read: (name) => disk.read(name),
         truncate: (name, length) => disk.truncate(name, length),

@@ -3,7 +3,7 @@
  * Disk).
  */
 
-import type { Disk } from '../../../world/host.ts';
+import type { HostDisk } from '../../../world/host.ts';
 
 export const SECTOR = 512;
 
@@ -24,7 +24,7 @@ export type SectorFate = (file: string, sector: number, length: number) => numbe
 export const LOSE_ALL: SectorFate = () => 0;
 export const KEEP_ALL: SectorFate = (_file, _sector, length) => length;
 
-export class MemoryDisk implements Disk {
+export class MemoryDisk implements HostDisk {
   files = new Map<string, MemoryFile>();
   /** Syncs and replaces under way, in order. */
   readonly pending: Operation[] = [];
@@ -37,6 +37,9 @@ export class MemoryDisk implements Disk {
     for (const [name, bytes] of files) disk.files.set(name, { bytes: bytes.slice(), durable: bytes.length });
     return disk;
   }
+
+  /** Each crash of this disk is a power cut, which leaves nothing to sync. */
+  syncExistingFiles(): void {}
 
   list(): string[] {
     return [...this.files.keys()];

@@ -49,6 +49,7 @@ describe('a cluster of real replicas in the simulator', () => {
   it.each([
     ['vote-volatile', 'durable before visible'],
     ['log-volatile', 'durable before visible'],
+    ['unsynced-restart', 'durable before visible'],
     ['send-after-stepdown', 'election safety'],
     ['quorum-off-by-one', 'justified leader'],
     ['log-check-by-length', 'justified pre-vote'],

@@ -25,7 +25,7 @@ describe("a simulated node's disk", () => {
             files.complete();
             synced = written.length;
           }
-          files.crash(FAULT_FREE_DISK, draws(seed, 'crash'));
+          files.crash('power-cut', FAULT_FREE_DISK, draws(seed, 'crash'));
           const left = files.read('log') ?? new Uint8Array(0);
           expect(left.length).toBeGreaterThanOrEqual(synced);
           expect(left.length).toBeLessThanOrEqual(written.length);
@@ -48,7 +48,7 @@ describe("a simulated node's disk", () => {
     files.beginSync('log');
     files.complete();
     files.append('log', bytes(5000, 2));
-    const damage = files.crash(LOSE_ALL, draws(1, 'crash'));
+    const damage = files.crash('power-cut', LOSE_ALL, draws(1, 'crash'));
     expect(files.read('log')).toEqual(bytes(100, 1));
     expect(damage).toMatchObject({ unsyncedBytes: 5000, keptBytes: 0 });
   });
@@ -59,7 +59,7 @@ describe("a simulated node's disk", () => {
     for (let seed = 0; seed < 50; seed++) {
       const files = new SimulatedFiles();
       files.append('log', bytes(3000, 7));
-      const damage = files.crash(FAULT_FREE_DISK, draws(seed, 'crash'));
+      const damage = files.crash('power-cut', FAULT_FREE_DISK, draws(seed, 'crash'));
       torn += damage.tornFiles;
       holes += damage.holes;
     }
@@ -76,7 +76,7 @@ describe("a simulated node's disk", () => {
       files.complete();
       files.append('old', bytes(10, 1));
       files.append('new', bytes(10, 1));
-      files.crash(kept, draws(seed, 'crash'));
+      files.crash('power-cut', kept, draws(seed, 'crash'));
       expect(files.totalBytes).toBe(files.list().length * 20 - (files.list().includes('new') ? 10 : 0));
       return files.list().join();
     });
@@ -90,13 +90,32 @@ describe("a simulated node's disk", () => {
       files.beginReplace('snapshot', bytes(2000, 1));
       files.complete();
       files.beginReplace('snapshot', bytes(3000, 2));
-      files.crash(FAULT_FREE_DISK, draws(seed, 'crash'));
+      files.crash('power-cut', FAULT_FREE_DISK, draws(seed, 'crash'));
       const left = files.read('snapshot') as Uint8Array;
       expect([2000, 3000]).toContain(left.length);
       expect(new Set(left).size).toBe(1);
       outcomes.add(String(left.length));
     }
     expect(outcomes.size).toBe(2);
+  });
+
+  it.each([
+    { kind: 'kill', syncs: false, left: 700 },
+    { kind: 'power-cut', syncs: false, left: 0 },
+    { kind: 'power-cut', syncs: true, left: 700 },
+  ] as const)('has $left bytes of what a kill left after a $kind, if syncs is $syncs', ({ kind, syncs, left }) => {
+    const lengths = new Set<number>();
+    for (let seed = 0; seed < 30; seed++) {
+      const files = new SimulatedFiles();
+      files.append('log', bytes(700, 1));
+      files.crash('kill', { ...LOSE_ALL, keptSectorPpm: 1_000_000 }, draws(seed, 'first'));
+      if (files.read('log') === null) continue;
+      if (syncs) files.syncPageCache();
+      files.append('log', bytes(10, 2));
+      files.crash(kind, LOSE_ALL, draws(seed, 'second'));
+      lengths.add(files.totalBytes);
+    }
+    expect([...lengths]).toEqual([left]);
   });
 
   it('may undo a removal in a crash, but not one that a later sync has made durable', () => {
@@ -113,7 +132,7 @@ describe("a simulated node's disk", () => {
       files.complete();
       files.remove('c');
       expect(files.list()).toEqual(['b']);
-      files.crash(FAULT_FREE_DISK, draws(seed, 'crash'));
+      files.crash('power-cut', FAULT_FREE_DISK, draws(seed, 'crash'));
       expect(files.read('a')).toBeNull();
       if (files.read('c') !== null) undone++;
     }

@@ -1,10 +1,11 @@
 /**
  * A node's directory on a real file system. Appends wait in user space until `sync`, because a SIGKILL does not empty
- * the kernel's page cache. A killed process therefore loses its unsynced data, as in a power failure.
+ * the kernel's page cache. A killed process therefore loses its unsynced data, as in a power failure. Only what it
+ * was syncing at that moment may stay in the page cache, until the next start syncs it.
  *
  * `sync`, `replace` and `remove` are queued, and run in the order of their calls: at any moment the directory holds the
  * effect of a prefix of them. Consecutive queued syncs of one file are merged (group commit). `list`, `read`,
- * `truncate` and `probe` bypass the queue.
+ * `truncate`, `syncExistingFiles` and `probe` bypass the queue.
  */
 
 import fs from 'node:fs';
@@ -12,7 +13,7 @@ import path from 'node:path';
 import { pushToGroup } from '../../../history/lists.ts';
 import { MS } from '../../../history/time-units.ts';
 import { IS_WINDOWS } from '../../../runtime/platform.ts';
-import { copyBytes, type Disk } from '../../host.ts';
+import { copyBytes, type HostDisk } from '../../host.ts';
 import type { HostDiskFault } from '../../world.ts';
 import { atTurnEnd } from '../network/messages/event-loop-turn.ts';
 import { isSlowSync } from '../stall-watch.ts';
@@ -28,7 +29,7 @@ type Operation =
 
 export type DiskErrorHandler = (error: NodeJS.ErrnoException) => void;
 
-export class NodeDisk implements Disk {
+export class NodeDisk implements HostDisk {
   readonly #directory: string;
   readonly #onError: DiskErrorHandler;
   readonly #onSlowSync: (ms: number) => void;
@@ -69,6 +70,15 @@ export class NodeDisk implements Disk {
   /** Stops the queue. Afterwards, no queued operation starts or calls back. */
   stop(): void {
     this.#stopped = true;
+  }
+
+  syncExistingFiles(): void {
+    for (const name of this.list()) syncPath(this.#path(name));
+    // Windows refuses to sync a directory.
+    if (IS_WINDOWS) return;
+    syncPath(this.#directory);
+    // The directory itself may be new.
+    syncPath(path.dirname(this.#directory));
   }
 
   list(): readonly string[] {
@@ -302,6 +312,13 @@ function attempt(finish: (error: NodeJS.ErrnoException) => void, action: () => v
   } catch (error) {
     finish(error as NodeJS.ErrnoException);
   }
+}
+
+function syncPath(file: string): void {
+  // Windows syncs only a file that is open for writing.
+  const fd = fs.openSync(file, IS_WINDOWS ? 'r+' : 'r');
+  fs.fsyncSync(fd);
+  fs.closeSync(fd);
 }
 
 function writeFully(fd: number, bytes: Uint8Array): void {

@@ -4,7 +4,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { type Draw, draws } from '../../../seed/draw.ts';
-import type { Disk, HaltCode, Host, LogLevel } from '../../host.ts';
+import type { HaltCode, Host, HostDisk, LogLevel } from '../../host.ts';
 import type { HostedStatus, NodeResponse, PeerFrame } from '../../hosted-node.ts';
 import type { NodeId } from '../../world.ts';
 import { beforeTurnEnd } from '../network/messages/event-loop-turn.ts';
@@ -37,7 +37,7 @@ interface Timer {
 }
 
 export class ProcessHost implements Host {
-  readonly disk: Disk;
+  readonly disk: HostDisk;
   readonly #options: ProcessHostOptions;
   readonly #dependencies: HostDependencies;
   #clock: ClockPiece;
@@ -46,7 +46,7 @@ export class ProcessHost implements Host {
   readonly #timers = new Set<Timer>();
   #stopped = false;
 
-  constructor(options: ProcessHostOptions, disk: Disk, dependencies: HostDependencies) {
+  constructor(options: ProcessHostOptions, disk: HostDisk, dependencies: HostDependencies) {
     this.#options = options;
     this.#clock = options.clock;
     this.disk = disk;

@@ -13,6 +13,7 @@ type Names = Map<string, File>;
 type Done = (error: null) => void;
 
 const DIRECTORY_FD = 0;
+const PARENT_FD = -1;
 const plain = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
 
 export class CrashingFiles {
@@ -70,8 +71,9 @@ export class CrashingFiles {
     if (file === undefined) throw Object.assign(new Error('no such file'), { code: 'ENOENT' });
     return file.bytes;
   };
-  readonly openSync = (path: string, flags: string): number => {
-    if (flags === 'r') return DIRECTORY_FD;
+  readonly openSync = (path: string): number => {
+    if (path === '/data') return DIRECTORY_FD;
+    if (path === '/') return PARENT_FD;
     let file = this.#names.get(plain(path));
     if (file === undefined) {
       const created: File = { bytes: Buffer.alloc(0), durable: 0 };
@@ -85,14 +87,17 @@ export class CrashingFiles {
     if (this.#powered()) file.bytes = Buffer.concat([file.bytes, bytes]);
     return bytes.length;
   };
-  readonly fsync = (fd: number, done: Done): void => {
-    if (!this.#powered()) return;
+  readonly fsyncSync = (fd: number): void => {
+    if (fd === PARENT_FD || !this.#powered()) return;
     const file = this.#open[fd] as File | null;
     if (file !== null) file.durable = file.bytes.length;
     else {
       this.#durableNames = new Map(this.#names);
       this.#changes = [];
     }
+  };
+  readonly fsync = (fd: number, done: Done): void => {
+    this.fsyncSync(fd);
     // The power may fail before the callback runs.
     setImmediate(() => {
       if (this.#powered()) done(null);

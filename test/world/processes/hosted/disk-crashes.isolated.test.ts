@@ -57,14 +57,22 @@ function isAllowed(left: string | null, course: Course, acknowledged: number): b
   });
 }
 
+function restartAndRead(files: CrashingFiles): Record<string, string> {
+  files.callsLeft = Number.POSITIVE_INFINITY;
+  const disk = new NodeDisk('/data', { disk: 'healthy' }, () => {});
+  disk.syncExistingFiles();
+  return Object.fromEntries(disk.list().map((name) => [name, String(disk.read(name))]));
+}
+
 describe("a node's disk in a power cut", () => {
-  it('keeps everything it reported as durable, and a prefix of the rest', async () => {
+  it('keeps everything it reported as durable or read after a kill, and a prefix of the rest', async () => {
     let cuts = 0;
     const property = fc.asyncProperty(
       fc.array(step, { minLength: 1, maxLength: 12 }),
       fc.integer({ min: 0, max: 60 }),
       fc.integer({ min: 0, max: 1000 }),
-      async (steps, callsLeft, seed) => {
+      fc.boolean(),
+      async (steps, callsLeft, seed, isKilledFirst) => {
         const files = new CrashingFiles();
         Object.assign(system.default, files);
         const disk = new NodeDisk('/data', { disk: 'healthy' }, (error) => expect(error).toBeNull());
@@ -84,9 +92,11 @@ describe("a node's disk in a power cut", () => {
         for (let turn = 0; turn < steps.length * 8; turn++) await new Promise((resolve) => setImmediate(resolve));
         if (files.callsLeft < 0) cuts++;
         disk.stop();
+        const readAfterKill = isKilledFirst && restartAndRead(files);
         let drawn = 0;
         const draw = draws(seed, 'crash');
         files.crash((below) => draw(drawn++) % below);
+        if (readAfterKill) expect(restartAndRead(files)).toEqual(readAfterKill);
         const after = new NodeDisk('/data', { disk: 'healthy' }, () => {});
         for (const [name, course] of coursesOf(steps)) {
           const bytes = after.read(name);
