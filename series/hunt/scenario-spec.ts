@@ -10,7 +10,13 @@ import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import { adaptToUserNode, avoidVacuousTrial } from './scenarios/adapt.ts';
-import { drawBatching, drawLearners, drawScenario, drawsStrayRequests } from './scenarios/draw-scenario.ts';
+import {
+  drawBatching,
+  drawClientCrashes,
+  drawLearners,
+  drawScenario,
+  drawsStrayRequests,
+} from './scenarios/draw-scenario.ts';
 import { drawScenarioSchedule } from './scenarios/schedule.ts';
 import { drawLimits, drawPadding } from './scenarios/sizes.ts';
 import type { HuntTarget } from './target.ts';
@@ -79,6 +85,7 @@ export function buildScenarioSpec(seed: number, options: ScenarioOptions): Compl
     maxClockDriftPpm,
     snapshotThresholdBytes,
     ...(isBuiltIn && drawBatching(seed)),
+    ...(isBuiltIn && drawClientCrashes(seed, drawn.kind)),
     simulation: {
       replica: { ...replica, limits: drawLimits(drawn, padding) },
       ...(padding && { padding }),

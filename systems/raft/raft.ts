@@ -30,6 +30,7 @@ import type {
   RunningSystem,
   TrialSystem,
 } from '../running-system.ts';
+import { CrashingClient } from './crashing-client.ts';
 import { executeOperation, RAFT_OPERATIONS } from './operations.ts';
 import { withPadding } from './padding.ts';
 import type { Padding, RaftSettings } from './settings.ts';
@@ -93,7 +94,11 @@ export const raft: TrialSystem = {
       createWatch: (simulator) =>
         new InvariantChecker(simulator, watchOptions.staleReads ? INVARIANTS_WITHOUT_READS : undefined),
       connect: (world) =>
-        new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, clientsKeepLeader, settings.simulation),
+        new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, {
+          ...settings,
+          clientsKeepLeader,
+          log: (text) => observer.logLine({ at: world.clock.now(), node: 'client', level: 'info', text }),
+        }),
     };
     // In the simulator, the invariant checker does this.
     const checkingObserver = withElectionSafetyCheck(observer, watchOptions.invariants && hasRealTime);
@@ -117,6 +122,10 @@ function buildReplicaSettings(settings: RaftSettings) {
   };
 }
 
+interface ClientSettings extends Partial<Pick<RaftSettings, 'clientsKeepLeader' | 'clientCrashPpm' | 'simulation'>> {
+  readonly log?: (text: string) => void;
+}
+
 /** Clients and an operator for a world of replicas. */
 export class RaftCluster implements RunningSystem {
   readonly world: ReplicaWorld;
@@ -127,6 +136,8 @@ export class RaftCluster implements RunningSystem {
   readonly #seed: number;
   readonly #attemptTimeoutNs: number;
   readonly #keepsLeader: boolean;
+  readonly #crashPpm: number;
+  readonly #log: (text: string) => void;
   readonly #jitter;
   readonly #padding: Padding | undefined;
   readonly #sendsStrayRequests: boolean;
@@ -138,13 +149,14 @@ export class RaftCluster implements RunningSystem {
     world: ReplicaWorld,
     seed: number,
     attemptTimeoutMs: number,
-    keepsLeader = false,
-    simulation: RaftSettings['simulation'] = null,
+    { clientsKeepLeader = false, clientCrashPpm = 0, simulation, log = () => {} }: ClientSettings = {},
   ) {
     this.world = world;
     this.#seed = seed;
     this.#attemptTimeoutNs = attemptTimeoutMs * MS;
-    this.#keepsLeader = keepsLeader;
+    this.#keepsLeader = clientsKeepLeader;
+    this.#crashPpm = clientCrashPpm;
+    this.#log = log;
     this.#jitter = draws(seed, 'client.jitter');
     this.#padding = simulation?.padding;
     this.#sendsStrayRequests = simulation?.strayRequests ?? false;
@@ -177,7 +189,7 @@ export class RaftCluster implements RunningSystem {
   }
 
   connect({ client, process, home, route }: ClientIdentity): Connection {
-    const session = new KvClient({
+    const options: KvClientOptions = {
       world: this.#createClientWorld(),
       route,
       home,
@@ -190,7 +202,15 @@ export class RaftCluster implements RunningSystem {
       },
       jitter: (which = 0) => this.#jitter(process, which),
       attemptTimeoutNs: this.#attemptTimeoutNs,
-    });
+    };
+    const session =
+      this.#crashPpm === 0
+        ? new KvClient(options)
+        : new CrashingClient(options, {
+            ppm: this.#crashPpm,
+            draw: draws(this.#seed, `client.crashes ${process}`),
+            log: (text) => this.#log(`client ${client} ${text}`),
+          });
     const executor =
       this.#padding === undefined
         ? session

@@ -58,6 +58,8 @@ export const raftSettingsSchema = z.strictObject({
   attemptTimeoutMs: z.number().int().min(5).max(600_000).default(400),
   /** Clients remember the leader for writes. Reads still go to each client's own node. Default: true on processes. */
   clientsKeepLeader: z.boolean().optional(),
+  /** The chance that a client crashes as it sends a write, in parts per million. It then resumes. Default: 0. */
+  clientCrashPpm: z.number().int().min(0).max(1_000_000).optional(),
   /** Requests may wait up to a tick, to share syncs and messages. Default: true on processes. */
   batching: z.boolean().optional(),
   /** The planted bugs to switch on; `ordeal bugs` lists them. */

@@ -85,6 +85,13 @@ export function drawLearners(seed: number, nodes: readonly string[]): string[] |
 
 export const drawsStrayRequests = (seed: number): boolean => chance(draws(seed, 'swarm.strays')(), 100_000);
 
+/** The built-in cluster's clients crash and resume in one seed out of five, and whenever retries are the subject. */
+export function drawClientCrashes(seed: number, kind?: Scenario['kind']): { readonly clientCrashPpm?: number } {
+  const draw = namedDraws(seed, 'swarm.client crashes', ['hasCrashes', 'rate']);
+  const hasCrashes = kind === 'retries' || chance(draw('hasCrashes'), 200_000);
+  return hasCrashes ? { clientCrashPpm: pick(draw('rate'), [20_000, 100_000]) } : {};
+}
+
 /** On real processes, both settings are on. Without them, batches are smaller and followers serve more reads. */
 export function drawBatching(seed: number): { readonly batching?: true; readonly clientsKeepLeader?: true } {
   const draw = namedDraws(seed, 'swarm.batching', ['batching', 'clientsKeepLeader']);

@@ -12,6 +12,7 @@ import type { WorldKind } from '../../../world/traits.ts';
 import { choosePairs, isLikely, listFaultPairs } from '../pairs/catalogue.ts';
 import { drawPairSchedule, pairLengthMsOf } from '../pairs/schedule.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
+import { drawClientCrashes } from '../scenarios/draw-scenario.ts';
 import type { HuntTarget } from '../target.ts';
 import { drawLoad } from './load.ts';
 import { drawFaultSequence } from './schedule.ts';
@@ -74,6 +75,7 @@ export function drawSpecFromTemplate(
     ...baseFields,
     ...drawLoad(seed, template, faultFree),
     ...faultFields,
+    ...(systemOf(faultFree).selfTest && drawClientCrashes(seed)),
     deletes: target.deletes ?? true,
     operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw('timeout'), template.timeoutsMs)),
     faults: undefined,

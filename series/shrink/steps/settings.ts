@@ -27,6 +27,7 @@ const DEFAULTS: Partial<CompleteSpec> = {
   reads: 'read-index',
   snapshotThresholdBytes: 4_000_000,
   clientsAfterMs: null,
+  clientCrashPpm: undefined,
 };
 
 /** Copies of the settings, in each of which one more has its default. */
