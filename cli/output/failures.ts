@@ -16,8 +16,8 @@ export function linkToTrial({ id, reportPath }: KeptTrial, resultsFolder: string
   return { report: reportPath, next: [['again', ordealCommand('repro', id, ...buildStoreArgs(resultsFolder))]] };
 }
 
-export const describeSizeBriefly = ({ operations, added, faults }: TrialSize): string =>
-  `${pluralize(operations, 'operation')}${added ? ` (${added} added by Ordeal)` : ''} and ${pluralize(faults, 'fault')}`;
+export const describeSizeBriefly = ({ operations, faults }: TrialSize): string =>
+  `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
 
 export function describeReduction({ before, after, endedEarly, change }: ShrunkFind): string {
   const [from, to] = [before, after].map(describeSizeBriefly);

@@ -36,7 +36,7 @@ it.each(listSupportedWorkloads(systemOf(parseSpec({ seed: 1 }))))(
         const renumbered = calls.map((call, index) => ({ ...call, index }));
         // Only a proof brings the final reads with it.
         const cutShort = verdict.anomalies.length === 0;
-        return (await judge(renumbered, { ...correct.verdict.judging, cutShort })).anomalies;
+        return (await judge(renumbered, { ...correct.verdict.judging, ...(cutShort && { cutShort }) })).anomalies;
       };
       for (const data of [correct, await withOldAnswer(correct)])
         for (let first = 0; first < data.operations.length; first += 19) {

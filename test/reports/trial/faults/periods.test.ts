@@ -30,7 +30,7 @@ it.each([1, 2, 3, 4, 5, 6])('a stop lasts exactly as long as its nodes were down
       expect(times).toEqual(expect.arrayContaining([startedAt, endedAt]));
     }
   const kills = data.nodeEvents.filter(
-    ({ kind, detail }) => kind === 'exited' && detail?.code === 'SIGKILL' && detail.was !== 'killed',
+    ({ kind, detail }) => kind === 'exited' && detail?.code === 'SIGKILL' && 'was' in detail && detail.was !== 'killed',
   );
   if (seed % 2 === 0)
     for (const { node, at } of kills)

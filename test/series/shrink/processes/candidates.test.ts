@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { findFaultPeriods } from '../../../../diagnosis/faults/find-periods.ts';
 import type { FaultRecord } from '../../../../history/trial-records.ts';
 import { describeShrunkScenario } from '../../../../series/shrink/processes/describe-scenario.ts';
 import { rankSuspectFaults } from '../../../../series/shrink/processes/suspects.ts';
@@ -7,6 +8,7 @@ import { proposeEarlierEnds } from '../../../../series/shrink/steps/earlier-end.
 import { proposeFewerClients } from '../../../../series/shrink/steps/settings.ts';
 import { describeFailingRun } from '../../../../series/shrink/steps/step.ts';
 import { parseSpec } from '../../../../trial/spec/spec.ts';
+import { event, fault as recordFault } from '../../../reports/records.ts';
 
 const buildFault = (kind: string, atMs: number, lengthMs: number) => ({
   kind,
@@ -68,4 +70,20 @@ it('a scenario tells its steps, and how often it fails with and without them', (
     'At 5 s, kill n1 and keep it down for 4 s. At 20 s, pause n1 for 1 s. Fails in 7 of 10 runs; without the faults in 1 of 9.',
   );
   expect(describeShrunkScenario(runs, { ...runs, tries: 0 }, [])).toContain('no time was left');
+});
+
+it('a scenario tells the restart at the end of a disk fault', () => {
+  const faults = [recordFault('disk', 5, 9.2, { asked: { summary: 'disk of n1 full' } })];
+  const nodeEvents = [event(9, 'n1', 'exited', { asked: true }), event(9.1, 'n1', 'started')];
+  const periods = findFaultPeriods({ faults, nodeEvents, trial: { nodes: ['n1'], world: 'processes' } });
+  const runs = {
+    spec: { ...spec, schedule: [{ ...schedule[0]!, kind: 'disk' }] },
+    same: 1,
+    tries: 1,
+    other: 0,
+    wasted: 0,
+  };
+  expect(describeShrunkScenario(runs, null, faults, periods)).toContain(
+    '(disk of n1 full), after which Ordeal kills and restarts n1.',
+  );
 });
