@@ -3,12 +3,14 @@
  * leaders and requests membership changes, leadership transfers and compactions. It polls each running node's status,
  * and records each change of role or term.
  *
- * In the simulator, the time of such a change is part of the trace, and each reading of a clock adds to it. V8 also
- * reads the clock to compile a function. So a further reading or function in a poll can change stored traces.
+ * This code is itself simulated, so small edits change the traces of stored trials: another reading of a clock, another
+ * function in a poll (V8 reads the clock to compile it), or another #private name (which shifts `Math.random`'s seed).
  */
 
 import { because } from '../../history/reasons/reason.ts';
+import { MS } from '../../history/time-units.ts';
 import { STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
+import { IS_AGENT } from '../../runtime/is-agent.ts';
 import { describeUserValue, isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
 import type {
   AdminAbility,
@@ -53,7 +55,7 @@ export class UserOperator implements Operator {
   readonly #nodes: ReadonlyMap<NodeId, Node>;
   readonly #statuses = new Map<NodeId, NodeStatus>();
   /** Each node's recorded changes, with the times at which the polls were sent that repeated them. */
-  readonly #repeats = new Map<NodeId, { readonly status: PolledStatus; readonly askedAtNs: bigint[] }[]>();
+  private readonly repeats = new Map<NodeId, { readonly status: PolledStatus; readonly timesMs: number[] }[]>();
   /** The nodes for which `status` has ever answered. */
   readonly nodesWithStatus = new Set<NodeId>();
   readonly #shards = new Map<NodeId, string>();
@@ -92,11 +94,10 @@ export class UserOperator implements Operator {
       for (const node of reporting) {
         const { state } = world.view(node.id);
         if (state !== 'running' && state !== 'paused') this.#statuses.delete(node.id);
-        if (state !== 'running') continue;
+        if (state !== 'running' || Date.now() - (pendingSinceMs.get(node.id) ?? 0) < STATUS_TIMEOUT_MS) continue;
         const askedAtMs = Date.now();
-        if (askedAtMs - (pendingSinceMs.get(node.id) ?? 0) < STATUS_TIMEOUT_MS) continue;
         pendingSinceMs.set(node.id, askedAtMs);
-        void this.#pollStatus(node, askedAtMs, process.hrtime.bigint()).finally(() => {
+        void this.#pollStatus(node, askedAtMs).finally(() => {
           pendingSinceMs.delete(node.id);
           this.onChange();
         });
@@ -113,10 +114,11 @@ export class UserOperator implements Operator {
 
   finishPolls(timeoutNs: number, done: (summary: PollSummary) => void): void {
     this.stop();
-    const now = process.hrtime.bigint();
-    const repeats = [...this.#repeats.values()].flat().map(({ status, askedAtNs }) => ({
+    // Rounded up, so that no poll seems later than it was.
+    const nowMs = IS_AGENT ? Date.now() + 1 : performance.now();
+    const repeats = [...this.repeats.values()].flat().map(({ status, timesMs }) => ({
       status,
-      askedAgoNs: askedAtNs.map((askedAt) => Number(now - askedAt)),
+      askedAgoNs: timesMs.map((timeMs) => Math.ceil((nowMs - timeMs) * MS)),
     }));
     const final: PolledStatus[] = [];
     const polls = [...this.#nodes.values()].map(async (node) => {
@@ -173,7 +175,9 @@ export class UserOperator implements Operator {
     );
   }
 
-  async #pollStatus(node: Node, askedAtMs: number, askedAtNs: bigint): Promise<void> {
+  async #pollStatus(node: Node, askedAtMs: number): Promise<void> {
+    // A real wall clock may jump. The agent's never does.
+    const steadyMs = IS_AGENT ? askedAtMs : performance.now();
     try {
       const report = await this.#fetchReport(node);
       if (typeof report?.role === 'string') this.#statusProblem = null;
@@ -197,7 +201,7 @@ export class UserOperator implements Operator {
         this.#members.onMembersReported(members);
       }
       const previous = this.status(node.id);
-      const repeats = this.#repeats.get(node.id) ?? [];
+      const repeats = this.repeats.get(node.id) ?? [];
       if (typeof role === 'string' && (role !== previous?.role || !Object.is(term, previous.term))) {
         const eventFields = {
           role,
@@ -207,9 +211,9 @@ export class UserOperator implements Operator {
           detail: group === '' ? null : { group },
         };
         this.#observer.nodeEvent({ at: this.#world.clock.now(), node: node.id, kind: 'status', ...eventFields });
-        repeats.push({ status: { node: node.id, role, term: eventFields.term, group }, askedAtNs: [] });
-        this.#repeats.set(node.id, repeats);
-      } else if (typeof role === 'string') repeats.at(-1)?.askedAtNs.push(askedAtNs);
+        repeats.push({ status: { node: node.id, role, term: eventFields.term, group }, timesMs: [] });
+        this.repeats.set(node.id, repeats);
+      } else if (typeof role === 'string') repeats.at(-1)?.timesMs.push(steadyMs);
       if (this.#system.raft && Number.isSafeInteger(term) && !this.#members.changedNodes.has(node.id))
         this.#onTermPolled({ node: node.id, group, role: role.toLowerCase(), term, askedAtMs });
       this.#statuses.set(node.id, { role, term, voters: members, firstIndex: 0, lastIndex: 0, commitIndex: 0 });
