@@ -63,6 +63,7 @@ async function moveIntoSimulator(trial: TrialRow, options: WorldOptions, deadlin
   if (found === null) return { search, simulated: null };
 
   const original = buildRerunSpec(database, trial);
+  const before = sizeOfStored(database, original, trial.id);
   const handOver = new AbortController();
   let smallest: TrialSize | undefined;
   tinyBy.addEventListener('abort', () => isTiny(smallest) || handOver.abort());
@@ -71,13 +72,13 @@ async function moveIntoSimulator(trial: TrialRow, options: WorldOptions, deadlin
     budgetMs: deadline - performance.now(),
     handOver: handOver.signal,
     failed: [...tally.finds.keys()].find(({ seed }) => seed === found.spec.seed),
-    sizeMax: skipsProcesses ? undefined : sizeOfStored(database, original, trial.id),
+    sizeMax: skipsProcesses ? undefined : before,
     onProgress(text, size) {
       smallest = size;
       onProgress?.(text, size);
     },
   });
-  if (result !== null && !('problem' in result)) return { search, simulated: result };
+  if (result !== null && !('problem' in result)) return { search, simulated: { ...result, before } };
   const problem =
     result?.problem ?? (signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
   return { search: { ...search, problem }, simulated: null };
