@@ -56,5 +56,5 @@ export const NO_TRAITS: FaultTraits = {
 export const RESTART_TRAITS: FaultTraits = {
   ...NO_TRAITS,
   processes: 'crashed',
-  words: { noun: 'restart', begin: 'kill', end: 'restart', happened: 'was restarted by Ordeal', label: 'restarted' },
+  words: { noun: 'restart', begin: 'kill', end: 'restart', happened: 'was restarted by Ordeal', label: 'killed' },
 };

@@ -98,7 +98,7 @@ function chooseLaneNames(
 function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: string): Band | null {
   if (showsNoEffect(fault)) return null;
   // The strip of roles already says that a node is paused.
-  const stop = crashesNodes(fault) ? fault.traits.words?.label : undefined;
+  const stop = crashesNodes(fault) && fault.restart?.wasKilled !== false ? fault.traits.words?.label : undefined;
   const label = stop ?? (isStall(fault) ? 'syncs stalled' : '');
   const ofTarget = fault.targets.includes(node) ? { ...toBand(fault), label } : null;
   if (!blocksLinks(fault)) return ofTarget;
