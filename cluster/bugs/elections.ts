@@ -167,4 +167,43 @@ export const ELECTION_BUGS: readonly Bug[] = [
     source: 'dissertation, section 9.6',
     raft: { candidateRepeatsPreVote: false },
   },
+  {
+    name: 'stale-reply-counted',
+    group: 'elections',
+    what: 'a vote or an acknowledgement of an earlier term is counted',
+    exposedBy: 'delay a vote until its candidate campaigns again',
+    breaks: ['election safety', 'leader completeness'],
+    source: "Students' Guide to Raft (Gjengset 2016), term confusion",
+    raft: { replyIsCurrent: (replyTerm, term) => replyTerm <= term },
+  },
+  {
+    name: 'reply-term-ignored',
+    group: 'elections',
+    what: 'a higher term in a reply is ignored',
+    exposedBy: 'a candidate returns from a partition with a higher term, and rejects the leader from then on',
+    breaks: ['liveness'],
+    source: 'Raft paper, figure 2 (rules for all servers)',
+    raft: { replyEndsTerm: () => false },
+  },
+  {
+    name: 'duplicate-vote-counted',
+    group: 'elections',
+    what: 'a candidate counts replies rather than voters, so a duplicated vote counts twice',
+    exposedBy: 'five nodes, two candidates, and a vote that arrives twice',
+    breaks: ['election safety'],
+    source: 'Raft paper, section 5.2 (votes from a majority of the servers)',
+    raft: {
+      creditedVoter: (from, votes, voters) =>
+        votes.get(from) ? (voters.find((voter) => !votes.get(voter)) ?? from) : from,
+    },
+  },
+  {
+    name: 'first-heartbeat-late',
+    group: 'elections',
+    what: 'a new leader waits for its timer before it sends the first heartbeat',
+    exposedBy: 'any election: the other nodes know no leader for a heartbeat interval, and may campaign',
+    breaks: ['liveness'],
+    source: 'Raft paper, figure 2 (leaders, upon election)',
+    raft: { announcesVictoryAtOnce: false },
+  },
 ];

@@ -45,7 +45,21 @@ export interface RaftRules {
   /** Chooses the entries to persist. */
   readonly persistedEntries: (entries: readonly Entry[]) => readonly Entry[];
 
+  // ── replies ──
+  /** Whether a reply ends this node's term. Correct: any higher term does (paper, figure 2, rules for all servers). */
+  readonly replyEndsTerm: (replyTerm: number, term: number) => boolean;
+  /** Whether a vote or an acknowledgement counts. Correct: only in the term in which it was sent. */
+  readonly replyIsCurrent: (replyTerm: number, term: number) => boolean;
+  /** The voter for which a granted vote is counted. Correct: its sender, so that a duplicate adds nothing. */
+  readonly creditedVoter: (
+    from: RaftNodeId,
+    votes: ReadonlyMap<RaftNodeId, boolean>,
+    voters: readonly RaftNodeId[],
+  ) => RaftNodeId;
+
   // ── elections ──
+  /** A new leader sends its first AppendEntries without waiting for the heartbeat timer (paper, figure 2). */
+  readonly announcesVictoryAtOnce: boolean;
   /** The vote after yielding to a leader of the same term. Correct: unchanged, whatever the node's previous role. */
   readonly voteAfterYielding: (vote: RaftNodeId | null, role: RaftRole) => RaftNodeId | null;
   /** A candidate's vote after it wins. Correct: still its vote for itself. */
@@ -178,6 +192,11 @@ export const CORRECT_RULES: RaftRules = {
   persistedHardState: (state) => state,
   persistedEntries: (entries) => entries,
 
+  replyEndsTerm: (replyTerm, term) => replyTerm > term,
+  replyIsCurrent: (replyTerm, term) => replyTerm === term,
+  creditedVoter: (from) => from,
+
+  announcesVictoryAtOnce: true,
   voteAfterYielding: (vote) => vote,
   voteAfterWinning: (self) => self,
   logUpToDate: (lastTerm, lastIndex, ownLastTerm, ownLastIndex) =>

@@ -105,6 +105,32 @@ const SITUATIONS: readonly Situation[] = [
     },
   },
   {
+    bug: 'reply-term-ignored',
+    story: 'a node that returns with a higher term gets a leader again',
+    isWell: (start) => {
+      const cluster = start({ founders: ['A', 'B', 'C'], timeoutTicks: { A: 11, B: 15, C: 20 } });
+      cluster.elect(['A']);
+      cluster.run(10 * TICKS);
+      // C raises its term, but its requests for votes are lost.
+      cluster.blocked = (from) => from === 'C';
+      cluster.after('A', (raft) => raft.transferLeadership('C'));
+      cluster.run(20 * TICKS);
+      cluster.heal();
+      cluster.run(100 * TICKS);
+      return cluster.raft('C').inspect().leader !== null;
+    },
+  },
+  {
+    bug: 'first-heartbeat-late',
+    story: 'the followers learn of a new leader within a tick',
+    isWell: (start) => {
+      const cluster = start({ founders: ['A', 'B', 'C'], heartbeatTicks: 5, timeoutTicks: { A: 11, B: 15, C: 20 } });
+      cluster.until(() => cluster.raft('A').inspect().role === 'leader');
+      cluster.run(TICKS);
+      return cluster.raft('B').inspect().leader === 'A';
+    },
+  },
+  {
     bug: 'fixed-timeouts',
     story: 'nodes that start at the same instant elect a leader all the same',
     isWell: (start) => {
