@@ -38,7 +38,6 @@ import { newVotersCatchUp } from './new-voters.ts';
 import { leaderTakesNextStep } from './next-steps.ts';
 import { type InspectableReplica, ObservedReplica } from './observed-replica.ts';
 import { oneVotePerTerm } from './one-vote.ts';
-import { peerDuties } from './peer-duties.ts';
 import { answerPreconditions } from './preconditions/answer.ts';
 import { changePreconditions } from './preconditions/change.ts';
 import { electionPreconditions } from './preconditions/election.ts';
@@ -47,6 +46,7 @@ import { memberPreconditions } from './preconditions/member.ts';
 import { readPreconditions } from './preconditions/read.ts';
 import { stepDownPreconditions } from './preconditions/step-down.ts';
 import { votePreconditions } from './preconditions/vote.ts';
+import { justifiedRefusals } from './refusals/check.ts';
 import { snapshotEqualsReplay } from './snapshot-equals-replay.ts';
 import { snapshotPosition } from './snapshot-position.ts';
 import { changeTimers } from './timers/changes.ts';
@@ -97,11 +97,10 @@ export const ACTION_INVARIANTS: readonly InvariantFactory[] = [
   stepDownPreconditions,
   limitsKept,
   newVotersCatchUp,
-  peerDuties,
 ];
 /** Timer invariants: no timer may fire too early or too late. */
 const TIMER_INVARIANTS = [transientStatesEnd, electionTimer, replicationTimers, changeTimers, requestTimers];
-const ALL_INVARIANTS = [...STATE_INVARIANTS, ...ACTION_INVARIANTS, ...TIMER_INVARIANTS];
+const ALL_INVARIANTS = [...STATE_INVARIANTS, ...ACTION_INVARIANTS, justifiedRefusals, ...TIMER_INVARIANTS];
 /** What must hold even where stale reads are allowed. */
 export const INVARIANTS_WITHOUT_READS = ALL_INVARIANTS.filter(
   (factory) => factory !== currentReads && factory !== readPreconditions,
@@ -220,8 +219,7 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     this.electionDuties.afterEvent(observed, cause);
     this.catchingUp.afterEvent();
     if (cause !== null) for (const hook of this.afterMessageHooks) hook(observed, cause.from, cause.frame);
-    if (wasMessage && observed.role === 'leader' && view.role === 'leader')
-      for (const hook of hooks.afterLeaderMessage) hook(observed);
+    if (wasMessage && view.role === 'leader') for (const hook of hooks.afterLeaderMessage) hook(observed);
     if (hasNewStatus || observed.logDiffers()) this.afterChange(observed, hasNewStatus, cause);
     for (const hook of hooks.afterEvent) hook(observed);
     const hooksOfRole = observed.role === 'leader' ? hooks.afterLeaderEvent : hooks.afterNonLeaderEvent;

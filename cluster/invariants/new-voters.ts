@@ -43,8 +43,8 @@ export function newVotersCatchUp(
 
   return {
     statusChanged(observed) {
-      const { view, role, term, membership, membershipIndex } = observed;
-      if (role !== 'leader' || view.role !== 'leader' || view.term !== term) return;
+      const { view, membership, membershipIndex } = observed;
+      if (view.role !== 'leader') return;
       const lagging = view.membership.voters.find(
         (voter) => !membership.voters.includes(voter) && (view.progress.get(voter)?.match ?? 0) < membershipIndex,
       );

@@ -1,4 +1,4 @@
-/** Quorum counting for invariants, independent of the (possibly buggy) rules of the replica under test. */
+/** Quorums and members for invariants, independent of the (possibly buggy) rules of the replica under test. */
 
 import type { Membership } from '../raft/ready.ts';
 import type { RaftNodeId } from '../raft/types.ts';
@@ -15,4 +15,12 @@ function hasMajority(voters: readonly RaftNodeId[], holds: (node: RaftNodeId) =>
   let count = 0;
   for (const voter of voters) if (holds(voter)) count++;
   return count > voters.length / 2;
+}
+
+export function isVoter({ voters, outgoing }: Membership, id: RaftNodeId): boolean {
+  return voters.includes(id) || (outgoing?.includes(id) ?? false);
+}
+
+export function isMember(membership: Membership, id: RaftNodeId): boolean {
+  return isVoter(membership, id) || membership.learners.includes(id);
 }

@@ -91,7 +91,7 @@ const STUCK_QUEUES: readonly Omit<TransientState, 'invariant'>[] = [
   {
     description: 'keeps the read of a follower waiting for a batch',
     timeoutsMax: 1,
-    occurrence: ({ backlog }) => backlog.unbatchedRead,
+    occurrence: ({ backlog }) => backlog.unbatchedReads[0],
   },
   {
     description: 'lets reads wait, although no round of confirmation is under way',

@@ -7,6 +7,10 @@ import type { CatchUp, Core } from './core.ts';
 import type { FollowerProgress } from './progress.ts';
 import type { RaftNodeId } from './types.ts';
 
+export type FollowerView = Readonly<
+  Pick<FollowerProgress, 'state' | 'match' | 'next' | 'inflight' | 'ackedRound' | 'active' | 'transfer'>
+>;
+
 export interface RaftBacklog {
   /** How often this node has started PreVote. */
   readonly preVoteRounds: number;
@@ -30,10 +34,9 @@ export interface RaftBacklog {
    * Messages, including those that must wait for a sync (`promises`), and finished reads that the caller has not taken.
    */
   readonly outbox: number;
-  readonly followers: ReadonlyMap<
-    RaftNodeId,
-    Readonly<Pick<FollowerProgress, 'state' | 'match' | 'next' | 'inflight' | 'ackedRound'>>
-  >;
+  readonly followers: ReadonlyMap<RaftNodeId, FollowerView>;
+  /** The answers that this candidate or pre-candidate has counted. */
+  readonly votes: ReadonlyMap<RaftNodeId, boolean>;
 }
 
 /** Reads the live state, because invariants look at a field or two after every event of a simulated world. */
@@ -82,6 +85,10 @@ export class CoreBacklog implements RaftBacklog {
 
   get followers(): RaftBacklog['followers'] {
     return this.core.progress;
+  }
+
+  get votes(): RaftBacklog['votes'] {
+    return this.core.votes;
   }
 
   get outbox(): number {

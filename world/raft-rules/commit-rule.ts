@@ -37,9 +37,7 @@ export function checkCommitInLeaderTerm(reporter: ViolationReporter, node: Obser
   const { id, view } = node;
   const { commit: index, term } = view;
   const entryTerm = view.termAt(index);
-  // `node` holds the state before the event, and `view` the state after it.
-  const isStillLeader = node.role === 'leader' && view.role === 'leader' && node.term === term;
-  if (!isStillLeader || entryTerm === term) return;
+  if (!node.hasLedTerm() || entryTerm === term) return;
   const summary = `${id} committed entry ${index} of term ${entryTerm} by counting replicas, although it is leader of term ${term}`;
   reporter.reportViolation(RULE_NAME, summary, [id], { index, entryTerm, term });
 }

@@ -6,11 +6,9 @@ export function leaderAppendOnly(group: RaftGroup): RaftRule {
   return {
     logChanged(node, from) {
       const { id, view } = node;
-      // `node` holds the state before the event, and `view` the state after it.
-      const isStillLeader = node.role === 'leader' && view.role === 'leader' && node.term === view.term;
       // `from` is the first changed index. Entries up to `baseIndex` were compacted into a snapshot, which is allowed.
       const hasOnlyAppended = Math.max(from, view.baseIndex + 1) > node.lastIndex;
-      if (!isStillLeader || hasOnlyAppended) return;
+      if (view.role !== 'leader' || hasOnlyAppended) return;
       group.reportViolation(
         'leader append-only',
         `${id} changed its log from index ${from} on while leader of term ${view.term}`,

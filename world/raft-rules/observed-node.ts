@@ -63,6 +63,11 @@ export class ObservedNode<View extends ObservedRaftState = ObservedRaftState> {
     return this.view.role === 'leader' && (this.role !== 'leader' || this.term !== this.view.term);
   }
 
+  /** Whether the node led its current term at either end of the event. */
+  hasLedTerm(): boolean {
+    return this.view.role === 'leader' || (this.role === 'leader' && this.term === this.view.term);
+  }
+
   /**
    * False only if the node certainly lacks the entry. A node that was `interrupted` in the middle of a handler may have
    * done more than its `view` shows.

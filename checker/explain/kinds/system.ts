@@ -132,7 +132,7 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'ignored message': {
     title: 'Node that ignored a peer',
     meaning:
-      'A node must reply to the requests of its peers, and stop when it is told of its removal. Otherwise reads, elections and snapshots wait for timeouts.',
+      'A node must reply to the requests of its peers and act on their other messages, unless it has a reason such as an outdated term. Otherwise replication, reads and elections stall.',
   },
   'higher term followed': {
     title: 'Node that ignored a newer term',
@@ -211,9 +211,9 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
       'Before a leader answers a read, a majority must confirm that it still leads. Otherwise another node may have taken over, and the answer can be stale.',
   },
   'justified refusal': {
-    title: 'Vote refused without a reason',
+    title: 'Peer refused without a reason',
     meaning:
-      'A node may refuse its vote only if it voted for another candidate or has a more up-to-date log. Otherwise elections fail needlessly.',
+      'A node may refuse a vote, entries, a snapshot or a read index only for a reason that Raft gives, such as an outdated term or log. Otherwise the cluster can stall although a majority is up.',
   },
   'justified removal': {
     title: 'Member that left without being removed',

@@ -6,37 +6,48 @@
  * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
+import type { RaftView } from '../../raft/raft.ts';
 import type { Membership } from '../../raft/ready.ts';
 import type { RaftNodeId } from '../../raft/types.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
-import type { ObservedReplica } from '../observed-replica.ts';
+
+interface Configuration {
+  readonly index: number;
+  readonly membership: Membership;
+}
 
 export function changePreconditions(context: InvariantContext): Invariant {
   return {
-    logChanged(node) {
-      const { id, view, membership, membershipIndex } = node;
-      const hasStayedLeader = node.role === 'leader' && view.role === 'leader' && node.term === view.term;
-      if (!hasStayedLeader) return;
-      const hasAppendedMembership = view.membershipIndex > membershipIndex && view.membershipIndex > node.lastIndex;
-      if (!hasAppendedMembership) return;
-      const problem = whyChangeIsInvalid(node);
-      if (problem === null) return;
-      context.reportViolation('justified change of members', `${id} changed the membership ${problem}`, [id], {
-        term: view.term,
-        commit: view.commit,
-        before: [...membership.voters],
-        outgoing: membership.outgoing === null ? null : [...membership.outgoing],
-        now: [...view.membership.voters],
-      });
+    logChanged({ id, view, membership, membershipIndex }, from, cause) {
+      if (view.membershipIndex < from) return;
+      // Entries from a leader were judged when that leader appended them.
+      if (view.role !== 'leader' && (cause?.frame.type === 'append' || cause?.frame.type === 'snapshot')) return;
+      let previous: Configuration = { index: membershipIndex, membership };
+      for (let index = from; index <= view.membershipIndex; index++) {
+        const entry = view.entryAt(index);
+        if (entry?.kind !== 'membership') continue;
+        const problem = whyChangeIsInvalid(view, previous, entry.membership);
+        const { voters, outgoing } = previous.membership;
+        previous = entry;
+        if (problem === null) continue;
+        const summary = `${id} changed the membership in entry ${index} of term ${entry.term} ${problem}`;
+        context.reportViolation('justified change of members', summary, [id], {
+          term: view.term,
+          commit: view.commit,
+          before: [...voters],
+          outgoing: outgoing === null ? null : [...outgoing],
+          now: [...entry.membership.voters],
+        });
+      }
     },
   };
 }
 
-function whyChangeIsInvalid({ view, membership, membershipIndex }: ObservedReplica): string | null {
+function whyChangeIsInvalid(view: RaftView, previous: Configuration, next: Membership): string | null {
   const commitTerm = view.termAt(view.commit);
   if (commitTerm !== null && commitTerm !== view.term) return 'before an entry of its own term had committed';
-  if (membershipIndex > view.commit) return 'before the previous change had committed';
-  return isValidTransition(membership, view.membership) ? null : 'in one step, without joint consensus';
+  if (previous.index > view.commit) return `before the previous change, in entry ${previous.index}, had committed`;
+  return isValidTransition(previous.membership, next) ? null : 'in one step, without joint consensus';
 }
 
 /** Whether the step leaves a joint configuration, keeps the voters, or enters a joint configuration from them. */

@@ -46,6 +46,9 @@ const TERM_RAISING_FRAMES: ReadonlySet<string> = new Set([
   'read-reply',
 ]);
 
+const mustRaiseTerm = ({ type, granted }: Reply): boolean =>
+  TERM_RAISING_FRAMES.has(type) || (type === 'pre-vote-reply' && !granted);
+
 /**
  * Whether a candidate's log is at least as up to date as another one: the last term counts, then the length (Raft
  * paper, 5.4.1).
@@ -85,6 +88,8 @@ export function electionPreconditions(
   const maySkipPreVote = !rules.preVote || rules.majority !== CORRECT_RULES.majority;
   const votes = context.nodes.map(() => new Grants());
   const preVotes = context.nodes.map(() => new Grants());
+  /** For each node, the highest term in which it has stopped. */
+  const highestTerms = context.nodes.map(() => 0);
 
   /** Whether a quorum has granted the node a vote, or a pre-vote, for its current term. */
   const hasQuorumOfGrants = (
@@ -107,11 +112,26 @@ export function electionPreconditions(
 
   return {
     frames: { sent: ['timeout-now'] },
+    started({ id, node, view: { role, term }, started, hasDamagedDisk }) {
+      if (role === 'leader' || role === 'candidate') {
+        const invariant = role === 'leader' ? 'justified leader' : 'justified campaign';
+        context.reportViolation(invariant, `${id} started as ${role} of term ${term}, not as a follower`, [id], {
+          term,
+        });
+      }
+      const before = highestTerms[node.index] as number;
+      if (!started || hasDamagedDisk || term <= before) return;
+      const summary = `${id} restarted in term ${term}, although it had reached only term ${before}`;
+      context.reportViolation('justified term', summary, [id], { before, term });
+    },
+    ended({ node, view }) {
+      highestTerms[node.index] = Math.max(highestTerms[node.index] as number, view.term);
+    },
     afterMessage(observed, from, frame) {
       const { index } = observed.node;
       const { type, term } = frame;
       // On its first start, a node ignores messages until its identity is durable.
-      if (term > observed.view.term && TERM_RAISING_FRAMES.has(type) && observed.node.hasReported)
+      if (term > observed.view.term && mustRaiseTerm(frame) && observed.node.hasReported)
         context.reportViolation(
           'higher term followed',
           `${observed.id} received term ${term} from ${from} but stayed in term ${observed.view.term}`,
@@ -141,8 +161,8 @@ export function electionPreconditions(
     },
     statusChanged(observed, cause) {
       const { id, view, term } = observed;
-      const hasStartedCampaign = view.term === term + 1 && (view.role === 'candidate' || view.role === 'leader');
-      if (view.term > term && !hasStartedCampaign && cause?.frame.term !== view.term)
+      const hasStartedCampaign = view.term > term && (view.role === 'candidate' || view.role === 'leader');
+      if (view.term > (hasStartedCampaign ? term + 1 : term) && cause?.frame.term !== view.term)
         context.reportViolation(
           'justified term',
           `${id} went from term ${term} to ${view.term} without receiving that term from any node`,

@@ -5,7 +5,8 @@
  * - justified cut: a follower truncates its log only when the leader sent a conflicting entry or a conflicting
  *   snapshot;
  * - justified commit: a leader commits by counting replicas only up to an entry of its own term; a follower commits no
- *   further than the leader's commit index and the last entry that the same message covers;
+ *   further than the leader's commit index and the last entry that the same message covers; a restart commits
+ *   nothing;
  * - justified acknowledgement: an entry that a follower acknowledges matches the leader's entry at that index;
  * - justified match: a follower's match index at the leader never exceeds what it acknowledged in this term.
  *
@@ -14,40 +15,96 @@
  */
 
 import { checkCommitInLeaderTerm } from '../../../world/raft-rules/commit-rule.ts';
+import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
+import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { AppendEntries, AppendEntriesReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
 import type { RaftFrame, RaftNodeId } from '../../raft/types.ts';
+import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
+import type { ObservedReplica } from '../observed-replica.ts';
+import { isQuorum } from '../quorum.ts';
+import { isWaived } from '../waivers.ts';
+
+const REPLIES = ['append-reply', 'snapshot-reply'] as const;
 
 interface Acknowledged {
   term: number;
   readonly upTo: Map<RaftNodeId, number>;
 }
 
-export function logPreconditions(context: InvariantContext): Invariant {
+export function logPreconditions(
+  context: InvariantContext,
+  _history: CommittedHistory,
+  simulator: SimulatorState<RaftProtocol>,
+): Invariant {
   /** For each leader, what its followers acknowledged in its term. */
   const acknowledged: Acknowledged[] = context.nodes.map(() => ({ term: -1, upTo: new Map() }));
+  /** For each node, the highest commit index with which it has stopped. */
+  const highestCommits = context.nodes.map(() => 0);
+
+  const isWaivedStep = ({ role, view }: ObservedReplica): boolean =>
+    (role === 'leader') !== (view.role === 'leader') && isWaived('log at a change of role', simulator);
+
+  const acknowledgedInTerm = ({ node, view }: ObservedReplica): Map<RaftNodeId, number> => {
+    const known = acknowledged[node.index] as Acknowledged;
+    if (known.term !== view.term) {
+      known.term = view.term;
+      known.upTo.clear();
+    }
+    return known.upTo;
+  };
+
+  const checkMatch = (leader: ObservedReplica, follower: RaftNodeId): void => {
+    const { id, view } = leader;
+    const upTo = acknowledgedInTerm(leader).get(follower) ?? 0;
+    const match = view.progress.get(follower)?.match ?? 0;
+    if (match <= upTo) return;
+    context.reportViolation(
+      'justified match',
+      `${id} has match index ${match} for ${follower}, which acknowledged only ${upTo} in term ${view.term}`,
+      [id, follower],
+      { term: view.term, match, acknowledged: upTo },
+    );
+  };
+
+  const checkLeaderCommit = (leader: ObservedReplica): void => {
+    checkCommitInLeaderTerm(context, leader);
+    const { id, view } = leader;
+    // The invariant "durable before visible" counts the copies for a leader that stays.
+    if (view.role === 'leader') return;
+    const { commit: index, term } = view;
+    const upTo = acknowledgedInTerm(leader);
+    if (isQuorum(view.membership, (voter) => voter === id || (upTo.get(voter) ?? 0) >= index)) return;
+    const summary = `${id} committed entry ${index} as it stopped leading term ${term}, although no majority had acknowledged it`;
+    context.reportViolation('justified commit', summary, [id], { index, term });
+  };
 
   return {
-    frames: { afterMessage: ['append-reply', 'snapshot-reply'], sent: ['append-reply'] },
-    afterMessage({ id, node, view }, from, frame) {
-      const known = acknowledged[node.index] as Acknowledged;
-      const upTo = acknowledgedIndexOf(frame);
-      if (frame.term !== view.term || view.role !== 'leader') return;
-      if (known.term !== view.term) {
-        known.term = view.term;
-        known.upTo.clear();
-      }
-      const before = known.upTo.get(from) ?? 0;
-      if (upTo > before) known.upTo.set(from, upTo);
-      const highestAcknowledged = Math.max(upTo, before);
-      const match = view.progress.get(from)?.match ?? 0;
-      if (match > highestAcknowledged)
-        context.reportViolation(
-          'justified match',
-          `${id} has match index ${match} for ${from}, which acknowledged only ${highestAcknowledged} in term ${view.term}`,
-          [id, from],
-          { term: view.term, match, acknowledged: highestAcknowledged },
-        );
+    frames: { beforeMessage: REPLIES, afterMessage: REPLIES, sent: ['append-reply'] },
+    started({ id, node, view: { commit }, started, hasDamagedDisk }) {
+      const before = highestCommits[node.index] as number;
+      if (!started || hasDamagedDisk || commit <= before) return;
+      const summary = `${id} restarted with commit index ${commit}, although it had committed only up to ${before}`;
+      context.reportViolation('justified commit', summary, [id], { before, commit });
+    },
+    ended(observed) {
+      const { node, view, commit } = observed;
+      highestCommits[node.index] = Math.max(highestCommits[node.index] as number, view.commit);
+      // A leader that commits its own removal halts before the event ends.
+      if (node.lastExit?.code === 'removed' && view.commit > commit && observed.hasLedTerm())
+        checkLeaderCommit(observed);
+    },
+    beforeMessage(observed, { id: from }, frame) {
+      if (frame.term !== observed.view.term) return;
+      const upTo = acknowledgedInTerm(observed);
+      upTo.set(from, Math.max(upTo.get(from) ?? 0, acknowledgedIndexOf(frame)));
+    },
+    afterMessage(observed, from) {
+      if (observed.view.role === 'leader') checkMatch(observed, from);
+    },
+    statusChanged(observed) {
+      const { role, progress } = observed.view;
+      if (role === 'leader') for (const follower of progress.keys()) checkMatch(observed, follower);
     },
     sent({ id, view }, to, frame) {
       if (frame.term !== view.term) return;
@@ -70,7 +127,7 @@ export function logPreconditions(context: InvariantContext): Invariant {
       const { id, view, lastIndex } = node;
       // `from` is the first changed index, so beyond the old end nothing was truncated. Another invariant covers
       // leaders.
-      if (from > lastIndex || node.role === 'leader') return;
+      if (from > lastIndex || view.role === 'leader' || isWaivedStep(node)) return;
       // A snapshot justifies the truncation if the old log did not hold its last entry.
       if (cause?.frame.type === 'snapshot' && node.termBefore(view.baseIndex) !== view.baseTerm) return;
       const before = node.termBefore(from);
@@ -87,12 +144,13 @@ export function logPreconditions(context: InvariantContext): Invariant {
     committed(node, from, cause) {
       const { id, view } = node;
       const { commit, term } = view;
-      if (node.role === 'leader') {
-        checkCommitInLeaderTerm(context, node);
+      if (isWaivedStep(node)) return;
+      if (node.hasLedTerm()) {
+        checkLeaderCommit(node);
         return;
       }
       const allowed = commitLimitOf(cause?.frame, term);
-      if (view.role === 'leader' || commit <= allowed) return;
+      if (commit <= allowed) return;
       context.reportViolation(
         'justified commit',
         `${id} advanced its commit index from ${from} to ${commit}, although messages from leaders justified at most ${Math.max(from, allowed)}`,

@@ -21,6 +21,7 @@ import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import { isSameMembership } from '../membership-from-log.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
+import { isMember, isVoter } from '../quorum.ts';
 
 interface CommittedMembership {
   readonly index: number;
@@ -132,12 +133,4 @@ export function memberPreconditions(
       );
     },
   };
-}
-
-function isVoter({ voters, outgoing }: Membership, id: RaftNodeId): boolean {
-  return voters.includes(id) || (outgoing?.includes(id) ?? false);
-}
-
-function isMember(membership: Membership, id: RaftNodeId): boolean {
-  return isVoter(membership, id) || membership.learners.includes(id);
 }

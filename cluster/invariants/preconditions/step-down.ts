@@ -3,7 +3,7 @@
  *
  * - a leader: no quorum has replied for an election timeout (dissertation, section 6.2), or its removal has committed.
  *   Unlike "needless election", this also judges leaders that last only a moment;
- * - a candidate or pre-candidate: it was refused, has heard from the leader of its term, or was removed.
+ * - a candidate or pre-candidate: it was refused, or has heard from the leader of its term.
  *
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
  * after the event, and its other fields, such as `role` and `term`, are from before it.
@@ -32,7 +32,7 @@ export function stepDownPreconditions(
 
   const whyMustKeepRole = (observed: ObservedReplica, frame: RaftFrame | undefined): string | null => {
     const { id, node, view, role, term } = observed;
-    if (role === 'follower' || role === 'learner' || frame?.type === 'removed') return null;
+    if (role === 'follower' || role === 'learner') return null;
     if (role !== 'leader') {
       const hasGivenUp = view.role === 'follower' || view.role === 'learner';
       return hasGivenUp && !mayEndCampaign(frame, term)

@@ -1,8 +1,8 @@
 /**
  * Bounds the timers behind a leader's messages:
  *
- * - heartbeat: each follower gets an AppendEntries in every heartbeat interval, and rounds that no read needs are at
- *   least that far apart. A round is a numbered broadcast (../../raft/read-index.ts);
+ * - heartbeat: each follower gets an AppendEntries upon the election and then in every heartbeat interval, and rounds
+ *   that no read needs are at least that far apart. A round is a numbered broadcast (../../raft/read-index.ts);
  * - lease: it outlasts a heartbeat interval. ../preconditions/read.ts checks its upper bound;
  * - snapshot chunk: one without a reply is resent after two to three heartbeat intervals, if the follower is
  *   responding.
@@ -10,13 +10,14 @@
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
-import type { AppendEntries, SnapshotChunk } from '../../raft/messages.ts';
+import type { AppendEntries, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
 import type { RaftNodeId } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
-import { isQuorum } from '../quorum.ts';
+import { isMember, isQuorum } from '../quorum.ts';
 import { isSettledLeader } from '../transient-states.ts';
+import { isWaived } from '../waivers.ts';
 import { NEVER, TimerBounds } from './bounds.ts';
 
 const CHUNK_HEARTBEATS_MIN = 2;
@@ -32,6 +33,8 @@ interface SentToFollower {
 /** What a leader has sent in its term. */
 class SentInTerm {
   followers = new Map<RaftNodeId, SentToFollower>();
+  /** The nodes that got a message in the event that made them its followers. */
+  announcedTo = new Set<RaftNodeId>();
   round = 0;
   roundAt = NEVER;
   /** When it last began a round that no read needed. */
@@ -88,9 +91,20 @@ export function replicationTimers(
       for (const id of view.progress.keys())
         if (!followers.has(id)) followers.set(id, { appendAt: simulator.now, chunk: null, chunkAt: NEVER });
     },
+    becameLeader(leader) {
+      const { membership, term } = leader.view;
+      const { announcedTo } = sentBy(leader);
+      const missed = context.nodes.find(
+        ({ id }) => id !== leader.id && isMember(membership, id) && !announcedTo.has(id),
+      );
+      if (missed === undefined || isWaived('first heartbeat', simulator)) return;
+      const summary = `${leader.id} became leader of term ${term}, but did not send ${missed.id} a heartbeat at once`;
+      context.reportViolation('late timer', summary, [leader.id, missed.id], { term });
+    },
     sent(leader, to, frame, cause) {
       const sent = sentBy(leader);
       const follower = sent.followers.get(to);
+      if (follower === undefined) sent.announcedTo.add(to);
       if (follower === undefined || leader.view.role !== 'leader') return;
       if (frame.type === 'timeout-now') {
         sent.hasHandedOver = true;
@@ -106,7 +120,9 @@ export function replicationTimers(
         return;
       }
       // A reply may ask for the same chunk again.
-      if (cause === null && follower.chunk?.index === message.index && follower.chunk.offset === message.offset)
+      const isRequested =
+        cause?.frame.type === 'snapshot-reply' && (cause.frame as SnapshotReply).next === message.offset;
+      if (!isRequested && follower.chunk?.index === message.index && follower.chunk.offset === message.offset)
         bounds.requireAtLeast(
           leader,
           follower.chunkAt,

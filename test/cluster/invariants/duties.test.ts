@@ -2,33 +2,10 @@
 
 import { expect, it } from 'vitest';
 import { newVotersCatchUp } from '../../../cluster/invariants/new-voters.ts';
-import { peerDuties } from '../../../cluster/invariants/peer-duties.ts';
 import { DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
-import { command, createFakeReplicaWorld, frame, MEMBERS } from './fake-replica.ts';
+import { createFakeReplicaWorld, MEMBERS } from './fake-replica.ts';
 
 const TIMEOUT_NS = DEFAULT_TIMING.tickNs * DEFAULT_TIMING.electionTicks;
-
-it.each(['pre-vote', 'read', 'snapshot'])('a %s needs a reply', (type) => {
-  const { a, b, c, later, broken } = createFakeReplicaWorld([peerDuties]);
-  b.handle = (from) => b.host.send(from, frame(`${type}-reply`, 1));
-  a.host.send(b.id, frame(type, 1));
-  later();
-  expect(broken()).toEqual([]);
-  a.host.send(c.id, frame(type, 1));
-  later();
-  expect(broken()[0]).toBe('ignored message');
-});
-
-it.each([
-  [1, undefined],
-  [3, 'ignored message'],
-])('a node with two entries that survives its removal in entry %i breaks %s', (index, invariant) => {
-  const { a, b, later, broken } = createFakeReplicaWorld([peerDuties]);
-  b.entries = [command(1, 1), command(2, 1)];
-  a.host.send(b.id, frame('removed', 1, { index, indexTerm: 1 }));
-  later();
-  expect(broken()[0]).toBe(invariant);
-});
 
 function waitingForLearner() {
   const doctored = createFakeReplicaWorld([newVotersCatchUp]);

@@ -32,6 +32,7 @@ export class FakeReplica implements InspectableReplica {
   term = 1;
   vote: string | null = null;
   role: RaftRole = 'follower';
+  leader: string | null = null;
   commit = 0;
   applied = 0;
   baseIndex = 0;
@@ -56,6 +57,7 @@ export class FakeReplica implements InspectableReplica {
     forwardedReads: 0,
     incomingIndex: null,
     followers: new Map(),
+    votes: new Map(),
   };
   /** Its frame handler. */
   handle: (from: string, frame: RaftFrame) => void = () => {};
@@ -76,7 +78,9 @@ export class FakeReplica implements InspectableReplica {
       get role() {
         return state.role;
       },
-      leader: null,
+      get leader() {
+        return state.leader;
+      },
       get commit() {
         return state.commit;
       },
@@ -160,7 +164,7 @@ export class FakeReplica implements InspectableReplica {
         return state.pending;
       },
       sessions: 0,
-      unbatchedRead: undefined,
+      unbatchedReads: [],
       awaitedIndex: Infinity,
       awaitsDisk: false,
     };

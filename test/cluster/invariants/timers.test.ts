@@ -113,5 +113,5 @@ it('reports a leader that does not use its lease', () => {
 });
 
 it('reports a follower that protects a lost leader for too long', () => {
-  expect(runScript({ electionTicks: 300 }, ['n3'])).toContain('n3 turned away the candidate');
+  expect(runScript({ electionTicks: 300 }, ['n3'])).toMatch(/n3, .* request for a pre-vote .* said no/);
 });

@@ -57,6 +57,8 @@ describe('a cluster of real replicas in the simulator', () => {
     ['vote-keeps-timer', 'early timer'],
     ['rejected-append-keeps-timer', 'early timer'],
     ['candidate-skips-prevote', 'justified campaign'],
+    ['reply-term-ignored', 'higher term followed'],
+    ['first-heartbeat-late', 'late timer'],
     ['truncate-without-conflict', 'justified cut'],
     ['commit-past-new-entries', 'justified commit'],
     ['commit-previous-term', 'justified commit'],

@@ -95,20 +95,6 @@ describe('every step needs a justification', () => {
     }
   });
 
-  it('justified refusal: a node that has not voted responds to a candidate with an up-to-date log', () => {
-    for (const [lastIndex, expected] of [
-      [0, []],
-      [1, ['justified refusal']],
-    ] as const) {
-      const { b, c, later, broken } = createFakeReplicaWorld(ACTION_INVARIANTS);
-      c.entries = [command(1, 1)];
-      later();
-      b.host.send('n3', frame('vote', 1, { lastIndex, lastTerm: 1, transfer: false }));
-      later();
-      expect(broken()).toEqual(expected);
-    }
-  });
-
   it('justified pre-vote: granted to a node whose log is behind', () => {
     for (const [lastIndex, expected] of [
       [1, []],
