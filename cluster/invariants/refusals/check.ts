@@ -17,9 +17,9 @@ import { TimerBounds } from '../timers/bounds.ts';
 import { isWaived } from '../waivers.ts';
 import type { Delivery, Duty } from './duty.ts';
 import { PRE_VOTE, PRE_VOTE_REPLY, REMOVED, TIMEOUT_NOW, VOTE, VOTE_REPLY } from './elections.ts';
+import { PeerTraffic } from './peer-traffic.ts';
 import { READ, READ_REPLY } from './reads.ts';
 import { APPEND, APPEND_REPLY, SNAPSHOT, SNAPSHOT_REPLY } from './replication.ts';
-import { Traffic } from './traffic.ts';
 
 const DUTIES: { readonly [Message in RaftMessage as Message['type']]: Duty<Message> } = {
   'pre-vote': PRE_VOTE,
@@ -51,7 +51,7 @@ interface OwedReply {
 }
 
 interface Incarnation {
-  readonly traffic: Traffic;
+  readonly traffic: PeerTraffic;
   owed: OwedReply[];
 }
 
@@ -95,7 +95,7 @@ export function justifiedRefusals(
       sent: ['pre-vote-reply', 'vote-reply', 'append-reply', 'snapshot', 'snapshot-reply', 'read', 'read-reply'],
     },
     started(observed) {
-      incarnations[observed.node.index] = { traffic: new Traffic(observed, simulator, bounds), owed: [] };
+      incarnations[observed.node.index] = { traffic: new PeerTraffic(observed, simulator, bounds), owed: [] };
     },
     beforeMessage() {
       if (sentBack.length > 0) sentBack = [];

@@ -5,7 +5,7 @@ import type { RaftView } from '../../raft/raft.ts';
 import type { RaftNodeId } from '../../raft/types.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { isMember } from '../quorum.ts';
-import type { Traffic } from './traffic.ts';
+import type { PeerTraffic } from './peer-traffic.ts';
 
 /**
  * A message that a node has just handled. Expired timers run first in the same event, and may change the node's role.
@@ -18,7 +18,7 @@ export interface Delivery<Message extends RaftMessage = RaftMessage> {
   readonly receiver: ObservedReplica;
   /** The receiver's state after the event. */
   readonly view: RaftView;
-  readonly traffic: Traffic;
+  readonly traffic: PeerTraffic;
   /** What the receiver has sent back during the event. */
   readonly sentBack: readonly RaftMessage[];
 }

@@ -6,7 +6,7 @@ import type { RaftProtocol } from '../../replica/host.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { NEVER, type TimerBounds } from '../timers/bounds.ts';
 
-export class Traffic {
+export class PeerTraffic {
   /** The incarnation that the node names in its requests for a read index. */
   life: number | null = null;
   /** How much of the latest snapshot has arrived without a gap. */
