@@ -30,7 +30,7 @@ function findUncountedAck(index: number, { match }: FollowerView): string | null
 
 export const APPEND: Duty<AppendEntries, AppendEntriesReply> = {
   describe: ({ prevIndex, entries: { length } }) =>
-    length === 0 ? `heartbeat after entry ${prevIndex}` : `entries ${prevIndex + 1} to ${prevIndex + length}`,
+    length === 0 ? `heartbeat after entry ${prevIndex}` : `append up to entry ${prevIndex + length}`,
   reasonsToIgnore: [],
   findMissingEffect({ message: { prevIndex, entries, commit }, from, view }) {
     if (view.leader !== from) return 'did not follow that leader';
