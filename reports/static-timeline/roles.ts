@@ -4,7 +4,7 @@ import type { NodeSpan } from '../../diagnosis/nodes/timeline.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
 import { formatTimeRange, type TimeScale } from '../times.ts';
-import { describeNodeState } from '../trial/nodes/describe.ts';
+import { abbreviateGap, describeNodeState } from '../trial/nodes/describe.ts';
 import { type Extent, measureText, type TimeAxis } from './layout.ts';
 import { renderBox, renderText, type Slice } from './shapes.ts';
 
@@ -45,7 +45,7 @@ function renderSpan(span: PlacedSpan, scale: TimeScale): Markup {
     describeNodeState({ ...span, leader: null }),
     describeRole(span),
     describeNodeState(span, true),
-    span.gap ? '→' : '',
+    ...(span.gap ? abbreviateGap(span.gap) : []),
   ];
   return renderState(styleOf(span), span, `${state}, ${formatTimeRange(span.from, span.to, scale)}`, wordings);
 }

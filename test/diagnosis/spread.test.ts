@@ -19,7 +19,7 @@ async function examine(model: string, calls: readonly Operation[], namesNodes = 
 
 const readAll = (lists: readonly Json[]) => lists.map((list, at) => read(10 + at, list, `n${at + 1}`));
 const NOT_SPREAD = {
-  text: expect.stringMatching(/^Element did not spread: (?!.*(lost|gone|nobody)).*has it\./),
+  text: expect.stringMatching(/^Element did not spread: (?!.*(lost|gone|nobody)).*has the missing/),
   lost: [],
 };
 

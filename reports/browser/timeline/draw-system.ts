@@ -8,7 +8,7 @@ import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { formatDuration } from '../../times.ts';
 import { faultNameOf } from '../../trial/faults/describe.ts';
-import { describeNodeState } from '../../trial/nodes/describe.ts';
+import { abbreviateGap, describeNodeState } from '../../trial/nodes/describe.ts';
 import type { TimelineModel } from '../model.ts';
 import { shadeFaults } from './fault-bands.ts';
 import { mergeFaultLabels } from './fault-labels.ts';
@@ -128,8 +128,10 @@ export function drawNodeRow(pen: Pen, row: TimelineRow & { readonly kind: 'node'
     const roleText = describeNodeState(span, true) || (reportsRoles ? 'running' : '');
     context.fillStyle = isLeader && !span.paused ? palette['leader-ink'] : palette.ink;
     // The first half of a gap would read as a role that held.
-    const isGapCut = span.gap !== undefined && measureText(context, roleText) > width - 10;
-    const text = truncateToWidth(context, isGapCut ? (span.paused ? 'paused' : '→') : roleText, width - 10);
+    const gapTexts = span.gap && [roleText, ...(span.paused ? ['paused'] : abbreviateGap(span.gap))];
+    const text = gapTexts
+      ? (gapTexts.find((gapText) => measureText(context, gapText) <= width - 10) ?? '')
+      : truncateToWidth(context, roleText, width - 10);
     if (span.paused || !span.up) drawTextBackground(pen, text, x + 5, y + 12);
     drawText(context, text, x + 5, y + 12);
   }

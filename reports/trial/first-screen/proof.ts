@@ -74,7 +74,7 @@ function renderLanesFigure({ data, anomaly }: SentenceContext, story: StaticTime
     story.lanes.some(({ spans }) => spans?.some(({ role }) => role?.endsWith('candidate'))) &&
       'A yellow role is a candidate.',
     story.lanes.some(({ spans }) => spans?.some(({ gap }) => gap)) &&
-      'Roles are polled: “→” joins the role and term before and after a gap.',
+      'A dotted role is unknown; “→” joins the polls around it (F7: follower, term 7).',
     marks.length > 0 && 'A bar runs from the call to the answer.',
     marks.some(({ operation }) => operation?.f === 'cas') && '“cas” is a compare-and-set.',
     marks.some(({ label }) => /\bnil\b/.test(label)) && '“nil” means no value.',

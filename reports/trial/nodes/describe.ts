@@ -25,6 +25,12 @@ export function describeGap({ before, after, endsInExit }: RoleGap): string {
   return `${before ? describeEnd(before) : 'started'} → ${after ? describeEnd(after) : endsInExit ? 'down' : '?'}`;
 }
 
+/** Labels for a gap that has no room for its description, the longest first: "F7→L9", and the arrow alone. */
+export function abbreviateGap({ before, after }: RoleGap): string[] {
+  const abbreviate = ({ role, term }: RoleAndTerm): string => `${role?.charAt(0).toUpperCase()}${term ?? ''}`;
+  return [[before, after].map((end) => (end ? abbreviate(end) : '?')).join('→'), '→'];
+}
+
 /**
  * Who led just before `at`: "leader: n2", or "n2: leader 4 → follower 5" where the polls leave it open. `assumed` are
  * the nodes that the nemesis took for leaders.

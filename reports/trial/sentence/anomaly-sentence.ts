@@ -127,8 +127,8 @@ function describeSpread({ fate, heldBy, losses: { lost } }: SentenceContext): st
   const [write] = lost;
   return [
     heldBy
-      ? `The final read of ${truncate(heldBy.node ?? formatClient(heldBy), 24)} has it.`
-      : 'The node that acknowledged it gave no final read.',
+      ? `The final read of ${truncate(heldBy.node ?? formatClient(heldBy), 24)} has the missing element.`
+      : 'The node that acknowledged the element gave no final read.',
     write === undefined
       ? ''
       : `Apart from it, ${describeLossCount({ write, count: lost.size, isExact: false }).toLowerCase()}`,
