@@ -25,7 +25,7 @@ export interface TrialRecord {
   readonly operations: readonly Operation[];
   readonly faults: readonly FaultRecord[];
   readonly nodeEvents: readonly NodeEvent[];
-  /** The sends, receives, writes, syncs and kills of simulated servers. Absent if none were recorded. */
+  /** The sends, receives, storage calls and kills of simulated servers. Absent if none were recorded. */
   readonly io?: IoRecord | undefined;
 }
 

@@ -28,7 +28,8 @@ const SHORT_EXCERPT_WIDTH = 160;
 const LONG_EXCERPT_WIDTH = 1000;
 const FILE_NAME_MAX = 40;
 
-export function renderEventCaption(data: TrialData, focus: EventFocus, event: IoEvent): Markup {
+/** With its own `headline`, a row shows the bytes only if they carry a value of the proof. */
+export function renderEventCaption(data: TrialData, focus: EventFocus, event: IoEvent, headline?: Content): Markup {
   const matches = focus.calls
     .filter(({ operation }) => !isReadOnly(operation.f))
     .flatMap(({ carriers }) => carriers.get(event) ?? []);
@@ -43,8 +44,8 @@ export function renderEventCaption(data: TrialData, focus: EventFocus, event: Io
       : null,
   ];
   const lines = [
-    renderParagraph(renderHeadline(focus, event), 'headline'),
-    'bytes' in event
+    renderParagraph(headline ?? renderHeadline(focus, event), 'headline'),
+    'bytes' in event && (headline === undefined || matches.length > 0)
       ? renderParagraph([renderExcerpt(event, matches, SHORT_EXCERPT_WIDTH), renderEncoding(matches)], 'bytes')
       : null,
     event.node === CLIENT_NODE ? null : renderOwnFrames(focus, event),

@@ -12,6 +12,7 @@ import { describeMissingStacks } from '../../../log/stack-text.ts';
 import { renderCollapsed, renderParagraph, renderSection } from '../../../parts.ts';
 import { SECONDS, withDecimals } from '../../../times.ts';
 import { sortNodeNames } from '../../nodes/describe.ts';
+import { renderCrashStep } from '../../crash-step/section.ts';
 import type { ReportContext } from '../../sentence/context.ts';
 import { renderSequence } from '../sequence.ts';
 import { renderCrashStacks } from './frames.ts';
@@ -56,7 +57,8 @@ export function renderEventDiagram(context: ReportContext): Markup | null {
       : null,
   ];
   const hasValue = changes.some(({ values }) => values.length > 0);
-  return renderSection(hasValue ? 'The path of the value' : 'The events that led to it', body, 'events');
+  const title = hasValue ? 'The path of the value' : 'The events that led to it';
+  return html`${renderSection(title, body, 'events')}${renderCrashStep(context.data, diagnosis)}`;
 }
 
 function renderLegend(shownCount: number, { total }: IoRecord, logCommand: string | undefined): Content {

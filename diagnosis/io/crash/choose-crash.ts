@@ -1,0 +1,71 @@
+/** Chooses the crash whose storage calls a report shows. The choice is a heuristic, not a proof. */
+
+import type { IoEvent } from '../../../history/io-events.ts';
+import { collectScalars, endTimeOf, type Operation } from '../../../history/operation.ts';
+import { isReadOnly } from '../../../history/operation-names.ts';
+import type { AnomalyDiagnosis } from '../../anomaly.ts';
+import type { TrialRecord } from '../../record.ts';
+import type { EventFocus } from '../event-focus.ts';
+import { listWrittenValues } from '../written-values.ts';
+import { changesFile } from './fold.ts';
+import { isUndoneBy, type NodeCrash } from './node-crashes.ts';
+
+/** After this many plain writes and syncs, a step that created or renamed files is taken to be over. */
+const STEP_CALLS_MAX = 4;
+
+/** Returns the crashes that may be the cause, the likeliest first. */
+export function rankCrashes(
+  record: TrialRecord,
+  { missing, witnesses, core }: AnomalyDiagnosis,
+  { calls, suspects, until }: EventFocus,
+  crashes: readonly NodeCrash[],
+): NodeCrash[] {
+  const write = missing?.write ?? witnesses?.contradicted ?? undefined;
+  const since = write?.invokedAt ?? (core.length > 1 ? Math.min(...core.map(({ invokedAt }) => invokedAt)) : 0);
+  const carriers = calls.flatMap((call) => (call.isCentral && call.values.length > 0 ? [...call.carriers.keys()] : []));
+  const sightings = write === undefined ? [] : listReadsOf(record, write).filter((read) => endTimeOf(read) < until);
+
+  const isOfSuspect = ({ node }: NodeCrash): boolean => suspects.length === 0 || suspects.includes(node);
+  const hitsValue = (crash: NodeCrash): boolean => carriers.some((event) => isHitBy(crash, event));
+  const isSurvived = ({ node, restartedAt }: NodeCrash): boolean =>
+    sightings.some((read) => read.node === node && read.invokedAt >= restartedAt);
+  const candidates = crashes
+    .filter(({ restartedAt }) => restartedAt >= since && restartedAt <= until)
+    .filter((crash) => (missing !== null || isOfSuspect(crash) || hitsValue(crash)) && !isSurvived(crash));
+
+  // A node that cannot start may exit many times, but the harm was done when it was last stopped.
+  if (core.length === 0) return sortByTests(candidates.reverse(), [({ before }) => before.wasStopped]);
+  const tests = [hitsValue, ({ at }: NodeCrash) => at >= since, interruptsStep, isOfSuspect];
+  return sortByTests(write === undefined ? candidates.reverse() : candidates, tests);
+}
+
+/** Those that pass an earlier test come first. Ties keep their order. */
+function sortByTests(crashes: readonly NodeCrash[], tests: readonly ((crash: NodeCrash) => boolean)[]): NodeCrash[] {
+  return crashes
+    .map((crash) => ({ crash, score: tests.reduce((score, test) => 2 * score + Number(test(crash)), 0) }))
+    .sort((a, b) => b.score - a.score)
+    .map(({ crash }) => crash);
+}
+
+function isHitBy(crash: NodeCrash, event: IoEvent): boolean {
+  if (event.kind !== 'write' || event.node !== crash.node) return false;
+  return isUndoneBy(crash, event) || (event.end === null && crash.before.calls.includes(event));
+}
+
+/** Every start changes files, so only later changes count. */
+function interruptsStep(crash: NodeCrash): boolean {
+  const calls = crash.before.calls.filter(({ at }) => at > crash.before.servedAt);
+  return calls.some(
+    (call, index) => changesFile(call) && (index >= calls.length - STEP_CALLS_MAX || isUndoneBy(crash, call)),
+  );
+}
+
+/** The reads that returned what this call wrote. */
+function listReadsOf({ operations }: TrialRecord, write: Operation): Operation[] {
+  const values = listWrittenValues(write);
+  return operations
+    .filter(
+      ({ f, key, outcome, index }) => isReadOnly(f) && key === write.key && outcome === 'ok' && index > write.index,
+    )
+    .filter(({ result }) => values.length > 0 && values.every((value) => collectScalars(result).includes(value)));
+}
