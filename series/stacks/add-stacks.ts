@@ -4,6 +4,7 @@
  */
 
 import path from 'node:path';
+import { listStepEvents } from '../../diagnosis/io/crash/interrupted-step.ts';
 import { diagnoseEvents } from '../../diagnosis/io/diagnose-events.ts';
 import { CLIENT_NODE, type IoEvent } from '../../history/io-events.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -31,7 +32,7 @@ export async function addStacks(
     const data = loadTrialData(database, id);
     const diagnosis = diagnoseEvents(data);
     if (data.io === undefined || diagnosis === null) return;
-    const shown = diagnosis.expanded
+    const shown = [...diagnosis.expanded, ...listStepEvents(diagnosis.step)]
       .flatMap((event) => [event, diagnosis.focus.receives.get(event) ?? event])
       .filter(({ node }) => node !== CLIENT_NODE);
     const { points, stripped } = planStops(input.nativeCode, shown);

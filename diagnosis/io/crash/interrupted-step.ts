@@ -162,9 +162,10 @@ function findRecoveryEnd({ operations }: TrialRecord, { node, after }: NodeCrash
 function selectRecoveryRows({ after }: NodeCrash, until: number, step: readonly CallRow[]): RowSelection<CallRow> {
   const files = new Set(step.flatMap(({ main }) => ('to' in main ? [main.file, main.to] : main.file)));
   const opensFolder = (call: StorageEvent): boolean => call.kind === 'open' && !('size' in call) && !call.end?.error;
+  const keepsSize = (call: StorageEvent): boolean => call.kind === 'truncate' && call.size === call.newSize;
   const calls = after.calls
     .filter((call) => call.at <= until && (isFileCall(call) || (call.kind === 'write' && call.at < after.servedAt)))
-    .filter((call) => !opensFolder(call) && !isRoutineFailure(call));
+    .filter((call) => !opensFolder(call) && !keepsSize(call) && !isRoutineFailure(call));
   const rows = foldByFile(calls);
   const fatal = after.servedAt === Infinity ? rows.at(-1)?.main : undefined;
   const folded = foldAlike(rows, (row) => `${shapeOf(row)} ${files.has(row.main.file)} ${row.main === fatal}`);

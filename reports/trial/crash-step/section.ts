@@ -11,16 +11,17 @@ import { renderParagraph, renderSection } from '../../parts.ts';
 import { formatDuration, formatTime } from '../../times.ts';
 import { renderEventCaption } from '../messages/io/caption.ts';
 import type { TrialData } from '../trial-data.ts';
-import { CAUSE_NOUNS, describeCalls, describeUnsynced } from './wording.ts';
+import { describeCalls, describeUnsynced, findCrashWords } from './wording.ts';
 
-const CAUSE_VERBS = { kill: 'was killed', 'power-cut': 'lost power', exit: 'exited' } as const;
 const OTHER_CRASHES_MAX = 4;
 
 export function renderCrashStep(data: TrialData, { step, focus }: EventDiagnosis): Markup | null {
   if (step === null) return null;
   const { crash, before, unsynced, recovery } = step;
-  const renderRow = ({ main }: CallRow, headline: Content): Markup =>
-    html`<div class="call">${renderEventCaption(data, focus, main, headline)}</div>`;
+  const renderRow = (row: CallRow, headline: Content): Markup => {
+    const caption = renderEventCaption(data, focus, row.main, { headline, quotesSource: row === before.at(-1) });
+    return html`<div class="call">${caption}</div>`;
+  };
   const renderCalls = (rows: readonly CallRow[]): Markup[] => rows.map((row) => renderRow(row, describeCalls(row)));
   const unsyncedRows = unsynced.rows.map((row) => renderRow(row, describeUnsynced(step, row)));
   const parts = [
@@ -41,7 +42,7 @@ export function renderCrashStep(data: TrialData, { step, focus }: EventDiagnosis
     html`<div class="sequence crash-step">${parts}</div>`,
     renderParagraph(describeLimits(step), 'sequence-key'),
   ];
-  return renderSection(`The files of ${crash.node} at the ${CAUSE_NOUNS[crash.cause]}`, body, 'crash-step');
+  return renderSection(`The files of ${crash.node} at the ${findCrashWords(crash).noun}`, body, 'crash-step');
 }
 
 const joinSentences = (sentences: readonly (string | false)[]): string | null =>
@@ -59,12 +60,12 @@ function describeFailedRecovery({ servedAt, exitedAt, wasStopped }: NodeRun): st
 }
 
 function describeCrash({ crash, damage, before }: InterruptedStep): string | null {
-  const { node, cause, at, restartedAt } = crash;
+  const { node, at, restartedAt } = crash;
   const lastEnd = Math.max(...before.flatMap(({ calls }) => calls.at(-1)?.end?.at ?? at));
   const pause =
     before.length > 0 && lastEnd < at ? `, ${formatDuration(at - lastEnd)} after it last changed or synced a file` : '';
   return joinSentences([
-    `${node} ${CAUSE_VERBS[cause]} at ${formatTime(at)}${pause}, and started again at ${formatTime(restartedAt)}.`,
+    `${node} ${findCrashWords(crash).happened} at ${formatTime(at)}${pause}, and started again at ${formatTime(restartedAt)}.`,
     crash.before.servedAt === Infinity && 'It had not finished its previous start.',
     damage !== undefined && `Ordeal ${damage} its data while it was down.`,
   ]);

@@ -2,8 +2,11 @@
 
 import type { CallRow } from '../../../diagnosis/io/crash/fold.ts';
 import type { InterruptedStep, UnsyncedRow } from '../../../diagnosis/io/crash/interrupted-step.ts';
+import type { NodeCrash } from '../../../diagnosis/io/crash/node-crashes.ts';
 import { changesName } from '../../../diagnosis/io/crash/unsynced.ts';
 import { isFileCall, type StorageEvent } from '../../../history/io-events.ts';
+import { crashesOnly, dropsUnsynced, findBuiltInFault } from '../../../nemesis/lookup.ts';
+import type { StopWords } from '../../../nemesis/traits.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
 import { truncateMiddle } from '../../wording.ts';
@@ -27,7 +30,10 @@ const SPECIAL_FILES = new Map([
 ]);
 const FILE_NAME_MAX = 56;
 
-export const CAUSE_NOUNS = { kill: 'kill', 'power-cut': 'power cut', exit: 'exit' } as const;
+export function findCrashWords({ cause }: NodeCrash): Pick<StopWords, 'noun' | 'happened'> {
+  const fault = cause === 'exit' ? null : findBuiltInFault(cause === 'power-cut' ? dropsUnsynced : crashesOnly);
+  return fault?.traits.words ?? { noun: 'exit', happened: 'exited' };
+}
 
 const renderFile = (file: string): Content =>
   SPECIAL_FILES.get(file) ?? html`<code>${truncateMiddle(file, FILE_NAME_MAX)}</code>`;
@@ -73,6 +79,6 @@ export function describeUnsynced({ crash, damage }: InterruptedStep, row: Unsync
   const subject = written > 0 ? `${pluralize(written, 'byte')} written to` : `the ${WORDS[main.kind].noun} of`;
   const change = [subject, ' ', renderTarget(main), changesName(main) ? ', with no sync of its folder' : ''];
   const undone = renderGrave(`${lost < written ? `${pluralize(lost, 'byte')} ` : ''}undone by the power cut`);
-  const kept = damage === undefined ? html`: <b>survived the ${CAUSE_NOUNS[crash.cause]}</b>` : null;
+  const kept = damage === undefined ? html`: <b>survived the ${findCrashWords(crash).noun}</b>` : null;
   return [change, isUndone ? [': ', undone] : kept, describeRepetitions(row)];
 }

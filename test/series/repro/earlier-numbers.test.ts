@@ -7,7 +7,8 @@ const EVENTS = (['open', 'sync', 'rename', 'remove', 'sync', 'open', 'sync'] as 
 );
 
 const translate = (events: readonly IoEvent[], event: number) =>
-  planWithoutFileCalls({ events, total: 7, fileCallCount: 4 }, () => ({ gdb: { event, onStopped() {} } })).gdb?.event;
+  planWithoutFileCalls({ events, total: 7, fileCallCount: 4 }, () => ({ gdb: { points: [event], onStopped() {} } })).gdb
+    ?.points[0];
 
 it('stops at the event that version 0.3 gave a number, even if the oldest events were dropped', () => {
   expect([1, 2, 3].map((number) => translate(EVENTS, number))).toEqual([2, 5, 7]);

@@ -29,7 +29,12 @@ const LONG_EXCERPT_WIDTH = 1000;
 const FILE_NAME_MAX = 40;
 
 /** With its own `headline`, a row shows the bytes only if they carry a value of the proof. */
-export function renderEventCaption(data: TrialData, focus: EventFocus, event: IoEvent, headline?: Content): Markup {
+export function renderEventCaption(
+  data: TrialData,
+  focus: EventFocus,
+  event: IoEvent,
+  { headline, quotesSource }: { headline?: Content; quotesSource?: boolean } = {},
+): Markup {
   const matches = focus.calls
     .filter(({ operation }) => !isReadOnly(operation.f))
     .flatMap(({ carriers }) => carriers.get(event) ?? []);
@@ -48,7 +53,7 @@ export function renderEventCaption(data: TrialData, focus: EventFocus, event: Io
     'bytes' in event && (headline === undefined || matches.length > 0)
       ? renderParagraph([renderExcerpt(event, matches, SHORT_EXCERPT_WIDTH), renderEncoding(matches)], 'bytes')
       : null,
-    event.node === CLIENT_NODE ? null : renderOwnFrames(focus, event),
+    event.node === CLIENT_NODE ? null : renderOwnFrames(focus, event, quotesSource),
   ];
   return html`${lines}<details><summary title="debug this event">#${main.number}</summary>${details}</details>`;
 }

@@ -19,15 +19,15 @@ const FUNCTION_NAME_MAX = 48;
 const QUOTED_IN_ROW_MAX = 2;
 
 /** For an event's row. The thread that sends an answer often only passes on what its waker has decided. */
-export function renderOwnFrames(focus: EventFocus, event: IoEvent): Content {
+export function renderOwnFrames(focus: EventFocus, event: IoEvent, quotesSource = isQuoted(focus, event)): Content {
   const { stack = [], wakerStack = [] } = event;
   const isAnswer = event.kind === 'send' && event.peer === CLIENT_NODE;
   const waker = isAnswer ? renderChain(wakerStack, 'woken by another thread in ') : null;
-  const quoted = isQuoted(focus, event) ? renderSources(waker === null ? stack : wakerStack) : [];
+  const quoted = quotesSource ? renderSources(waker === null ? stack : wakerStack) : [];
   return [renderChain(stack), waker, quoted.slice(0, QUOTED_IN_ROW_MAX)];
 }
 
-/** Only two rows quote source: the wrong answer, and the first write of the value that did not last. */
+/** Two rows of the diagram quote source: the wrong answer, and the first write of the value that did not last. */
 function isQuoted({ changes, wrong }: EventFocus, event: IoEvent): boolean {
   return (
     event === changes.flatMap(({ carriers }) => [...carriers.keys()]).find(isFailedOrLost) || event === wrong?.answer
