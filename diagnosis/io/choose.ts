@@ -119,8 +119,9 @@ function findValuePath(focus: EventFocus, { carriers, operation }: TracedCall): 
     if (event.kind !== 'write' || event.end === null) return [];
     const { before, after } = findSyncsAround(focus, event);
     const arrival = arrivals.findLast(({ node, number }) => node === event.node && number < event.number);
-    // A sync between the value's arrival and its write may have been meant for that write.
-    const isPremature = before !== undefined && before.number > (arrival?.number ?? Infinity);
+    // A sync between the value's arrival and its first write may have been meant for that write.
+    const isFirst = event === inStore.find(({ kind, node }) => kind === 'write' && node === event.node);
+    const isPremature = isFirst && before !== undefined && before.number > (arrival?.number ?? Infinity);
     return isPremature ? [before, after] : [after];
   });
   return [...firsts, ...atSuspects, ...companions].filter((event) => event !== undefined);
