@@ -57,7 +57,7 @@ it('a proved loss names the trial and stops the debugger', async () => {
   });
   expect(diagnose(data).primary?.key).toBe('k');
   expect(symptomsOf(data)[0]?.title).toBe('Acknowledged write lost');
-  expect(chooseDefaultStop(data)).toMatchObject({ calls: [{ key: 'k' }, { key: 'k' }] });
+  expect(chooseDefaultStop(data)).toMatchObject({ answerTo: { f: 'read', key: 'k' } });
 });
 
 it("a script's own calls go before a loss among Ordeal's probes", async () => {
