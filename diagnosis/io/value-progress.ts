@@ -94,8 +94,10 @@ export function findValueProgress(
       lateByNs,
     };
   }
-  if (operations.some((other) => other.invokedAt <= evidence.at && mayLookAlike(call, other))) return null;
-  const isCertain = wrong.answer !== undefined && values.length === 1 && values.every(isDistinctive);
+  const isAmbiguous = operations.some((other) => other.invokedAt <= evidence.at && mayLookAlike(call, other));
+  // If a power cut undid the best match for want of a sync, it matters little which call had written it.
+  if (isAmbiguous && !(copy?.stage === 'never-synced' && copy.isUndone)) return null;
+  const isCertain = !isAmbiguous && wrong.answer !== undefined && values.length === 1 && values.every(isDistinctive);
   return { node, call, isCertain, ...(copy ?? { stage: 'write-unseen' }) };
 }
 

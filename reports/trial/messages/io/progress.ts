@@ -15,8 +15,7 @@ export function renderProgress(focus: EventFocus, progress: ValueProgress): Mark
   const others = listSightings(focus, call).filter((event) => event.node !== node && event.at <= focus.until);
   const holders = sortNodeNames([...new Set(others.map((event) => event.node))]);
   if (stage !== 'synced' && holders.length > 0) notes.push(`Elsewhere, the value was seen on ${joinWithAnd(holders)}.`);
-  if (!call.values.some(isDistinctive))
-    notes.push('So short a value may be missed, or match by chance. A shrunk trial usually has longer ones.');
+  if (!call.values.some(isDistinctive)) notes.push('So short a value may be missed, or match by chance.');
   const hedge = isCertain ? '' : 'It appears that ';
   return html`<b>${hedge}${node} ${fact}.</b> ${notes.join(' ')}`;
 }

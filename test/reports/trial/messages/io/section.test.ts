@@ -234,6 +234,14 @@ describe('the fact above the path', () => {
     );
   });
 
+  it('is hedged if another call carries the value, but no copy was synced or survived', async () => {
+    const data = await buildLostWrite([REQUEST, undo(100), kill(5020, true), ANSWER, READ]);
+    const rival = { ...data.operations[0]!, index: 2, f: 'cas', value: [VALUE, 1], outcome: 'fail' as const };
+    expect(render({ ...data, operations: [...data.operations, rival] }).text).toContain(
+      'It appears that n1 wrote 7310014 to wal, but never synced it',
+    );
+  });
+
   it('is left out if another call carries the value, or if no value is missing', async () => {
     const data = await buildLostWrite([REQUEST, COPY, sync(5020), ANSWER, READ]);
     const rival = { ...data.operations[0]!, index: 2, f: 'cas', value: [VALUE, 1], outcome: 'fail' as const };
