@@ -68,6 +68,16 @@ export function aimCrashPoint(frozen: FrozenFault, calls: readonly FrozenCall[])
   return withCrashPoint(moveStart(fault, last.at), { ...point, count: 1 });
 }
 
+/** The nodes stay down until the last of the calls is over, so that none overwrites what the crash has damaged. */
+export function awaitSiteDuring(fault: ScheduledFault, calls: readonly FrozenCall[]): ScheduledFault {
+  const point = crashPointOf(fault);
+  const at = calls[0]?.call.at;
+  if (point === undefined || at === undefined) return fault;
+  const durationNs = (calls.at(-1)?.call.at ?? at) - at + DOWNTIME_NS;
+  const limitNs = Math.max(point.limitNs, durationNs);
+  return withCrashPoint({ ...fault, at, durationNs }, { ...point, count: 1, limitNs });
+}
+
 /**
  * Gives each call to the first idle client of its node, whose connection the preflight has warmed up. Calls keep their
  * clients if any has a text as its value, because that names its client.

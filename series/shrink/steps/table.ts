@@ -1,6 +1,7 @@
 /** The steps of shrinking, with the effort that each form of trial gets. The best value for a run comes first. */
 
 import { proposeDistinctiveValues } from './distinctive-values.ts';
+import { proposeEarlierCrashes } from './earlier-crash.ts';
 import { proposeEarlierEnds } from './earlier-end.ts';
 import { proposeFewerFaults, proposeLikeliestFault } from './fewer-faults.ts';
 import { proposeEndOfProof, proposeFewerOperations, proposeHalves } from './fewer-operations.ts';
@@ -42,6 +43,7 @@ export const SHRINK_STEPS: readonly ShrinkStep[] = [
   step('named message types', proposeNamedMessageTypes, { quick: ONCE }),
   step('plain values', proposePlainValues, { load: { seeds: 1 }, script: { shifts: 1 } }),
   step('a script', proposeFirstScripts, { load: { shifts: 2 } }),
+  step('an earlier crash', proposeEarlierCrashes, { load: { limit: 12 }, script: ONCE }),
   step('an earlier end', proposeEarlierEnds, { quick: ONCE, load: ONCE, flaky: NEARLY_AS_OFTEN }),
   step('no background faults', proposeNoBackgroundFaults, { quick: ONCE }),
   step('fewer faults', proposeFewerFaults, {

@@ -2,6 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { MS } from '../../../history/time-units.ts';
+import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import { chance, draws } from '../../../seed/draw.ts';
 import { buildServerCandidate } from '../../../series/repro/replay-servers.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';
@@ -123,3 +124,38 @@ it('the budget stops a run that is under way', async () => {
     endedEarly: { cause: 'time' },
   });
 });
+
+it.each([
+  { period: 7, firstHarmful: 7 },
+  { period: 7, firstHarmful: 14 },
+  { period: 25, firstHarmful: 25 },
+])(
+  'a crash in a checkpoint after every $period writes moves to write $firstHarmful',
+  async ({ period, firstHarmful }) => {
+    const write = { client: 0, node: 'n1', f: 'write', key: 'k1' };
+    const script = Array.from({ length: 175 }, (_, i) => ({ ...write, at: (i + 1) * 10 * MS, value: 7310001 + i }));
+    const asked = { target: 'one', order: ['n1'], point: { sites: ['rename checkpoint'], when: 'before' } };
+    const spec = parseSpec({
+      ...ETCD,
+      seed: 1,
+      script,
+      schedule: [{ kind: 'kill', at: 1750 * MS, durationNs: MS, asked }],
+    });
+    const runner = createScriptedRunner(({ script: writes = [], schedule: [fault] }) => {
+      if (fault === undefined || crashPointOf(fault) === undefined) return { outcome: 'pass' };
+      const count = 1 + writes.findIndex(({ at }, i) => at >= fault.at && (i + 1) % period === 0);
+      if (count < firstHarmful) return { outcome: 'pass' };
+      const struckNs = writes[count - 1]!.at + MS;
+      const calls = writes.map((call, i) => ({
+        call,
+        drawnAs: [0, i] as const,
+        endNs: call.at,
+        mayHaveChanged: i < count,
+      }));
+      const proofs = [{ positions: [], keys: [], fromNs: struckNs, toNs: struckNs }];
+      return { outcome: 'violation', oracle, frozen: { calls, faults: [{ fault, index: 0, struckNs }], proofs } };
+    });
+    const shrunk = await shrinkSpec(spec, { runner, oracle, budgetMs: Infinity });
+    expect(shrunk?.spec.script?.map(({ at }) => at)).toEqual(script.slice(0, firstHarmful).map(({ at }) => at));
+  },
+);
