@@ -5,20 +5,17 @@ import type { Witnesses } from '../checker/loss/fate.ts';
 import { decideFate, mayShowLoss, UNKNOWN_FATE } from '../checker/loss/fate.ts';
 import type { ExaminedHistory } from '../checker/loss/losses.ts';
 import type { Anomaly } from '../checker/verdict.ts';
-import type { Operation } from '../history/operation.ts';
-import type { AnomalyFaults, Findings } from './faults/anomaly-faults.ts';
+import type { AnomalyFaults } from './faults/anomaly-faults.ts';
 import { findAnomalyFaults } from './faults/anomaly-faults.ts';
 import type { FaultPeriod } from './faults/periods.ts';
+import type { Findings } from './findings.ts';
 import type { TrialRecord } from './record.ts';
 import { findOperation } from './record.ts';
 import type { StaleAnswer } from './stale-answer.ts';
 import { findMissedAcknowledgedWrite, parseStaleAnswer } from './stale-answer.ts';
 
 export interface AnomalyDiagnosis extends Findings {
-  /** Null if the anomaly names no operation. */
-  readonly witnesses: Witnesses | null;
-  /** The call whose answer is impossible. Undefined if no single one is, as in a cycle of transactions. */
-  readonly wronglyAnswered: Operation | undefined;
+  /** Computed when first read, because it may search the I/O events, and most anomalies are only ranked. */
   readonly faults: AnomalyFaults;
 }
 
@@ -34,9 +31,16 @@ export function buildAnomalyDiagnosis(
   const core = anomaly.core.flatMap((index) => findOperation(record, index) ?? []);
   const fate =
     history && witnesses && mayShowLoss(anomaly) ? decideFate(history, anomaly, witnesses, core) : UNKNOWN_FATE;
-  const findings = { anomaly, core, staleAnswer, witnesses, ...fate };
   const wronglyAnswered = witnesses?.impossible ?? findOperation(record, anomaly.culprit);
-  return { ...findings, wronglyAnswered, faults: findAnomalyFaults(record, periods, findings) };
+  const findings = { anomaly, core, staleAnswer, witnesses, wronglyAnswered, ...fate };
+  let faults: AnomalyFaults | undefined;
+  return {
+    ...findings,
+    get faults() {
+      faults ??= findAnomalyFaults(record, periods, findings);
+      return faults;
+    },
+  };
 }
 
 function findWitnesses(record: TrialRecord, anomaly: Anomaly, stale: StaleAnswer | null): Witnesses | null {

@@ -6,7 +6,7 @@
 import type { Anomaly, RaftClue } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import type { NodeEvent } from '../history/trial-records.ts';
-import type { AnomalyDiagnosis } from './anomaly.ts';
+import type { Findings } from './findings.ts';
 import type { TrialRecord } from './record.ts';
 import { listFailingNodes } from './record.ts';
 
@@ -41,7 +41,7 @@ const ELECTIONS_MAX = 3;
  */
 const REACTION_NS = 1e9;
 
-export function chooseDiagramFocus(record: TrialRecord, first: AnomalyDiagnosis | undefined): DiagramFocus {
+export function chooseDiagramFocus(record: TrialRecord, first: Findings | undefined): DiagramFocus {
   if (first === undefined) {
     const { durationNs, nodes } = record.trial;
     const at = Math.min(

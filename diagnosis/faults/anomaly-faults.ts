@@ -1,16 +1,18 @@
 /** Chooses the faults and restarts that may matter to an anomaly. They are near it in time; none is a proved cause. */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
-import type { MissingWrite, WriteFate } from '../../checker/loss/fate.ts';
+import type { MissingWrite } from '../../checker/loss/fate.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { blocksLinks, crashesNodes } from '../../nemesis/lookup.ts';
+import type { Findings } from '../findings.ts';
+import { rankCrashes } from '../io/crash/choose-crash.ts';
+import type { NodeCrash } from '../io/crash/node-crashes.ts';
 import type { TrialRecord } from '../record.ts';
 import { findOperation, listFailingNodes } from '../record.ts';
-import type { StaleAnswer } from '../stale-answer.ts';
 import { isMild, selectCandidates, sortMildLast } from './candidates.ts';
-import { cutsOf, findSuspectedCrash, hasDroppedData, type SuspectedCrash } from './crashes.ts';
+import { crashesWriter, cutsOf, findSuspectedCrash, hasDroppedData, type SuspectedCrash } from './crashes.ts';
 import { findFaultBeforeRestart } from './failed-restart.ts';
 import type { NearbyFaults } from './nearby.ts';
 import { findFaultsDuring, findNearbyFaults, listSuspects, RECENT_NS, showsNoEffect } from './nearby.ts';
@@ -39,9 +41,11 @@ export interface AnomalyFaults {
   readonly suspects: readonly FaultPeriod[];
   /** The latest fault that took effect before the anomaly. */
   readonly latest: FaultPeriod | undefined;
-  /** For a missing write: the partition during which it was acknowledged, or else the stop or fault that came next. */
+  /** For a missing write: the partition during which it was acknowledged, or else `crash` or the next fault. */
   readonly nearWrite: FaultPeriod | undefined;
   readonly crash: SuspectedCrash | null;
+  /** The crashes that the I/O events point to. The first decides `crash`, and a report shows its storage calls. */
+  readonly nodeCrashes: readonly NodeCrash[];
   /** The likeliest of the power cuts that dropped data. */
   readonly cut: FaultPeriod | undefined;
   /** The faults that a reader must see, each with the stall of syncs that led up to it. */
@@ -50,20 +54,14 @@ export interface AnomalyFaults {
   readonly simulatedCrashes: readonly NodeEvent[];
 }
 
-export interface Findings extends WriteFate {
-  readonly anomaly: Anomaly;
-  /** The operations that prove the anomaly. A crash or an outage has none. */
-  readonly core: readonly Operation[];
-  readonly staleAnswer: StaleAnswer | null;
-}
-
 const LAST_FAULTS = 2;
 
 export function findAnomalyFaults(
   record: TrialRecord,
   periods: readonly FaultPeriod[],
-  { anomaly, core, staleAnswer, missing }: Findings,
+  findings: Findings,
 ): AnomalyFaults {
+  const { anomaly, core, staleAnswer, missing } = findings;
   const { at, shape, facts } = anomaly;
   const [from, to] = staleAnswer === null ? findInterval(record, anomaly) : [staleAnswer.read?.invokedAt ?? at, at];
   const hasTime = shape !== 'judged' || core.length > 0;
@@ -80,21 +78,35 @@ export function findAnomalyFaults(
   if (typeof facts.healedAt === 'number')
     suspects = periods.filter((period) => period.tookEffect && !isStall(period)).slice(-LAST_FAULTS);
   const latest = periods.findLast((period) => !showsNoEffect(period) && period.startedAt <= at);
-  const nearWrite = missing === null ? undefined : findFaultNearWrite(periods, missing);
+  const nodeCrashes = rankCrashes(record, findings);
+  const crash = findSuspectedCrash(record, periods, findings, nodeCrashes);
+  const shownCrash = nodeCrashes.length > 0 ? crash?.period : undefined;
+  const nearWrite = missing === null ? undefined : findFaultNearWrite(periods, missing, crash?.period);
   const headline =
     missing && nearWrite
       ? { relation: relateWrite(missing.write, nearWrite), periods: listParts(periods, nearWrite) }
-      : chooseHeadlineFaults(anomaly, candidates, since, { nearby, beforeRestart, suspects });
+      : chooseHeadlineFaults(anomaly, candidates, since, { nearby, beforeRestart, suspects }, shownCrash);
   const chosen = nearWrite ? [nearWrite] : [...new Set([...suspects, ...(headline?.periods ?? [])])];
   const stalls = periods.filter((period) => isStall(period) && chosen.some(({ index }) => index === period.index));
   const simulatedCrashes = record.nodeEvents.filter((event) => isSimulatedCrash(event) && event.at <= at);
   const proof = core.toSorted((a, b) => a.index - b.index);
-  const crash = findSuspectedCrash(record, periods, proof, at, missing?.write);
   const until = proof.reduce((last, { completedAt }) => Math.max(last, completedAt ?? 0), at);
   const cuts = periods.filter((period) => period.startedAt <= until && cutsOf(period).some(hasDroppedData));
-  const cut = chooseCut(record, cuts, missing?.write ?? proof[0], nearWrite);
+  const cut = chooseCut(record, cuts, missing?.write ?? proof[0], nearWrite ?? shownCrash);
   const relevant = [...stalls, ...chosen];
-  return { headline, nearby, beforeRestart, suspects, latest, nearWrite, crash, cut, relevant, simulatedCrashes };
+  return {
+    headline,
+    nearby,
+    beforeRestart,
+    suspects,
+    latest,
+    nearWrite,
+    crash,
+    nodeCrashes,
+    cut,
+    relevant,
+    simulatedCrashes,
+  };
 }
 
 const listParts = (periods: readonly FaultPeriod[], fault: FaultPeriod): FaultPeriod[] =>
@@ -106,6 +118,7 @@ function chooseHeadlineFaults(
   candidates: readonly FaultPeriod[],
   proofBeganAt: number,
   { nearby, beforeRestart, suspects }: Pick<AnomalyFaults, 'nearby' | 'beforeRestart' | 'suspects'>,
+  shownCrash: FaultPeriod | undefined,
 ): HeadlineFaults | null {
   const name = (relation: HeadlineFaults['relation'], ...faults: (FaultPeriod | undefined)[]) => {
     const periods = new Set(faults.flatMap((fault) => (fault ? [...listParts(candidates, fault), fault] : [])));
@@ -128,21 +141,21 @@ function chooseHeadlineFaults(
   const other = findFaultsDuring(begun, proofBeganAt, nearby.at)
     .filter(({ index }) => index !== last?.index && index !== last?.restart?.partOf?.index)
     .findLast((period) => !isMild(period) && !isStall(period));
-  return name('after', other, last);
+  // The crash whose storage calls the report shows replaces any other crash.
+  return name(
+    'after',
+    ...[other, last].map((fault) => (fault && shownCrash && crashesNodes(fault) ? shownCrash : fault)),
+  );
 }
-
-/** Whether the fault stopped the write's own node after the call began. Its answer may have been on its way. */
-export const crashesWriter = (write: Operation, fault: FaultPeriod): boolean =>
-  crashesNodes(fault) && fault.targets.includes(write.node ?? '') && fault.startedAt > write.invokedAt;
 
 export const relateWrite = (write: Operation, fault: FaultPeriod): 'before' | 'during' =>
   fault.startedAt >= endTimeOf(write) || crashesWriter(write, fault) ? 'before' : 'during';
 
 /** A write is lost in the first cut after it, above all in one of all nodes. Otherwise the latest is the suspect. */
-function chooseCut({ trial }: TrialRecord, cuts: readonly FaultPeriod[], write?: Operation, nearWrite?: FaultPeriod) {
+function chooseCut({ trial }: TrialRecord, cuts: readonly FaultPeriod[], write?: Operation, suspect?: FaultPeriod) {
   const later = cuts.filter(({ startedAt }) => startedAt >= (write?.invokedAt ?? Infinity));
   const total = later.find((period) => cutsOf(period).length >= trial.nodes.length);
-  return later.find((period) => period === nearWrite) ?? total ?? later[0] ?? cuts.at(-1);
+  return later.find((period) => period === suspect) ?? total ?? later[0] ?? cuts.at(-1);
 }
 
 /** The time of the transaction or the call whose answer is impossible, or else the anomaly's own instant. */
@@ -159,10 +172,14 @@ function findInterval(record: TrialRecord, anomaly: Anomaly): [from: number, to:
 }
 
 /**
- * Prefers, in order: a partition during the write, a crash of the write's node, the next crash of any node, a later or
- * active fault that is not mild, and the next fault. For a job, the nearest partition or crash wins.
+ * Prefers, in order: a partition during the write, the suspected crash, the next crash of any node, a later or active
+ * fault that is not mild, and the next fault. For a job, the nearest partition or crash wins.
  */
-function findFaultNearWrite(all: readonly FaultPeriod[], { write, read }: MissingWrite): FaultPeriod | undefined {
+function findFaultNearWrite(
+  all: readonly FaultPeriod[],
+  { write, read }: MissingWrite,
+  crash: FaultPeriod | undefined,
+): FaultPeriod | undefined {
   const periods = all.filter((period) => !showsNoEffect(period) && !isStall(period));
   const laterFaults = periods.filter(
     ({ startedAt }) => startedAt >= endTimeOf(write) && startedAt < (read === null ? Infinity : endTimeOf(read)),
@@ -179,7 +196,10 @@ function findFaultNearWrite(all: readonly FaultPeriod[], { write, read }: Missin
     return nearest ?? laterFaults[0];
   }
   // A node may stop while its answer is on the way.
-  const writerStop = [...active, ...stops].find((period) => crashesWriter(write, period));
+  const crashes = [...active.filter((period) => crashesWriter(write, period)), ...stops];
+  const suspected = crash ? listParts(crashes, crash) : [];
+  const parts = suspected.length > 0 ? suspected : crashes;
+  const stop = parts.find((period) => crashesWriter(write, period)) ?? parts[0];
   const harsh = [...laterFaults, ...active].find((period) => !isMild(period));
-  return partitions[0] ?? writerStop ?? stops[0] ?? harsh ?? laterFaults[0];
+  return partitions[0] ?? stop ?? harsh ?? laterFaults[0];
 }

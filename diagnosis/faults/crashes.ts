@@ -1,12 +1,14 @@
-/** Finds the crash that is nearest to an anomaly, and the answers that were on their way when a node crashed. */
+/** Finds the crash to suspect of an anomaly, and the answers that were on their way when a node crashed. */
 
 import { isRecoverySite } from '../../history/crash-sites.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultFacts, FaultRecord, PowerCut } from '../../history/trial-records.ts';
 import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
+import type { Findings } from '../findings.ts';
+import type { NodeCrash } from '../io/crash/node-crashes.ts';
 import type { TrialRecord } from '../record.ts';
-import type { FaultPeriod } from './periods.ts';
+import { type FaultPeriod, isDownAt, isSameAttack } from './periods.ts';
 
 /**
  * An answer that arrives within this time of a crash is attributed to the crashed node. A later one may come from
@@ -30,30 +32,49 @@ export interface SuspectedCrash {
 export const reachedCrashPointOf = ({ facts: { crashPoint }, targets }: FaultPeriod): ReachedCrashPoint | null =>
   crashPoint && targets.includes(crashPoint.node) ? crashPoint : null;
 
-/** For a missing write, the first crash after it began. Otherwise the last one in the time of the proof. */
+/** Whether the fault stopped the write's own node after the call began. Its answer may have been on its way. */
+export const crashesWriter = (write: Operation, fault: FaultPeriod): boolean =>
+  crashesNodes(fault) && fault.targets.includes(write.node ?? '') && fault.startedAt > write.invokedAt;
+
+/** `nodeCrashes` are ranked by the I/O events. Without any, only times decide. */
 export function findSuspectedCrash(
   record: TrialRecord,
   periods: readonly FaultPeriod[],
-  proof: readonly Operation[],
-  at: number,
-  missingWrite: Operation | undefined,
+  findings: Findings,
+  nodeCrashes: readonly NodeCrash[],
 ): SuspectedCrash | null {
-  const from = (missingWrite ?? proof[0])?.invokedAt ?? 0;
-  const crashes = periods
-    .filter(crashesNodes)
-    .filter(({ targets, startedAt }) => targets.length > 0 && startedAt >= from && startedAt <= at);
-  const nearest = crashes.at(missingWrite === undefined ? -1 : 0);
-  if (nearest === undefined) return null;
-  const struckNode = nearest.facts.crashPoint?.node ?? missingWrite?.node ?? '';
+  const crashes = periods.filter(crashesNodes);
+  const candidates =
+    nodeCrashes.length > 0
+      ? nodeCrashes.flatMap((crash) => findPeriodOf(crashes, crash) ?? [])
+      : rankByTime(crashes, findings);
+  const [likeliest] = candidates;
+  if (likeliest === undefined) return null;
+  const struckNode = likeliest.facts.crashPoint?.node ?? findings.missing?.write.node ?? '';
   const period =
-    crashes.find(({ index, targets }) => index === nearest.index && targets.includes(struckNode)) ?? nearest;
+    crashes.find((part) => isSameAttack(part, likeliest) && part.targets.includes(struckNode)) ?? likeliest;
   const [answer] = period.targets.flatMap((node) =>
-    findAnswersInFlight({ ...record, operations: proof }, node, period.startedAt),
+    findAnswersInFlight({ ...record, operations: findings.core }, node, period.startedAt),
   );
-  const sequel = crashes.find(
+  const sequel = candidates.find(
     (other) => other.index === period.index + 1 && isRecoverySite(reachedCrashPointOf(other)?.site ?? ''),
   );
-  return { period, answer, sequel, otherCount: new Set(crashes.map(({ index }) => index)).size - (sequel ? 2 : 1) };
+  return { period, answer, sequel, otherCount: new Set(candidates.map(({ index }) => index)).size - (sequel ? 2 : 1) };
+}
+
+/** If the node exited by itself, its period begins only with the restart. */
+const findPeriodOf = (crashes: readonly FaultPeriod[], { node, at, restartedAt }: NodeCrash): FaultPeriod | undefined =>
+  crashes.findLast((period) => isDownAt(period, node, at)) ??
+  crashes.find((period) => isDownAt(period, node, restartedAt));
+
+/** For a missing write, the earliest after it comes first, above all on its node. Otherwise the proof's latest does. */
+function rankByTime(crashes: readonly FaultPeriod[], { anomaly, core, missing }: Findings): FaultPeriod[] {
+  const from = (missing?.write ?? core.toSorted((a, b) => a.index - b.index)[0])?.invokedAt ?? 0;
+  const during = crashes.filter(
+    ({ targets, startedAt }) => targets.length > 0 && startedAt >= from && startedAt <= anomaly.at,
+  );
+  if (missing === null) return during.reverse();
+  return during.sort((a, b) => Number(crashesWriter(missing.write, b)) - Number(crashesWriter(missing.write, a)));
 }
 
 /** The operations that the node must have answered before it stopped, because their answers arrived just afterwards. */

@@ -20,22 +20,15 @@ export interface EventFocus extends EventIndex, ProofCalls {
   readonly progress: ValueProgress | null;
   /** The nodes that play a part. Others appear only where they exchange messages with a suspect. */
   readonly participants: readonly string[];
-  /** The nodes that gave the impossible answer, crashed or did not serve. */
-  readonly suspects: readonly string[];
   /** When the first of the `changes` began, or else 0. */
   readonly since: number;
-  /** When the anomaly was complete. */
-  readonly until: number;
   readonly faults: readonly FaultRecord[];
 }
 
 export function chooseEventFocus(record: TrialRecord, io: IoRecord, anomaly: Anomaly): EventFocus {
-  const { operations, nodes, at } = diagnose(record).focus;
   const index = indexEvents(io);
-  const proof = traceProofCalls(record, index, anomaly, operations);
-  const { calls, wrong, missed } = proof;
-  const answeredBy = wrong?.answer?.node ?? wrong?.operation.node;
-  const suspects = answeredBy ? [answeredBy] : nodes;
+  const proof = traceProofCalls(record, index, diagnoseAnomaly(record, anomaly));
+  const { calls, wrong, missed, suspects } = proof;
   const central = calls.filter(({ isCentral }) => isCentral);
   const changes = central.filter(({ operation }) => !isReadOnly(operation.f));
   const progress = missed && wrong ? findValueProgress(record, io, index, { call: missed, wrong }) : null;
@@ -48,18 +41,13 @@ export function chooseEventFocus(record: TrialRecord, io: IoRecord, anomaly: Ano
     ...central.flatMap(({ request, operation }) => request?.peer ?? operation.node ?? []),
     ...changes.flatMap((call) => (isLocal ? [] : listAcknowledgers(index, call))),
   ];
-  const answerTimes = calls.flatMap(({ operation }) => (operation.outcome === 'ok' ? endTimeOf(operation) : []));
-  // An outage is dated at the start of the recovery, and lasts to the end. So does the absence of a queue's element.
-  const lastsToEnd = anomaly.violation === 'liveness' || diagnoseAnomaly(record, anomaly).loss?.read === null;
   return {
     ...index,
     ...proof,
     changes,
     progress,
     participants: changes.length === 0 ? record.trial.nodes : [...new Set(participants)],
-    suspects,
     since: changes.length === 0 ? 0 : Math.min(...changes.map(({ operation }) => operation.invokedAt)),
-    until: lastsToEnd ? record.trial.durationNs : Math.max(at, ...answerTimes),
     faults: diagnose(record).periods.filter((period) => !showsNoEffect(period)),
   };
 }

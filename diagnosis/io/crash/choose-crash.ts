@@ -1,25 +1,28 @@
-/** Chooses the crash whose storage calls a report shows. The choice is a heuristic, not a proof. */
+/** Ranks the crashes that may have caused an anomaly, by their storage calls. This is a heuristic, not a proof. */
 
-import type { IoEvent } from '../../../history/io-events.ts';
+import { CLOCK_SLACK_NS, type IoEvent } from '../../../history/io-events.ts';
 import { collectScalars, endTimeOf, type Operation } from '../../../history/operation.ts';
 import { isReadOnly } from '../../../history/operation-names.ts';
-import type { AnomalyDiagnosis } from '../../anomaly.ts';
+import type { Findings } from '../../findings.ts';
 import type { TrialRecord } from '../../record.ts';
-import type { EventFocus } from '../event-focus.ts';
+import { traceProofCalls } from '../calls.ts';
+import { indexEvents } from '../event-index.ts';
 import { listWrittenValues } from '../written-values.ts';
-import { changesFile } from './fold.ts';
-import { isUndoneBy, type NodeCrash } from './node-crashes.ts';
+import { changesFile, isChange } from './fold.ts';
+import { isStorageEvent, isUndoneBy, listNodeCrashes, type NodeCrash } from './node-crashes.ts';
 
 /** After this many plain writes and syncs, a step that created or renamed files is taken to be over. */
 const STEP_CALLS_MAX = 4;
 
-/** Returns the crashes that may be the cause, the likeliest first. */
-export function rankCrashes(
-  record: TrialRecord,
-  { missing, witnesses, core }: AnomalyDiagnosis,
-  { calls, suspects, until }: EventFocus,
-  crashes: readonly NodeCrash[],
-): NodeCrash[] {
+/** The crashes of nodes with files that may be the cause, the likeliest first. Empty without recorded file calls. */
+export function rankCrashes(record: TrialRecord, findings: Findings): NodeCrash[] {
+  const { io } = record;
+  if (io?.fileCallCount === undefined) return [];
+  const withFiles = new Set(io.events.flatMap((event) => (isStorageEvent(event) && isChange(event) ? event.node : [])));
+  const crashes = listNodeCrashes(record, io).filter(({ node }) => withFiles.has(node));
+  if (crashes.length === 0) return [];
+  const { missing, witnesses, core } = findings;
+  const { calls, suspects, until } = traceProofCalls(record, indexEvents(io), findings);
   const write = missing?.write ?? witnesses?.contradicted ?? undefined;
   const since = write?.invokedAt ?? (core.length > 1 ? Math.min(...core.map(({ invokedAt }) => invokedAt)) : 0);
   const carriers = calls.flatMap((call) => (call.isCentral && call.values.length > 0 ? [...call.carriers.keys()] : []));
@@ -35,7 +38,9 @@ export function rankCrashes(
 
   // A node that cannot start may exit many times, but the harm was done when it was last stopped.
   if (core.length === 0) return sortByTests(candidates.reverse(), [({ before }) => before.wasStopped]);
-  const tests = [hitsValue, ({ at }: NodeCrash) => at >= since, interruptsStep, isOfSuspect];
+  const includesWriter = (crash: NodeCrash): boolean =>
+    candidates.some(({ node, at }) => node === missing?.write.node && Math.abs(at - crash.at) <= CLOCK_SLACK_NS);
+  const tests = [hitsValue, ({ at }: NodeCrash) => at >= since, includesWriter, interruptsStep, isOfSuspect];
   return sortByTests(write === undefined ? candidates.reverse() : candidates, tests);
 }
 

@@ -58,3 +58,6 @@ export function foldAlike<Row extends CallRow>(rows: readonly Row[], keyOf: (row
     repetitions: others.flatMap(({ calls }) => calls),
   }));
 }
+
+/** Also counts writes and syncs, unlike `changesFile`. */
+export const isChange = (call: StorageEvent): boolean => !isFileCall(call) || changesFile(call);

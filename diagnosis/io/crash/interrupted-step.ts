@@ -7,9 +7,8 @@ import type { AnomalyDiagnosis } from '../../anomaly.ts';
 import { diagnose } from '../../diagnose.ts';
 import type { TrialRecord } from '../../record.ts';
 import type { EventFocus } from '../event-focus.ts';
-import { rankCrashes } from './choose-crash.ts';
-import { type CallRow, changesFile, foldAlike, foldByFile, shapeOf, toRow } from './fold.ts';
-import { isStorageEvent, isUndoneBy, listNodeCrashes, type NodeCrash } from './node-crashes.ts';
+import { type CallRow, changesFile, foldAlike, foldByFile, isChange, shapeOf, toRow } from './fold.ts';
+import { isUndoneBy, listNodeCrashes, type NodeCrash } from './node-crashes.ts';
 import { changesName, findUnsynced } from './unsynced.ts';
 
 export interface InterruptedStep {
@@ -55,11 +54,9 @@ export function findInterruptedStep(
   anomaly: AnomalyDiagnosis,
   focus: EventFocus,
 ): InterruptedStep | null {
-  if (io.fileCallCount === undefined) return null;
-  const crashes = listNodeCrashes(record, io);
-  const writers = new Set(io.events.flatMap((event) => (isStorageEvent(event) && isChange(event) ? event.node : [])));
-  const [crash, ...others] = rankCrashes(record, anomaly, focus, crashes).filter(({ node }) => writers.has(node));
+  const [crash, ...others] = anomaly.faults.nodeCrashes;
   if (crash === undefined) return null;
+  const crashes = listNodeCrashes(record, io);
   const gaps = listGaps(io);
   const firstNumber = gaps.findLast(({ from }) => from < crash.at)?.next ?? 0;
   const carriesValue = (call: StorageEvent): boolean =>
@@ -83,8 +80,6 @@ export function findInterruptedStep(
 /** The events whose stacks a report shows. */
 export const listStepEvents = (step: InterruptedStep | null): StorageEvent[] =>
   step === null ? [] : [...step.before, ...step.unsynced.rows, ...step.recovery.rows].map(({ main }) => main);
-
-const isChange = (call: StorageEvent): boolean => !isFileCall(call) || changesFile(call);
 
 /** Programs create folders and remove leftovers without looking first. */
 const isRoutineFailure = ({ kind, end }: StorageEvent): boolean =>

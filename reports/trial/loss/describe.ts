@@ -2,7 +2,8 @@
 
 import type { DataLoss, MissingWrite } from '../../../checker/loss/fate.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { crashesWriter, relateWrite } from '../../../diagnosis/faults/anomaly-faults.ts';
+import { relateWrite } from '../../../diagnosis/faults/anomaly-faults.ts';
+import { crashesWriter } from '../../../diagnosis/faults/crashes.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { pluralize, truncate } from '../../../runtime/text.ts';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { diagnose, diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
 import type { IoEvent } from '../../../../history/io-events.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { renderEventDiagram } from '../../../../reports/trial/messages/io/section.ts';
@@ -18,7 +19,7 @@ const kill = (ms: number, isPowerCut = false): object => ({ at: ms * MS, kind: '
  * A value is written at 5 s, read at 6 s and gone at 7 s. The node starts again 10 ms after each kill. Null stands for
  * an event that the record has left out.
  */
-async function render(drafts: readonly (object | null)[], { isOld = false } = {}): Promise<string[]> {
+async function buildTrial(drafts: readonly (object | null)[], { isOld = false } = {}) {
   const data = await buildSequentialTrial(
     { model: 'register' },
     ['write', VALUE],
@@ -36,7 +37,11 @@ async function render(drafts: readonly (object | null)[], { isOld = false } = {}
     kind === 'kill' ? [note('exited', at), ...start(at + 10 * MS)] : [],
   );
   const io = { events, total: drafts.length, fileCallCount: isOld ? undefined : 0 };
-  const context = createReportContext({ ...data, io, nodeEvents: [...start(0), ...restarts] });
+  return { ...data, io, nodeEvents: [...start(0), ...restarts] };
+}
+
+async function render(...args: Parameters<typeof buildTrial>): Promise<string[]> {
+  const context = createReportContext(await buildTrial(...args));
   return readCrashSection(renderEventDiagram(context)?.markup ?? '');
 }
 
@@ -60,6 +65,17 @@ describe('the files at a crash', () => {
       'was about to rename &lt;new&gt; to data',
     ]);
     expect(lines.at(-1)).toBe('Other crashes that may matter: n1 at 6.300 s.');
+  });
+
+  it('are those of the crash that the headline and the sentences name', async () => {
+    const rename = call(6500, 'rename', 'new', { to: 'data', end: null });
+    const data = await buildTrial([kill(5500), write(6200, 'log'), kill(6300), rename, kill(6500), kill(6700)]);
+    const period = { startedAt: 6500 * MS };
+    expect(diagnoseAnomaly(data, diagnose(data).primary!).faults).toMatchObject({
+      headline: { periods: [period] },
+      crash: { period, otherCount: 2 },
+      nodeCrashes: [6500, 6300, 6700].map((ms) => ({ at: ms * MS })),
+    });
   });
 
   it('count data as synced under a new name, but not by a sync that failed, and a name only with its folder', async () => {
