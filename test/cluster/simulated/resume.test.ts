@@ -104,6 +104,15 @@ describe('a client that resumes', () => {
     expect([client.resume(saved), client.execute(INCREMENT)]).toEqual(['info', 3]);
   });
 
+  it('refuses what is no saved request, and stays usable', () => {
+    const { connect, saved } = startCluster();
+    const client = connect();
+    expect(() => client.resume(JSON.stringify(saved) as never)).toThrow('JSON.parse');
+    for (const wrong of [null, undefined, [], { ...saved, sequence: '1' }, { ...saved, command: {} }])
+      expect(() => client.resume(wrong as never)).toThrow('resume needs');
+    expect(client.execute(INCREMENT)).toBe(2);
+  });
+
   it('must be a new client', () => {
     const { first, saved } = startCluster();
     expect(() => first.resume(saved)).toThrow('before its first write');
