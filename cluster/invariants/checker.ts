@@ -43,6 +43,7 @@ import { changePreconditions } from './preconditions/change.ts';
 import { electionPreconditions } from './preconditions/election.ts';
 import { logPreconditions } from './preconditions/log.ts';
 import { memberPreconditions } from './preconditions/member.ts';
+import { messagePreconditions } from './preconditions/message.ts';
 import { readPreconditions } from './preconditions/read.ts';
 import { stepDownPreconditions } from './preconditions/step-down.ts';
 import { votePreconditions } from './preconditions/vote.ts';
@@ -100,7 +101,13 @@ export const ACTION_INVARIANTS: readonly InvariantFactory[] = [
 ];
 /** Timer invariants: no timer may fire too early or too late. */
 const TIMER_INVARIANTS = [transientStatesEnd, electionTimer, replicationTimers, changeTimers, requestTimers];
-const ALL_INVARIANTS = [...STATE_INVARIANTS, ...ACTION_INVARIANTS, justifiedRefusals, ...TIMER_INVARIANTS];
+const ALL_INVARIANTS = [
+  ...STATE_INVARIANTS,
+  ...ACTION_INVARIANTS,
+  messagePreconditions,
+  justifiedRefusals,
+  ...TIMER_INVARIANTS,
+];
 /** What must hold even where stale reads are allowed. */
 export const INVARIANTS_WITHOUT_READS = ALL_INVARIANTS.filter(
   (factory) => factory !== currentReads && factory !== readPreconditions,

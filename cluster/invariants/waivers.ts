@@ -4,10 +4,19 @@
  */
 
 import type { SimulatorState } from '../../world/simulator/state.ts';
+import { AID_ONLY_PREFIX, BUGS } from '../bugs/catalogue.ts';
 import type { RaftMessage } from '../raft/messages.ts';
 import type { RaftProtocol } from '../replica/host.ts';
 
-type WaivableCheck = `refused ${RaftMessage['type']}` | 'log at a change of role' | 'first heartbeat';
+type WaivableCheck =
+  | `refused ${RaftMessage['type']}`
+  | 'log at a change of role'
+  | 'first heartbeat'
+  | 'withdrawn vote'
+  | 'fields of messages'
+  | 'counted round';
+
+const ALL_BUGS = BUGS.flatMap(({ name }) => [name, AID_ONLY_PREFIX + name]);
 
 const WAIVERS: { readonly [check in WaivableCheck]?: readonly string[] } = {
   'refused pre-vote': ['log-check-by-length'],
@@ -17,6 +26,10 @@ const WAIVERS: { readonly [check in WaivableCheck]?: readonly string[] } = {
   'log at a change of role': ['truncate-without-conflict', 'commit-past-new-entries', 'commit-previous-term'],
   // This aid removes the no-op, which is a leader's first message.
   'first heartbeat': ['vote-reset-leader', 'aid-of-vote-reset-leader'],
+  'withdrawn vote': ['vote-reset-follower', 'vote-reset-leader'],
+  'counted round': ['stale-reply-counted'],
+  // Bugs of every group damage a node's state in ways that its messages can show.
+  'fields of messages': ALL_BUGS,
 };
 
 export function isWaived(check: WaivableCheck, { options }: SimulatorState<RaftProtocol>): boolean {

@@ -14,6 +14,8 @@ export type FollowerView = Readonly<
 export interface RaftBacklog {
   /** How often this node has started PreVote. */
   readonly preVoteRounds: number;
+  /** The latest round of messages that this leader has begun. */
+  readonly round: number;
   /** The target of a leadership transfer that is under way. */
   readonly transferTo: RaftNodeId | null;
   /** The same object for as long as one change waits for its new voters. */
@@ -49,6 +51,10 @@ export class CoreBacklog implements RaftBacklog {
 
   get preVoteRounds(): number {
     return this.core.preVoteRounds;
+  }
+
+  get round(): number {
+    return this.core.reads.round;
   }
 
   get transferTo(): RaftNodeId | null {

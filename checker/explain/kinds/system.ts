@@ -200,6 +200,11 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     meaning:
       'A leader counts only copies that a node acknowledged in the same term. Otherwise it confirms writes that a majority does not have.',
   },
+  'justified message': {
+    title: 'Message that misstates its sender’s state',
+    meaning:
+      'What a message says about its sender’s log, commit index, role or campaign must be true. Its receiver acts on it, and may depose a healthy leader or commit the wrong entries.',
+  },
   'justified pre-vote': {
     title: 'Promise to vote for an outdated node',
     meaning:
@@ -314,6 +319,11 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
   'stuck queue': {
     title: 'Work that is never done',
     meaning: 'A node must write, send, commit and apply once nothing prevents it. Otherwise clients wait in vain.',
+  },
+  'vote kept': {
+    title: 'Vote cleared within its term',
+    meaning:
+      'A node must remember its vote until the term ends. Otherwise it can vote twice, and there can be two leaders.',
   },
   'vote near a leader': {
     title: 'Vote against a leader that works',

@@ -18,6 +18,7 @@
  * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
+import { joinWithAnd } from '../../../runtime/text.ts';
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import { rulesFor } from '../../bugs/catalogue.ts';
@@ -77,6 +78,24 @@ class Grants {
   }
 }
 
+/** Whether a voter has granted a node its vote, or pre-vote, for that node's current term. */
+type HasGranted = (voter: RaftNodeId) => boolean;
+
+/** The event may have changed the members after it decided the election. */
+const hasQuorumOfGrants = ({ view, membership }: ObservedReplica, hasGranted: HasGranted): boolean =>
+  isQuorum(view.membership, hasGranted) || isQuorum(membership, hasGranted);
+
+/** "2 of the 3 votes that it needed (from n1 and n2)". A joint membership is described by the half that falls short. */
+function describeShortfall({ view }: ObservedReplica, hasGranted: HasGranted, noun: string): string {
+  const { voters, outgoing } = view.membership;
+  const lacksOldVoters = outgoing !== null && isQuorum({ ...view.membership, outgoing: null }, hasGranted);
+  const asked = lacksOldVoters ? outgoing : voters;
+  const granted = asked.filter(hasGranted);
+  const among = outgoing === null ? '' : ` among the ${lacksOldVoters ? 'old' : 'new'} voters`;
+  const names = granted.length === 0 ? '' : ` (from ${joinWithAnd(granted)})`;
+  return `${granted.length} of the ${Math.floor(asked.length / 2) + 1} ${noun} that it needed${among}${names}`;
+}
+
 export function electionPreconditions(
   context: InvariantContext,
   _history: CommittedHistory,
@@ -91,24 +110,18 @@ export function electionPreconditions(
   /** For each node, the highest term in which it has stopped. */
   const highestTerms = context.nodes.map(() => 0);
 
-  /** Whether a quorum has granted the node a vote, or a pre-vote, for its current term. */
-  const hasQuorumOfGrants = (
-    grants: readonly Grants[],
-    countsOwnVote: boolean,
-    { id, node, view, membership }: ObservedReplica,
-  ): boolean => {
-    const hasGranted = (voter: RaftNodeId): boolean =>
-      voter === id ? countsOwnVote : (grants[node.index] as Grants).has(view.term, voter);
-    // The event may have changed the members after it decided the election.
-    return isQuorum(view.membership, hasGranted) || isQuorum(membership, hasGranted);
-  };
+  const preVotesOf =
+    ({ id, node, view }: ObservedReplica): HasGranted =>
+    (voter) =>
+      voter === id || (preVotes[node.index] as Grants).has(view.term, voter);
   /** A node's own vote counts once it is on disk. */
-  const isElected = (observed: ObservedReplica): boolean =>
-    hasQuorumOfGrants(
-      votes,
-      observed.durable.term === observed.view.term && observed.durable.vote === observed.id,
-      observed,
-    );
+  const votesOf =
+    ({ id, node, view, durable }: ObservedReplica): HasGranted =>
+    (voter) =>
+      voter === id
+        ? durable.term === view.term && durable.vote === id
+        : (votes[node.index] as Grants).has(view.term, voter);
+  const isElected = (observed: ObservedReplica): boolean => hasQuorumOfGrants(observed, votesOf(observed));
 
   return {
     frames: { sent: ['timeout-now'] },
@@ -178,10 +191,10 @@ export function electionPreconditions(
       const needsPreVotes = isTransfer
         ? cause.frame.term !== term
         : observed.role === 'pre-candidate' || !maySkipPreVote;
-      if (hasStartedCampaign && needsPreVotes && !hasQuorumOfGrants(preVotes, true, observed))
+      if (hasStartedCampaign && needsPreVotes && !hasQuorumOfGrants(observed, preVotesOf(observed)))
         context.reportViolation(
           'justified campaign',
-          `${id} started an election in term ${view.term} without a majority of pre-votes`,
+          `${id} started an election in term ${view.term} with ${describeShortfall(observed, preVotesOf(observed), 'pre-votes')}`,
           [id],
           { term: view.term, voters: [...view.membership.voters], cause: cause?.frame.type ?? null },
         );
@@ -233,7 +246,7 @@ export function electionPreconditions(
       const { id, view } = observed;
       context.reportViolation(
         'justified leader',
-        `${id} became leader of term ${view.term} without the votes of a majority in that term`,
+        `${id} became leader of term ${view.term} with ${describeShortfall(observed, votesOf(observed), 'votes')}`,
         [id],
         { term: view.term, voters: [...view.membership.voters] },
       );

@@ -2,7 +2,7 @@
  * A read may be answered only if a majority confirmed the leader after the read arrived (Raft dissertation, section
  * 6.4, step 3) or, under a lease, at most one election timeout before it arrived (section 6.4.1). Sending TimeoutNow
  * ends the lease. Confirmations are replies in the leader's own term, dated by their send time: an old reply that
- * arrives late proves nothing.
+ * arrives late proves nothing. A leader may count a round as acknowledged only after a reply to it.
  *
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
  * after the event, and its other fields, such as `role` and `term`, are from before it.
@@ -10,11 +10,13 @@
 
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
+import type { AppendEntriesReply, SnapshotReply } from '../../raft/messages.ts';
 import type { RaftFrame } from '../../raft/types.ts';
 import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { isQuorum } from '../quorum.ts';
+import { isWaived } from '../waivers.ts';
 
 /** Confirmation state of one leader in one term. */
 interface LeaderTerm {
@@ -23,6 +25,8 @@ interface LeaderTerm {
   since: number;
   /** For each node, the send time of its newest reply that reached the leader in this term. */
   readonly repliedAt: number[];
+  /** For each node, the highest round in those replies. */
+  readonly repliedRounds: Map<string, number>;
   /** When the leader first sent TimeoutNow, or Infinity. */
   handedOverAt: number;
   /** When a majority of an earlier membership last confirmed this leader. */
@@ -42,6 +46,7 @@ export function readPreconditions(
     term: -1,
     since: 0,
     repliedAt: context.nodes.map(() => NEVER),
+    repliedRounds: new Map(),
     handedOverAt: Number.POSITIVE_INFINITY,
     confirmedAt: NEVER,
   }));
@@ -76,6 +81,16 @@ export function readPreconditions(
     leaderTerm.term = -1;
   };
 
+  const checkCountedRounds = ({ id, node, view: { term }, backlog }: ObservedReplica): void => {
+    const { repliedRounds } = leaderTerms[node.index] as LeaderTerm;
+    for (const [follower, { ackedRound: round }] of backlog.raft.followers) {
+      if (round <= (repliedRounds.get(follower) ?? 0) || isWaived('counted round', simulator)) continue;
+      const summary = `${id} counts heartbeat round ${round} of term ${term} as confirmed by ${follower}, which has not replied to it`;
+      context.reportViolation('justified read', summary, [id, follower], { term, round });
+      return;
+    }
+  };
+
   return {
     frames: { beforeMessage: ['append-reply', 'snapshot-reply'], sent: ['timeout-now'] },
     beforeMessage({ view, node }, from, frame: RaftFrame, sentAt) {
@@ -83,7 +98,10 @@ export function readPreconditions(
       if (leaderTerm.term !== frame.term || view.term !== frame.term) return;
       const { index } = from.node;
       if (sentAt > (leaderTerm.repliedAt[index] as number)) leaderTerm.repliedAt[index] = sentAt;
+      const { round } = frame as AppendEntriesReply | SnapshotReply;
+      if (round > (leaderTerm.repliedRounds.get(from.id) ?? 0)) leaderTerm.repliedRounds.set(from.id, round);
     },
+    afterLeaderEvent: checkCountedRounds,
     statusChanged(observed) {
       const { view, role, term, node, membershipIndex } = observed;
       const leaderTerm = leaderTerms[node.index] as LeaderTerm;
@@ -96,6 +114,7 @@ export function readPreconditions(
       leaderTerm.handedOverAt = Number.POSITIVE_INFINITY;
       leaderTerm.confirmedAt = NEVER;
       leaderTerm.repliedAt.fill(NEVER);
+      leaderTerm.repliedRounds.clear();
     },
     sent({ node }, _to, frame) {
       const leaderTerm = leaderTerms[node.index] as LeaderTerm;

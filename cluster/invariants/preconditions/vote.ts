@@ -4,7 +4,8 @@
  *
  * - justified pre-vote: a node grants a pre-vote only if the candidate's log is at least as up to date as its own;
  * - vote near a leader: a node that heard from a leader within the minimum election timeout neither grants a pre-vote
- *   nor adopts a candidate's higher term, except in a transfer. With lease reads, a restart does not end that period.
+ *   nor adopts a candidate's higher term, except in a transfer. With lease reads, a restart does not end that period;
+ * - vote kept: a node keeps its vote until the term ends. Only a candidate that gives up may withdraw its own.
  *
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
  * after the event, and its other fields, such as `role` and `term`, are from before it.
@@ -19,6 +20,7 @@ import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { NEVER, TimerBounds } from '../timers/bounds.ts';
+import { isWaived } from '../waivers.ts';
 import { isUpToDate } from './election.ts';
 
 export function votePreconditions(
@@ -69,6 +71,13 @@ export function votePreconditions(
       const request = frame as RequestVote;
       if (request.term > term && view.term >= request.term && !request.transfer && hasRecentLeaderContact(node))
         reportVoteDespiteLeader(node, from, `accepted term ${request.term} from`);
+    },
+    statusChanged({ id, view, role, term, vote }) {
+      if (vote === null || view.vote !== null || view.term !== term) return;
+      const hasGivenUp = role === 'candidate' && view.role !== 'candidate' && view.role !== 'leader';
+      if (hasGivenUp || isWaived('withdrawn vote', simulator)) return;
+      const summary = `${id}, now a ${view.role}, cleared its vote for ${vote === id ? 'itself' : vote} although it is still in term ${term}`;
+      context.reportViolation('vote kept', summary, [id], { term, vote, role: view.role });
     },
     sent(node, to, frame, cause) {
       if (cause?.from !== to || cause.frame.type !== 'pre-vote' || !(frame as PreVoteReply).granted) return;

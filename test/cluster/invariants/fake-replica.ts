@@ -47,6 +47,7 @@ export class FakeReplica implements InspectableReplica {
   pending = 0;
   raftBacklog: ReplicaBacklog['raft'] = {
     preVoteRounds: 0,
+    round: 0,
     forwardedBatch: null,
     transferTo: null,
     catchUp: null,
