@@ -11,14 +11,14 @@ import { rankCrashes } from '../io/crash/choose-crash.ts';
 import type { NodeCrash } from '../io/crash/node-crashes.ts';
 import type { TrialRecord } from '../record.ts';
 import { findOperation, listFailingNodes } from '../record.ts';
-import { isMild, selectCandidates, sortMildLast } from './candidates.ts';
+import { isMild, promoteCompaction, selectCandidates, sortMildLast } from './candidates.ts';
 import { crashesWriter, cutsOf, findSuspectedCrash, hasDroppedData, type SuspectedCrash } from './crashes.ts';
 import { findFaultBeforeRestart } from './failed-restart.ts';
 import type { NearbyFaults } from './nearby.ts';
 import { findFaultsDuring, findNearbyFaults, listSuspects, RECENT_NS, showsNoEffect } from './nearby.ts';
 import type { FaultPeriod } from './periods.ts';
 import { isSameAttack, isStall } from './periods.ts';
-import { isSimulatedCrash } from './restarts.ts';
+import { findSimulatedCrashes, isSimulatedCrash } from './restarts.ts';
 
 /** The faults that a one-sentence verdict names. */
 export interface HeadlineFaults {
@@ -33,6 +33,8 @@ export interface HeadlineFaults {
 export interface AnomalyFaults {
   /** Null if no fault can matter. */
   readonly headline: HeadlineFaults | null;
+  /** The crash from which a failing node had just restarted, unless `headline` has it. Verdicts name it too. */
+  readonly recentCrash: FaultPeriod | undefined;
   /** The faults at the time of the impossible answer or the event. */
   readonly nearby: NearbyFaults;
   /** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
@@ -72,7 +74,7 @@ export function findAnomalyFaults(
     core.length > 0 ? since : since - RECENT_NS,
     to,
   );
-  const nearby = findNearbyFaults(hasTime ? sortMildLast(candidates) : [], from, to);
+  const nearby = promoteCompaction(findNearbyFaults(hasTime ? sortMildLast(candidates) : [], from, to));
   const beforeRestart = findFaultBeforeRestart(record, periods, anomaly);
   let suspects = beforeRestart ? [beforeRestart] : listSuspects(nearby);
   if (typeof facts.healedAt === 'number')
@@ -94,8 +96,11 @@ export function findAnomalyFaults(
   const cuts = periods.filter((period) => period.startedAt <= until && cutsOf(period).some(hasDroppedData));
   const cut = chooseCut(record, cuts, missing?.write ?? proof[0], nearWrite ?? shownCrash);
   const relevant = [...stalls, ...chosen];
+  const lastCrash = findRecentCrash(record, periods, anomaly);
+  const recentCrash = lastCrash && headline?.periods.includes(lastCrash) ? undefined : lastCrash;
   return {
     headline,
+    recentCrash,
     nearby,
     beforeRestart,
     suspects,
@@ -107,6 +112,22 @@ export function findAnomalyFaults(
     relevant,
     simulatedCrashes,
   };
+}
+
+/**
+ * Takes the first failing node that has one. The nemesis's crashes count only for a broken invariant, because an exit
+ * and an outage have their own rules.
+ */
+function findRecentCrash({ nodeEvents }: TrialRecord, periods: readonly FaultPeriod[], anomaly: Anomaly) {
+  const planned =
+    anomaly.violation === 'invariant' ? periods.filter((period) => crashesNodes(period) && !showsNoEffect(period)) : [];
+  return listFailingNodes(anomaly)
+    .flatMap((node) =>
+      [...planned.filter(({ targets }) => targets.includes(node)), ...findSimulatedCrashes(nodeEvents, node)].sort(
+        (a, b) => b.startedAt - a.startedAt,
+      ),
+    )
+    .find(({ endedAt }) => endedAt !== null && endedAt <= anomaly.at && anomaly.at - endedAt <= RECENT_NS);
 }
 
 const listParts = (periods: readonly FaultPeriod[], fault: FaultPeriod): FaultPeriod[] =>

@@ -1,7 +1,7 @@
 /** Rules out the faults that were only near an anomaly in time, so that no sentence sends the reader to them. */
 
 import { compactsLogs, crashesNodes, delaysMessages, losesMessages } from '../../nemesis/lookup.ts';
-import { findFaultsDuring, showsNoEffect } from './nearby.ts';
+import { findFaultsDuring, groupPeriodsByFault, type NearbyFaults, SUSPECTS_MAX, showsNoEffect } from './nearby.ts';
 import type { FaultPeriod } from './periods.ts';
 
 /** Compactions, and slow or lossy links, also occur in a healthy system. */
@@ -28,6 +28,15 @@ export function selectCandidates(
     if (!compactsLogs(period)) return !(hasCrash && isMild(period));
     return failingNodes.length === 0 ? active.length === 0 : period.targets.some((node) => failingNodes.includes(node));
   });
+}
+
+/** A compaction that was not ruled out has changed a failing node's files, so harsher faults must not crowd it out. */
+export function promoteCompaction(nearby: NearbyFaults): NearbyFaults {
+  const groups = groupPeriodsByFault(nearby.active);
+  const position = groups.findIndex((group) => group.some(compactsLogs));
+  if (position < SUSPECTS_MAX) return nearby;
+  groups.splice(SUSPECTS_MAX - 1, 0, ...groups.splice(position, 1));
+  return { ...nearby, active: groups.flat() };
 }
 
 export const sortMildLast = (periods: readonly FaultPeriod[]): FaultPeriod[] =>

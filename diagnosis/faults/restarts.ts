@@ -5,7 +5,14 @@
  */
 
 import { type FaultRecord, NO_FAULT_DETAILS, type NodeEvent } from '../../history/trial-records.ts';
-import { changesMembers, faultTraits, strikesRepeatedly } from '../../nemesis/lookup.ts';
+import {
+  changesMembers,
+  crashesOnly,
+  dropsUnsynced,
+  faultTraits,
+  findBuiltInFault,
+  strikesRepeatedly,
+} from '../../nemesis/lookup.ts';
 import { RESTART_TRAITS } from '../../nemesis/traits.ts';
 import { type FaultPeriod, isDownAt } from './periods.ts';
 
@@ -56,6 +63,20 @@ export function endAtRestart(period: FaultPeriod, restarts: readonly FaultPeriod
 
 /** Apart from the nemesis's faults, the simulator crashes nodes between two steps. */
 export const isSimulatedCrash = ({ kind, detail }: NodeEvent): boolean => kind === 'exited' && detail?.code === 'crash';
+
+/**
+ * The simulator's own crashes of a node, each until its restart. A trial may have hundreds, so they are not among its
+ * periods. Earlier versions did not tell a power cut from a kill.
+ */
+export function findSimulatedCrashes(events: readonly NodeEvent[], node: string): FaultPeriod[] {
+  const own = events.filter((event) => event.node === node && (event.kind === 'started' || isSimulatedCrash(event)));
+  return own.flatMap((exit, position) => {
+    if (!isSimulatedCrash(exit)) return [];
+    const { name: kind, traits } = findBuiltInFault(exit.detail?.lostPower ? dropsUnsynced : crashesOnly);
+    const times = { startedAt: exit.at, endedAt: own[position + 1]?.at ?? null };
+    return [{ ...NO_FAULT_DETAILS, ...times, index: -1, kind, traits, targets: [node], tookEffect: true }];
+  });
+}
 
 /** An exit that Ordeal only permitted is `asked` too, but has a reason. */
 const isKill = ({ detail }: NodeEvent): boolean =>

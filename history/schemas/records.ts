@@ -76,6 +76,8 @@ export const nodeEventDetailSchema = someOf({
   halt: someOf({ code: z.string() }).nullable(),
   /** What the node needs, if a fault had taken it away. */
   faultedDependency: z.string(),
+  /** Whether a spontaneous crash in the simulator was a power cut or a kill. */
+  lostPower: z.boolean(),
   // 'status'
   group: z.string(),
   /** A poll that only shows how long a role held. Unstored trials lack these, so no decision may use them. */

@@ -144,7 +144,8 @@ function describeNodeEvent(event: NodeEvent): string {
     case 'status':
       return term === null ? `is ${role}` : `is ${role} in term ${term}`;
     case 'exited': {
-      const { code, signal, faultedDependency: dependency } = detail ?? {};
+      const { code, signal, faultedDependency: dependency, lostPower } = detail ?? {};
+      if (lostPower !== undefined) return `exited (${lostPower ? 'power cut' : 'killed'} by the simulator)`;
       const exitReason = signal ?? (typeof code === 'number' ? `exit code ${code}` : code);
       const exited = typeof exitReason === 'string' ? `exited (${exitReason})` : 'exited';
       return dependency ? `${exited} after a fault on ${dependency}, and will be started again` : exited;

@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../history/lists.ts';
-import { crashesOnly, freezesNodes } from '../../nemesis/lookup.ts';
+import { crashesOnly, dropsUnsynced, freezesNodes } from '../../nemesis/lookup.ts';
 import { describeGaps } from '../../reports/shared-gaps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
@@ -12,6 +12,7 @@ import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
 import { explainExcludedFaults, listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listRoleFaultNames } from '../../trial/spec/system-faults.ts';
+import type { WorldMark } from '../../world/simulator/marks.ts';
 import type { Tally } from '../tally.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
 import { findSupportedWorkloads, isOtherLock, isWeakerVariant } from './workloads.ts';
@@ -39,9 +40,12 @@ export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
     ...findExcludedFaults(hunt, { ...spec, nodes }),
     ...Object.entries(hunt.kind === 'hosted' ? {} : hunt.plan.leftOut),
   ];
+  // The simulator also cuts the power without the nemesis, in some of its spontaneous crashes.
+  const hasCutPower = tally.marks.has('crash-cut-power' satisfies WorldMark);
+  const hasHappened = (name: string): boolean => tally.tested.has(name) || (hasCutPower && dropsUnsynced(name));
   return {
     untested: findUntested(hunt, tally),
-    leftOut: Object.fromEntries(reasons.filter(([name]) => !tally.tested.has(name))),
+    leftOut: Object.fromEntries(reasons.filter(([name]) => !hasHappened(name))),
     untestedMethods: tally.gaps.untestedMethods.filter((name) => offered.has(name)),
     gaps: describeGaps({ ...tally.gaps.shared, uncalledMethods: [] }),
   };

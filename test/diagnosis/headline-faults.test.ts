@@ -57,6 +57,23 @@ it('a compaction is named only on a failing node, and after harsher faults', asy
   expect(describeOn('n2')).toMatch(/^During the pause of n1,/);
 });
 
+it('two harsher faults do not crowd out the compaction of a failing node', async () => {
+  const data = await trialWith({ faults: ['pause', 'partition', 'compact'].map((kind) => fault(kind, 1, 9)) });
+  expect(summarizeAnomaly(data, anomaly(5, { facts: { nodes: ['n1'] } })).sentence).toContain('the compact');
+});
+
+it.each([
+  [false, 'kill'],
+  [true, 'power cut'],
+])("the simulator's own crash of a failing node is named (lost power: %s)", async (lostPower, noun) => {
+  const nodeEvents = [event(4, 'n1', 'exited', { code: 'crash', lostPower }), event(4.5, 'n1', 'started')];
+  const data = await trialWith({ faults: [fault('partition', 1, 9)], nodeEvents });
+  const describeOn = (node: string, at: number) =>
+    summarizeAnomaly(data, anomaly(at, { facts: { nodes: [node] } })).sentence;
+  expect(describeOn('n1', 5)).toContain(`soon after the ${noun} of n1 and its restart`);
+  for (const text of [describeOn('n2', 5), describeOn('n1', 3), describeOn('n1', 8)]) expect(text).not.toContain(noun);
+});
+
 it('the headline of a leak gives both counts', async () => {
   const data = await simulateReportData({ seed: 1, bugs: ['refused-reads-leak'], faults: ['kill', 'partition'] });
   expect(summarizeVerdict(data).sentence).toMatch(/pending requests as \d+, but has \d+ to answer/);

@@ -10,6 +10,7 @@ export const WORLD_MARKS = {
   'message-from-earlier-term': 'a message of an earlier term reached a node more than a second after it was sent',
   'crash-between-writes': 'a node crashed in the middle of an event, just before a disk operation',
   'crash-in-install': 'a node crashed between the disk operations that install a snapshot, or just after them',
+  'crash-cut-power': 'a spontaneous crash was a power cut, which empties the page cache',
   'write-left-in-cache': 'a kill between a write and its sync left data in the page cache only',
   'write-torn': "part of a file's unsynced data survived a crash",
   'write-with-hole': 'a crash kept later sectors of an unsynced write and lost earlier ones',

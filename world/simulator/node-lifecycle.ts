@@ -96,8 +96,11 @@ export class SimulatedLifecycle implements IncarnationContext {
   }
 
   crash(node: SimulatedNode, at: string): void {
-    const damage = this.end(node, 'killed', pick(this.crashKindDraw(node.index, node.crashes), CRASH_KINDS));
-    this.state.report(node, 'exited', { code: 'crash', at, ...damage });
+    const crashKind = pick(this.crashKindDraw(node.index, node.crashes), CRASH_KINDS);
+    const damage = this.end(node, 'killed', crashKind);
+    const lostPower = crashKind === 'power-cut';
+    if (lostPower) this.state.markWorld('crash-cut-power');
+    this.state.report(node, 'exited', { code: 'crash', lostPower, at, ...damage });
     node.selfCrashed = true;
     const number = ++node.crashes;
     const downNs = scaleToRange(this.state.process.downNs, this.downDraw(node.index, number));

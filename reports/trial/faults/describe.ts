@@ -35,6 +35,10 @@ function nameFault(period: FaultPeriod, length: 'full' | 'brief'): string {
   return `${kind} ${length === 'brief' ? summary.replace(' (connections cut)', '') : summary}`;
 }
 
+/** "the kill of n1 and its restart". */
+export const describeCrashAndRestart = (crash: FaultPeriod): string =>
+  `the ${faultNameOf(crash)}${crash.restart ? '' : ` and ${crash.targets.length === 1 ? 'its' : 'their'} restart`}`;
+
 /** Why Ordeal restarted the nodes: " (part of the disk fault)". Empty for any other period. */
 export function explainRestart({ restart }: FaultPeriod): string {
   if (restart === undefined) return '';

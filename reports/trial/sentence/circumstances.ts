@@ -4,7 +4,7 @@ import type { AnomalyFaults } from '../../../diagnosis/faults/anomaly-faults.ts'
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, operationNounOf } from '../../wording.ts';
-import { buildFaultClause, buildFaultSentence, faultNameOf } from '../faults/describe.ts';
+import { buildFaultClause, buildFaultSentence, describeCrashAndRestart, faultNameOf } from '../faults/describe.ts';
 import { isImportedHistory } from '../trial-data.ts';
 import type { SentenceContext } from './context.ts';
 
@@ -52,11 +52,17 @@ export function describeLatestFault({ data, anomaly, faults: { latest, simulated
   return `${when}, ${data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect'}.`;
 }
 
-/** Names the simulator's own crashes since the start of the anomaly's proof. */
-export function describeSimulatedCrashes(context: SentenceContext): string[] {
+/** Names the simulator's own crashes since the start of the anomaly's proof, or else a failing node's last crash. */
+export function describeCrashes(context: SentenceContext): string[] {
   const from = context.core.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
   const crashes = context.faults.simulatedCrashes.filter(({ at }) => at >= from);
-  if (crashes.length === 0) return [];
+  const { recentCrash } = context.faults;
+  if (crashes.length === 0)
+    return recentCrash
+      ? [
+          `It followed ${describeCrashAndRestart(recentCrash)} at ${formatTime(recentCrash.endedAt ?? recentCrash.startedAt)}.`,
+        ]
+      : [];
   const named = crashes.slice(0, CRASHES_MAX).map(({ node, at }) => `${node} at ${formatTime(at)}`);
   const rest = crashes.length > CRASHES_MAX ? `, among ${pluralize(crashes.length, 'crash', 'crashes')}` : '';
   return [`Meanwhile, the simulator crashed ${joinWithAnd(named)}${rest}.`];

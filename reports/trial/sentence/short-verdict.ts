@@ -12,7 +12,7 @@ import { findOperation } from '../../../diagnosis/record.ts';
 import { dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { capitalize, truncateMiddle } from '../../wording.ts';
-import { listActiveFaults } from '../faults/describe.ts';
+import { describeCrashAndRestart, listActiveFaults } from '../faults/describe.ts';
 import { describeLossWithFault } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
@@ -59,11 +59,12 @@ function describeWithFault(context: SentenceContext): string {
   const culprit = context.witnesses?.impossible ?? findOperation(data, anomaly.culprit);
   const node = truncate(culprit?.node ?? '', 24);
   const claim = lead.includes(node) ? lead : `${lead} (seen via ${node})`;
-  const { headline } = context.faults;
-  if (headline === null) return claim;
+  const { headline, recentCrash } = context.faults;
+  const afterCrash = recentCrash ? `soon after ${describeCrashAndRestart(recentCrash)}, ` : '';
+  if (headline === null) return afterCrash + claim;
   return headline.relation === 'last'
-    ? `${claim}; ${describeFaults(headline)}`
-    : `${describeFaults(headline)}, ${claim}`;
+    ? `${afterCrash}${claim}; ${describeFaults(headline)}`
+    : `${describeFaults(headline)}, ${afterCrash}${claim}`;
 }
 
 const describeFaults = ({ relation, periods }: HeadlineFaults): string =>

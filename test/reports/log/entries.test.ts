@@ -36,6 +36,14 @@ describe('the log of a trial', () => {
     ]);
   });
 
+  it('tells a spontaneous kill from a power cut', () => {
+    const events = [false, true].map((lostPower, at) => event(at, 'n1', 'exited', { code: 'crash', lostPower }));
+    expect(toNodeEntries(events).map(({ text }) => text)).toEqual([
+      'exited (killed by the simulator)',
+      'exited (power cut by the simulator)',
+    ]);
+  });
+
   it('tells the end of a fault unless a node event does', () => {
     const faults = [fault('partition', 1, 5), fault('pause', 2, 3, { bit: false }), fault('clock', 4, null)];
     expect(toFaultEntries(faults.map(toPeriod)).map(({ text }) => text)).toEqual([
