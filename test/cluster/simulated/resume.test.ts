@@ -108,9 +108,14 @@ describe('a client that resumes', () => {
     const { connect, saved } = startCluster();
     const client = connect();
     expect(() => client.resume(JSON.stringify(saved) as never)).toThrow('JSON.parse');
-    for (const wrong of [null, undefined, [], { ...saved, sequence: '1' }, { ...saved, command: {} }])
+    for (const wrong of [null, undefined, [], { ...saved, sequence: '1' }, { ...saved, command: null }])
       expect(() => client.resume(wrong as never)).toThrow('resume needs');
     expect(client.execute(INCREMENT)).toBe(2);
+  });
+
+  it('reports an unknown outcome for a saved command that the cluster refuses', () => {
+    const { connect, saved } = startCluster();
+    expect(connect().resume({ ...saved, sequence: 2, command: { ...INCREMENT, key: 'k'.repeat(5000) } })).toBe('info');
   });
 
   it('must be a new client', () => {
