@@ -225,6 +225,11 @@ export const INVARIANTS: { readonly [name: string]: { readonly title: string; re
     meaning:
       'A node may leave the cluster only after its removal has committed. Otherwise the cluster loses a node that it counts on.',
   },
+  'justified round': {
+    title: 'Heartbeat counted that nobody confirmed',
+    meaning:
+      'A leader counts a round of heartbeats only for the nodes that replied to it. Otherwise it answers reads after another node has taken over.',
+  },
   'justified step-down': {
     title: 'Leader or candidate that gave up without a reason',
     meaning:

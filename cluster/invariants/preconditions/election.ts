@@ -18,7 +18,6 @@
  * after the event, and its other fields, such as `role` and `term`, are from before it.
  */
 
-import { joinWithAnd } from '../../../runtime/text.ts';
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import type { SimulatorState } from '../../../world/simulator/state.ts';
 import { rulesFor } from '../../bugs/catalogue.ts';
@@ -92,7 +91,7 @@ function describeShortfall({ view }: ObservedReplica, hasGranted: HasGranted, no
   const asked = lacksOldVoters ? outgoing : voters;
   const granted = asked.filter(hasGranted);
   const among = outgoing === null ? '' : ` among the ${lacksOldVoters ? 'old' : 'new'} voters`;
-  const names = granted.length === 0 ? '' : ` (from ${joinWithAnd(granted)})`;
+  const names = granted.length === 0 ? '' : ` (from ${granted.join(', ')})`;
   return `${granted.length} of the ${Math.floor(asked.length / 2) + 1} ${noun} that it needed${among}${names}`;
 }
 

@@ -2,7 +2,7 @@
  * A read may be answered only if a majority confirmed the leader after the read arrived (Raft dissertation, section
  * 6.4, step 3) or, under a lease, at most one election timeout before it arrived (section 6.4.1). Sending TimeoutNow
  * ends the lease. Confirmations are replies in the leader's own term, dated by their send time: an old reply that
- * arrives late proves nothing. A leader may count a round as acknowledged only after a reply to it.
+ * arrives late proves nothing. Justified round: a leader may count a round as acknowledged only after a reply to it.
  *
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator. A node's `view` is its state
  * after the event, and its other fields, such as `role` and `term`, are from before it.
@@ -86,7 +86,7 @@ export function readPreconditions(
     for (const [follower, { ackedRound: round }] of backlog.raft.followers) {
       if (round <= (repliedRounds.get(follower) ?? 0) || isWaived('counted round', simulator)) continue;
       const summary = `${id} counts heartbeat round ${round} of term ${term} as confirmed by ${follower}, which has not replied to it`;
-      context.reportViolation('justified read', summary, [id, follower], { term, round });
+      context.reportViolation('justified round', summary, [id, follower], { term, round });
       return;
     }
   };

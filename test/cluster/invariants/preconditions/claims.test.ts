@@ -69,7 +69,7 @@ it('a leader may not count a round that its follower has not replied to', () => 
   Object.assign(a.raftBacklog, { followers: new Map([['n2', follower]]) });
   a.role = 'leader';
   later();
-  expect(broken()).toContain('justified read');
+  expect(broken()).toEqual(['justified round']);
 });
 
 it.each([
