@@ -14,7 +14,7 @@ import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
-import { buildShrinkLinks } from '../trial/shrunk.ts';
+import { buildShrinkLinks, countStoredScript } from '../trial/shrunk.ts';
 import { parseIntegerFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { listedTitle, loadTrialData } from '../trial/trial-report.ts';
@@ -109,7 +109,10 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
     );
   else printVerdict(loadTrialData(database, trial.id));
   for (const { text } of buildShrinkLinks(database, trial)) print(`  ${escapeToOneLine(text)}\n`);
-  print(`  operations ${database.countOperations(trial.id)}\n`);
+  const total = database.countOperations(trial.id);
+  const listed = countStoredScript(database, trial.id)?.operations ?? total;
+  const shares = listed < total ? ` (${listed} in the numbered steps, and ${total - listed} more by Ordeal)` : '';
+  print(`  operations ${total}${shares}\n`);
   for (const fault of findFaultPeriods({
     trial,
     faults: database.readFaults(trial.id),

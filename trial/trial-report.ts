@@ -193,7 +193,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   // A bundle needs no check command, because repro judges it again.
   const check = bundle === null ? buildCheckCommands(trial, storeArgs) : [];
   if (bundle === null && readSpecSettings(trial.spec)?.script !== undefined)
-    return [repro, buildEditCommand(trialArgs), ...check];
+    return [repro, buildEditCommand(trial, trialArgs), ...check];
   if (trial.outcome !== 'violation' || trial.provenance.shrunkFrom !== undefined) return [repro, ...check];
   const shrink: SuggestedCommand = {
     name: 'shrink',
@@ -203,11 +203,13 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   return [repro, shrink, ...check];
 }
 
-function buildEditCommand(trialArgs: readonly string[]): SuggestedCommand {
+function buildEditCommand({ provenance }: TrialRow, trialArgs: readonly string[]): SuggestedCommand {
+  const files =
+    provenance.files === undefined ? '' : '; if no ordeal.yaml names your files, add their flags, such as --system';
   return {
     name: 'edit',
     command: `${ordealCommand('export', ...trialArgs, '--format', 'spec')} > script.json`,
-    expect: `a file to edit, and to run with ${ordealCommand('run', '--spec', 'script.json')}`,
+    expect: `a file to edit, and to run with ${ordealCommand('run', '--spec', 'script.json')}${files}`,
   };
 }
 

@@ -49,9 +49,10 @@ export function createValueFinder(value: Scalar): ValueFinder {
   const isValid = (bytes: string, encoding: Encoding, range: ByteRange): boolean => {
     if (encoding === 'text') return containsAt(bytes, range);
     if (encoding !== 'base64') return isDistinctive(value) || isBinary(bytes);
-    return decodeBase64Around(bytes, range).some((decoded) =>
+    const decodes = decodeBase64Around(bytes, range).some((decoded) =>
       findAll(decoded, text).some((inner) => containsAt(decoded, inner)),
     );
+    return decodes && (isDistinctive(value) || isInBase64OfText(bytes, range));
   };
   return (bytes) => {
     const matches: ValueMatch[] = [];
@@ -78,6 +79,15 @@ function findAll(bytes: string, form: string): ByteRange[] {
 /** False if the range begins or ends inside a number, as "k1" does in "k16". */
 function hasDigitBoundaries(bytes: string, { from, to }: ByteRange): boolean {
   return [from, to].every((edge) => !/\d\d/.test(bytes.charAt(edge - 1) + bytes.charAt(edge)));
+}
+
+/** The base64 of a short value is a character or two, which many plain words contain. So the whole word must decode. */
+function isInBase64OfText(bytes: string, { from }: ByteRange): boolean {
+  let start = from;
+  while (/[a-z\d]/i.test(bytes.charAt(start - 1))) start--;
+  const word = /^[a-z\d]*=*/i.exec(bytes.slice(start))?.[0] ?? '';
+  const decoded = Buffer.from(word, 'base64');
+  return decoded.toString('base64') === word && /^[\t\n\r -~]+$/.test(decoded.toString('latin1'));
 }
 
 /** Where the groups of four characters begin is unknown, so this returns all four decodings. */

@@ -23,6 +23,8 @@ import { type EventIndex, nodesOf } from './event-index.ts';
 const COPY_STAGES = [
   'synced',
   'sync-unfinished',
+  /** The unfinished sync began after the acknowledgement, so it may well be that of a later write. */
+  'sync-late',
   'sync-failed',
   /** The record has a gap, or the bytes were moved or overwritten before a sync. */
   'sync-unseen',
@@ -81,7 +83,7 @@ export function findValueProgress(
   const inTime = own.filter(({ number }) => number < answer.number);
   const [copy] = inTime
     .filter((event) => event.kind === 'write')
-    .flatMap((write) => (carriers.get(write) ?? []).map((match) => followCopy(io, write, match, answer)))
+    .flatMap((write) => (carriers.get(write) ?? []).map((match) => followCopy(io, call, write, match, answer)))
     .sort((a, b) => COPY_STAGES.indexOf(a.stage) - COPY_STAGES.indexOf(b.stage));
   const evidence = copy?.write ?? inTime[0];
   if (evidence === undefined) {
@@ -124,7 +126,7 @@ function wasCutOff(io: IoRecord, node: string, { operation, request }: TracedCal
   return isComplete && !between.some(isFromPeer) && io.events.some(isFromPeer);
 }
 
-function followCopy(io: IoRecord, write: WriteEvent, match: ByteRange, answer: EventPlace): DiskCopy {
+function followCopy(io: IoRecord, call: TracedCall, write: WriteEvent, match: ByteRange, answer: EventPlace): DiskCopy {
   const kill = sliceEvents(io, write, answer)
     .between.filter((event) => event.kind === 'kill')
     .find(({ node }) => node === write.node);
@@ -132,12 +134,18 @@ function followCopy(io: IoRecord, write: WriteEvent, match: ByteRange, answer: E
   const { lost } = write;
   const isUndone =
     lost !== undefined && lost.at <= answer.at && lost.ranges.some(([from, to]) => overlaps(range, { from, to }));
-  const stage = decideStage(io, write, range, kill ?? answer);
+  const stage = decideStage(io, call, write, range, kill ?? answer);
   return { stage: isUndone && stage === 'synced' ? 'sync-unseen' : stage, write, isUndone, kill };
 }
 
 /** `range` is the value's place in the file. */
-function decideStage(io: IoRecord, write: WriteEvent, range: ByteRange, deadline: EventPlace): DiskCopy['stage'] {
+function decideStage(
+  io: IoRecord,
+  call: TracedCall,
+  write: WriteEvent,
+  range: ByteRange,
+  deadline: EventPlace,
+): DiskCopy['stage'] {
   const { end, file } = write;
   if (end === null || end.after >= deadline.number) return 'write-unfinished';
   if (end.error !== undefined) return 'write-failed';
@@ -155,7 +163,9 @@ function decideStage(io: IoRecord, write: WriteEvent, range: ByteRange, deadline
     return 'sync-unseen';
   if (sync !== undefined) return sync.end?.error === undefined ? 'synced' : 'sync-failed';
   if (!isComplete) return 'sync-unseen';
-  if (covering.length > 0) return 'sync-unfinished';
+  const acknowledgement = call.operation.outcome === 'ok' ? locateAnswer(io.events, call) : undefined;
+  if (covering.some(({ number }) => number < (acknowledgement?.number ?? Infinity))) return 'sync-unfinished';
+  if (covering.length > 0) return 'sync-late';
   return syncs.length > 0 ? 'other-file-synced' : 'never-synced';
 }
 

@@ -8,6 +8,7 @@ import { diagnose } from '../../diagnosis/diagnose.ts';
 import { type FaultPeriod, isDownAt, isStall } from '../../diagnosis/faults/periods.ts';
 import { isScriptedCall } from '../../diagnosis/ranking.ts';
 import { listScript } from '../../diagnosis/script.ts';
+import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { returnsFoundValue } from '../../history/operation-names.ts';
 import { crashesNodes } from '../../nemesis/lookup.ts';
@@ -29,8 +30,9 @@ interface TimedStep {
 }
 
 const ANSWER_CHARACTERS_MAX = 80;
+const OTHER_CHANGES_CHARACTERS_MAX = 400;
 
-/** One line for each step. Empty if the trial has no script. */
+/** One line for each step, and a last one for Ordeal's other changes, if any. Empty if the trial has no script. */
 export function formatScriptSteps(data: TrialData): string[] {
   const script = listScript(data);
   if (script === null) return [];
@@ -53,11 +55,29 @@ export function formatScriptSteps(data: TrialData): string[] {
   ].sort((a, b) => a.at - b.at);
   const shown = steps.filter(({ at }) => at <= script.until);
   const timeWidth = formatTime(shown.at(-1)?.at ?? 0).length;
-  return shown.map(({ at, text, answeredAt = 0, note = '' }, position) => {
+  const lines = shown.map(({ at, text, answeredAt = 0, note = '' }, position) => {
     const number = String(position + 1).padStart(String(shown.length).length);
     const overlap = answeredAt > (shown[position + 1]?.at ?? Infinity) ? ` at ${formatTime(answeredAt)}` : '';
     return `${number}. ${formatTime(at).padStart(timeWidth)}  ${escapeToOneLine(text)}${overlap}${note}`;
   });
+  if (script.otherChanges.length === 0) return lines;
+  return [...lines, escapeToOneLine(describeOtherChanges(data, script.otherChanges, shown))];
+}
+
+function describeOtherChanges(data: TrialData, changes: readonly Operation[], steps: readonly TimedStep[]): string {
+  const { lost } = diagnose(data).losses;
+  const lostCount = changes.filter((change) => lost.has(change)).length;
+  const lead = `Ordeal also made ${pluralize(changes.length, 'change')} that may matter${lostCount > 0 ? ` (${lostCount} lost)` : ''}`;
+  const describeChange = (change: Operation): string => {
+    const node = data.trial.nodes.length > 1 ? ` to ${change.node}` : '';
+    return `${formatClientCall(change, JSON.stringify)}${node}${change.outcome === 'ok' ? '' : ' (outcome unknown)'}`;
+  };
+  const byStep = groupBy(changes, ({ invokedAt }) => steps.findLastIndex(({ at }) => at <= invokedAt) + 1);
+  const calls = [...byStep]
+    .map(([step, group]) => `after step ${step}, ${group.map(describeChange).join(', ')}`)
+    .join('; ');
+  if (calls.length <= OTHER_CHANGES_CHARACTERS_MAX) return `${lead}: ${calls}`;
+  return `${lead}. The history has every call${data.exportCommand === undefined ? '.' : `: ${data.exportCommand}`}`;
 }
 
 function describeCall(operation: Operation): TimedStep {

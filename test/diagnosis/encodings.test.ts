@@ -28,6 +28,15 @@ describe('searching bytes for a value', () => {
     expect(findEncodings(7310015, bytes)).toEqual([]);
   });
 
+  it('finds a short value in base64, but not in the words of a plain request', () => {
+    const request =
+      'GET /r/k9 HTTP/1.1\r\nhost: 127.0.0.1:12000\r\nConnection: keep-alive\r\nsec-fetch-mode: cors\r\nNAME: MAIN';
+    for (let value = 0; value < 200; value++) {
+      expect(findEncodings(value, request)).not.toContain('base64');
+      for (const prefix of ['', 'v=']) expect(findEncodings(value, `"${btoa(prefix + value)}"`)).toContain('base64');
+    }
+  });
+
   it('does not take a part of a longer number for it', () => {
     expect(findEncodings(7310014, `17310014 73100140 ${btoa('73100140')}`)).toEqual([]);
     expect(findEncodings('k1', 'k16')).toEqual([]);

@@ -64,6 +64,32 @@ it('lists the changes of other keys only if a returned revision counts them', as
   expect(await listWith()).toEqual([2]);
 });
 
+it('says the other changes up to the failure in one line, without counting them', async () => {
+  const buildTrial = async (count: number) => {
+    const preflight = Array.from({ length: count }, (_, at) => operation(at / 5, 'write', at, { key: 'a' }));
+    const probes = [
+      operation(14, 'write', 7, { key: 'b', outcome: 'info' }),
+      operation(14, 'write', 8, { key: 'b', outcome: 'fail' }),
+    ];
+    const reads = ['k', 'a'].flatMap((key) => ['n1', 'n2', 'n3'].map((node) => ({ ...read(15, null, node), key })));
+    const operations = [
+      ...preflight,
+      operation(11, 'write', 1),
+      ...probes,
+      ...reads,
+      operation(19, 'write', 9, { key: 'b' }),
+    ];
+    const nodeEvents = ['n1', 'n2', 'n3'].flatMap((node) => [event(12, node, 'exited'), event(13, node, 'started')]);
+    return withScript(await trialWith({ operations, nodeEvents, exportCommand: 'ordeal export it' }), count, 1);
+  };
+  const few = await buildTrial(2);
+  expect(formatScriptSteps(few).at(-1)).toMatch(
+    /^Ordeal also made 3 changes that may matter \(2 lost\): after step 1, write\("a", 0\) to n1, write\("a", 1\) to n1; after step 3, write\("b", 7\) to n1 \(outcome unknown\)$/,
+  );
+  expect(countScript(few)).toMatchObject({ operations: 2, keys: 1 });
+  expect(formatScriptSteps(await buildTrial(30)).at(-1)).toMatch(/ 31 changes [^:]*: ordeal export it$/);
+});
+
 it('lists the earlier changes of a workload without keys', async () => {
   const operations = [operation(1, 'add', 1), read(2, [1]), read(3, [1])].map((call) => ({ ...call, key: null }));
   expect(listIndexes(withScript(await trialWith({ operations }, 'set'), 2, 1))).toEqual([0, 2]);

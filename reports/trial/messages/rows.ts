@@ -5,18 +5,19 @@
 
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { findFaultsDuring, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { type FaultPeriod, isDownAt } from '../../../diagnosis/faults/periods.ts';
 import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import { type NodeSpan, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { keepLowestRanked } from '../../../history/lists.ts';
 import type { LogLine, MessageRecord } from '../../../history/trial-records.ts';
-import { stopsNodes } from '../../../nemesis/lookup.ts';
-import { truncate } from '../../../runtime/text.ts';
+import { crashesNodes, dropsUnsynced, stopsNodes } from '../../../nemesis/lookup.ts';
+import { joinWithAnd, truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { describeLine } from '../../log/structured.ts';
 import { formatDuration } from '../../times.ts';
 import { capitalize, describeRequest, formatClient, formatOperationLabel } from '../../wording.ts';
 import { faultNameOf } from '../faults/describe.ts';
-import { describeGap, describeNodeState } from '../nodes/describe.ts';
+import { describeGap, describeNodeState, sortNodeNames } from '../nodes/describe.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { anomalyTitleOf } from '../sentence/verdict.ts';
@@ -34,6 +35,7 @@ export interface DiagramRow {
   readonly caption: Markup;
   readonly arrow?: DiagramArrow;
   readonly message?: MessageRecord;
+  readonly isRestart?: boolean;
 }
 
 export interface DiagramArrow {
@@ -50,6 +52,7 @@ const TEXT_MAX = 200;
 /** A message that took longer says when it was sent. */
 const SLOW_NS = 50e6;
 const LOG_NEAR_NS = 250e6;
+const SIMULTANEOUS_NS = 1e6;
 
 /**
  * `focus` holds the anomaly with its time, operations and clues (violated Raft rules). The `decisive` messages are
@@ -74,7 +77,9 @@ export function buildDiagramRows(
   const isShown = (at: number, node: string): boolean => at >= from && at <= to && lanes.includes(node);
   const contextRowsMax = Math.max(8, Math.ceil(messages.length / 2));
 
-  const states = lanes.flatMap((node) => buildStateRows(spans.get(node) ?? []).filter(({ at }) => isShown(at, node)));
+  const states = lanes.flatMap((node) =>
+    buildStateRows(spans.get(node) ?? [], diagnose(data).periods).filter(({ at }) => isShown(at, node)),
+  );
   const lines = data.logs.filter(({ at, node }) => isShown(at, node));
   // A talkative node must not fill the diagram, so each row gets only the nearest line of each of its nodes.
   const nearestLines = new Set(
@@ -93,7 +98,7 @@ export function buildDiagramRows(
   const logs = keepLowestRanked(relevantLines.reverse(), contextRowsMax, distance).reverse().map(buildLogRow);
   const undelivered = mainRows.filter(({ message }) => message?.arrivedAt === null);
   // The sort is stable, so at one instant an arrival comes before what it caused.
-  return [
+  const rows = [
     ...buildFaultRows(context, from, to, contextRowsMax / 2),
     ...mainRows.filter((row) => !undelivered.includes(row)),
     ...keepLowestRanked(states, 2 * contextRowsMax, distance),
@@ -101,6 +106,25 @@ export function buildDiagramRows(
     ...undelivered,
     ...buildAnomalyRows(context, focus),
   ].sort((a, b) => a.at - b.at);
+  return mergeRestarts(rows);
+}
+
+/** Nodes that restart together share a row, unless another row comes between them. */
+export function mergeRestarts(rows: readonly DiagramRow[]): DiagramRow[] {
+  const merged: DiagramRow[] = [];
+  for (const row of rows) {
+    const last = merged.at(-1);
+    if (row.isRestart && last?.isRestart && row.at - last.at <= SIMULTANEOUS_NS) {
+      const nodes = sortNodeNames([...last.nodes, ...row.nodes]);
+      merged[merged.length - 1] = {
+        ...last,
+        nodes,
+        statesAt: row.at,
+        caption: html`<b>${joinWithAnd(nodes)} restart</b>`,
+      };
+    } else merged.push(row);
+  }
+  return merged;
 }
 
 export function buildLogRow(line: LogLine): DiagramRow {
@@ -169,18 +193,30 @@ export function buildClientRows({ operations, at: end }: DiagramFocus): DiagramR
   });
 }
 
-export function buildStateRows(spans: readonly NodeSpan[]): DiagramRow[] {
+export function buildStateRows(spans: readonly NodeSpan[], periods: readonly FaultPeriod[]): DiagramRow[] {
   return spans.flatMap((span, position): DiagramRow[] => {
     const before = spans[position - 1] ?? span;
-    const change = describeStateChange(before, span);
+    const change = before.up && !span.up ? describeExit(span, spans, periods) : describeStateChange(before, span);
+    const isRestart = !before.up && span.up;
     const caption = html`<b>${span.node} ${change}</b>${renderTerm(before.gap ? null : span.term)}`;
-    return change === null ? [] : [{ kind: 'state', at: span.from, nodes: [span.node], caption }];
+    return change === null ? [] : [{ kind: 'state', at: span.from, nodes: [span.node], caption, isRestart }];
   });
+}
+
+/** Only a node's first exit in a fault is Ordeal's doing. A second is a failed restart. */
+function describeExit(exit: NodeSpan, spans: readonly NodeSpan[], periods: readonly FaultPeriod[]): string {
+  const cause = periods
+    .filter(
+      (period) => crashesNodes(period) && period.restart?.wasKilled !== false && isDownAt(period, exit.node, exit.from),
+    )
+    .find(({ startedAt }) => spans.find(({ up, from }) => !up && from >= startedAt) === exit);
+  if (cause === undefined) return 'goes down';
+  return dropsUnsynced(cause) ? 'loses power' : 'is killed';
 }
 
 /** Other changes show in the colour of the node's line. */
 function describeStateChange(before: NodeSpan, now: NodeSpan): string | null {
-  if (before.up !== now.up) return now.up ? 'restarts' : 'goes down';
+  if (!before.up && now.up) return 'restarts';
   if (before.paused !== now.paused) return now.paused ? 'is paused' : 'resumes';
   const { gap } = before;
   if (gap && before !== now && [gap.before?.role, gap.after?.role].includes('leader'))

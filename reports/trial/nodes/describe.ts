@@ -32,8 +32,8 @@ export function abbreviateGap({ before, after }: RoleGap): string[] {
 }
 
 /**
- * Who led just before `at`: "leader: n2", or "n2: leader 4 → follower 5" where the polls leave it open. `assumed` are
- * the nodes that the nemesis took for leaders.
+ * Who led just before `at`: "leader: n2", or "n2 was leader at its last poll" where the polls leave it open.
+ * `assumed` are the nodes that the nemesis took for leaders.
  */
 export function describeLeaders(
   spans: ReadonlyMap<string, readonly NodeSpan[]>,
@@ -46,8 +46,8 @@ export function describeLeaders(
   );
   const gaps = [...spans.keys()].flatMap((node) => {
     const gap = stateOf(node)?.gap;
-    const mayLead = gap?.before?.role === 'leader' || (assumed.length === 0 && gap?.after?.role === 'leader');
-    return gap && mayLead ? `${node}: ${describeGap(gap)}` : [];
+    if (gap?.before?.role === 'leader') return `${node} was leader at its last poll`;
+    return assumed.length === 0 && gap?.after?.role === 'leader' ? `${node} was leader at its next poll` : [];
   });
   return leaders.length > 0 ? [`leader: ${joinWithAnd(leaders)}`, ...gaps] : gaps;
 }

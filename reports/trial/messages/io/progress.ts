@@ -42,7 +42,7 @@ function describeStage(progress: ValueProgress, value: string): [fact: string, .
   return [describeCopy(progress, value), ...(progress.isUndone ? ['A power cut undid the write.'] : [])];
 }
 
-function describeCopy({ stage, write: { file }, kill }: DiskCopy, value: string): string {
+function describeCopy({ stage, write: { node, file }, kill }: DiskCopy, value: string): string {
   const stopped = kill && (kill.isPowerCut ? 'lost power' : 'was killed');
   const end = `it ${stopped ?? 'answered'}`;
   const wrote = `wrote ${value} to ${file}, but`;
@@ -51,6 +51,8 @@ function describeCopy({ stage, write: { file }, kill }: DiskCopy, value: string)
       return `had synced ${value} to ${file}${stopped ? ` before ${end}` : ''}, and still answered without it`;
     case 'sync-unfinished':
       return `${wrote} its sync had not ended when ${end}`;
+    case 'sync-late':
+      return `${wrote} the write was acknowledged before ${node} began any sync of it, and was still unsynced when ${node} ${stopped ?? 'answered'}`;
     case 'sync-failed':
       return `${wrote} its sync failed`;
     case 'sync-unseen':

@@ -3,6 +3,7 @@
  * Events are ordered by number, because their times may be slightly out of order.
  */
 
+import { diagnose } from '../../../../diagnosis/diagnose.ts';
 import type { PlacedLine } from '../../../../diagnosis/io/before-answer.ts';
 import { type EventFocus, findObstruction } from '../../../../diagnosis/io/event-focus.ts';
 import { involvesClient, isFailedOrLost, isSend } from '../../../../diagnosis/io/event-index.ts';
@@ -16,6 +17,7 @@ import {
   buildLogRow,
   buildStateRows,
   type DiagramRow,
+  mergeRestarts,
 } from '../rows.ts';
 import { renderEventCaption } from './caption.ts';
 
@@ -53,7 +55,7 @@ export function buildEventRows(
   const states = lanes
     .filter((node) => focus.participants.includes(node))
     .flatMap((node) =>
-      buildStateRows(context.spans.get(node) ?? [])
+      buildStateRows(context.spans.get(node) ?? [], diagnose(context.data).periods)
         .filter((row) => row.at >= from && row.at <= to && !isShownAsKill(row))
         .slice(-STATE_ROWS_PER_NODE_MAX),
     );
@@ -66,7 +68,7 @@ export function buildEventRows(
     ...buildClientRows({ ...context.focus, operations: untraced.map(({ operation }) => operation) }),
     ...buildAnomalyRows(context, { ...context.focus, at: focus.until, nodes: focus.suspects }),
   ].map((row) => ({ ...row, order: ownRows.findLast(({ at }) => at <= row.at)?.order ?? 0 }));
-  return [...ownRows, ...contextRows].sort((a, b) => a.order - b.order || a.at - b.at);
+  return mergeRestarts([...ownRows, ...contextRows].sort((a, b) => a.order - b.order || a.at - b.at));
 }
 
 /** A node's last events may have the very time of its kill. Their rows must still show it running. */

@@ -5,6 +5,7 @@ import { findLinesBeforeAnswer } from '../../../../diagnosis/io/before-answer.ts
 import { diagnoseEvents } from '../../../../diagnosis/io/diagnose-events.ts';
 import { nodesOf } from '../../../../diagnosis/io/event-index.ts';
 import { CLIENT_NODE, type IoEvent, type IoRecord } from '../../../../history/io-events.ts';
+import { isPolledStatus } from '../../../../history/trial-records.ts';
 import { formatCount, pluralize } from '../../../../runtime/text.ts';
 import { type Content, html, type Markup } from '../../../escape.ts';
 import { describeOmissions } from '../../../log/io-text.ts';
@@ -14,6 +15,7 @@ import { SECONDS, withDecimals } from '../../../times.ts';
 import { renderCrashStep } from '../../crash-step/section.ts';
 import { sortNodeNames } from '../../nodes/describe.ts';
 import type { ReportContext } from '../../sentence/context.ts';
+import type { TrialData } from '../../trial-data.ts';
 import { renderSequence } from '../sequence.ts';
 import { renderCrashStacks } from './frames.ts';
 import { renderProgress } from './progress.ts';
@@ -27,7 +29,7 @@ const EXPANDED_LINES_MAX = 12;
 
 /** Null unless the trial has a violation and recorded I/O events. */
 export function renderEventDiagram(context: ReportContext): Markup | null {
-  const { io, trial, logCommand } = context.data;
+  const { io, trial } = context.data;
   const diagnosis = diagnoseEvents(context.data);
   if (io === undefined || diagnosis === null) return null;
   const { focus, initial, expanded } = diagnosis;
@@ -50,7 +52,7 @@ export function renderEventDiagram(context: ReportContext): Markup | null {
       ? null
       : [
           renderEvents(initial, INITIAL_LINES_MAX),
-          renderParagraph(renderLegend(initial.length, io, logCommand), 'sequence-key'),
+          renderParagraph(renderLegend(initial.length, io, context.data), 'sequence-key'),
         ],
     expanded.length > initial.length
       ? renderCollapsed(`Show ${expanded.length} events`, renderEvents(expanded, EXPANDED_LINES_MAX))
@@ -61,11 +63,12 @@ export function renderEventDiagram(context: ReportContext): Markup | null {
   return html`${renderSection(title, body, 'events')}${renderCrashStep(context.data, diagnosis)}`;
 }
 
-function renderLegend(shownCount: number, { total }: IoRecord, logCommand: string | undefined): Content {
+function renderLegend(shownCount: number, { total }: IoRecord, { logCommand, nodeEvents }: TrialData): Content {
   return [
     `${formatCount(shownCount)} of ${pluralize(total, 'event')}. Time runs down, not to scale. `,
     'A dotted line is a disk, a grey band a stopped node, and an amber band another fault. ',
-    'Requests and answers are matched to calls by their bytes and times. Roles are polled, so they may lag. ',
+    'Requests and answers are matched to calls by their bytes and times. ',
+    nodeEvents.some(isPolledStatus) ? 'Roles are polled, so they may lag. ' : null,
     logCommand === undefined
       ? null
       : html`Open an event’s number to debug it; <code>${logCommand} --events</code> lists the whole record.`,

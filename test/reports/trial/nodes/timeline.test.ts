@@ -98,13 +98,13 @@ describe('a polled leader that is deposed during a pause', () => {
   test("is named in a script's step only while polls confirm it", () => {
     expect([1.5e9, 3e9, 6e9].map((at) => describeLeaders(spans, ['n1'], at))).toEqual([
       ['leader: n1'],
-      ['n1: leader 4 → follower 5'],
+      ['n1 was leader at its last poll'],
       [],
     ]);
   });
 
   test('has one row in a diagram for its gap', () => {
-    const rows = buildStateRows(spans.get('n1') ?? []).filter(({ at }) => at > 1e9);
+    const rows = buildStateRows(spans.get('n1') ?? [], []).filter(({ at }) => at > 1e9);
     expect(rows.map(({ caption }) => textOf(caption))).toEqual([
       'n1 is paused',
       'n1 resumes',

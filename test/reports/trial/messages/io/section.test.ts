@@ -4,6 +4,7 @@ import type { IoEvent } from '../../../../../history/io-events.ts';
 import { renderEventDiagram } from '../../../../../reports/trial/messages/io/section.ts';
 import { createReportContext } from '../../../../../reports/trial/sentence/context.ts';
 import type { TrialData } from '../../../../../reports/trial/trial-data.ts';
+import { event, fault, status } from '../../../records.ts';
 import { buildSequentialTrial } from '../../../small-trial.ts';
 
 const MS = 1e6;
@@ -176,6 +177,30 @@ describe('the path of a value', () => {
     expect(render(await buildLostWrite(events)).text).toMatch(/7310014 was not seen.*probably asks.*writes wal 01 02/);
   });
 
+  it.each([
+    ['kill', 'is killed'],
+    ['power', 'loses power'],
+  ])('tells a %s from a crash, and has one row for simultaneous restarts', async (kind, words) => {
+    const targets = ['n1', 'n2'];
+    const restarts = targets.flatMap((node) => [
+      event(0, node, 'started'),
+      event(5.2, node, 'exited'),
+      event(5.3, node, 'started'),
+    ]);
+    const { text } = render({
+      ...(await buildLostWrite([VIA_N2, READ])),
+      faults: [fault(kind, 5.2, 5.3, { targets })],
+      nodeEvents: [...restarts, event(5.4, 'n1', 'exited'), event(5.5, 'n1', 'started')],
+    });
+    expect(text).toMatch(new RegExp(`n1 ${words}.*n1 and n2 restart.*n1 goes down.*n1 restarts`));
+  });
+
+  it('mentions polls only if roles were polled', async () => {
+    const data = await buildLostWrite([REQUEST, ANSWER, READ]);
+    expect(render(data).text).not.toContain('polled');
+    expect(render({ ...data, nodeEvents: [status(1, 'n1', 'leader', 1, null)] }).text).toContain('Roles are polled');
+  });
+
   it('says what the record left out', async () => {
     const data = await buildLostWrite([READ]);
     const { text } = render({ ...data, io: { events: data.io?.events ?? [], total: 904 } });
@@ -217,6 +242,11 @@ describe('the fact above the path', () => {
     ['a mapped file', [sync(5020)], 'was not seen writing the value'],
   ])('is true of %s', async (_, events, fact) => {
     expect(render(await buildLostWrite([REQUEST, ...events, ANSWER, READ])).text).toContain(fact);
+  });
+
+  it('does not take a sync that began after the acknowledgement for that of the write', async () => {
+    const data = await buildLostWrite([REQUEST, COPY, ANSWER, sync(5150, { end: null }), kill(5200, true), READ]);
+    expect(render(data).text).toContain('the write was acknowledged before n1 began any sync of it');
   });
 
   it('says "never" only if the record leaves no other way', async () => {
