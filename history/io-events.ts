@@ -15,6 +15,7 @@ export const CLIENT_NODE = 'client';
 
 export type CallFrame = Readonly<z.output<typeof callFrameSchema>>;
 export type NativeStacks = Readonly<z.output<typeof nativeStacksSchema>>;
+export type NativeCrash = NativeStacks['crashes'][number];
 export type IoEvent = Readonly<z.output<typeof ioEventSchema>>;
 export type TransferEvent = Extract<IoEvent, { kind: 'send' | 'receive' }>;
 export type WriteEvent = Extract<IoEvent, { kind: 'write' }>;

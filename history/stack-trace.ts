@@ -69,6 +69,8 @@ const LINES_AFTER_MAX = 10;
 const TRAILER = /^(?:\s|\}$|Node\.js v\d|exit status \d|note: |stack backtrace:)/;
 
 interface Frame {
+  readonly path: string;
+  readonly line: number;
   /** Without its folders. */
   readonly file: string;
   readonly name: string | undefined;
@@ -132,6 +134,8 @@ function findUserFrames(language: TraceSyntax, trace: readonly string[]): Frame[
     if (path === undefined || language.foreign.test(text)) return [];
     const file = path.replace(/^.*[\\/]/, '');
     return {
+      path,
+      line: Number(line),
       file,
       name: name ?? language.nameAbove?.exec(trace[at - 1] ?? '')?.[1],
       text: `${file}:${line}${name === undefined ? '' : ` in ${name}`}`,

@@ -8,10 +8,13 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { replayUnderDebugger } from '../../series/repro/debug/replay.ts';
 import type { DebuggedReplay, DebugNotice } from '../../series/repro/debug/task.ts';
+import { findProgram } from '../../systems/installed-server.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import type { StoppedProcess } from '../../world/simulator/debug-stops.ts';
 import { print, printProblem } from '../output/print.ts';
 import { onShutdownRequest } from '../shutdown.ts';
+
+const NO_GDB = 'gdb is not on the PATH. Install it (apt-get install gdb) while the replay waits.\n';
 
 /** Without an event, it stops at the wrong answer. Returns the exit code. */
 export async function debugTrial(
@@ -57,6 +60,7 @@ function formatStop(stop: Exclude<DebugNotice, { kind: 'warning' }>): string {
     `Stopped at ${escapeToOneLine(stop.place)}\n` +
     `  process   ${stop.pid}\n` +
     `  connect   ${command}\n` +
+    (stop.kind === 'gdb' && findProgram('gdb') === null ? NO_GDB : '') +
     `Virtual time stands still. ${stop.kind === 'gdb' ? 'Enter goes on without gdb, and ' : ''}Ctrl-C ends the replay.\n`
   );
 }

@@ -107,8 +107,12 @@ export const nativeStacksSchema = z.strictObject({
   problem: z.enum(['no-gdb', 'gdb-failed', 'other-trace', 'stopped']).exactOptional(),
   /** The names of the store's programs and libraries that have no symbols. */
   stripped: z.array(name).readonly(),
-  /** The processes that died of a signal such as SIGSEGV. */
-  crashes: z.array(z.strictObject({ node: name, at: count, signal: name, stack })).readonly(),
+  /** The processes that died of a `signal` such as SIGSEGV, or ended their node with an `exitCode`. */
+  crashes: z
+    .array(
+      z.strictObject({ node: name, at: count, signal: name.exactOptional(), exitCode: count.exactOptional(), stack }),
+    )
+    .readonly(),
 });
 
 /** In a listing, `stack` is an index into `stacks`, and `bytes` is a count. */

@@ -74,6 +74,8 @@ export const nodeEventDetailSchema = someOf({
   signal: z.string().nullable(),
   reason: z.string(),
   halt: someOf({ code: z.string() }).nullable(),
+  /** The program's last lines. */
+  output: z.array(z.string()).readonly(),
   /** What the node needs, if a fault had taken it away. */
   faultedDependency: z.string(),
   /** Whether a spontaneous crash in the simulator was a power cut or a kill. */

@@ -1,6 +1,12 @@
 /** Puts the stacks of I/O events into words, for reports and for `ordeal logs`. */
 
-import { isGoFrame, isOwnFrame, selectOwnFrames } from '../../diagnosis/io/own-frames.ts';
+import {
+  isGoFrame,
+  isOwnFrame,
+  removeBrackets,
+  removeSignature,
+  selectOwnFrames,
+} from '../../diagnosis/io/own-frames.ts';
 import type { CallFrame, IoEvent, IoRecord } from '../../history/io-events.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { pluralize } from '../../runtime/text.ts';
@@ -19,7 +25,9 @@ const BUILD_ADVICE =
 export function describeMissingStacks({ events, nativeStacks }: IoRecord): string | null {
   if (nativeStacks === undefined) return null;
   if (nativeStacks.problem !== undefined) return PROBLEMS[nativeStacks.problem];
-  const stacks = [...new Set([...events, ...nativeStacks.crashes].map(({ stack }) => stack))];
+  // A panic has its line even without symbols.
+  const signalled = nativeStacks.crashes.filter(({ signal }) => signal !== undefined);
+  const stacks = [...new Set([...events, ...signalled].map(({ stack }) => stack))];
   const ownStacks = stacks.map((stack = []) => selectOwnFrames(stack)).filter(({ length }) => length > 0);
   const withoutLines = ownStacks.find((stack) => stack.every(({ line }) => line === 0));
   const binary = ownStacks.length === 0 ? nativeStacks.stripped[0] : withoutLines?.[0]?.file;
@@ -28,26 +36,11 @@ export function describeMissingStacks({ events, nativeStacks }: IoRecord): strin
   return `${escapeToOneLine(binary)} has no ${lack}, ${BUILD_ADVICE}`;
 }
 
-/** Removes all that stands in brackets: parameters, and the arguments of templates. */
-function removeBrackets(name: string): string {
-  let depth = 0;
-  let outside = '';
-  for (const [token] of name.matchAll(/\boperator(?:\(\)|\[\]|[-<>=]+)|->|./g)) {
-    if ('<(['.includes(token)) depth++;
-    else if ('>)]'.includes(token)) depth--;
-    else if (depth === 0) outside += token;
-  }
-  return outside;
-}
-
 /** Such as "Wal::sync". A closure has the name of the function around it. */
 export function shortenFunction(frame: CallFrame): string {
   if (isGoFrame(frame)) return frame.function.replace(/^(.*\/)?[^.]*\.(\(.*?\)\.)?/, '');
   // Rust writes a method as "<Type as Trait>::method".
-  const parts = removeBrackets(frame.function.replace(/^<(?:&|mut |dyn )*([\w:]+)/, '$1<'))
-    .replace(/::\{lambda.*|\..*| const\b| &+/g, '')
-    .trim()
-    .replace(/^.*(?<!operator) /, '')
+  const parts = removeSignature(frame.function.replace(/^<(?:&|mut |dyn )*([\w:]+)/, '$1<'))
     .split('::')
     .filter((part) => !/^(?:\{.*|h[\da-f]{16}|)$/.test(part));
   const isMethod = /^[A-Z]/.test(parts.at(-2) ?? '');
@@ -75,8 +68,9 @@ export function formatStacks({ stack = [], wakerStack = [] }: Pick<IoEvent, 'sta
 }
 
 export function toCrashEntries({ nativeStacks }: IoRecord): TrialLogEntry[] {
-  return sortByTime(nativeStacks?.crashes ?? []).map(({ at, node, signal, stack }) => {
-    const lines = [`a process dies of ${signal}`, ...formatStack(stack).map((line) => `    ${line}`)];
+  return sortByTime(nativeStacks?.crashes ?? []).map(({ at, node, signal, exitCode, stack }) => {
+    const end = signal === undefined ? `exits with code ${exitCode}` : `dies of ${signal}`;
+    const lines = [`a process ${end}`, ...formatStack(stack).map((line) => `    ${line}`)];
     return { at, kind: 'node', node, text: lines.map((line) => escapeToOneLine(line)).join('\n') };
   });
 }

@@ -150,8 +150,13 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
     JSON.stringify({ ...readSpecSettings(row.spec), environment: undefined }) === JSON.stringify(spec);
   const alreadyStored = options.isResumed ? database.listTrials().find(isSame) : undefined;
   if (alreadyStored !== undefined) return { id: alreadyStored.id, ...writeReport(database, alreadyStored.id) };
-  const stacksSignal = AbortSignal.any([options.signal, options.cutoff ?? options.signal]);
-  const recording = { purpose: 'recording', tally, store: database, earlier: find, stacksSignal } as const;
+  const recording = {
+    purpose: 'recording',
+    tally,
+    store: database,
+    earlier: find,
+    stacksSignal: options.signal,
+  } as const;
   const trial = await options.runner.record(spec, recording);
   const { isTraced } = trialTraits(spec);
   const reason = isTraced && trial.outcome === 'violation' ? null : await findNondeterminism(spec, trial, find);

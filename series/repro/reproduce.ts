@@ -16,6 +16,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
+import { copyMissingStacks } from '../stacks/copy-stacks.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { countRuns, type FailureRate, planTries } from './certainty.ts';
@@ -107,6 +108,7 @@ export async function reproduceTrial(
   // In-process nodes may share state between trials, and that can look like a violation. Separate programs cannot.
   const violationStands = worstOutcome === 'violation' && mismatch?.isNondeterminism && trialTraits(spec).isTraced;
   const rerunId = recorded.trials[0]?.stored?.id;
+  if (sameTrace && rerunId !== undefined) copyMissingStacks(database, trial.id, rerunId);
   return {
     recurrence,
     recorded,

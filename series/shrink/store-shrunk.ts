@@ -34,8 +34,6 @@ export const RUN_TOO_LONG = 'one run takes longer than the --budget allows';
 
 /** For servers, the rest of the budget is for storing the result and measuring its rate. */
 const SEARCH_SHARE = 0.85;
-/** The shrunk trial is the one that people read, so its stacks may outlast the budget by this. */
-const STACKS_OVERTIME_MS = 5000;
 
 /**
  * `originalId` is the stored trial that is shrunk, or null for a spec; the two reports link to each other. Returns null
@@ -50,7 +48,6 @@ export async function shrinkAndStore(
   const { simulatesServers } = trialTraits(spec);
   const budgetMs = (simulatesServers ? SEARCH_SHARE : 1) * options.budgetMs;
   const timeUp = abortAfter(budgetMs);
-  const stacksSignal = abortAfter(options.budgetMs + STACKS_OVERTIME_MS, options.signal);
   const shrunk = await shrinkSpec(spec, {
     ...options,
     symptoms: originalId === null ? undefined : readSymptoms(database, database.getTrial(originalId)),
@@ -62,7 +59,7 @@ export async function shrinkAndStore(
   const { kept, inexact } = await recordAgain(shrunk.spec, { traceHash, answersDigest }, runner, {
     tally,
     store: database,
-    stacksSignal,
+    stacksSignal: options.signal,
     ...(originalId !== null && { origin: { shrunkFrom: originalId } }),
   });
   if (kept === null || inexact !== null) {

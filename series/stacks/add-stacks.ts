@@ -6,8 +6,10 @@
 import path from 'node:path';
 import { listStepEvents } from '../../diagnosis/io/crash/interrupted-step.ts';
 import { diagnoseEvents } from '../../diagnosis/io/diagnose-events.ts';
+import { selectOwnFrames } from '../../diagnosis/io/own-frames.ts';
 import { CLIENT_NODE, type IoEvent } from '../../history/io-events.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import type { NodeEvent } from '../../history/trial-records.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import type { ReplayInput } from '../../trial/run.ts';
@@ -15,11 +17,9 @@ import { loadTrialData } from '../../trial/trial-report.ts';
 import type { StopPoint } from '../../world/simulator/debug-stops.ts';
 import type { NativeCode } from '../../world/simulator/servers/io/native-code.ts';
 import { listOwnBinaries, type OwnBinary } from './binaries.ts';
+import { planCrashes } from './crashes.ts';
 import { replayForStacks } from './replay.ts';
 import { addSourceLines } from './source-lines.ts';
-
-/** A node that is restarted may crash again and again. */
-const CRASHES_MAX = 3;
 
 /** Never rejects: the verdict and the report stand without stacks. */
 export async function addStacks(
@@ -35,7 +35,7 @@ export async function addStacks(
     const shown = [...diagnosis.expanded, ...listStepEvents(diagnosis.step)]
       .flatMap((event) => [event, diagnosis.focus.receives.get(event) ?? event])
       .filter(({ node }) => node !== CLIENT_NODE);
-    const { points, stripped } = planStops(input.nativeCode, shown);
+    const { points, plannedCrashes, stripped } = planStops(input.nativeCode, shown, data.nodeEvents);
     const { stacks, problem } = await replayForStacks(input, points, signal);
 
     const root = projectRoot();
@@ -51,9 +51,11 @@ export async function addStacks(
         ...(wakerStack && { wakerStack: addSourceLines(wakerStack, root) }),
       };
     });
-    const crashes = input.nativeCode.crashes.flatMap(({ point, executable: _, ...crash }) => {
-      const stack = stacks.get(point);
-      return stack === undefined ? [] : { ...crash, stack: addSourceLines(stack, root) };
+    const crashes = plannedCrashes.flatMap(({ point, ...crash }) => {
+      const stack = point === undefined ? crash.stack : stacks.get(point);
+      // After a return from `main`, only the runtime is left.
+      if (stack === undefined || (crash.signal === undefined && selectOwnFrames(stack).length === 0)) return [];
+      return { ...crash, stack: addSourceLines(stack, root) };
     });
     database.writeIoRecord(id, {
       ...data.io,
@@ -66,7 +68,11 @@ export async function addStacks(
 }
 
 /** A stop is worthwhile only in a process that has native code of the store's own, with symbols. */
-function planStops({ callers, libraries, crashes }: NativeCode, shown: readonly IoEvent[]) {
+function planStops(
+  { callers, libraries, crashes }: NativeCode,
+  shown: readonly IoEvent[],
+  nodeEvents: readonly NodeEvent[],
+) {
   const binariesByProgram = new Map<string, OwnBinary[]>();
   const hasSymbols = (node: string, executable: string): boolean => {
     const key = `${node} ${executable}`;
@@ -81,8 +87,13 @@ function planStops({ callers, libraries, crashes }: NativeCode, shown: readonly 
     points.add(number);
     if (caller.wakePoint !== null) points.add(caller.wakePoint);
   }
-  for (const { node, executable, point } of crashes.slice(0, CRASHES_MAX))
-    if (hasSymbols(node, executable)) points.add(point);
+  const endsWithSymbols = crashes.filter(({ node, executable }) => hasSymbols(node, executable));
+  const plannedCrashes = planCrashes(endsWithSymbols, nodeEvents);
+  for (const { point } of plannedCrashes) if (point !== undefined) points.add(point);
   const stripped = [...binariesByProgram.values()].flat().filter((binary) => !binary.hasSymbols);
-  return { points: [...points], stripped: [...new Set(stripped.map(({ file }) => path.basename(file)))] };
+  return {
+    points: [...points],
+    plannedCrashes,
+    stripped: [...new Set(stripped.map(({ file }) => path.basename(file)))],
+  };
 }

@@ -5,8 +5,8 @@ import path from 'node:path';
 import { isFile } from '../../runtime/optional-files.ts';
 import { FILE_HEADER, readWord, SECTION_HEADER } from '../../world/simulator/servers/io/elf-image.ts';
 
-/** Functions that read the sections, by their names. */
-type Sections = ReadonlyMap<string, () => Buffer>;
+/** By their names. */
+type Sections = ReadonlyMap<string, { readonly offset: number; read(): Buffer }>;
 
 const MAGIC = '\x7fELF\x02\x01';
 const READ_BYTES_MAX = 2 ** 22;
@@ -28,6 +28,9 @@ export function findSymbols(file: string): 'all' | 'exported' | 'none' | null {
     return null;
   }
 }
+
+/** Where the code begins in the file. */
+export const findTextOffset = (file: string): number | undefined => readSections(file)?.get('.text')?.offset;
 
 function readPart(file: string, offset: number, length: number): Buffer {
   const bytes = Buffer.alloc(Math.min(length, READ_BYTES_MAX));
@@ -51,16 +54,17 @@ function readSections(file: string): Sections | null {
   const table = readPart(file, readWord(head, FILE_HEADER.sections), tableBytes);
   const sections = splitTable(table, SECTION_HEADER.bytes).map((header) => ({
     nameOffset: header.readUInt32LE(SECTION_HEADER.name),
+    offset: readWord(header, SECTION_HEADER.offset),
     read: () => readPart(file, readWord(header, SECTION_HEADER.offset), readWord(header, SECTION_HEADER.size)),
   }));
   const names = sections[head.readUInt16LE(FILE_HEADER.nameSection)]?.read();
-  return new Map(names && sections.map(({ nameOffset, read }) => [readString(names, nameOffset), read]));
+  return new Map(names && sections.map((section) => [readString(names, section.nameOffset), section]));
 }
 
 /** The places of "Debugging Information in Separate Files", in gdb's manual. */
 function listDebugFiles(file: string, sections: Sections): string[] {
-  const buildId = sections.get('.note.gnu.build-id')?.().toString('hex', BUILD_ID_OFFSET);
-  const link = sections.get('.gnu_debuglink')?.();
+  const buildId = sections.get('.note.gnu.build-id')?.read().toString('hex', BUILD_ID_OFFSET);
+  const link = sections.get('.gnu_debuglink')?.read();
   const folder = path.dirname(fs.realpathSync(file));
   const linkFolders = [folder, `${folder}/.debug`, `${DEBUG_FOLDER}${folder}`];
   return [
@@ -70,7 +74,7 @@ function listDebugFiles(file: string, sections: Sections): string[] {
 }
 
 function countExportedFunctions(sections: Sections): number {
-  return splitTable(sections.get('.dynsym')?.() ?? Buffer.alloc(0), SYMBOL.bytes).filter(
+  return splitTable(sections.get('.dynsym')?.read() ?? Buffer.alloc(0), SYMBOL.bytes).filter(
     (symbol) => symbol[SYMBOL.info] === GLOBAL_FUNCTION && symbol.readUInt16LE(SYMBOL.section) !== 0,
   ).length;
 }

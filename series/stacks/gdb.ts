@@ -21,6 +21,8 @@ export interface GdbFrame {
 }
 
 const FRAMES_MAX = 128;
+/** Rust's v0 symbols give names such as "std[e28293b1aa0f68bd]::fs::File". */
+const CRATE_HASH = /(?<=\w)\[[\da-f]+\](?=::)/g;
 /** gdb passes over a setting that its version lacks. */
 const SETTINGS = [
   // It runs no script that comes with a program, and downloads nothing.
@@ -106,7 +108,11 @@ function parseFrames(record: string): GdbFrame[] {
   }
   return frames.map((fields) => ({
     address: Number(fields.get('addr')),
-    name: fields.get('func')?.replace(/^\?\?$/, '') ?? '',
+    name:
+      fields
+        .get('func')
+        ?.replace(/^\?\?$/, '')
+        .replace(CRATE_HASH, '') ?? '',
     file: fields.get('fullname') ?? fields.get('file'),
     line: Number(fields.get('line') ?? 0),
   }));

@@ -29,8 +29,7 @@ export async function replayForStacks(
   points: readonly StopPoint[],
   signal: AbortSignal,
 ): Promise<ReplayedStacks> {
-  const stacks = new Map<StopPoint, readonly CallFrame[]>();
-  if (points.length === 0) return { stacks };
+  if (points.length === 0) return { stacks: new Map() };
   const gdb = findProgram('gdb');
   if (gdb === null) return failWith('no-gdb');
   if (signal.aborted) return failWith('stopped');
@@ -42,9 +41,9 @@ export async function replayForStacks(
   signal.addEventListener('abort', kill);
   try {
     const end = await child.run({ spec, files: filesOf(spec), inherited, points }, Infinity, (stopped) => {
-      reader.read(stopped).then((stack) => stacks.set(stopped.point, stack), kill);
+      reader.read(stopped).catch(kill);
     });
-    if (end.result === traceHash) return { stacks };
+    if (end.result === traceHash) return { stacks: await reader.finish(signal) };
     if (signal.aborted) return failWith('stopped');
     return failWith(end.result === undefined ? 'gdb-failed' : 'other-trace');
   } finally {

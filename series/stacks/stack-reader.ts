@@ -10,9 +10,10 @@ import type { CallFrame } from '../../history/io-events.ts';
 import { maskSecrets } from '../../runtime/secrets/mask.ts';
 import { isInside, relativePath } from '../../runtime/slashes.ts';
 import { truncate } from '../../runtime/text.ts';
-import type { StoppedProcess } from '../../world/simulator/debug-stops.ts';
+import type { StopPoint, StoppedProcess } from '../../world/simulator/debug-stops.ts';
 import { isRuntimeBinary } from './binaries.ts';
 import { Gdb } from './gdb.ts';
+import { correctHeaderLines, type MappedFrame } from './header-lines.ts';
 
 /** Each holds the symbols of a whole program in memory. */
 const DEBUGGERS_MAX = 3;
@@ -23,6 +24,7 @@ export class StackReader {
   readonly #root: string;
   /** By the mappings of their code. The one that was used last comes last. */
   readonly #debuggers = new Map<string, Gdb>();
+  readonly #stacks = new Map<StopPoint, readonly MappedFrame[]>();
 
   constructor(gdbProgram: string, projectRoot: string) {
     this.#gdbProgram = gdbProgram;
@@ -30,26 +32,38 @@ export class StackReader {
   }
 
   /** The process then goes on. */
-  async read({ pid, socket }: StoppedProcess): Promise<CallFrame[]> {
+  async read({ point, pid, socket }: StoppedProcess): Promise<void> {
     const executable = fs.readlinkSync(`/proc/${pid}/exe`);
     const mappings = readCodeMappings(pid);
     const gdb = this.#acquireDebugger(JSON.stringify(mappings), executable);
-    const stack: CallFrame[] = [];
-    for (const { address, name, file, line } of await gdb.readStack(socket)) {
-      const binary = mappings.find(({ start, end }) => start <= address && address < end)?.file;
+    const stack: MappedFrame[] = [];
+    for (const [level, frame] of (await gdb.readStack(socket)).entries()) {
+      const mapping = mappings.find(({ start, end }) => start <= frame.address && frame.address < end);
       // Beyond code that was compiled at run time, gdb only guesses. A crash may begin at a wild address, though.
-      if (binary === undefined && stack.length > 0) break;
-      if (binary === undefined) continue;
+      if (mapping === undefined && stack.length > 0) break;
+      if (mapping === undefined) continue;
       // This `main` is the one that Rust's compiler generates.
-      if (name === 'main' && stack.at(-1)?.function.startsWith('std::rt::lang_start')) break;
-      stack.push({
-        function: truncate(name, FUNCTION_NAME_MAX),
-        file: maskSecrets(file === undefined ? path.basename(binary) : this.#shortenPath(file)),
-        line,
-        ...(isRuntimeBinary(binary, executable) && { isRuntime: true }),
-      });
+      if (frame.name === 'main' && /\blang_start|__rust_begin_short_backtrace/.test(stack.at(-1)?.name ?? '')) break;
+      // A caller's address lies just after its call.
+      const offset = frame.address - mapping.start + mapping.offset - (level > 0 ? 1 : 0);
+      stack.push({ ...frame, binary: mapping.file, offset, isRuntime: isRuntimeBinary(mapping.file, executable) });
     }
-    return stack;
+    this.#stacks.set(point, stack);
+  }
+
+  /** Returns all stacks that were read, in the form in which they are stored. */
+  async finish(signal: AbortSignal): Promise<Map<StopPoint, CallFrame[]>> {
+    const corrections = await correctHeaderLines([...this.#stacks.values()], signal);
+    const toCallFrame = (frame: MappedFrame): CallFrame => {
+      const { file, line } = corrections.get(frame) ?? frame;
+      return {
+        function: truncate(frame.name, FUNCTION_NAME_MAX),
+        file: maskSecrets(file === undefined ? path.basename(frame.binary) : this.#shortenPath(file)),
+        line,
+        ...(frame.isRuntime && { isRuntime: true }),
+      };
+    };
+    return new Map([...this.#stacks].map(([point, stack]) => [point, stack.map(toCallFrame)]));
   }
 
   close(): void {
@@ -73,10 +87,11 @@ export class StackReader {
 }
 
 function readCodeMappings(pid: number) {
-  const lines = fs.readFileSync(`/proc/${pid}/maps`, 'utf8').matchAll(/^(\w+)-(\w+) ..xp \S+ \S+ \S+ +(\/.*)$/gm);
-  return [...lines].map(([, start, end, file = '']) => ({
+  const lines = fs.readFileSync(`/proc/${pid}/maps`, 'utf8').matchAll(/^(\w+)-(\w+) ..xp (\w+) \S+ \S+ +(\/.*)$/gm);
+  return [...lines].map(([, start, end, offset, file = '']) => ({
     start: Number(`0x${start}`),
     end: Number(`0x${end}`),
+    offset: Number(`0x${offset}`),
     file,
   }));
 }

@@ -5,6 +5,7 @@
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 
 const PANIC = /panicked at (?:'.*', )?(?<path>\S+\.rs):(?<line>\d+)/;
 const FUNCTION = /^[\w\s()":]*?\bfn (\w+)/;
@@ -13,21 +14,25 @@ const FUNCTION = /^[\w\s()":]*?\bfn (\w+)/;
 export function findPanickedFunction(output: readonly string[], file: string | undefined): string | undefined {
   const { path, line } = output.map((text) => PANIC.exec(text)).findLast(Boolean)?.groups ?? {};
   if (file === undefined || !path?.endsWith(file)) return undefined;
-  const linesAbove = readSource(path).split('\n').slice(0, Number(line));
-  return linesAbove.map((text) => FUNCTION.exec(text)?.[1]).findLast(Boolean);
+  return locateRustLine(path, Number(line), '.')?.function || undefined;
+}
+
+/** Returns the file as seen from `folder`, and the function around the line. Null if the source is missing. */
+export function locateRustLine(path: string, line: number, folder: string): { file: string; function: string } | null {
+  try {
+    const file = findSource(path.replace(/^\.\//, ''), folder);
+    if (file === null) return null;
+    const linesAbove = readFileSync(resolve(folder, file), 'utf8').split('\n').slice(0, line);
+    return { file, function: linesAbove.map((text) => FUNCTION.exec(text)?.[1]).findLast(Boolean) ?? '' };
+  } catch {
+    return null;
+  }
 }
 
 /** The path is relative to Cargo's workspace, which may be any folder of the repository. */
-function readSource(path: string): string {
-  try {
-    if (existsSync(path)) return readFileSync(path, 'utf8');
-    const listing = execFileSync('git', ['ls-files', '-z', `:(top,glob)**/${path}`], {
-      encoding: 'utf8',
-      stdio: 'pipe',
-    });
-    const [file, another] = listing.split('\0');
-    return file && !another ? readFileSync(file, 'utf8') : '';
-  } catch {
-    return '';
-  }
+function findSource(path: string, cwd: string): string | null {
+  if (existsSync(resolve(cwd, path))) return path;
+  const listing = execFileSync('git', ['ls-files', '-z', `:(top,glob)**/${path}`], { cwd, stdio: 'pipe' });
+  const [file, another] = String(listing).split('\0');
+  return file && !another ? file : null;
 }

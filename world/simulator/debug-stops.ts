@@ -4,7 +4,7 @@ import type { NodeId } from '../world.ts';
 
 /**
  * A moment at which a replay of servers can stop. A positive one is the number of an I/O event. Negative ones count the
- * moments at which a thread wakes another, or gets a signal that may be fatal.
+ * moments at which a thread wakes another, gets a signal that may be fatal, or exits with a failure.
  */
 export type StopPoint = number;
 

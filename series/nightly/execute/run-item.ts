@@ -71,7 +71,8 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
   const leftMs = Math.min(context.budgetMs, context.limitMs) - wallMs - overheadMs;
   const shrinkMs = Math.min(runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick, leftMs);
   const find = { find: trial, trial: trial.stored, isReproduced: true };
-  const shrinking = { ...context, tally: new Tally(), shrinkMs, signal: abortAfter(leftMs, signal) };
+  const hardEnd = abortAfter(context.limitMs - wallMs - overheadMs, signal);
+  const shrinking = { ...context, tally: new Tally(), shrinkMs, signal: hardEnd };
   // The violation stands even if shrinking fails. The run then lists it as not shrunk.
   const shrunk =
     trial.outcome === 'violation' && shouldShrink(item, trial.stored.id, context)

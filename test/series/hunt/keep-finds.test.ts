@@ -15,6 +15,7 @@ function keepAll(finds: Partial<TrialSummary>[], options: Partial<KeepOptions> =
       ...(await storeScriptedTrial(spec, 'wrong', { store })),
       traceHash: 'same',
     }));
+    const record = vi.spyOn(runner, 'record');
     const shouldShrink = vi.fn((_: KeptFind) => false);
     const { kept, error } = await keepFinds(
       finds.map((find, seed) => buildSummary('violation', { seed, world: 'simulator', traceHash: 'same', ...find })),
@@ -32,6 +33,7 @@ function keepAll(finds: Partial<TrialSummary>[], options: Partial<KeepOptions> =
     return {
       kept: kept.map(({ find }) => find.seed),
       shrunk: shouldShrink.mock.calls.map(([{ find }]) => find.seed),
+      withStacks: record.mock.calls.flatMap(([{ seed }, { stacksSignal }]) => (stacksSignal?.aborted ? [] : seed)),
       error,
     };
   });
@@ -41,12 +43,13 @@ it('lists seeds before other trials, and shrinks the first of each check', async
   expect(await keepAll([{ purpose: 'probe' }, {}, {}, { oracle: OUTAGE }])).toEqual({
     kept: [1, 2, 3, 0],
     shrunk: [1, 3],
+    withStacks: [0, 1, 2, 3],
     error: null,
   });
 });
 
-it('records only the first failure after the cutoff', async () => {
-  expect(await keepAll([{}, {}], { cutoff: AbortSignal.abort() })).toMatchObject({ kept: [0] });
+it('records only the first failure after the cutoff, with its stacks', async () => {
+  expect(await keepAll([{}, {}], { cutoff: AbortSignal.abort() })).toMatchObject({ kept: [0], withStacks: [0] });
 });
 
 it('keeps the others if a seed does not repeat or has no record', async () => {

@@ -1,9 +1,12 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isOwnFrame } from '../../../diagnosis/io/own-frames.ts';
+import type { NodeEvent } from '../../../history/trial-records.ts';
 import { shortenFunction } from '../../../reports/log/stack-text.ts';
 import { isRuntimeBinary } from '../../../series/stacks/binaries.ts';
+import { planCrashes } from '../../../series/stacks/crashes.ts';
+import { correctHeaderLines } from '../../../series/stacks/header-lines.ts';
 import { addSourceLines } from '../../../series/stacks/source-lines.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
@@ -13,6 +16,7 @@ describe('a native frame', () => {
     ['{closure#0}<u8>', '{closure#0}'],
     ['db::(anonymous namespace)::File::Append(db::Slice const&) const [clone .cold]', 'File::Append'],
     ['void db::flush<std::vector<int, std::allocator<int> > >(int)', 'flush'],
+    ['std::vector<int> db::load<int>(int)', 'load'],
     ['db::Log::operator<<(int)', 'Log::operator<<'],
     ['db::Log::run()::{lambda(int)#1}::operator()(int) const', 'Log::run'],
     ['db::wal::Wal<T>::sync::{{closure}}::h0123456789abcdef', 'Wal::sync'],
@@ -26,6 +30,7 @@ describe('a native frame', () => {
   it.each([
     ['<&std::fs::File as std::io::Write>::write', 'db', 0],
     ['core::ops::function::FnOnce::call_once', 'db', 0],
+    ['unsigned long std::size<int>(int)', 'db', 0],
     ['__libc_write', 'db', 0],
     ['poll', '/home/me/.cargo/registry/src/index/tokio-1.40.0/src/runtime/task/raw.rs', 7],
     ['operator()', '/usr/include/c++/12/bits/std_thread.h', 7],
@@ -45,6 +50,20 @@ describe('a native frame', () => {
     expect(isRuntimeBinary(file, executable)).toBe(expected);
   });
 
+  it.each([
+    ['Store::apply', true, true],
+    ['flush', false, true],
+    ['read', true, false],
+    ['std::mutex::lock', false, false],
+    ['__gthread_mutex_lock', false, false],
+  ])('%s (inlined: %s) loses a system header’s line if addr2line cannot tell: %s', async (name, isInlined, loses) => {
+    const file = '/usr/include/c++/12/bits/basic_string.h';
+    const frame = { name, file, line: 233, address: 1, binary: 'gone', offset: 0, isRuntime: false };
+    const caller = { ...frame, name: 'main', file: 'db.cc', address: isInlined ? 1 : 2 };
+    const corrections = await correctHeaderLines([[frame, caller]], new AbortController().signal);
+    expect(corrections.get(frame)?.line).toBe(loses ? 0 : undefined);
+  });
+
   it('quotes only source files that lie in the project', () => {
     const project = scratchDirectory();
     const outside = join(scratchDirectory(), 'other.c');
@@ -54,6 +73,27 @@ describe('a native frame', () => {
     const stack = files.map((file) => ({ function: 'save', file, line: 1 }));
     expect(addSourceLines(stack, project).filter(({ source }) => source)).toMatchObject([
       { file: 'wal.go', source: { firstLine: 1, lines: ['a', 'b', 'c'] } },
+    ]);
+  });
+});
+
+describe('an exit', () => {
+  const end = { node: 'n1', at: 5, executable: 'db', point: -1, exitCode: 101 };
+  const buildExit = (detail: NodeEvent['detail']) => ({ kind: 'exited', node: 'n1', at: 5, detail }) as NodeEvent;
+
+  it('gets no stack if its node goes on, or may exit', () => {
+    expect(planCrashes([end], [])).toEqual([]);
+    expect(planCrashes([end], [buildExit({ asked: true, code: 101 })])).toEqual([]);
+  });
+
+  it('after a panic has the line that was printed', () => {
+    const project = scratchDirectory();
+    vi.stubEnv('ORDEAL_PROJECT', project);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    writeFileSync(join(project, 'db.rs'), 'fn recover() {\n  panic!("unclean");\n}\n');
+    const output = ["thread 'main' (7) panicked at db.rs:2:3:", 'unclean'];
+    expect(planCrashes([end], [buildExit({ asked: false, code: 101, output })])).toEqual([
+      { node: 'n1', at: 5, exitCode: 101, stack: [{ function: 'recover', file: 'db.rs', line: 2 }] },
     ]);
   });
 });

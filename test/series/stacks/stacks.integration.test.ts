@@ -2,7 +2,7 @@ import { execSync } from 'node:child_process';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
 import { describeMissingStacks } from '../../../reports/log/stack-text.ts';
 import { addStacks } from '../../../series/stacks/add-stacks.ts';
@@ -69,6 +69,21 @@ describe.skipIf(cannotReplay || lacks('c++'))('a violation of an optimized store
   });
 });
 
+it.skipIf(cannotReplay || lacks('c++'))(
+  'repro gives a trial the lines of an exit and of a call with inlined arguments',
+  async () => {
+    const folder = buildStore('c++ -O2 -g -o unstripped failing.cc', 'strip -o store unstripped');
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const flags = '--system ./system.mjs --world simulator --faults none --time 400ms --rate 100 --seed 1';
+    expect(await ordealIn(folder, 'run', ...flags.split(' '))).toMatchObject({ code: 1 });
+    cpSync(join(folder, 'unstripped'), join(folder, 'store'));
+    expect(await ordealIn(folder, 'repro', 'latest', '--tries', '1')).toMatchObject({ code: 1 });
+    const { out } = await ordealInProcess(folder, 'logs', 'latest', '--stacks');
+    expect(out).toMatch(/exits with code 3\n.*of the runtime\)\n.*Store::apply.* failing\.cc:8/);
+    expect(out).toMatch(/Store::apply.* failing\.cc:9/);
+  },
+);
+
 describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a Rust library', () => {
   let folder: string;
   let store: ResultsDatabase;
@@ -115,6 +130,7 @@ describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a 
   it('names functions without line tables, and says how to get lines', async () => {
     const { functions, hint } = await replay();
     expect(functions.join('\n')).toMatch(/engine::Log>?::append.*\nengine_put/);
+    expect(functions.filter((name) => /\b(?:std|core)\[/.test(name))).toEqual([]);
     expect(hint).toContain('debug = true');
   });
 

@@ -25,7 +25,7 @@ static int64_t number_event(struct thread *thread) {
   return count;
 }
 
-/* Wake-ups and signals are no events, but a replay can stop at them (StopPoint in debug-stops.ts). */
+/* Wake-ups, signals and exits are no events, but a replay can stop at them (StopPoint in debug-stops.ts). */
 static int64_t number_other_point(const struct thread *thread) {
   static int64_t point;
   stop_if_chosen(--point, thread);
@@ -67,6 +67,13 @@ void record_signal(const struct thread *thread, int signal) {
   if (!is_recording || process->is_go || !is_crash_signal(signal)) return;
   process->signal_point = number_other_point(thread);
   emit_with_executable(IO_SIGNAL, process, process->signal_point);
+}
+
+/* A failing exit is reported like a fatal signal, with the number 0. */
+void record_exit(const struct thread *thread, uint8_t code) {
+  if (!is_recording || thread->process->is_go || code == 0) return;
+  emit_with_executable(IO_SIGNAL, thread->process, number_other_point(thread));
+  emit_record((struct record){SUBJECT_IO, IO_CRASHED, 0, .values = {thread->process->id, 0, code}});
 }
 
 void record_process_end(const struct process *process, int status) {

@@ -42,8 +42,9 @@ export function renderStacks(event: Pick<IoEvent, 'stack' | 'wakerStack'>): Cont
 }
 
 export function renderCrashStacks({ nativeStacks }: IoRecord): Content {
-  return (nativeStacks?.crashes ?? []).map(({ node, at, signal, stack }, index) => {
-    const title = `At ${formatTime(at)}, a process of ${node} died of ${signal}`;
+  return (nativeStacks?.crashes ?? []).map(({ node, at, signal, exitCode, stack }, index) => {
+    const end = signal === undefined ? `exited with code ${exitCode}` : `died of ${signal}`;
+    const title = `At ${formatTime(at)}, a process of ${node} ${end}`;
     if (index > 0) return renderCollapsed(title, renderStacks({ stack }));
     return [renderChain(stack, `${title} in `), renderSources(stack)];
   });
@@ -56,7 +57,7 @@ function renderFrame(frame: CallFrame): Markup {
 }
 
 function renderChain(stack: Stack, lead = ''): Markup | null {
-  const named = selectOwnFrames(stack).filter((frame) => frame.function !== '');
+  const named = selectOwnFrames(stack).filter((frame) => frame.function !== '' || frame.line > 0);
   // A closure often has the line of the function around it.
   const own = named.filter(
     ({ file, line }, i) => line === 0 || line !== named[i + 1]?.line || file !== named[i + 1]?.file,

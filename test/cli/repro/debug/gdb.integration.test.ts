@@ -1,9 +1,10 @@
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { quoteForPosixShell } from '../../../../runtime/shell-quoting.ts';
+import { scratchDirectory } from '../../../history/scratch.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';
 import { ordealIn } from '../../command.ts';
 import { RECORDED_END, startProgram, startStoppedReplay } from './stopped-replay.ts';
@@ -51,8 +52,13 @@ describe.skipIf((await lacksPtrace()) || lacks('gdb'))('repro --debug of a simul
     expect(await replay.ended).toEqual(RECORDED_END);
   });
 
-  it('goes on without gdb after Enter', async () => {
-    const replay = await startStoppedReplay(folder);
+  it('says that gdb is missing, and goes on without it after Enter', async () => {
+    const bin = scratchDirectory();
+    for (const name of readdirSync('/usr/bin'))
+      if (name !== 'gdb') symlinkSync(join('/usr/bin', name), join(bin, name));
+    vi.stubEnv('PATH', bin);
+    const replay = await startStoppedReplay(folder).finally(() => vi.unstubAllEnvs());
+    expect(replay.notice).toContain('apt-get install gdb');
     replay.child.stdin.write('\n');
     expect(await replay.ended).toEqual(RECORDED_END);
   });

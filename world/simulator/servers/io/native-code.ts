@@ -4,6 +4,7 @@
  */
 
 import { constants } from 'node:os';
+import type { NativeCrash } from '../../../../history/io-events.ts';
 import type { StopPoint } from '../../debug-stops.ts';
 import type { IoReport } from './records.ts';
 
@@ -14,12 +15,14 @@ interface Signalled {
   readonly point: StopPoint;
 }
 
+export type FailedProcess = Signalled & Pick<NativeCrash, 'signal' | 'exitCode'>;
+
 export class NativeCode {
   /** By the number of an event: who made it, and where another thread had woken its thread. */
   readonly callers = new Map<number, { readonly executable: string; readonly wakePoint: StopPoint | null }>();
   /** By node: the files that it tried to open, and that are named like libraries. */
   readonly libraries = new Map<string, Set<string>>();
-  readonly crashes: (Signalled & { readonly signal: string })[] = [];
+  readonly crashes: FailedProcess[] = [];
   readonly #latestSignals = new Map<number, Signalled>();
 
   onReport(report: IoReport, { node, at, nextEvent }: { node: string; at: number; nextEvent: number }): void {
@@ -36,7 +39,8 @@ export class NativeCode {
       case 'crashed': {
         const signalled = this.#latestSignals.get(report.process);
         const [signal] = Object.entries(constants.signals).find(([, number]) => number === report.signal) ?? [];
-        if (signalled !== undefined && signal !== undefined) this.crashes.push({ ...signalled, signal });
+        const cause = signal === undefined ? { exitCode: report.exitCode } : { signal };
+        if (signalled !== undefined) this.crashes.push({ ...signalled, ...cause });
       }
     }
   }

@@ -18,9 +18,9 @@ export type IoReport = Readonly<
   /** Outside Go: the executable that makes the next event, and where its thread was woken, or 0. */
   | { kind: 'caller'; executable: string; point: number }
   | { kind: 'library'; path: string }
-  /** A process gets a signal such as SIGSEGV, and it has died of the latest. */
+  /** A process gets a signal such as SIGSEGV, and it has died of the latest. A failing exit counts as signal 0. */
   | { kind: 'signal'; process: number; executable: string; point: number }
-  | { kind: 'crashed'; process: number; signal: number }
+  | { kind: 'crashed'; process: number; signal: number; exitCode: number }
   | { kind: 'send' | 'receive'; number: number; socket: number; length: number; bytes: string }
   /** A write begins, and it has reached the file. */
   | { kind: 'write' | 'written'; number: number; file: string; offset: number; length: number; bytes: string }
@@ -50,7 +50,7 @@ export function decodeIoReport(record: EmittedRecord): IoReport {
     case 'library':
       return { kind, path: String(data) };
     case 'crashed':
-      return { kind, process: values[0], signal: values[1] };
+      return { kind, process: values[0], signal: values[1], exitCode: values[2] };
     case 'send':
     case 'receive':
       return { kind, number, socket: values[1], length: values[2], bytes: data.toString('latin1') };

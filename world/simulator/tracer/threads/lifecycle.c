@@ -118,7 +118,10 @@ void on_thread_exit(struct thread *thread) {
   }
 }
 
-void on_process_exit(struct thread *thread) { abandon_all_futexes(thread->process); }
+void on_process_exit(struct thread *thread) {
+  record_exit(thread, argument(thread, 0));
+  abandon_all_futexes(thread->process);
+}
 
 static void end_process(struct process *process, int status) {
   report_exit_to_gdb(process, status);
