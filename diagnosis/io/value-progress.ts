@@ -39,6 +39,8 @@ export interface DiskCopy {
   readonly write: WriteEvent;
   /** Whether a power cut before the answer undid the value's bytes. */
   readonly isUndone: boolean;
+  /** The call with which the node itself truncated or removed these bytes before the answer. */
+  readonly discardedBy: IoEvent | undefined;
   /** The node's first kill between the write and the answer. The stage is as of then. */
   readonly kill: Extract<IoEvent, { kind: 'kill' }> | undefined;
 }
@@ -127,15 +129,17 @@ function wasCutOff(io: IoRecord, node: string, { operation, request }: TracedCal
 }
 
 function followCopy(io: IoRecord, call: TracedCall, write: WriteEvent, match: ByteRange, answer: EventPlace): DiskCopy {
-  const kill = sliceEvents(io, write, answer)
-    .between.filter((event) => event.kind === 'kill')
-    .find(({ node }) => node === write.node);
+  const later = sliceEvents(io, write, answer).between.filter(({ node }) => node === write.node);
+  const kill = later.find((event) => event.kind === 'kill');
   const range = { from: write.offset + match.from, to: write.offset + match.to };
   const { lost } = write;
   const isUndone =
     lost !== undefined && lost.at <= answer.at && lost.ranges.some(([from, to]) => overlaps(range, { from, to }));
   const stage = decideStage(io, call, write, range, kill ?? answer);
-  return { stage: isUndone && stage === 'synced' ? 'sync-unseen' : stage, write, isUndone, kill };
+  const change = later.find((event) => displaces(event, write.file, range));
+  const isDiscard = (change?.kind === 'truncate' || change?.kind === 'remove') && change.end && !change.end.error;
+  const discardedBy = isDiscard && !isUndone && change.lost === undefined ? change : undefined;
+  return { stage: isUndone && stage === 'synced' ? 'sync-unseen' : stage, write, isUndone, discardedBy, kill };
 }
 
 /** `range` is the value's place in the file. */

@@ -70,7 +70,8 @@ export function renderReport(data: TrialData): string {
     renderOtherAnomalies(context),
   ];
   const titleParts = [
-    truncate(describeTrialVerdict(data), 90),
+    // The first half of "(via n2, follower 7 → leader 9)" would name a false role.
+    truncate(describeTrialVerdict(data), 90).replace(/ \([^)]*…$/, ' …'),
     describeTrialSystem(data.trial),
     truncate(data.trial.id, 40),
   ];

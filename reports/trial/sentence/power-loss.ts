@@ -6,6 +6,7 @@
 
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { cutsOf, hasDroppedData } from '../../../diagnosis/faults/crashes.ts';
+import { undidMissedValue } from '../../../diagnosis/io/diagnose-events.ts';
 import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { groupBy } from '../../../history/lists.ts';
@@ -48,7 +49,8 @@ export function describePowerLoss(data: TrialData): string[] {
   const hasCore = anomaly.core.length > 0;
   const failing = listFailingNodes(anomaly);
   const losses = findNodeLosses(cut).filter(({ node }) => hasCore || failing.includes(node));
-  const list = `${opening}, which may be unrelated${losses.length > 0 ? `: ${listLosses(losses)}` : ''}.`;
+  const doubt = undidMissedValue(data, cut) ? '' : ', which may be unrelated';
+  const list = `${opening}${doubt}${losses.length > 0 ? `: ${listLosses(losses)}` : ''}.`;
   const { syncs: declaredSyncs, simulated } = data.trial.provenance;
   // The simulator sees every kind of sync.
   if (declaredSyncs !== undefined || simulated === 'servers') return [list];

@@ -39,7 +39,11 @@ function describeStage(progress: ValueProgress, value: string): [fact: string, .
       `got ${value}, and still answered without it`,
       'It was not seen writing the value to disk, but a mapped or compressed file would not show that.',
     ];
-  return [describeCopy(progress, value), ...(progress.isUndone ? ['A power cut undid the write.'] : [])];
+  const fact = describeCopy(progress, value);
+  if (progress.isUndone) return [fact, 'A power cut undid the write.'];
+  if (progress.discardedBy === undefined) return [fact];
+  const { kind, number } = progress.discardedBy;
+  return [fact, `It ${kind === 'remove' ? 'removed' : 'truncated'} that file after the write, in event ${number}.`];
 }
 
 function describeCopy({ stage, write: { node, file }, kill }: DiskCopy, value: string): string {

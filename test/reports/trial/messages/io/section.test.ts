@@ -226,6 +226,7 @@ describe('the fact above the path', () => {
 
   it.each<[string, object[], string]>([
     ['a sync', [COPY, sync(5020)], 'had synced 7310014 to wal, and still answered without it'],
+    ['a later truncation', [COPY, sync(5020), sync(5040, { kind: 'truncate', newSize: 0 })], 'It truncated that file'],
     ['a sync of all files', [COPY, sync(5020, { file: '*' })], 'had synced'],
     ['O_DSYNC', [{ ...COPY, ...end(4) }, sync(5010, end(4))], 'had synced'],
     ['a sync that overlaps the write', [{ ...COPY, ...end(4) }, sync(5020)], 'never synced it'],
