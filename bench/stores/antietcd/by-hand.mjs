@@ -1,0 +1,162 @@
+// Shows the findings of README.md without Ordeal, on loopback. After `npm install`:
+//   node by-hand.mjs power-cut | stale-read | crash | compare
+// power-cut needs root and loop devices: it gives each node an ext4 image.
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const HOST = '127.0.0.1';
+const directory = mkdtempSync(`${tmpdir()}/antietcd-`);
+const nodes = ['n1', 'n2', 'n3'].map((id) => ({ id, members: [], isCutOff: false, delayMs: 0 }));
+const script = process.argv[2];
+
+function runForEachNode(command) {
+  for (const { id } of nodes) execFileSync('sh', ['-ec', command, id], { cwd: directory });
+}
+
+async function listen(server) {
+  await once(server.listen(0, HOST), 'listening');
+  return server.address().port;
+}
+
+/** A relay for the connections that `from` opens to `to`. It passes nothing on while either is cut off. */
+const createLink = (from, to) =>
+  createServer((caller) => {
+    const forward = (source, sink) =>
+      source
+        .on(
+          'data',
+          (data) => from.isCutOff || to.isCutOff || setTimeout(() => sink.write(data), from.delayMs + to.delayMs),
+        )
+        .on('error', () => {})
+        .on('close', () => from.isCutOff || to.isCutOff || sink.destroy());
+    const callee = connect(to.port, HOST);
+    forward(caller, callee);
+    forward(callee, caller);
+  });
+
+function start(node) {
+  const args = [
+    ...[`${import.meta.dirname}/node_modules/antietcd/antietcd-app.js`, '--ip', HOST, '--port', node.port],
+    ...['--data', `${directory}/${node.id}/data.gz`, '--stale_read', 0],
+    ...['--node_id', node.id, '--cluster_key', 'key', '--cluster', node.members.join()],
+  ];
+  node.process = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+  node.errors = '';
+  node.process.stderr.on('data', (text) => {
+    node.errors += text;
+  });
+}
+
+async function kill(node) {
+  if (node.process.kill('SIGKILL')) await once(node.process, 'exit');
+}
+
+async function post({ port }, path, request) {
+  const response = await fetch(`http://${HOST}:${port}/v3/${path}`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify(request),
+    signal: AbortSignal.timeout(1000),
+  });
+  if (!response.ok) throw new Error(await response.text());
+  return response.json();
+}
+
+async function retry(action) {
+  for (const deadline = Date.now() + 40_000; ; await sleep(100)) {
+    try {
+      return await action();
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+    }
+  }
+}
+
+const key = btoa('x');
+
+async function put(node, value) {
+  await retry(() => post(node, 'kv/put', { key, value: btoa(value) }));
+  console.log(`${node.id} acknowledges x = ${value}`);
+}
+
+async function get(node) {
+  const { kvs } = await post(node, 'kv/range', { key });
+  console.log(`${node.id} reads x = ${kvs.length === 0 ? 'nothing' : atob(kvs[0].value)}`);
+}
+
+const scripts = {
+  async 'power-cut'(leader) {
+    runForEachNode('sync -f $0');
+    await put(leader, 'new');
+    await Promise.all(nodes.map(kill));
+    // A copy of a mounted image holds only what ext4 has sent to the device.
+    runForEachNode('cp $0.img $0.cut');
+    runForEachNode('umount $0; mount -o loop $0.cut $0');
+    console.log('all nodes lose power, and restart');
+    nodes.forEach(start);
+    await sleep(5000);
+    await retry(() => get(leader));
+  },
+  async crash() {
+    const [restarted, , distant] = nodes;
+    distant.delayMs = 100;
+    console.log(`messages to and from ${distant.id} take ${distant.delayMs} ms`);
+    const findCrashed = () => nodes.find((node) => node.process.exitCode !== null);
+    const deadline = Date.now() + 30_000;
+    const goesOn = () => Date.now() < deadline && !findCrashed();
+    const writers = [...nodes, ...nodes].map(async (node) => {
+      while (goesOn()) await post(node, 'kv/put', { key, value: btoa(Math.random()) }).catch(() => sleep(5));
+    });
+    while (goesOn()) {
+      console.log(`${restarted.id} restarts`);
+      await kill(restarted);
+      start(restarted);
+      await sleep(3000);
+    }
+    await Promise.all(writers);
+    const crashed = findCrashed();
+    console.log(crashed ? `${crashed.id} has exited:\n${crashed.errors.slice(-1500)}` : 'no node has exited');
+  },
+  async 'stale-read'(leader, [follower]) {
+    leader.isCutOff = true;
+    console.log(`the leader ${leader.id} is cut off, and ${follower.id} restarts`);
+    await kill(follower);
+    start(follower);
+    await put(follower, 'new');
+    await get(leader);
+  },
+  async compare(leader) {
+    for (const value of [btoa('old'), 'old']) {
+      const { succeeded } = await post(leader, 'kv/txn', { compare: [{ key, target: 'VALUE', value }] });
+      console.log(`comparison with "${value}": ${succeeded}`);
+    }
+  },
+};
+
+const placeholders = nodes.map(() => createServer());
+for (const [index, node] of nodes.entries()) node.port = await listen(placeholders[index]);
+for (const from of nodes) {
+  for (const to of nodes) from.members.push(`${to.id}=http://${HOST}:${await listen(createLink(from, to))}`);
+}
+for (const placeholder of placeholders) placeholder.close();
+runForEachNode('mkdir $0');
+if (script === 'power-cut') runForEachNode('mkfs.ext4 -q -b 4096 $0.img 16M; mount -o loop $0.img $0');
+nodes.forEach(start);
+try {
+  // Each new connection starts an election, so wait until all are open.
+  await sleep(5000);
+  await put(nodes[0], 'old');
+  const status = await post(nodes[0], 'maintenance/status', {});
+  const leader = nodes.find(({ id }) => id === status.leader);
+  const followers = nodes.filter((node) => node !== leader);
+  await scripts[script](leader, followers);
+} finally {
+  await Promise.all(nodes.map(kill));
+  if (script === 'power-cut') runForEachNode('umount $0');
+  rmSync(directory, { recursive: true });
+}
+process.exit();
