@@ -1,5 +1,5 @@
 // dqlite 1.18.7, in the demo server of go-dqlite 3.0.4 (Debian unstable). `dqlite-demo` must be on PATH.
-// Promise (canonical.com/dqlite/docs/explanation/faq): "Once committed, a transaction is never cancelled or rolled back."
+// Promise (the FAQ at canonical.com/dqlite): "Once committed, a transaction is never cancelled or rolled back."
 // Its consistency model allows stale reads, so each read here follows a write on the same connection.
 // Settings: the defaults. A node listens on the address that it advertises, so use `--world simulator`.
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -72,4 +72,5 @@ export const describeDemo = (name) => ({
   client: connectClient,
 });
 
+// biome-ignore lint/style/noDefaultExport: Ordeal loads a system file's default export.
 export default describeDemo('dqlite');
