@@ -1,6 +1,6 @@
 // Grafeo, a graph database in Rust.
 // Promise: "ACID transactions" (the package's README), and "Automatic recovery from WAL on startup"
-// (docs/user-guide/persistence/persistent.md of 0.4.3).
+// (persistent.md of 0.4.3).
 // Settings: a checkpoint after 256 KB of log. Calls run one at a time.
 import { defineSystem } from 'ordeal';
 import { describeLibrary } from '../library.mjs';

@@ -1,6 +1,6 @@
 // Turso, a rewrite of SQLite in Rust.
 // Promise: "Once committed, changes are durable and visible to other connections"
-// (docs/sql-reference/statements/transactions.mdx). The manual of 0.8.0-pre.7 calls `journal=mvcc` experimental.
+// (transactions.mdx). The manual of 0.8.0-pre.7 calls `journal=mvcc` experimental.
 // Settings: synchronous=FULL. Calls run one at a time.
 import { defineSystem } from 'ordeal';
 import { describeLibrary } from '../library.mjs';
