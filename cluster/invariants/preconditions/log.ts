@@ -16,14 +16,11 @@
 
 import { checkCommitInLeaderTerm } from '../../../world/raft-rules/commit-rule.ts';
 import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
-import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { AppendEntries, AppendEntriesReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
 import type { RaftFrame, RaftNodeId } from '../../raft/types.ts';
-import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { isQuorum } from '../quorum.ts';
-import { isWaived } from '../waivers.ts';
 
 const REPLIES = ['append-reply', 'snapshot-reply'] as const;
 
@@ -32,18 +29,11 @@ interface Acknowledged {
   readonly upTo: Map<RaftNodeId, number>;
 }
 
-export function logPreconditions(
-  context: InvariantContext,
-  _history: CommittedHistory,
-  simulator: SimulatorState<RaftProtocol>,
-): Invariant {
+export function logPreconditions(context: InvariantContext, _history: CommittedHistory): Invariant {
   /** For each leader, what its followers acknowledged in its term. */
   const acknowledged: Acknowledged[] = context.nodes.map(() => ({ term: -1, upTo: new Map() }));
   /** For each node, the highest commit index with which it has stopped. */
   const highestCommits = context.nodes.map(() => 0);
-
-  const isWaivedStep = ({ role, view }: ObservedReplica): boolean =>
-    (role === 'leader') !== (view.role === 'leader') && isWaived('log at a change of role', simulator);
 
   const acknowledgedInTerm = ({ node, view }: ObservedReplica): Map<RaftNodeId, number> => {
     const known = acknowledged[node.index] as Acknowledged;
@@ -127,7 +117,7 @@ export function logPreconditions(
       const { id, view, lastIndex } = node;
       // `from` is the first changed index, so beyond the old end nothing was truncated. Another invariant covers
       // leaders.
-      if (from > lastIndex || view.role === 'leader' || isWaivedStep(node)) return;
+      if (from > lastIndex || view.role === 'leader') return;
       // A snapshot justifies the truncation if the old log did not hold its last entry.
       if (cause?.frame.type === 'snapshot' && node.termBefore(view.baseIndex) !== view.baseTerm) return;
       const before = node.termBefore(from);
@@ -144,7 +134,6 @@ export function logPreconditions(
     committed(node, from, cause) {
       const { id, view } = node;
       const { commit, term } = view;
-      if (isWaivedStep(node)) return;
       if (node.hasLedTerm()) {
         checkLeaderCommit(node);
         return;

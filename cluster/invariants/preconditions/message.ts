@@ -6,16 +6,12 @@
  * of entries and snapshots, and the fields that a reply copies from its request (../refusals/).
  */
 
-import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
-import type { SimulatorState } from '../../../world/simulator/state.ts';
 import type { AppendEntries, RaftMessage, RequestVote, SnapshotChunk } from '../../raft/messages.ts';
 import type { RaftView } from '../../raft/raft.ts';
 import type { RaftNodeId } from '../../raft/types.ts';
-import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { isMember } from '../quorum.ts';
-import { isWaived } from '../waivers.ts';
 
 type LogEnd = Pick<RequestVote, 'lastIndex' | 'lastTerm'>;
 
@@ -32,12 +28,7 @@ class SenderHistory {
   syncedTerm = -1;
 }
 
-export function messagePreconditions(
-  context: InvariantContext,
-  _history: CommittedHistory,
-  simulator: SimulatorState<RaftProtocol>,
-): Invariant {
-  if (isWaived('fields of messages', simulator)) return {};
+export function messagePreconditions(context: InvariantContext): Invariant {
   const histories: SenderHistory[] = [];
   const historyOf = ({ node }: ObservedReplica) => histories[node.index] as SenderHistory;
 

@@ -16,7 +16,6 @@ import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { isQuorum } from '../quorum.ts';
-import { isWaived } from '../waivers.ts';
 
 /** Confirmation state of one leader in one term. */
 interface LeaderTerm {
@@ -84,7 +83,7 @@ export function readPreconditions(
   const checkCountedRounds = ({ id, node, view: { term }, backlog }: ObservedReplica): void => {
     const { repliedRounds } = leaderTerms[node.index] as LeaderTerm;
     for (const [follower, { ackedRound: round }] of backlog.raft.followers) {
-      if (round <= (repliedRounds.get(follower) ?? 0) || isWaived('counted round', simulator)) continue;
+      if (round <= (repliedRounds.get(follower) ?? 0)) continue;
       const summary = `${id} counts heartbeat round ${round} of term ${term} as confirmed by ${follower}, which has not replied to it`;
       context.reportViolation('justified round', summary, [id, follower], { term, round });
       return;

@@ -20,7 +20,6 @@ import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { NEVER, TimerBounds } from '../timers/bounds.ts';
-import { isWaived } from '../waivers.ts';
 import { isUpToDate } from './election.ts';
 
 export function votePreconditions(
@@ -75,7 +74,7 @@ export function votePreconditions(
     statusChanged({ id, view, role, term, vote }) {
       if (vote === null || view.vote !== null || view.term !== term) return;
       const hasGivenUp = role === 'candidate' && view.role !== 'candidate' && view.role !== 'leader';
-      if (hasGivenUp || isWaived('withdrawn vote', simulator)) return;
+      if (hasGivenUp) return;
       const summary = `${id}, now a ${view.role}, cleared its vote for ${vote === id ? 'itself' : vote} although it is still in term ${term}`;
       context.reportViolation('vote kept', summary, [id], { term, vote, role: view.role });
     },

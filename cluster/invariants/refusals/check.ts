@@ -14,7 +14,6 @@ import type { RaftProtocol } from '../../replica/host.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { TimerBounds } from '../timers/bounds.ts';
-import { isWaived } from '../waivers.ts';
 import type { Delivery, Duty } from './duty.ts';
 import { PRE_VOTE, PRE_VOTE_REPLY, REMOVED, TIMEOUT_NOW, VOTE, VOTE_REPLY } from './elections.ts';
 import { PeerTraffic } from './peer-traffic.ts';
@@ -71,7 +70,6 @@ export function justifiedRefusals(
     { message, from }: Delivery | OwedReply,
     lapse: string,
   ): void => {
-    if (isWaived(`refused ${message.type}`, simulator)) return;
     const what = `the ${dutyFor(message).describe(message)} that ${from} sent in term ${message.term}`;
     const summary = `${id}, a ${role} in term ${term}, received ${what}, and without a reason ${lapse}`;
     context.reportViolation(invariant, summary, [id, from], { term, role, frame: message.type });

@@ -17,7 +17,6 @@ import type { Invariant, InvariantContext } from '../invariant.ts';
 import type { ObservedReplica } from '../observed-replica.ts';
 import { isMember, isQuorum } from '../quorum.ts';
 import { isSettledLeader } from '../transient-states.ts';
-import { isWaived } from '../waivers.ts';
 import { NEVER, TimerBounds } from './bounds.ts';
 
 const CHUNK_HEARTBEATS_MIN = 2;
@@ -97,7 +96,7 @@ export function replicationTimers(
       const missed = context.nodes.find(
         ({ id }) => id !== leader.id && isMember(membership, id) && !announcedTo.has(id),
       );
-      if (missed === undefined || isWaived('first heartbeat', simulator)) return;
+      if (missed === undefined) return;
       const summary = `${leader.id} became leader of term ${term}, but did not send ${missed.id} a heartbeat at once`;
       context.reportViolation('late timer', summary, [leader.id, missed.id], { term });
     },
