@@ -21,7 +21,7 @@ import { findNondeterminism, type TrialIdentity, toComparedRun } from './determi
 import { distrustFailuresWithoutSpace, watchDisk } from './disk-watch.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { selectIoEvents } from './io/select.ts';
-import { withPlainValues } from './large-values/fallback.ts';
+import { withPlainValues } from './large-values/padding.ts';
 import { maskIoEvents } from './masking/io-events.ts';
 import { maskNodeFiles } from './masking/node-files.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';

@@ -64,7 +64,8 @@ const SHRINK_BUDGET_ALL_MS = 10_000;
 
 const FLAG_GROUPS = {
   'Seeds and time:': 'budget seeds seed continue keep-going no-shrink',
-  'What to test:': 'system node set workload no-deletes model expect hold-time no-invariants bug config',
+  'What to test:':
+    'system node set workload no-deletes no-large-values model expect hold-time no-invariants bug config',
   'Each trial:': 'faults nodes time world start-time recovery-time network',
   'Where trials run:': 'threads queue',
   'Output:': 'store json verbose quiet help',
@@ -137,6 +138,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
     recoveryMs: 'for servers and programs: how long the system may take to serve again',
     workload: 'what clients do: a name or a file of your own (default: all that fit; for a node of yours, register)',
     deletes: true,
+    largeValues: true,
     model: true,
     expect: 'the consistency model required to pass, as for run',
     holdMs: true,

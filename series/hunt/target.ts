@@ -10,6 +10,7 @@ export type HuntTarget = Pick<
   | 'options'
   | 'workload'
   | 'deletes'
+  | 'largeValues'
   | 'model'
   | 'nodes'
   | 'faults'

@@ -100,7 +100,7 @@ function buildHunt(
   const [workload] = listDefaultWorkloads(target);
   const fields = {
     ...specFieldsOf(target),
-    ...withoutUndefined({ nodes, faults: config.hunt.faults }),
+    ...withoutUndefined({ nodes, faults: config.hunt.faults, largeValues: config.hunt.largeValues }),
   };
   const spec = parseConfiguredSpec('the hunt', {
     ...fields,

@@ -58,6 +58,7 @@ export const huntWorkSchema = z.object({
       options: specSchema.shape.options,
       nodes: countSchema,
       deletes: z.boolean(),
+      largeValues: z.boolean(),
       faults: z.array(nameSchema),
       check: z.strictObject({ invariants: z.boolean() }),
     })

@@ -2,6 +2,7 @@ import { fileURLToPath } from 'node:url';
 import { deflateSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { MS } from '../../history/time-units.ts';
+import { describePadding } from '../../reports/trial/sentence/verdict.ts';
 import { padValue, restoreValue } from '../../trial/large-values/padding.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
@@ -11,8 +12,10 @@ await addFile('system', system);
 
 const schedule = [{ kind: 'kill', at: 1500 * MS, durationNs: 10 * MS, asked: { target: 'all', order: ['n1'] } }];
 const LOAD = { clients: 4, keys: 8, ratePerSecond: 50, timeMs: 2000, recoveryMs: 2000, valueBytes: 2000 };
-const simulate = (flaw: string, reads = 'prompt') =>
-  simulateTrial(ownSpec({ seed: 1, world: 'simulator', system, schedule, ...LOAD, options: { flaw, reads } }));
+const simulate = (flaw: string, reads = 'prompt', fields = {}) =>
+  simulateTrial(
+    ownSpec({ seed: 1, world: 'simulator', system, schedule, ...LOAD, options: { flaw, reads }, ...fields }),
+  );
 
 it('a padded value has its size, hardly compresses, and is restored only if it is intact', () => {
   const padded = padValue('k1', 7, 1001);
@@ -30,7 +33,7 @@ it('a store that takes large values passes, and the history has small ones', asy
   expect(recording.operations.filter(({ value, result }) => typeof (value ?? result) === 'string')).toEqual([]);
 });
 
-it.each(['parses', 'truncates', 'refuses', 'hangs', 'exits', 'overflows'])(
+it.each(['parses', 'truncates', 'refuses', 'hangs'])(
   'a store that %s passes with plain values, and the pass says so',
   async (flaw) => {
     const { outcome, coverage } = (await simulate(flaw)).verdict;
@@ -39,17 +42,28 @@ it.each(['parses', 'truncates', 'refuses', 'hangs', 'exits', 'overflows'])(
   },
 );
 
-it.each(['unsynced', 'drops'])('a store that silently loses only large values is accused: %s', async (flaw) => {
-  expect((await simulate(flaw)).verdict).toMatchObject({ outcome: 'violation', coverage: { valueBytes: 2000 } });
-});
+it.each(['unsynced', 'drops', 'exits', 'overflows', 'sticks'])(
+  'a violation that needs large values stands: %s',
+  async (flaw) => {
+    expect((await simulate(flaw)).verdict).toMatchObject({ outcome: 'violation', coverage: { valueBytes: 2000 } });
+  },
+);
 
-it.each(['slow', 'flaky'])('reads that are %s with values of any size excuse no loss', async (reads) => {
+it.each(['slow', 'flaky', 'flaky-if-large'])('reads that are %s excuse no loss', async (reads) => {
   for (const flaw of ['unsynced', 'drops']) expect((await simulate(flaw, reads)).verdict.outcome).toBe('violation');
 });
 
-it('reads that fail only with large values are a gap, because the client may be out of step', async () => {
-  const { coverage } = (await simulate('unsynced', 'flaky-if-large')).verdict;
-  expect(coverage?.allowedGaps?.join()).toContain('a read failed with "busy"');
+it('a crash in the preflight stands, even if the trial is too short to meet it', async () => {
+  const { verdict, onlyPreflightFailed } = await simulate('exits-later', 'prompt', { keys: 1 });
+  expect({ outcome: verdict.outcome, onlyPreflightFailed }).toEqual({
+    outcome: 'violation',
+    onlyPreflightFailed: true,
+  });
+});
+
+it('a violation says how to run without large values, and the store then passes', async () => {
+  expect(describePadding((await simulate('exits')).verdict).join()).toContain('--no-large-values');
+  expect((await simulate('exits', 'prompt', { largeValues: false })).verdict.outcome).toBe('pass');
 });
 
 it('a loss that needs no large values is still found', async () => {

@@ -16,7 +16,11 @@ const QUOTED_VALUE = /(v\d+_)[\w-]{40,}/g;
 
 /** Undefined if the trial's values are plain. */
 export const paddedBytesOf = (spec: CompleteSpec): number | undefined =>
-  spec.valueBytes !== undefined && workloadOf(spec).traits.isRegister ? spec.valueBytes : undefined;
+  spec.valueBytes !== undefined && spec.largeValues !== false && workloadOf(spec).traits.isRegister
+    ? spec.valueBytes
+    : undefined;
+
+export const withPlainValues = ({ valueBytes: _, ...spec }: CompleteSpec): CompleteSpec => spec;
 
 /** The filler hardly compresses, needs no escaping, and differs for each key and value. */
 export function padValue(key: string | null, value: number, bytes: number): string {

@@ -157,9 +157,9 @@ export class Driver {
     this.#run(this.#runPhases());
   }
 
-  startPreflightOnly(): void {
+  startPreflightOnly(preflight = runPreflight): void {
     this.#result.abandoned = true;
-    this.#run(this.#runPreflight());
+    this.#run(this.#runPreflight(preflight));
   }
 
   /** Ends the main phase now. The other phases follow. */
@@ -270,10 +270,10 @@ export class Driver {
     this.#result.peersSilent = traffic.sentBetweenNodes === 0;
   }
 
-  *#runPreflight(): Coroutine {
+  *#runPreflight(preflight = runPreflight): Coroutine {
     this.#phase = 'preflight';
     this.#result.isClientUnproven = !systemOf(this.#trial.spec).hasTrustedClient;
-    Object.assign(this.#result, yield* runPreflight(this.#trial, this.onPreflightError), { isClientUnproven: false });
+    Object.assign(this.#result, yield* preflight(this.#trial, this.onPreflightError), { isClientUnproven: false });
   }
 
   *#recoverAndRead(): Coroutine {

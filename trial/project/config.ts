@@ -231,6 +231,10 @@ export const configSchema = z.strictObject({
         .max(50)
         .optional()
         .describe('The faults to choose from. Default: for a named system, those of its matrices.'),
+      largeValues: z
+        .boolean()
+        .optional()
+        .describe('If false, no seed writes large values, as with `--no-large-values`.'),
       finds: z
         .number()
         .int()

@@ -101,6 +101,12 @@ export const FIELDS = {
     toField: (deletes: boolean) => (deletes ? undefined : false),
     print: (deletes: boolean, flag) => (deletes ? [] : [flag]),
   },
+  largeValues: {
+    flag: '--no-large-values',
+    help: 'never pad values (default: some seeds of a hunt of simulated servers do, and so does a spec with valueBytes)',
+    toField: (largeValues: boolean) => (largeValues ? undefined : false),
+    print: (largeValues: boolean, flag) => (largeValues ? [] : [flag]),
+  },
   ratePerSecond: {
     flag: '--rate <n>',
     help: 'total operations per second; 0: as fast as possible (default: 400; for jobs, 50)',

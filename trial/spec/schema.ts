@@ -141,9 +141,11 @@ export const specSchema = z.strictObject({
   deletes: z.boolean().optional(),
   /**
    * In the workloads `register` and `lin-kv`, the store gets each value as a text of this many bytes. The history keeps
-   * the small numbers. A simulated trial without a script falls back to plain values if the store cannot take these.
+   * the small numbers. A simulated trial without a script uses plain values if the store refuses these in a preflight.
    */
   valueBytes: z.number().int().min(64).max(500_000).optional(),
+  /** If false, values are never padded, whatever `valueBytes` says. */
+  largeValues: z.boolean().optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
   /** Set by a hunt: how often its earlier trials crashed at each crash site, for the points with `choose`. */

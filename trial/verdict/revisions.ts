@@ -11,7 +11,7 @@ import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts
 export interface Revision {
   /** For a failed preflight that stands in for its trial: the verdict of that trial. */
   readonly replacedTrial?: Verdict;
-  /** Why the trial fell back from large values to plain ones. */
+  /** Why the preflight ruled out large values. */
   readonly noLargeValues?: string;
   /** A variable that the recorded trial needed is unset here. */
   readonly missingVariable?: Reason;

@@ -94,7 +94,11 @@ export function describeMalformedAnswer(verdict: Verdict): string[] {
 
 export function describePadding({ coverage }: Verdict): string[] {
   const bytes = coverage?.valueBytes;
-  return bytes === undefined ? [] : [`The store got each value padded to a text of ${pluralize(bytes, 'byte')}.`];
+  if (bytes === undefined) return [];
+  return [
+    `The store got each value padded to a text of ${pluralize(bytes, 'byte')}.`,
+    'If it or its client is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false).',
+  ];
 }
 
 export function describeUndecidedKeys(verdict: Verdict): string[] {

@@ -1,6 +1,6 @@
 /** Gives each seed of a hunt of simulated servers what earlier seeds have learned (learned.ts). */
 
-import { withPlainValues } from '../../../trial/large-values/fallback.ts';
+import { withPlainValues } from '../../../trial/large-values/padding.ts';
 import { isCounted } from '../../purposes.ts';
 import type { JobExecutor } from '../../series.ts';
 import type { TrialSummary } from '../../summary.ts';

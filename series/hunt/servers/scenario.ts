@@ -45,7 +45,7 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learne
   const spec = drawSpecFromTemplate(seed, turn, { ...hunt, plan });
   const isPatient = learned.trials >= PATIENCE.afterTrials && chance(draws(modelSeed, 'hunt.patience')(), PATIENCE.ppm);
   const series = template.crashSeries?.({ nodes: spec.nodes, isPatient });
-  const valueBytes = registers.length > 0 && !learned.refusesLargeValues ? template.valueBytes : undefined;
+  const valueBytes = registers.length > 0 ? template.valueBytes : undefined;
   return parseSpec({
     ...spec,
     ...(series ? drawCrashFields(spec, series, plan, learned) : adaptDrawnFaults(spec, template, plan)),

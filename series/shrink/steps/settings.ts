@@ -5,7 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { paramsOf, withParams } from '../../../nemesis/scheduling/params.ts';
-import { withPlainValues } from '../../../trial/large-values/fallback.ts';
+import { withPlainValues } from '../../../trial/large-values/padding.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 import {

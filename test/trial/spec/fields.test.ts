@@ -78,6 +78,7 @@ const general = {
   readers: fc.constant(undefined),
   bursts: fc.constant(undefined),
   deletes: sometimes(fc.constant(false)),
+  largeValues: sometimes(fc.constant(false)),
   ratePerSecond: sometimes(fc.constantFrom(0, 0.5, 400, 1234)),
   keys: between(1, 100),
   operationsPerKey: between(1, 1000),

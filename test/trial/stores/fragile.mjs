@@ -20,6 +20,8 @@ export default defineNode({
       'refuses',
       'hangs',
       'exits',
+      'exits-later',
+      'sticks',
       'overflows',
       'drops',
       'unsynced',
@@ -54,10 +56,12 @@ export default defineNode({
         if (isDown) return reply.notDone('bad page');
         if (closedConnections-- > 0) return reply.notDone('connection closed');
         if (f === 'read') return answerRead(values.get(key) ?? null, reply);
-        const isLarge = typeof value === 'string';
+        const isLarge = value?.length > 100;
         if (isLarge && flaw === 'refuses' && values.size > 3) return reply.notDone('full');
         if (isLarge && flaw === 'hangs') return;
         if (isLarge && flaw === 'exits') throw new Error('too long');
+        if (isLarge && flaw === 'exits-later' && values.size > 6) throw new Error('the checkpoint failed');
+        if (isLarge && flaw === 'sticks' && values.size > 3) isDown = true;
         if (isLarge && flaw === 'parses') value = Number.parseInt(value.slice(1), 10);
         if (isLarge && flaw === 'truncates') value = value.slice(0, 255);
         if (isLarge && flaw === 'unsynced') {
