@@ -1,13 +1,23 @@
 /**
  * A lease that is released at once spans no fault, and never shows how long it lasts. So if the lease duration (hold
  * time) is known, a few keys stay in use for the whole trial, and their owners keep them until they expire.
+ * Further keys are for the leases that trial/phases/renewals/ keeps renewing.
  */
 
-import type { Invocation } from '../history/operation.ts';
+import type { Completion, Invocation } from '../history/operation.ts';
 import type { Turn } from './workload.ts';
 
 export const KEPT_KEYS = ['kept1', 'kept2', 'kept3'];
 const ONE_ACQUIRE_IN = 6;
+
+/** How long one owner keeps renewing a lease. */
+export const HOLD_TIMES_PER_TENURE = 10;
+export const renewedKeyOf = (tenure: number): string => `renewed${tenure}`;
+export const isRenewedKey = (key: string | null): boolean => /^renewed\d+$/.test(key ?? '');
+/** The keys on which the preflight tries renewals. */
+export const PREFLIGHT_KEYS = { repeated: 'tried1', renewed: 'tried2', control: 'tried3' };
+
+export const isGranted = ({ outcome, result }: Completion): boolean => outcome === 'ok' && result !== false;
 
 export const isKeptKey = (key: string | null): boolean => key !== null && KEPT_KEYS.includes(key);
 

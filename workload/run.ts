@@ -49,6 +49,8 @@ export class WorkloadRun {
   readonly traits: WorkloadTraits;
   /** Whether the main phase deletes keys. The recovery never does, because it must leave something to read. */
   deletes: boolean;
+  /** Whether the main phase renews leases. The preflight must first show that the client can. */
+  renews = false;
   /** The operations that the workload has asked for, and that clients do not support. */
   readonly skipped = new Set<string>();
   readonly writeOnceKeys = new WriteOnceKeys();

@@ -10,6 +10,7 @@
  * the simulator), so the same code runs in real and in virtual time. trial/verdict/ turns the result into an outcome.
  */
 
+import { findObstacleInSpec, type RenewalObstacle } from './renewals/try-renewal.ts';
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -71,6 +72,7 @@ export interface DriveResult {
   readonly servingNodeCounts?: ServingNodeCounts;
   /** Why the preflight turned deletes off. */
   readonly unusableDelete?: PreflightMismatch;
+  readonly renewalObstacle?: RenewalObstacle | undefined;
   /** The trial ended in the preflight, so its client may yet have turned out to be mistaken. */
   readonly isClientUnproven?: boolean;
   /** When the clients began and when they were told to stop. */
@@ -221,6 +223,10 @@ export class Driver {
       if (startsFaultFree) yield* this.#runPreflight();
     }
     if (result.clientMismatch !== undefined) return;
+    // A separate preflight serves many specs, so this one may rule out what the client can do.
+    const obstacleInSpec = findObstacleInSpec(this.#trial);
+    if (obstacleInSpec !== null) result.renewalObstacle = obstacleInSpec;
+    this.#trial.workload.renews = result.renewalObstacle === null;
     const { traffic } = system;
     if (traffic !== undefined) yield* awaitCallback((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;

@@ -3,6 +3,7 @@
  * stores free a session's locks when it closes, and the history would not show that release.
  */
 
+import { HOLD_TIMES_PER_TENURE, isGranted, isRenewedKey, PREFLIGHT_KEYS } from '../../workload/kept-leases.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { Completion, Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -19,6 +20,8 @@ export class LeaseHolders {
   readonly #holdNs: number;
   /** By key and owner, oldest first. */
   readonly #holds = new Map<string, Hold>();
+  /** A lease that is renewed through another connection may still depend on these, each until the given time. */
+  readonly #renewedUntil = new Map<Connection, number>();
   readonly #retired = new Set<Connection>();
 
   constructor(clock: Clock, holdMs: number) {
@@ -27,11 +30,14 @@ export class LeaseHolders {
     this.#holdNs = holdMs * MS || Infinity;
   }
 
-  onAnswer(connection: Connection, { f, key, value }: Invocation, { outcome, result }: Completion): void {
+  onAnswer(connection: Connection, { f, key, value }: Invocation, answer: Completion): void {
     const holdId = JSON.stringify([key, value]);
     const now = this.#clock.now();
     let hasAnyHoldEnded = this.#holds.delete(holdId);
-    if (f === 'acquire' && outcome === 'ok' && result !== false)
+    const isGrant = f === 'acquire' && isGranted(answer);
+    if (isGrant && (isRenewedKey(key) || key === PREFLIGHT_KEYS.renewed))
+      this.#renewedUntil.set(connection, now + (HOLD_TIMES_PER_TENURE + 1) * this.#holdNs);
+    if (isGrant)
       this.#holds.set(holdId, { key, value, connection, expiresAt: now + this.#holdNs });
     for (const [oldest, { expiresAt }] of this.#holds) {
       if (expiresAt > now) break;
@@ -55,12 +61,17 @@ export class LeaseHolders {
 
   stop(): void {
     this.#holds.clear();
+    this.#renewedUntil.clear();
     this.#closeIdle();
   }
 
   #closeIdle(): void {
     if (this.#retired.size === 0) return;
     const holding = new Set(Array.from(this.#holds.values(), ({ connection }) => connection));
+    for (const [connection, until] of this.#renewedUntil) {
+      if (until > this.#clock.now()) holding.add(connection);
+      else this.#renewedUntil.delete(connection);
+    }
     for (const connection of [...this.#retired].filter((retired) => !holding.has(retired))) {
       this.#retired.delete(connection);
       connection.close();

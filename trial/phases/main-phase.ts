@@ -3,6 +3,7 @@
  * a burst, all clients act at once on one key (pacing.ts). In a rush, they speed up just before a fault (rush.ts).
  */
 
+import { keepRenewing, RENEWING_CLIENTS } from './renewals/keep-renewing.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { CrashSiteChooser } from '../../nemesis/crash-sites/chooser.ts';
@@ -125,7 +126,7 @@ export class MainPhase {
       world.clock.after(spec.timeMs * MS, traitsOf(spec).hasRealTime ? () => world.clock.after(0, onTimeUp) : onTimeUp);
       if (spec.idle) return;
       if (spec.script !== undefined) return this.#playScript(spec.script, this.nemesis);
-      if (spec.clientsAfterMs === null) for (const client of clients.all) this.#schedule(client);
+      if (spec.clientsAfterMs === null) this.#startClients();
       else this.#joinLater(spec.clientsAfterMs);
       if (spec.bursts) this.#keepBursting(currentLeader(system), world.clock.now());
     });
@@ -194,6 +195,18 @@ export class MainPhase {
     if (newLeader !== leader || isDue) this.#pacing.startBurst(newLeader === leader ? 1 : BURST_AT_CHANGE);
     const nextAt = isDue ? clock.now() + this.#pacing.burstEveryNs : dueAt;
     clock.after(LEADER_POLL_NS, () => this.#keepBursting(newLeader, nextAt));
+  }
+
+  #startClients(): void {
+    const { clients, workload } = this.#trial;
+    for (const client of workload.renews ? clients.all.slice(0, -RENEWING_CLIENTS) : clients.all) this.#schedule(client);
+    if (!workload.renews) return;
+    const admitCall = ({ number }: TrialClient, count: number): boolean => {
+      const isSelected = this.#selectedOperations?.[number]?.includes(count) ?? true;
+      if (isSelected) this.performed.push([number, count]);
+      return isSelected;
+    };
+    runCoroutine(keepRenewing(this.#trial, { isOver: () => this.isOver(), admitCall }), () => {});
   }
 
   /** For trials whose faults begin during the first election. Each client joins as soon as it connects. */

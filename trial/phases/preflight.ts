@@ -8,6 +8,7 @@
  * is trusted to be correct, the preflight only waits for the store and takes this count.
  */
 
+import { findObstacleInSpec, type RenewalObstacle, tryRenewal } from './renewals/try-renewal.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { shortJson } from '../../checker/models/history-model.ts';
@@ -34,7 +35,7 @@ import { tryDelete } from './try-delete.ts';
 export type ServingNodeCounts = ReadonlyMap<string, number>;
 
 export type PreflightResult =
-  | { readonly servingNodeCounts: ServingNodeCounts; readonly unusableDelete?: PreflightMismatch }
+  | { readonly servingNodeCounts: ServingNodeCounts; readonly unusableDelete?: PreflightMismatch; readonly renewalObstacle?: RenewalObstacle | undefined }
   | { readonly clientMismatch: PreflightMismatch };
 
 /** A follower may need a moment to learn of its leader. */
@@ -58,8 +59,10 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   if (problem !== null && trial.spec.script?.some(({ f }) => f === 'delete'))
     return { clientMismatch: buildPreflightMismatch(trial, problem) };
   if (problem !== null) trial.workload.deletes = false;
+  const inSpec = findObstacleInSpec(trial);
+  const renewalObstacle = inSpec === null ? yield* tryRenewal(trial) : inSpec;
   for (const client of trial.clients.all) trial.clients.moveTo(client);
-  return { servingNodeCounts, ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }) };
+  return { servingNodeCounts, renewalObstacle, ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }) };
 }
 
 /**

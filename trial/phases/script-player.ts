@@ -1,5 +1,7 @@
 /** Sends the calls of a spec's script during the main phase, each at its time or as soon as its client is free. */
 
+import { isRenewedKey } from '../../workload/kept-leases.ts';
+import { renewalTimeoutMs } from './renewals/keep-renewing.ts';
 import { MS } from '../../history/time-units.ts';
 import { buildDelete } from '../../workload/operation-kinds.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
@@ -24,13 +26,17 @@ export function playScript(trial: TrialContext, script: readonly ScriptCall[], h
       for (const { at, node, f, key, value } of script.filter((call) => call.client === client.number)) {
         yield* sleep(clock, Math.max(0, beganAt + at - clock.now()));
         if (hooks.isOver()) return;
+        const isRenewed = workload.traits.expiry === 'allowed' && isRenewedKey(key);
+        // The model would take a second grant for an extension, which this client does not promise.
+        if (isRenewed && !workload.renews) continue;
+        const timeoutMs = isRenewed ? renewalTimeoutMs(spec) : spec.operationTimeoutMs;
         const home = hooks.resolveNode(node);
         // A store may free the locks of a connection that closes.
         if (f !== 'release') clients.moveTo(client, clients.nodes.includes(home) ? home : node);
         hooks.onCall(client);
         const invocation = f === 'delete' && workload.deletes ? buildDelete(String(key)) : { f, key, value };
         yield* awaitCallback<unknown>((done) =>
-          clients.runOperation(client, invocation, spec.operationTimeoutMs * MS, done),
+          clients.runOperation(client, invocation, timeoutMs * MS, done),
         );
       }
     }),

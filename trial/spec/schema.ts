@@ -140,6 +140,11 @@ export const specSchema = z.strictObject({
    */
   deletes: z.boolean().optional(),
   /**
+   * In the workload `lease`, one client keeps renewing a lease and another competes for it, if the preflight shows that
+   * the client can renew. Default: true, unless `version` is given, as in a stored spec.
+   */
+  renewals: z.boolean().optional(),
+  /**
    * In the workloads `register` and `lin-kv`, the store gets each value as a text of this many bytes. The history keeps
    * the small numbers. A simulated trial without a script uses plain values if the store refuses these in a preflight.
    */

@@ -53,6 +53,7 @@ export function classifyGaps(
   const vacuous = findNodesOutsideCluster(spec, coverage);
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   if (lacksHoldTime(spec)) allowed.add(EXCLUSION_UNCHECKED);
+  if (drive?.renewalObstacle) allowed.add(`no lease was renewed, because ${drive.renewalObstacle}`);
   if (spec.script !== undefined) allowed.add('only the calls of a script ran');
   if (spec.script !== undefined && !coverage?.load?.ok) vacuous.push(because('script-unanswered'));
   for (const reason of untested) {

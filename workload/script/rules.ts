@@ -10,7 +10,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { type Invocation, isRecord, type Json } from '../../history/operation.ts';
 import { below, draws } from '../../seed/draw.ts';
-import { isKeptKey } from '../kept-leases.ts';
+import { isKeptKey, isRenewedKey } from '../kept-leases.ts';
 import { microOpsOf } from '../operation-kinds.ts';
 import { invocationOf } from '../run.ts';
 import type { WorkloadTraits } from '../traits.ts';
@@ -125,6 +125,9 @@ export class ScriptRules {
     const keys = traits.expiry === 'allowed' && isKeptKey(call.key) ? [call.key as string] : listGeneratedKeys(call);
     // The trial adds deletes to the workload's own operations.
     if (call.f === 'delete' && traits.deletePercent > 0) return call.key === keys[0] && call.value === null ? [] : null;
+    // It also adds renewals, in which an owner asks again.
+    if (traits.expiry === 'allowed' && isRenewedKey(call.key))
+      return call.f === 'acquire' && typeof call.value === 'string' ? [] : null;
     const numbers = listNumbers(call);
     // A compare-and-set may expect any value.
     const seenValues: Json[] = traits.isRegister ? [null, ...numbers] : [null];
