@@ -52,6 +52,8 @@ export const faultFactsSchema = someOf({
   chosen: names,
   /** Whether syncs hung before a crash. */
   disksHung: z.boolean(),
+  /** The spec's `examineReplicas` added it after the final reads. */
+  isFinal: z.boolean(),
   /** When a fault that waited for a crash point struck. The point is null if no node reached it. */
   struckAt: z.number(),
   crashPoint: someOf({

@@ -66,7 +66,7 @@ export function withRecordedFaults(
 
 /** Schedules the retries: faults that the nemesis added at the end, for kinds that had not yet taken effect. */
 function scheduleRecordedRetries({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
-  const retries = faults.filter(({ index }) => index >= schedule.length);
+  const retries = faults.filter(({ index, facts }) => index >= schedule.length && !facts.isFinal);
   return retries.map(({ kind, params, facts, startedAt, endedAt }) => {
     const name = schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, facts))?.kind;
     const at = timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0));

@@ -1,17 +1,19 @@
 /**
  * What a client does in the main phase when its turn comes: it chooses a node, and runs the workload's next operation.
  *
- * A write to a write-once key may come before that operation, and reads of such keys after it. They take no turns of
- * their own, so the other keys keep their load, and an operation keeps its time slot when shrinking omits others.
+ * A write to a write-once key may come before that operation, and a delete and reads of such keys after it. They take
+ * no turns of their own, so the other keys keep their load, and an operation keeps its time slot when shrinking omits
+ * others.
  */
 
+import { trialTraits } from '../spec/traits.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { crashesNodes, delaysMessages } from '../../nemesis/lookup.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
+import { buildDelete, isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { LastWrites } from './last-writes.ts';
 import { LeaderFollowing, mayFollowLeader } from './leader-following.ts';
@@ -52,7 +54,8 @@ export class ClientTurns {
     this.#readers = new ReadOnlyClients(trial);
     this.#lastWrites = phase.hasRush && isRegister && isAdjustable ? new LastWrites() : null;
     this.#following = mayFollowLeader(trial) ? new LeaderFollowing(clients.nodes) : null;
-    this.#writeOnce = writesOnce ? new WriteOnceChecks(() => currentLeader(system)) : null;
+    const sparesOperations = spec.examineReplicas !== undefined && trialTraits(spec).simulatesServers;
+    this.#writeOnce = writesOnce ? new WriteOnceChecks(() => currentLeader(system), sparesOperations) : null;
   }
 
   /** A fault is about to begin. */
@@ -102,8 +105,18 @@ export class ClientTurns {
     const invokedAt = system.world.clock.now();
     this.#call(turn, invocation, (answer) => {
       if (answer.outcome === 'ok') this.#lastWrites?.onSuccess(invocation, invokedAt);
-      this.#rereadKeys(turn, answer, REREADS_PER_TURN_MAX);
+      const reread = (previous: ClientAnswer): void => this.#rereadKeys(turn, previous, REREADS_PER_TURN_MAX);
+      const key = this.#mayDeleteAfter(invocation, answer) ? this.#writeOnce?.takeKeyToDelete() : undefined;
+      if (key === undefined) reread(answer);
+      else this.#call(turn, buildDelete(key), reread);
     });
+  }
+
+  /** Only an acknowledged delete proves anything, so it goes to a node that has just taken a change. */
+  #mayDeleteAfter(invocation: Invocation, answer: ClientAnswer): boolean {
+    const { spec, workload } = this.#trial;
+    if (spec.examineReplicas === undefined || !workload.deletes) return false;
+    return this.#mayContinue(answer) && !isReadOnlyOperation(invocation) && answer.result !== false;
   }
 
   #rereadKeys(turn: ClientTurn, previous: ClientAnswer, readsLeft: number): void {

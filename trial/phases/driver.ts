@@ -4,12 +4,15 @@
  * 2. preflight: without faults, each kind of operation must work.
  * 3. main phase: the workload runs while the nemesis injects faults.
  * 4. recovery: after healing, the system must serve again.
- * 5. final reads: acknowledged data must still be readable.
+ * 5. final reads: acknowledged data must still be readable. A restart or a failover may follow (final-faults.ts), and
+ *    then 4 and 5 again.
  *
  * The phases are generators (see coroutine.ts). They use only the system and the clock of its world (real processes or
  * the simulator), so the same code runs in real and in virtual time. trial/verdict/ turns the result into an outcome.
  */
 
+import { FinalFaults } from './final-faults.ts';
+import { examinesReplicas } from './replica-reads.ts';
 import { findObstacleInSpec, type RenewalObstacle } from './renewals/try-renewal.ts';
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -28,7 +31,7 @@ import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
 import { Clients, type DriverRecorder, type TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
-import { type FinalReads, runFinalReads } from './final-reads.ts';
+import { type FinalReads, foundEverything, runFinalReads } from './final-reads.ts';
 import { MainPhase } from './main-phase.ts';
 import { buildPreflightMismatch, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
 import {
@@ -89,6 +92,8 @@ export interface DriveResult {
   readonly crashSites?: CrashSiteResult;
   /** When the last heal had taken effect. */
   readonly healedAt: number;
+  /** When the last fault of `examineReplicas` had healed. The system had recovered from all earlier ones. */
+  readonly finalFaultEndedAt?: number;
   /** How long after healing the system served again. Null if it did not. */
   readonly recoveredAfterNs: number | null;
   readonly outage?: RecoveryOutage;
@@ -283,50 +288,83 @@ export class Driver {
   }
 
   *#recoverAndRead(): Coroutine {
-    const { spec, system, workload, clients } = this.#trial;
-    const result = this.#result;
-    const isEventuallyConsistent = workload.agreesInMs !== null;
-    // Where the system's invariants watch each node, one new connection is proof enough.
-    const provesByConnecting = system.connectingProvesService && trialTraits(spec).showsNodeState;
+    const { workload, clients } = this.#trial;
     // A workload's own rules may forbid writing a key again.
     const mayWriteAgain = !workload.traits.hasOwnRules && !workload.mayRefuse;
     const usedKeys = mayWriteAgain ? [...clients.changedKeys].filter((key) => !workload.writeOnceKeys.has(key)) : [];
-    const probeWith = (kinds: readonly string[]) =>
-      awaitRecovery(
-        this.#trial,
-        () => this.#currentMembers(),
-        kinds,
-        result.servingNodeCounts ?? null,
-        this.#isSharded,
-      );
-
-    const intactNodes = this.#mainPhase.lostNodes.excludeLost(system.world.nodes);
-    const unready =
-      (yield* awaitSteadyNodes(this.#trial, intactNodes)) ?? (yield* awaitOtherRoles(this.#trial, intactNodes));
-    if (unready !== null) return this.#recordOutage(unready);
-    const outage = yield* provesByConnecting
-      ? recoverByConnecting(this.#trial)
-      : probeWith(isEventuallyConsistent ? workload.kinds().reads : workload.unconditionalKinds());
-    if (outage !== null) return this.#recordOutage(outage);
-    result.recoveredAfterNs = system.world.clock.now() - result.healedAt;
+    if (!(yield* this.#recover())) return;
     yield* awaitLateReplies(this.#trial);
 
     this.#phase = 'final reads';
     clients.beginFinalReads();
-    result.finalReads = yield* runFinalReads(this.#trial, this.#currentMembers());
-    if (provesByConnecting || result.finalReads.unreadable !== null) return;
+    yield* this.#readReplicas();
+    if (this.#provesByConnecting() || this.#result.finalReads?.unreadable || this.#result.recoveredAfterNs === null)
+      return;
     if (!workload.readsInPieces) this.#countTraffic(true);
 
     // Finally, check that writes work. They could hide a lost value, or replicate what the nodes failed to replicate,
     // so they come last and stay out of the history.
     clients.recording = false;
-    result.lastProbes = clients.unrecorded;
-    const writeOutage = yield* isEventuallyConsistent
-      ? probeWith(workload.unconditionalKinds())
+    this.#result.lastProbes = clients.unrecorded;
+    const writeOutage = yield* workload.agreesInMs !== null
+      ? this.#probeWith(workload.unconditionalKinds())
       : writeUsedKeys(this.#trial, () => this.#currentMembers(), usedKeys);
     // A node may have noticed the last fault only now.
-    const finalOutage = writeOutage ?? (yield* awaitSteadyNodes(this.#trial, intactNodes));
+    const finalOutage = writeOutage ?? (yield* awaitSteadyNodes(this.#trial, this.#intactNodes()));
     if (finalOutage !== null) this.#recordOutage(finalOutage);
+  }
+
+  /** Waits until the system serves again. False if it does not. */
+  *#recover(): Coroutine<boolean> {
+    const { system, workload } = this.#trial;
+    const outage =
+      (yield* awaitSteadyNodes(this.#trial, this.#intactNodes())) ??
+      (yield* awaitOtherRoles(this.#trial, this.#intactNodes())) ??
+      (yield* this.#provesByConnecting()
+        ? recoverByConnecting(this.#trial)
+        : this.#probeWith(workload.agreesInMs === null ? workload.unconditionalKinds() : workload.kinds().reads));
+    if (outage === null) this.#result.recoveredAfterNs ??= system.world.clock.now() - this.#result.healedAt;
+    else this.#recordOutage(outage);
+    return outage === null;
+  }
+
+  /** Runs the final reads, and repeats them after each final fault. */
+  *#readReplicas(): Coroutine {
+    const result = this.#result;
+    const faults = new FinalFaults(this.#trial, this.#mainPhase);
+    const asksEachNode = examinesReplicas(this.#trial) && !faults.restarts;
+    result.finalReads = yield* runFinalReads(this.#trial, this.#currentMembers(), asksEachNode);
+    if (faults.restarts) yield* this.#readAgainAfter(faults.restartAll());
+    const [leader, alsoServing] = result.finalReads.servingNodes ?? [];
+    if (!faults.changesLeader || leader === undefined || alsoServing !== undefined) return;
+    const others = this.#currentMembers().filter((node) => node !== leader);
+    if (others.length > 0) yield* this.#readAgainAfter(faults.replaceLeader(leader, others));
+  }
+
+  /** Does nothing if the trial has already failed: a restart could bring back the data that it found missing. */
+  *#readAgainAfter(fault: Coroutine): Coroutine {
+    const { system, clients } = this.#trial;
+    const result = this.#result;
+    if (result.stoppedEarly || result.finalReads === undefined || !foundEverything(result.finalReads)) return;
+    yield* fault;
+    if (system.afterHealing !== undefined) yield* awaitCallback(system.afterHealing);
+    result.finalFaultEndedAt = system.world.clock.now();
+    for (const client of clients.all) clients.reconnect(client);
+    if (yield* this.#recover()) result.finalReads = yield* runFinalReads(this.#trial, this.#currentMembers(), true);
+  }
+
+  #probeWith(kinds: readonly string[]): Coroutine<RecoveryOutage | null> {
+    const { servingNodeCounts = null } = this.#result;
+    return awaitRecovery(this.#trial, () => this.#currentMembers(), kinds, servingNodeCounts, this.#isSharded);
+  }
+
+  /** Where the system's invariants watch each node, one new connection is proof enough. */
+  #provesByConnecting(): boolean {
+    return this.#trial.system.connectingProvesService && trialTraits(this.#trial.spec).showsNodeState;
+  }
+
+  #intactNodes(): NodeId[] {
+    return this.#mainPhase.lostNodes.excludeLost(this.#trial.system.world.nodes);
   }
 
   /** Blames the outage on the client if that never worked or is known to be at fault, and otherwise on the store. */

@@ -4,6 +4,7 @@
  * rounds, and the history is judged after each, until nothing is missing or the recovery time is over.
  */
 
+import { readThroughEachNode } from './replica-reads.ts';
 import { isAbsence, mayStillPass } from '../../checker/absence.ts';
 import { judgeWellFormed } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
@@ -22,6 +23,8 @@ export interface FinalReads {
   /** The index of the last round's first operation. */
   readonly lastRoundStart: number;
   readonly keysRead: number;
+  /** The nodes that answered, if each was asked for `examineReplicas`. */
+  readonly servingNodes?: readonly NodeId[] | undefined;
   /** The last try of a read of acknowledged data that never succeeded. */
   readonly unreadable: AnsweredCall | null;
   /** How to judge the history. Null if the reads stopped before they could show a loss. */
@@ -34,7 +37,7 @@ const BEHIND_PAUSE_NS = 250 * MS;
 const PAUSE_MAX_NS = 1000 * MS;
 const ROUND_PAUSE_MAX_NS = 2000 * MS;
 
-export function* runFinalReads(trial: TrialContext, nodes: readonly NodeId[]): Coroutine<FinalReads> {
+export function* runFinalReads(trial: TrialContext, nodes: readonly NodeId[], asksEachNode = false): Coroutine<FinalReads> {
   const { spec, system, workload, clients } = trial;
   const { clock } = system.world;
   // How long an eventually consistent workload's nodes may take to agree. Null for other workloads.
@@ -56,9 +59,14 @@ export function* runFinalReads(trial: TrialContext, nodes: readonly NodeId[]): C
     const isLast = clock.now() > reader.deadline;
     yield* reader.readEverything();
     const [unreadable = null] = reader.unreadable.values();
+    const servingNodes =
+      asksEachNode && convergenceMs === null && unreadable === null
+        ? yield* readThroughEachNode(trial, nodes, reader.answeredBy)
+        : undefined;
     const buildResult = (judgeOptions: JudgeOptions | null): FinalReads => ({
       lastRoundStart,
       keysRead: reader.keysRead.size,
+      servingNodes,
       unreadable,
       judgeOptions,
     });
@@ -77,10 +85,16 @@ export function* runFinalReads(trial: TrialContext, nodes: readonly NodeId[]): C
   }
 }
 
+/** Whether everything was read, and no data was still being waited for. */
+export const foundEverything = ({ unreadable, judgeOptions }: FinalReads): boolean =>
+  unreadable === null && judgeOptions !== null && judgeOptions.waitedMs === undefined;
+
 class FinalReader {
   readonly keysRead = new Set<string | null>();
   /** The read that failed for good, by node, or under null if any node may answer. That node is not asked again. */
   readonly unreadable = new Map<NodeId | null, AnsweredCall>();
+  /** The node that answered each read of the latest round. */
+  readonly answeredBy = new Map<Invocation, NodeId>();
   readonly deadline: number;
   readonly #trial: TrialContext;
   readonly #nodes: readonly NodeId[];
@@ -98,6 +112,7 @@ class FinalReader {
   readEverything(): Coroutine {
     const { workload, clients } = this.#trial;
     const invocations = workload.finalOperations();
+    this.answeredBy.clear();
     this.#elementsLeft = clients.invoked * (workload.readsInPieces ? this.#nodes.length : 1);
     if (workload.agreesInMs !== null)
       return clients.visitNodes(this.#nodes, (client) => this.#readAll(client, invocations, client.home));
@@ -129,6 +144,7 @@ class FinalReader {
           isNeeded && !isPastEnd ? candidateNodes : [],
         );
         const { outcome, result } = exchange.answer;
+        if (outcome === 'ok') this.answeredBy.set(first, exchange.answer.node);
         if (outcome === 'ok') for (const key of keys) this.keysRead.add(key);
         else if (isNeeded && !isPastEnd) this.unreadable.set(node, exchange);
         const next = outcome === 'ok' || isPastEnd ? workload.readOn(invocation, outcome === 'ok' ? result : []) : null;

@@ -47,6 +47,8 @@ export class MainPhase {
   readonly healTimes = new Map<number, number>();
   readonly lostNodes: LostNodes;
   nemesis: Nemesis | null = null;
+  /** Beyond the schedule and the retries. */
+  nextFaultIndex: number;
   /** How long a client waits after each turn, on top of its pace. */
   pauseNs = 0;
   /** Only for simulated servers. */
@@ -66,6 +68,7 @@ export class MainPhase {
 
   constructor(trial: TrialContext) {
     this.#trial = trial;
+    this.nextFaultIndex = trial.spec.schedule.length;
     this.lostNodes = new LostNodes(systemOf(trial.spec).roles);
     this.#selectedOperations = groupSelectedOperations(trial.spec);
     const { spec, system } = trial;
@@ -140,6 +143,7 @@ export class MainPhase {
   record(fault: FaultRecord): void {
     const { spec, system, recorder } = this.#trial;
     recorder.fault(fault);
+    this.nextFaultIndex = Math.max(this.nextFaultIndex, fault.index + 1);
     this.#retries.note(fault);
     if (fault.endedAt === null && !this.isOver()) this.crashSites?.noteFault(fault);
     this.#turns.onFault(fault);

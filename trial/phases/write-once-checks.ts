@@ -4,6 +4,9 @@
  * A window for writes opens at the start, in the rush before a fault, when a fault begins or heals, and at a failover.
  * Acknowledgements close it, not time. So it outlasts an outage, and catches the first writes of the next leader. After
  * each failover, the keys are read again: the next one may replace a leader that has lost them.
+ *
+ * Every other key may be deleted some faults after its write. By then it is in the snapshots and leftover files from
+ * which a replica could bring it back.
  */
 
 import type { Invocation } from '../../history/operation.ts';
@@ -14,6 +17,10 @@ import type { NodeId } from '../../world/world.ts';
 const WINDOW = { ok: 2, info: 30 };
 /** A failover has only this many of the latest keys read, or a long trial would do little else. */
 const REREAD_KEYS_MAX = 48;
+/** Where operations are expensive, the limits drop to these once there are enough keys. */
+const SPARING = { afterKeys: 24, window: { ok: 1, info: 1 }, rereadKeys: 4 };
+/** A key is deleted once faults have begun or ended this many times since its write. */
+const DELETE_AFTER_FAULT_EVENTS = 6;
 
 export class WriteOnceChecks {
   readonly #findReportedLeader: () => NodeId | null;
@@ -27,17 +34,32 @@ export class WriteOnceChecks {
   readonly #knownLeaders = new Set<NodeId>();
   readonly #writersSinceFailover = new Set<NodeId>();
 
-  constructor(findReportedLeader: () => NodeId | null) {
+  readonly #sparesOperations: boolean;
+  #keyCount = 0;
+  #faultEvents = 0;
+  /** Oldest first, each with the count of fault events from which its delete is due. */
+  readonly #toDelete: { readonly key: string; readonly dueAt: number }[] = [];
+  /** One delete follows each fault event, so that deletes are spread over the trial. */
+  #mayDelete = false;
+
+  constructor(findReportedLeader: () => NodeId | null, sparesOperations = false) {
+    this.#sparesOperations = sparesOperations;
     this.#findReportedLeader = findReportedLeader;
   }
 
   openWindow(): void {
-    this.#writesLeft = { ...WINDOW };
+    this.#writesLeft = { ...(this.#isSparing ? SPARING.window : WINDOW) };
+  }
+
+  get #isSparing(): boolean {
+    return this.#sparesOperations && this.#keyCount >= SPARING.afterKeys;
   }
 
   /** A fault has begun or ended. If one of its targets leads afterwards, that counts as a failover. */
   onFault(targets: readonly NodeId[]): void {
     this.openWindow();
+    this.#faultEvents++;
+    this.#mayDelete = true;
     for (const node of targets) this.#knownLeaders.delete(node);
   }
 
@@ -48,7 +70,7 @@ export class WriteOnceChecks {
       if (reported !== null) this.#knownLeaders.clear();
       this.#knownLeaders.add(reported ?? node);
       this.#writersSinceFailover.clear();
-      this.#unread = this.#acknowledged.slice(-REREAD_KEYS_MAX);
+      this.#unread = this.#acknowledged.slice(-(this.#isSparing ? SPARING.rereadKeys : REREAD_KEYS_MAX));
       this.openWindow();
     }
     this.#writersSinceFailover.add(node);
@@ -65,9 +87,19 @@ export class WriteOnceChecks {
     this.#busyNodes.add(node);
     return ({ outcome }) => {
       this.#busyNodes.delete(node);
-      if (outcome !== 'fail') writesLeft[outcome]--;
-      if (outcome === 'ok' && key !== null) this.#acknowledged.push(key);
+      if (outcome === 'fail') return;
+      writesLeft[outcome]--;
+      this.#keyCount++;
+      if (outcome === 'info' || key === null) return;
+      this.#acknowledged.push(key);
+      if (this.#acknowledged.length % 2 === 0) this.#toDelete.push({ key, dueAt: this.#faultEvents + DELETE_AFTER_FAULT_EVENTS });
     };
+  }
+
+  takeKeyToDelete(): string | undefined {
+    if (!this.#mayDelete || (this.#toDelete[0]?.dueAt ?? Infinity) > this.#faultEvents) return undefined;
+    this.#mayDelete = false;
+    return this.#toDelete.shift()?.key;
   }
 
   /**

@@ -123,6 +123,18 @@ export const specSchema = z.strictObject({
    */
   writeOnceKeys: z.boolean().optional(),
   /**
+   * The final reads go through each node that serves, and some write-once keys are deleted for good. Hunts set it. It
+   * does nothing for queues, locks and a user's workload or model.
+   */
+  examineReplicas: z
+    .strictObject({
+      /** All nodes are killed and restarted before these reads, unless the schedule has nothing but delays. */
+      restart: z.boolean().optional(),
+      /** If only one node answers them, it is killed until another does, and they are repeated. */
+      failover: z.boolean().optional(),
+    })
+    .optional(),
+  /**
    * Some clients only read, so that a node that is cut off is still asked while its writes hang. Default: true with
    * faults, on processes and for simulated servers, unless `schedule` is given.
    */

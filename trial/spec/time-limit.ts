@@ -8,6 +8,9 @@ import { trialTraits } from './traits.ts';
 /** The preflight, the recovery and the final reads may each take `recoveryMs`. */
 const WAITING_PHASES = 3;
 
+/** Each has a downtime, a recovery and final reads of its own. */
+const countFinalFaults = ({ examineReplicas = {} }: CompleteSpec): number => Object.values(examineReplicas).filter(Boolean).length;
+
 /**
  * Some faults wait for the system to serve again, or linger after a wait for a failover. Returns the time that this
  * adds to a trial if each wait takes `eachMs`; by default, the most that it can add.
@@ -30,7 +33,7 @@ export const crashPointWaitsMs = ({ schedule }: CompleteSpec): number =>
 export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
   const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec);
-  return startMs + mainMs + WAITING_PHASES * spec.recoveryMs + spec.check.timeMs;
+  return startMs + mainMs + (1 + countFinalFaults(spec)) * WAITING_PHASES * spec.recoveryMs + spec.check.timeMs;
 }
 
 const SLACK_MS = 180_000;
@@ -44,7 +47,7 @@ export function trialTimeLimitMs(spec: CompleteSpec): number {
   if (hasRealTime) return longestTrialMs(spec) + SLACK_MS;
   if (simulatesServers) {
     const operations = Math.ceil(((spec.ratePerSecond || SERVERS.fullRate) * spec.timeMs) / 1000);
-    const starts = spec.nodes * (1 + spec.schedule.length);
+    const starts = spec.nodes * (1 + spec.schedule.length + countFinalFaults(spec));
     const virtualMs = longestTrialMs(spec) + crashPointWaitsMs(spec);
     return SERVERS.slowdown * virtualMs + operations * SERVERS.operationMs + starts * SERVERS.startMs;
   }

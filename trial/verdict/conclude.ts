@@ -294,7 +294,8 @@ function findUntested({ spec, operations, judged, faults, drive, coverage }: Tri
     ...findNeverSucceededReasons(main, operationKindOf).map(onOneLine),
     ...findVacuousTrialReasons(
       statistics,
-      markIneffectiveCuts(markBypassedFaults(faults, coverage), spec.nodes),
+      // A restart of idle nodes at the end does not stand in for the kills that were asked for.
+      markIneffectiveCuts(markBypassedFaults(faults, coverage), spec.nodes).filter(({ facts }) => !facts.isFinal),
       spec.faults,
     ),
     ...(neverFormedCluster ? [because('few-nodes-served', { serving, nodes })] : []),

@@ -91,12 +91,14 @@ function describeFailedCall({ invocation, answer }: AnsweredCall): string {
 
 function buildLivenessAnomaly(
   { schedule, recoveryMs, byHand: isReplSession }: CompleteSpec,
-  { healedAt, mainEndedAt, servingNodeCounts, nodeDiagnostics = [], damaged = [] }: DriveResult,
+  drive: DriveResult,
   shape: 'no-progress' | 'unreadable',
   summary: string,
   nodes: readonly string[],
   exchange: AnsweredCall | null,
 ): Anomaly {
+  const { finalFaultEndedAt, mainEndedAt, servingNodeCounts, nodeDiagnostics = [], damaged = [] } = drive;
+  const healedAt = finalFaultEndedAt ?? drive.healedAt;
   const wasFaultFree = schedule.length === 0 && !isReplSession;
   const waitedNs = recoveryMs * 1_000_000;
   const before =
@@ -118,7 +120,7 @@ function buildLivenessAnomaly(
     core: [],
     confirmedBy: null,
     culprit: null,
-    at: mainEndedAt,
+    at: finalFaultEndedAt ?? mainEndedAt,
     argument: sentences.map((text) => ({ text, operations: [] })),
     facts: {
       summary,

@@ -1,5 +1,6 @@
 /** Draws the spec of a seed from its template: the workload, the cluster size, the faults and the client load. */
 
+import { drawReplicaExamination } from './examination.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
 import { changesMembers, delaysAnyLink, resizesCluster } from '../../../nemesis/lookup.ts';
 import { chance, namedDraws, pick, shuffle } from '../../../seed/draw.ts';
@@ -76,6 +77,7 @@ export function drawSpecFromTemplate(
     ...drawLoad(seed, template, faultFree),
     ...faultFields,
     ...(systemOf(faultFree).selfTest && drawClientCrashes(seed)),
+    ...drawReplicaExamination(faultFree, plan.faults),
     deletes: target.deletes ?? true,
     operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw('timeout'), template.timeoutsMs)),
     faults: undefined,

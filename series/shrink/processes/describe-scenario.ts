@@ -41,6 +41,8 @@ export function describeShrunkScenario(
   });
   if (schedule.length > STEPS_MAX)
     steps.push(`The timeline shows ${pluralize(schedule.length - STEPS_MAX, 'more fault')}.`);
+  for (const { targets } of records.filter(({ facts }) => facts.isFinal))
+    steps.push(`At the end, kill and restart ${joinWithAnd([...targets])}.`);
   const exited = periods.filter(({ restart }) => restart?.partOf === null && !restart.wasKilled);
   if (exited.length > 0) steps.push(`Restart ${listTargets(exited)} after each exit.`);
   const cause = second === undefined ? nounOf(first) : 'faults';

@@ -29,8 +29,10 @@ export function buildScript(
 ): CompleteSpec {
   const rules = new ScriptRules(workloadOf(spec), spec.options);
   const script = calls.map(({ call }) => call).filter((call) => rules.tryAdd(call));
+  // The final faults were frozen with the others, so the schedule has those that are needed.
+  const examineReplicas = spec.examineReplicas && {};
   // Parsing the spec extends its time to the last step.
-  return { ...withSchedule(spec, schedule), script, operations: null, clientsAfterMs: null, timeMs: TIME_MIN_MS };
+  return { ...withSchedule(spec, schedule), script, examineReplicas, operations: null, clientsAfterMs: null, timeMs: TIME_MIN_MS };
 }
 
 export const buildAimedScript = (spec: CompleteSpec, calls: readonly FrozenCall[], faults: readonly FrozenFault[]) =>

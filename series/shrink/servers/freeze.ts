@@ -141,7 +141,7 @@ function locateOutage({ recording, faults }: SimulatedTrial, drive: DriveResult)
     (operation) => operation.outcome === 'ok' && !isReadOnlyOperation(operation),
   );
   const from = lastChange?.invokedAt ?? mainBeganAt;
-  const to = faults.find(({ endedAt }) => endedAt === null || endedAt > from)?.endedAt ?? mainEndedAt;
+  const to = drive.finalFaultEndedAt ?? faults.find(({ endedAt }) => endedAt === null || endedAt > from)?.endedAt ?? mainEndedAt;
   return { positions: [], keys: [], fromNs: from - mainBeganAt, toNs: to - mainBeganAt };
 }
 

@@ -41,6 +41,12 @@ const listBelow = (limit: number, first = 1): number[] => Array.from({ length: l
 
 export const proposeDefaultSettings = ({ spec }: FailingRun): CompleteSpec[] => resetEach(spec, DEFAULTS);
 
+export function proposePlainFinalReads({ spec }: FailingRun): CompleteSpec[] {
+  if (spec.examineReplicas === undefined) return [];
+  const milder = resetEach(spec.examineReplicas, { restart: undefined, failover: undefined });
+  return [undefined, ...milder].map((examineReplicas) => ({ ...spec, examineReplicas }));
+}
+
 export const proposePlainValues = ({ spec }: FailingRun): CompleteSpec[] =>
   spec.valueBytes === undefined ? [] : [withPlainValues(spec)];
 

@@ -22,6 +22,7 @@ import {
   proposeFewerKeys,
   proposeFewerNodes,
   proposeNoBackgroundFaults,
+  proposePlainFinalReads,
   proposePlainValues,
 } from './settings.ts';
 import { proposeShorterWaits } from './shorter-waits.ts';
@@ -70,6 +71,7 @@ export const SHRINK_STEPS: readonly ShrinkStep[] = [
   step('no crash point', proposeNoCrashPoints, MILDER),
   step('no stalled syncs', proposeNoStalls, MILDER),
   step('faults on one node', proposeFaultsOnOneNode, MILDER),
+  step('plain final reads', proposePlainFinalReads, { quick: ONCE, load: ONCE, script: ONCE, flaky: NEARLY_AS_OFTEN }),
   step('fewer nodes', proposeFewerNodes, { quick: ONCE }),
   step('fewer clients', proposeFewerClients, { quick: ONCE, flaky: NEARLY_AS_OFTEN }),
   step('fewer keys', proposeFewerKeys, { quick: ONCE }),

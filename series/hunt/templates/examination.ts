@@ -1,0 +1,23 @@
+/** Draws how the end of a trial examines the replicas (the spec's `examineReplicas`). */
+
+import { crashesOnly, findBuiltInFault } from '../../../nemesis/lookup.ts';
+import { chance, namedDraws } from '../../../seed/draw.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { trialTraits } from '../../../trial/spec/traits.ts';
+
+/** A restart shows the damage on a replica's disk, but repairs that in its memory. So some seeds do without. */
+const RESTART_PPM = 750_000;
+const FAILOVER_PPM = 500_000;
+
+export function drawReplicaExamination(spec: CompleteSpec, faults: readonly string[]): Pick<CompleteSpec, 'examineReplicas'> {
+  if (!trialTraits(spec).recoversSlowly) return {};
+  const draw = namedDraws(spec.seed, 'hunt.examination', ['restart', 'failover']);
+  // The plain kill may hit all nodes at once anyway. One that names a role allows nothing for the others.
+  const allowsKills = faults.includes(findBuiltInFault(crashesOnly).name);
+  return {
+    examineReplicas: {
+      ...(allowsKills && chance(draw('restart'), RESTART_PPM) && { restart: true }),
+      ...(allowsKills && spec.nodes > 1 && chance(draw('failover'), FAILOVER_PPM) && { failover: true }),
+    },
+  };
+}
