@@ -6,7 +6,6 @@
  * others.
  */
 
-import { trialTraits } from '../spec/traits.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -14,6 +13,7 @@ import { crashesNodes, delaysMessages } from '../../nemesis/lookup.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import { buildDelete, isReadOnlyOperation } from '../../workload/operation-kinds.ts';
+import { trialTraits } from '../spec/traits.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { LastWrites } from './last-writes.ts';
 import { LeaderFollowing, mayFollowLeader } from './leader-following.ts';

@@ -11,9 +11,6 @@
  * the simulator), so the same code runs in real and in virtual time. trial/verdict/ turns the result into an outcome.
  */
 
-import { FinalFaults } from './final-faults.ts';
-import { examinesReplicas } from './replica-reads.ts';
-import { findObstacleInSpec, type RenewalObstacle } from './renewals/try-renewal.ts';
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -31,6 +28,7 @@ import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
 import { Clients, type DriverRecorder, type TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
+import { FinalFaults } from './final-faults.ts';
 import { type FinalReads, foundEverything, runFinalReads } from './final-reads.ts';
 import { MainPhase } from './main-phase.ts';
 import { buildPreflightMismatch, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
@@ -44,6 +42,8 @@ import {
   recoverByConnecting,
   writeUsedKeys,
 } from './recovery.ts';
+import { findObstacleInSpec, type RenewalObstacle } from './renewals/try-renewal.ts';
+import { examinesReplicas } from './replica-reads.ts';
 import { connectClients } from './start.ts';
 
 /** The names in progress reports: 'ordeal' is the phase with faults, and 'healing' includes the recovery. */

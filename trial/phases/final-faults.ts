@@ -94,7 +94,10 @@ export class FinalFaults {
     const fault = yield* awaitCallback<ActiveFault | null>((done) => kill.begin(context, params, done));
     if (fault === null) return;
     const index = this.#nextIndex++;
-    const record = buildFaultRecord({ ...start, index }, { ...fault, facts: { ...fault.facts, leaders, isFinal: true } });
+    const record = buildFaultRecord(
+      { ...start, index },
+      { ...fault, facts: { ...fault.facts, leaders, isFinal: true } },
+    );
     recorder.fault(record);
     yield* downtime;
     healTimes.set(index, world.clock.now());

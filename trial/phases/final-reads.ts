@@ -4,7 +4,6 @@
  * rounds, and the history is judged after each, until nothing is missing or the recovery time is over.
  */
 
-import { readThroughEachNode } from './replica-reads.ts';
 import { isAbsence, mayStillPass } from '../../checker/absence.ts';
 import { judgeWellFormed } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
@@ -18,6 +17,7 @@ import { buildJudgeOptions, checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS } from './probe.ts';
+import { readThroughEachNode } from './replica-reads.ts';
 
 export interface FinalReads {
   /** The index of the last round's first operation. */
@@ -37,7 +37,11 @@ const BEHIND_PAUSE_NS = 250 * MS;
 const PAUSE_MAX_NS = 1000 * MS;
 const ROUND_PAUSE_MAX_NS = 2000 * MS;
 
-export function* runFinalReads(trial: TrialContext, nodes: readonly NodeId[], asksEachNode = false): Coroutine<FinalReads> {
+export function* runFinalReads(
+  trial: TrialContext,
+  nodes: readonly NodeId[],
+  asksEachNode = false,
+): Coroutine<FinalReads> {
   const { spec, system, workload, clients } = trial;
   const { clock } = system.world;
   // How long an eventually consistent workload's nodes may take to agree. Null for other workloads.

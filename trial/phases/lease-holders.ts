@@ -3,11 +3,11 @@
  * stores free a session's locks when it closes, and the history would not show that release.
  */
 
-import { HOLD_TIMES_PER_TENURE, isGranted, isRenewedKey, PREFLIGHT_KEYS } from '../../workload/kept-leases.ts';
 import { isDeepStrictEqual } from 'node:util';
 import type { Completion, Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Connection } from '../../systems/running-system.ts';
+import { HOLD_TIMES_PER_TENURE, isGranted, isRenewedKey, PREFLIGHT_KEYS } from '../../workload/kept-leases.ts';
 import type { Clock } from '../../world/world.ts';
 
 interface Hold extends Pick<Invocation, 'key' | 'value'> {
@@ -37,8 +37,7 @@ export class LeaseHolders {
     const isGrant = f === 'acquire' && isGranted(answer);
     if (isGrant && (isRenewedKey(key) || key === PREFLIGHT_KEYS.renewed))
       this.#renewedUntil.set(connection, now + (HOLD_TIMES_PER_TENURE + 1) * this.#holdNs);
-    if (isGrant)
-      this.#holds.set(holdId, { key, value, connection, expiresAt: now + this.#holdNs });
+    if (isGrant) this.#holds.set(holdId, { key, value, connection, expiresAt: now + this.#holdNs });
     for (const [oldest, { expiresAt }] of this.#holds) {
       if (expiresAt > now) break;
       hasAnyHoldEnded = this.#holds.delete(oldest);

@@ -3,7 +3,6 @@
  * a burst, all clients act at once on one key (pacing.ts). In a rush, they speed up just before a fault (rush.ts).
  */
 
-import { keepRenewing, RENEWING_CLIENTS } from './renewals/keep-renewing.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { CrashSiteChooser } from '../../nemesis/crash-sites/chooser.ts';
@@ -24,6 +23,7 @@ import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
 import { watchOperationQuota } from './operation-quota.ts';
 import { Pacing } from './pacing.ts';
+import { keepRenewing, RENEWING_CLIENTS } from './renewals/keep-renewing.ts';
 import { RushClock } from './rush.ts';
 import { playScript } from './script-player.ts';
 
@@ -203,7 +203,8 @@ export class MainPhase {
 
   #startClients(): void {
     const { clients, workload } = this.#trial;
-    for (const client of workload.renews ? clients.all.slice(0, -RENEWING_CLIENTS) : clients.all) this.#schedule(client);
+    for (const client of workload.renews ? clients.all.slice(0, -RENEWING_CLIENTS) : clients.all)
+      this.#schedule(client);
     if (!workload.renews) return;
     const admitCall = ({ number }: TrialClient, count: number): boolean => {
       const isSelected = this.#selectedOperations?.[number]?.includes(count) ?? true;

@@ -8,7 +8,6 @@
  * is trusted to be correct, the preflight only waits for the store and takes this count.
  */
 
-import { findObstacleInSpec, type RenewalObstacle, tryRenewal } from './renewals/try-renewal.ts';
 import { isDeepStrictEqual } from 'node:util';
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { shortJson } from '../../checker/models/history-model.ts';
@@ -26,6 +25,7 @@ import { type Coroutine, sleep } from './coroutine.ts';
 import { PreflightRetries } from './preflight-retries.ts';
 import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, runProbe } from './probe.ts';
 import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
+import { findObstacleInSpec, type RenewalObstacle, tryRenewal } from './renewals/try-renewal.ts';
 import { tryDelete } from './try-delete.ts';
 
 /**
@@ -35,7 +35,11 @@ import { tryDelete } from './try-delete.ts';
 export type ServingNodeCounts = ReadonlyMap<string, number>;
 
 export type PreflightResult =
-  | { readonly servingNodeCounts: ServingNodeCounts; readonly unusableDelete?: PreflightMismatch; readonly renewalObstacle?: RenewalObstacle | undefined }
+  | {
+      readonly servingNodeCounts: ServingNodeCounts;
+      readonly unusableDelete?: PreflightMismatch;
+      readonly renewalObstacle?: RenewalObstacle | undefined;
+    }
   | { readonly clientMismatch: PreflightMismatch };
 
 /** A follower may need a moment to learn of its leader. */
@@ -62,7 +66,11 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   const inSpec = findObstacleInSpec(trial);
   const renewalObstacle = inSpec === null ? yield* tryRenewal(trial) : inSpec;
   for (const client of trial.clients.all) trial.clients.moveTo(client);
-  return { servingNodeCounts, renewalObstacle, ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }) };
+  return {
+    servingNodeCounts,
+    renewalObstacle,
+    ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }),
+  };
 }
 
 /**

@@ -1,13 +1,13 @@
 /** Sends the calls of a spec's script during the main phase, each at its time or as soon as its client is free. */
 
-import { isRenewedKey } from '../../workload/kept-leases.ts';
-import { renewalTimeoutMs } from './renewals/keep-renewing.ts';
 import { MS } from '../../history/time-units.ts';
+import { isRenewedKey } from '../../workload/kept-leases.ts';
 import { buildDelete } from '../../workload/operation-kinds.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runConcurrently, sleep } from './coroutine.ts';
+import { renewalTimeoutMs } from './renewals/keep-renewing.ts';
 
 interface ScriptHooks {
   /** The node that stands for one of the script's, if another node leads than when the script was made. */
@@ -35,9 +35,7 @@ export function playScript(trial: TrialContext, script: readonly ScriptCall[], h
         if (f !== 'release') clients.moveTo(client, clients.nodes.includes(home) ? home : node);
         hooks.onCall(client);
         const invocation = f === 'delete' && workload.deletes ? buildDelete(String(key)) : { f, key, value };
-        yield* awaitCallback<unknown>((done) =>
-          clients.runOperation(client, invocation, timeoutMs * MS, done),
-        );
+        yield* awaitCallback<unknown>((done) => clients.runOperation(client, invocation, timeoutMs * MS, done));
       }
     }),
   );

@@ -92,7 +92,8 @@ export class WriteOnceChecks {
       this.#keyCount++;
       if (outcome === 'info' || key === null) return;
       this.#acknowledged.push(key);
-      if (this.#acknowledged.length % 2 === 0) this.#toDelete.push({ key, dueAt: this.#faultEvents + DELETE_AFTER_FAULT_EVENTS });
+      if (this.#acknowledged.length % 2 === 0)
+        this.#toDelete.push({ key, dueAt: this.#faultEvents + DELETE_AFTER_FAULT_EVENTS });
     };
   }
 

@@ -158,7 +158,8 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
     ...(spec.schedule === null && recoversSlowly && faults.length > 0 && { readers: spec.readers ?? true }),
     ...(spec.schedule === null && recoversSlowly && { bursts: spec.bursts ?? true }),
     ...(spec.schedule === null && deletesByDefault(spec) && { deletes: spec.deletes ?? true }),
-    ...(given.version === undefined && workloadOf(spec).traits.expiry === 'allowed' && { renewals: spec.renewals ?? true }),
+    ...(given.version === undefined &&
+      workloadOf(spec).traits.expiry === 'allowed' && { renewals: spec.renewals ?? true }),
     spares: spec.spares ?? (findNodeDestroyingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
     ...computeScriptDefaults(spec, given),
   };

@@ -9,7 +9,8 @@ import { trialTraits } from './traits.ts';
 const WAITING_PHASES = 3;
 
 /** Each has a downtime, a recovery and final reads of its own. */
-const countFinalFaults = ({ examineReplicas = {} }: CompleteSpec): number => Object.values(examineReplicas).filter(Boolean).length;
+const countFinalFaults = ({ examineReplicas = {} }: CompleteSpec): number =>
+  Object.values(examineReplicas).filter(Boolean).length;
 
 /**
  * Some faults wait for the system to serve again, or linger after a wait for a failover. Returns the time that this

@@ -1,6 +1,5 @@
 /** Draws the spec of a seed from its template: the workload, the cluster size, the faults and the client load. */
 
-import { drawReplicaExamination } from './examination.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
 import { changesMembers, delaysAnyLink, resizesCluster } from '../../../nemesis/lookup.ts';
 import { chance, namedDraws, pick, shuffle } from '../../../seed/draw.ts';
@@ -15,6 +14,7 @@ import { drawPairSchedule, pairLengthMsOf } from '../pairs/schedule.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { drawClientCrashes } from '../scenarios/draw-scenario.ts';
 import type { HuntTarget } from '../target.ts';
+import { drawReplicaExamination } from './examination.ts';
 import { drawLoad } from './load.ts';
 import { drawFaultSequence } from './schedule.ts';
 import {

@@ -9,7 +9,10 @@ import { trialTraits } from '../../../trial/spec/traits.ts';
 const RESTART_PPM = 750_000;
 const FAILOVER_PPM = 500_000;
 
-export function drawReplicaExamination(spec: CompleteSpec, faults: readonly string[]): Pick<CompleteSpec, 'examineReplicas'> {
+export function drawReplicaExamination(
+  spec: CompleteSpec,
+  faults: readonly string[],
+): Pick<CompleteSpec, 'examineReplicas'> {
   if (!trialTraits(spec).recoversSlowly) return {};
   const draw = namedDraws(spec.seed, 'hunt.examination', ['restart', 'failover']);
   // The plain kill may hit all nodes at once anyway. One that names a role allows nothing for the others.

@@ -32,7 +32,14 @@ export function buildScript(
   // The final faults were frozen with the others, so the schedule has those that are needed.
   const examineReplicas = spec.examineReplicas && {};
   // Parsing the spec extends its time to the last step.
-  return { ...withSchedule(spec, schedule), script, examineReplicas, operations: null, clientsAfterMs: null, timeMs: TIME_MIN_MS };
+  return {
+    ...withSchedule(spec, schedule),
+    script,
+    examineReplicas,
+    operations: null,
+    clientsAfterMs: null,
+    timeMs: TIME_MIN_MS,
+  };
 }
 
 export const buildAimedScript = (spec: CompleteSpec, calls: readonly FrozenCall[], faults: readonly FrozenFault[]) =>

@@ -141,7 +141,8 @@ function locateOutage({ recording, faults }: SimulatedTrial, drive: DriveResult)
     (operation) => operation.outcome === 'ok' && !isReadOnlyOperation(operation),
   );
   const from = lastChange?.invokedAt ?? mainBeganAt;
-  const to = drive.finalFaultEndedAt ?? faults.find(({ endedAt }) => endedAt === null || endedAt > from)?.endedAt ?? mainEndedAt;
+  const to =
+    drive.finalFaultEndedAt ?? faults.find(({ endedAt }) => endedAt === null || endedAt > from)?.endedAt ?? mainEndedAt;
   return { positions: [], keys: [], fromNs: from - mainBeganAt, toNs: to - mainBeganAt };
 }
 

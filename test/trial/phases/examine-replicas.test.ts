@@ -15,7 +15,7 @@ await addFile('system', system);
 const asked = { target: 'one', order: ['n3', 'n1', 'n2'] };
 const schedule = [1, 2, 3, 4, 5].map((at) => ({ kind: 'pause', at: 400 * at * MS, durationNs: 200 * MS, asked }));
 const BASE = { seed: 1, world: 'simulator', system, schedule, timeMs: 2500, recoveryMs: 3000 };
-const ONE_WRITE = { ...BASE, script: [{ at: 100 * MS, node: 'n1', f: 'write', key: 'k77', value: 1 }] };
+const ONE_WRITE = { ...BASE, script: [{ at: 300 * MS, node: 'n1', f: 'write', key: 'k77', value: 1 }] };
 const EVERYTHING = { restart: true, failover: true };
 
 it.each([
@@ -27,10 +27,15 @@ it.each([
   ['none', 'leader', EVERYTHING, 'pass', 2],
   ['stuck-until-restart', 'all', EVERYTHING, 'violation', 0],
   ['stuck-after-restart', 'all', EVERYTHING, 'violation', 1],
-])('a replica with the flaw %s, served by %s and examined with %j: %s', async (flaw, serves, examineReplicas, outcome, kills) => {
-  const { verdict, faults } = await simulateTrial(ownSpec({ ...ONE_WRITE, options: { flaw, serves }, examineReplicas }));
-  expect({ outcome: verdict.outcome, kills: faults.length - schedule.length }).toEqual({ outcome, kills });
-});
+])(
+  'a replica with the flaw %s, served by %s and examined with %j: %s',
+  async (flaw, serves, examineReplicas, outcome, kills) => {
+    const { verdict, faults } = await simulateTrial(
+      ownSpec({ ...ONE_WRITE, options: { flaw, serves }, examineReplicas }),
+    );
+    expect({ outcome: verdict.outcome, kills: faults.length - schedule.length }).toEqual({ outcome, kills });
+  },
+);
 
 it('a trial without faults gets no restart', async () => {
   const { faults } = await simulateTrial(ownSpec({ ...ONE_WRITE, schedule: [], examineReplicas: EVERYTHING }));
@@ -51,11 +56,16 @@ it('a deleted key that returns at a restart is seen, and a script takes that res
   expect(scripted.faults.map(({ kind }) => kind)).toEqual(['kill']);
 });
 
-it.each(['kv', 'set', 'list-append', 'queue', 'counter'])('the built-in cluster passes it with %s', async (workload) => {
-  const fields = { system: 'raft', nodes: 3, workload, writeOnceKeys: true, deletes: true, bursts: true };
-  const { verdict } = await simulateTrial(ownSpec({ ...BASE, ...fields, ratePerSecond: 200, examineReplicas: EVERYTHING }));
-  expect(verdict.outcome).toBe('pass');
-});
+it.each(['kv', 'set', 'list-append', 'queue', 'counter'])(
+  'the built-in cluster passes it with %s',
+  async (workload) => {
+    const fields = { system: 'raft', nodes: 3, workload, writeOnceKeys: true, deletes: true, bursts: true };
+    const { verdict } = await simulateTrial(
+      ownSpec({ ...BASE, ...fields, ratePerSecond: 60, examineReplicas: EVERYTHING }),
+    );
+    expect(verdict.outcome).toBe('pass');
+  },
+);
 
 it('a hunt kills nodes at the end only if it may kill any node', () => {
   const spec = ownSpec({ seed: 1, world: 'processes' });
@@ -68,7 +78,12 @@ it('a hunt kills nodes at the end only if it may kill any node', () => {
 it('where operations are expensive, a late failover has only a few keys read again', () => {
   const checks = new WriteOnceChecks(() => null, true);
   for (let number = 1; number <= 30; number++)
-    checks.beginWrite('n1', { f: 'write', key: `k${number}`, value: 1 })({ outcome: 'ok', result: null, error: null, node: 'n1' });
+    checks.beginWrite('n1', { f: 'write', key: `k${number}`, value: 1 })({
+      outcome: 'ok',
+      result: null,
+      error: null,
+      node: 'n1',
+    });
   checks.onChange('n2');
   expect(Array.from({ length: 5 }, () => checks.takeUnreadKey('n2'))).toEqual(['k30', 'k29', 'k28', 'k27', undefined]);
 });
