@@ -22,7 +22,7 @@ import { distrustFailuresWithoutSpace, watchDisk } from './disk-watch.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { selectIoEvents } from './io/select.ts';
 import { withPlainValues } from './large-values/padding.ts';
-import { maskIoEvents } from './masking/io-events.ts';
+import { maskIoEvents, maskStack } from './masking/io-events.ts';
 import { maskNodeFiles } from './masking/node-files.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
@@ -154,8 +154,12 @@ async function runInSimulator(given: CompleteSpec, id: string, options: RunOptio
   const record = batch();
   const logLines = record.logLines.map((line) => ({ ...line, text: paths.rewriteText(line.text) }));
   options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.rewriteData(record.nodeEvents) });
-  if (io !== undefined)
-    options.store.writeIoRecord(id, { ...io, events: maskIoEvents(selectIoEvents(io.events, simulated)) });
+  if (io !== undefined) {
+    const events = maskIoEvents(selectIoEvents(io.events, simulated)).map((event) =>
+      event.stack ? { ...event, stack: maskStack(event.stack, paths) } : event,
+    );
+    options.store.writeIoRecord(id, { ...io, events });
+  }
   const nondeterminism = verdict.outcome === 'violation' ? await compareWithOtherRun(spec, simulated, options) : null;
   const checked = options.signal?.aborted ? verdict : reviseVerdict(verdict, { nondeterminism });
   await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (rerunOptions) => {

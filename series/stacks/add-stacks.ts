@@ -7,11 +7,14 @@ import path from 'node:path';
 import { listStepEvents } from '../../diagnosis/io/crash/interrupted-step.ts';
 import { diagnoseEvents } from '../../diagnosis/io/diagnose-events.ts';
 import { selectOwnFrames } from '../../diagnosis/io/own-frames.ts';
-import { CLIENT_NODE, type IoEvent } from '../../history/io-events.ts';
+import { type CallFrame, CLIENT_NODE, type IoEvent } from '../../history/io-events.ts';
+import { nodeFilesOf } from '../../history/store/node-files.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
+import { maskStack } from '../../trial/masking/io-events.ts';
 import { projectRoot } from '../../trial/project/root.ts';
+import { RelativePaths } from '../../trial/relative-paths.ts';
 import type { ReplayInput } from '../../trial/run.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import type { StopPoint } from '../../world/simulator/debug-stops.ts';
@@ -39,6 +42,8 @@ export async function addStacks(
     const { stacks, problem } = await replayForStacks(input, points, signal);
 
     const root = projectRoot();
+    const paths = new RelativePaths(input.spec, nodeFilesOf(database.directory, id));
+    const toStoredStack = (stack: readonly CallFrame[]): CallFrame[] => maskStack(addSourceLines(stack, root), paths);
     const shownNumbers = new Set(shown.map(({ number }) => number));
     const events = data.io.events.map((event) => {
       if (!shownNumbers.has(event.number)) return event;
@@ -47,15 +52,15 @@ export async function addStacks(
       const wakerStack = wakePoint ? stacks.get(wakePoint) : undefined;
       return {
         ...event,
-        ...(stack && { stack: addSourceLines(stack, root) }),
-        ...(wakerStack && { wakerStack: addSourceLines(wakerStack, root) }),
+        ...(stack && { stack: toStoredStack(stack) }),
+        ...(wakerStack && { wakerStack: toStoredStack(wakerStack) }),
       };
     });
     const crashes = plannedCrashes.flatMap(({ point, ...crash }) => {
       const stack = point === undefined ? crash.stack : stacks.get(point);
       // After a return from `main`, only the runtime is left.
       if (stack === undefined || (crash.signal === undefined && selectOwnFrames(stack).length === 0)) return [];
-      return { ...crash, stack: addSourceLines(stack, root) };
+      return { ...crash, stack: toStoredStack(stack) };
     });
     database.writeIoRecord(id, {
       ...data.io,

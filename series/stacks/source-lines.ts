@@ -7,13 +7,15 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { selectOwnFrames } from '../../diagnosis/io/own-frames.ts';
 import type { CallFrame } from '../../history/io-events.ts';
-import { maskSecrets } from '../../runtime/secrets/mask.ts';
+import { maskSourceLines } from '../../runtime/secrets/source-code.ts';
 import { isInside } from '../../runtime/slashes.ts';
 import { truncate } from '../../runtime/text.ts';
 
 /** The first frame is often a small wrapper of the system call, and one of its callers decides. */
 const FRAMES_MAX = 3;
 const CONTEXT_LINES = 2;
+/** The name of a secret may stand this far above its value. */
+const STATEMENT_LINES = 30;
 const LINE_CHARACTERS_MAX = 200;
 const FILE_BYTES_MAX = 16 * 2 ** 20;
 /** A program's line table may name any file. */
@@ -26,7 +28,8 @@ export function addSourceLines(stack: readonly CallFrame[], projectRoot: string)
     const lines = readSource(frame.file, projectRoot);
     if (frame.line < 1 || frame.line > lines.length) continue;
     const firstLine = Math.max(1, frame.line - CONTEXT_LINES);
-    const near = maskSecrets(lines.slice(firstLine - 1, frame.line + CONTEXT_LINES).join('\n')).split('\n');
+    const above = Math.min(firstLine - 1, STATEMENT_LINES);
+    const near = maskSourceLines(lines.slice(firstLine - 1 - above, frame.line + CONTEXT_LINES)).slice(above);
     const source = { firstLine, lines: near.map((line) => truncate(line, LINE_CHARACTERS_MAX)) };
     quoted.set(frame, { ...frame, source });
   }

@@ -7,7 +7,6 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import type { CallFrame } from '../../history/io-events.ts';
-import { maskSecrets } from '../../runtime/secrets/mask.ts';
 import { isInside, relativePath } from '../../runtime/slashes.ts';
 import { truncate } from '../../runtime/text.ts';
 import type { StopPoint, StoppedProcess } from '../../world/simulator/debug-stops.ts';
@@ -51,14 +50,14 @@ export class StackReader {
     this.#stacks.set(point, stack);
   }
 
-  /** Returns all stacks that were read, in the form in which they are stored. */
+  /** Returns all stacks that were read, with their real paths outside the project, and unmasked. */
   async finish(signal: AbortSignal): Promise<Map<StopPoint, CallFrame[]>> {
     const corrections = await correctHeaderLines([...this.#stacks.values()], signal);
     const toCallFrame = (frame: MappedFrame): CallFrame => {
       const { file, line } = corrections.get(frame) ?? frame;
       return {
         function: truncate(frame.name, FUNCTION_NAME_MAX),
-        file: maskSecrets(file === undefined ? path.basename(frame.binary) : this.#shortenPath(file)),
+        file: file === undefined ? path.basename(frame.binary) : this.#shortenPath(file),
         line,
         ...(frame.isRuntime && { isRuntime: true }),
       };

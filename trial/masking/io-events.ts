@@ -3,9 +3,13 @@
  * bytes of a connection or a file are searched as one text, because a secret may be split over several calls.
  */
 
-import type { IoEvent, TransferEvent, WriteEvent } from '../../history/io-events.ts';
+import type { CallFrame, IoEvent, TransferEvent, WriteEvent } from '../../history/io-events.ts';
 import { groupBy } from '../../history/lists.ts';
 import { maskBytes, maskSecrets } from '../../runtime/secrets/mask.ts';
+import type { RelativePaths } from '../relative-paths.ts';
+
+/** The program may have been built by another user, or on another machine. */
+const ANY_HOME = /^\/(?:root|(?:home|Users)\/[^/]+)\//;
 
 export function maskIoEvents(events: readonly IoEvent[]): IoEvent[] {
   const maskedBytes = new Map<IoEvent, string>();
@@ -25,6 +29,13 @@ export function maskIoEvents(events: readonly IoEvent[]): IoEvent[] {
     ...('to' in event && { to: maskSecrets(event.to) }),
   }));
 }
+
+/** Compilers note absolute paths, and Cargo and Go keep dependencies in the home folder. */
+export const maskStack = (stack: readonly CallFrame[], paths: RelativePaths): CallFrame[] =>
+  stack.map((frame) => {
+    const file = paths.rewriteText(frame.file).replace(/^\.\//, '').replace(ANY_HOME, '~/');
+    return { ...frame, file: maskSecrets(file) };
+  });
 
 const nameStream = (event: TransferEvent | WriteEvent): string =>
   `${event.node} ${event.kind} ${event.kind === 'write' ? event.file : event.connection}`;

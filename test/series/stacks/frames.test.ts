@@ -1,13 +1,17 @@
 import { symlinkSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
 import { join, relative } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isOwnFrame } from '../../../diagnosis/io/own-frames.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { shortenFunction } from '../../../reports/log/stack-text.ts';
+import { maskSourceLines } from '../../../runtime/secrets/source-code.ts';
 import { isRuntimeBinary } from '../../../series/stacks/binaries.ts';
 import { planCrashes } from '../../../series/stacks/crashes.ts';
 import { correctHeaderLines } from '../../../series/stacks/header-lines.ts';
 import { addSourceLines } from '../../../series/stacks/source-lines.ts';
+import { maskStack } from '../../../trial/masking/io-events.ts';
+import { RelativePaths } from '../../../trial/relative-paths.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
 describe('a native frame', () => {
@@ -96,4 +100,27 @@ describe('an exit', () => {
       { node: 'n1', at: 5, exitCode: 101, stack: [{ function: 'recover', file: 'db.rs', line: 2 }] },
     ]);
   });
+});
+
+it.each([
+  'if (token == highest) token = highest + 1;',
+  "fn renew<'a>(token: &'a Token, quote: char) { let secret = quote == '\"'; }",
+  'const char admin_password[] = "SECRET";\nputs("ready");',
+  '#define PEER_PASSWORD \\\n  "SECRET"\n  "SECRET"',
+  'dbPass := `SECRET`',
+  'let api_key: &str =\n    r#"SECRET"#;',
+  'dial("postgres://admin:SECRET@db"); // or redis://:SECRET@db',
+])('source keeps its code and loses its secrets: %s', (source) => {
+  const lines = source.replaceAll('SECRET', 'made-up').split('\n');
+  expect(maskSourceLines(lines).join('\n')).toBe(source.replaceAll('SECRET', '***'));
+});
+
+it('a stored stack names no home folder', () => {
+  const stack = ['/srv/db/wal.go', join(homedir(), 'go/b.go'), '/home/builder/.cargo/a.rs'].map((file) => ({
+    function: '',
+    file,
+    line: 1,
+  }));
+  const files = maskStack(stack, new RelativePaths({}, '/srv/nodes', '/srv/db')).map(({ file }) => file);
+  expect(files).toEqual(['wal.go', '~/go/b.go', '~/.cargo/a.rs']);
 });
