@@ -78,7 +78,7 @@ interface Frame {
   readonly text: string;
 }
 
-interface FinalTrace {
+export interface FinalTrace {
   readonly error: string;
   /** The frames of the user's own code, innermost first. */
   readonly frames: readonly Frame[];

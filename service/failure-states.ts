@@ -4,6 +4,7 @@
  */
 
 import type { NightlyRun } from '../history/store/nightly-run.ts';
+import { mayExcuse } from '../history/store/nightly-run.ts';
 import type { TrialLine } from '../history/store/trial-listing.ts';
 import { buildFailureHistories, collectSymptoms, type FailureHistory } from '../reports/nightly/failure-history.ts';
 import { findEquivalentIds } from '../series/identity/former.ts';
@@ -45,7 +46,9 @@ export class FailureStates {
   }
 
   /** The latest run that saw or replayed the failure has the current configuration. */
-  #isExpected({ fingerprint: { id, outcome }, last }: FailureHistory): boolean {
+  #isExpected({ fingerprint, last }: FailureHistory): boolean {
+    const { id, outcome } = fingerprint;
+    if (!mayExcuse(id, fingerprint)) return false;
     const latest = this.#runs.findLast((run) => run === last.run || run.replays?.some(({ failure }) => failure === id));
     return (
       outcome === 'violation' && (latest?.expected ?? []).some((entry) => entry.failure === id && !entry.hasExpired)

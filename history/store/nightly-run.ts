@@ -35,15 +35,21 @@ export const fingerprintSchema = z
     title: text,
     /** The code of its reason. An anomaly other than a crash has none. */
     code: name.optional(),
-    /** For a violation: the ids that releases up to 0.3.0 gave it. Their own records lack this field. */
+    /** For a violation: the ids that earlier releases gave it, oldest first. Records up to 0.3.0 lack this field. */
     formerIds: z.array(name).optional(),
     /** Set for a crash, a sanitizer's report and a loss, which are never grouped with other symptoms. */
     standsAlone: z.boolean().optional(),
+    /** What a crash's id is made from. An `exit` is a signal or an exit code, which unrelated crashes share. */
+    identifiedBy: z.enum(['stack', 'message', 'exit']).optional(),
     /** For a loss that its trial's report does not open with: a sentence that names the write and the read. */
     headline: text.optional(),
   })
   .overwrite(migrateFingerprint);
 export type Fingerprint = z.output<typeof fingerprintSchema>;
+
+/** Whether an expected failure with this id may excuse the symptom. An id of an earlier release keeps its effect. */
+export const mayExcuse = (id: string, symptom: Fingerprint): boolean =>
+  symptom.identifiedBy !== 'exit' || id !== symptom.id || symptom.formerIds?.includes(id) === true;
 
 /** An item's measurements; null where one does not apply. */
 export const measurementsSchema = z.strictObject({

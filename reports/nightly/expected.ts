@@ -3,8 +3,11 @@
  * so that they don't fail the run until a given date.
  */
 
-import type { ExpectedFailure, NightlyRun } from '../../history/store/nightly-run.ts';
+import { type ExpectedFailure, type Fingerprint, mayExcuse, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { truncate } from '../../runtime/text.ts';
+
+const STACK_ADVICE =
+  'the crash left neither a stack nor an error. Simulate a build with symbols, with gdb installed, or build with -fsanitize=address, and expect its new id';
 
 export function describeExpected({ reason, until, hasExpired }: ExpectedFailure): string {
   return hasExpired ? `was expected until ${until}, which has passed: ${reason}` : `expected until ${until}: ${reason}`;
@@ -38,8 +41,23 @@ export function describeWideExpectations({ expected = [], items }: NightlyRun): 
     const excused = items
       .filter(({ fingerprint, isExpected }) => isExpected && fingerprint?.id === failure)
       .flatMap(({ symptoms = [] }) => symptoms.filter(({ formerIds }) => formerIds !== undefined));
-    if (excused.every(({ id }) => id === failure)) return [];
+    if (excused.every((symptom) => isNarrow(failure, symptom))) return [];
+    if (excused.some(({ identifiedBy }) => identifiedBy === 'exit'))
+      return `${failure} is an id of an earlier release, and excuses unrelated crashes too: ${STACK_ADVICE}`;
     const choices = new Map(excused.map(({ id, title }) => [id, `${id} for "${truncate(title, 70)}"`]));
     return `${failure} is an id of an earlier release, and may excuse other failures too: in "expectedFailures", replace it with ${[...choices.values()].join(' or ')}`;
   });
+}
+
+/** 0.4.0 made its id, which follows that of 0.3.0, from the message too. */
+const isNarrow = (failure: string, { id, identifiedBy, formerIds = [] }: Fingerprint): boolean =>
+  id === failure || (identifiedBy === 'message' && formerIds[1] === failure);
+
+/** Says why a crash has failed the run although the configuration names it, or would if it did. */
+export function describeUnexpectableCrashes({ expected = [], items }: NightlyRun): string[] {
+  if (expected.length === 0) return [];
+  const ids = items.flatMap(({ fingerprint }) =>
+    fingerprint && !mayExcuse(fingerprint.id, fingerprint) ? fingerprint.id : [],
+  );
+  return [...new Set(ids)].map((id) => `${id} cannot be expected, since unrelated crashes share it: ${STACK_ADVICE}`);
 }

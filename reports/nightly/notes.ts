@@ -5,7 +5,12 @@
 
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { pluralize, truncate } from '../../runtime/text.ts';
-import { describeExpected, describeUnusedExpectations, describeWideExpectations } from './expected.ts';
+import {
+  describeExpected,
+  describeUnexpectableCrashes,
+  describeUnusedExpectations,
+  describeWideExpectations,
+} from './expected.ts';
 import { describeFailure } from './failure-text.ts';
 import { describeOmittedItems } from './gaps.ts';
 import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
@@ -44,7 +49,12 @@ export function listNightlyNotes({ run, failures, open, closed, gaps }: NightlyP
   return [
     buildNote('no verdict', withoutVerdict),
     buildNote('not shrunk', describeUnshrunk(failures)),
-    buildNote('expected', [...describeWideExpectations(run), ...excused, ...describeUnusedExpectations(run)]),
+    buildNote('expected', [
+      ...describeUnexpectableCrashes(run),
+      ...describeWideExpectations(run),
+      ...excused,
+      ...describeUnusedExpectations(run),
+    ]),
     buildNote('still open', open.map(nameEarlierFailure), open.map(describeEarlierFailure)),
     buildNote('closed', closed.map(nameEarlierFailure), closed.map(describeEarlierFailure)),
     buildNotTestedNote(run, gaps),

@@ -5,7 +5,7 @@
 
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { ExpectedFailure, Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
-import { DEFAULT_LOOKBACK_RUNS } from '../../history/store/nightly-run.ts';
+import { DEFAULT_LOOKBACK_RUNS, mayExcuse } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { formatCount, formatPercent } from '../../runtime/text.ts';
 import { formatDuration } from '../times.ts';
@@ -72,7 +72,7 @@ export function groupFailures(
       recurrence: measureRecurrence(history, selectEarlierRuns(run, earlier, history.system), lookback),
       aliases: otherSymptoms.map(({ id, title }) => `${title} [${id}]`),
       range: findCommitRange(history, runs),
-      expected: fingerprint.outcome === 'violation' ? expected : null,
+      expected: fingerprint.outcome === 'violation' && mayExcuse(fingerprint.id, fingerprint) ? expected : null,
     };
   });
   // Expected failures come last.

@@ -6,6 +6,7 @@
 import type { Anomaly } from '../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import { isWrongAnswer } from '../../diagnosis/stale-answer.ts';
+import { CRASH_DIGESTS } from '../../history/crashes/digest.ts';
 import type { Json } from '../../history/operation.ts';
 import { truncate } from '../../runtime/text.ts';
 import type { Content } from '../escape.ts';
@@ -84,6 +85,7 @@ function describeClientImpact(data: TrialData, anomaly: Anomaly): string | null 
 
 /** Facts already shown in the sentence and the line below it. */
 const FACTS_SHOWN_ELSEWHERE = new Set([
+  ...CRASH_DIGESTS,
   'codedReason',
   'oracle',
   'title',

@@ -7,7 +7,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
-import { abortAfter } from '../../runtime/abort-after.ts';
 import { digestAnswers } from '../../trial/determinism.ts';
 import { type ReplayInput, type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -17,6 +16,8 @@ import { endAsBroken, watchUserCode } from '../fatal-end.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { addStacks } from '../stacks/add-stacks.ts';
+import { identifyNativeCrashes } from '../stacks/identify-crashes.ts';
+import { limitReplay } from '../stacks/replay.ts';
 import { type RecordedTrial, summarizeTrial, type TrialEvent } from '../summary.ts';
 
 export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier' | 'storesOnlyFailure'> {
@@ -30,9 +31,6 @@ export interface StoredRunSettings extends Pick<RunOptions, 'origin' | 'earlier'
   /** Gives up on a violation's native stacks, but lets the trial itself finish. */
   readonly stacksSignal?: AbortSignal | undefined;
 }
-
-/** The replay for stacks may take this much longer than the trial and its reruns did. */
-const STACKS_SLACK_MS = 60_000;
 
 export async function runStored(
   spec: CompleteSpec,
@@ -52,7 +50,14 @@ export async function runStored(
   let replayInput: ReplayInput | undefined;
   const startedAt = performance.now();
   const watch = watchUserCode(spec, (reason) => emit({ fatal: endAsBroken(settings.store, id, reason, spec) }));
-  const { verdict, durationNs, traceHash, marks, methods, ...stored } = await runTrial(spec, {
+  const {
+    verdict: judged,
+    durationNs,
+    traceHash,
+    marks,
+    methods,
+    ...stored
+  } = await runTrial(spec, {
     ...settings,
     // An expected failure must not end the trial, and only the final reads tell a loss from a stale read.
     failFast: failFast && !examines,
@@ -70,11 +75,14 @@ export async function runStored(
     onPreflightError: (preflightError) => emit({ preflightError }),
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
-  if (report && replayInput !== undefined) {
+  let verdict = judged;
+  if (replayInput !== undefined && (report || examines)) {
     emit({ readsStacks: true });
-    const limitMs = performance.now() - startedAt + STACKS_SLACK_MS;
-    const signals = [settings.signal, stacksSignal].filter((signal) => signal !== undefined);
-    await addStacks(settings.store, stored.id, replayInput, abortAfter(limitMs, ...signals));
+    // `stacksSignal` does not end this replay, or a crash's id would depend on the time that is left.
+    verdict = await identifyNativeCrashes(judged, replayInput, limitReplay(startedAt, settings.signal));
+    if (verdict !== judged) settings.store.saveVerdict(stored.id, verdict.outcome, verdict);
+    if (report)
+      await addStacks(settings.store, stored.id, replayInput, limitReplay(startedAt, settings.signal, stacksSignal));
   }
   const written = report ? writeReport(settings.store, stored.id) : { reportPath: null, reportError: null };
   const faults = settings.store.readFaults(stored.id);

@@ -4,18 +4,21 @@
  */
 
 import { digestAnswers } from '../../trial/determinism.ts';
-import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
+import { type SimulatedTrial, type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';
+import { identifyNativeCrashes, lacksStack } from '../stacks/identify-crashes.ts';
+import { limitReplay } from '../stacks/replay.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 
 /** What a summary should include besides its usual fields. */
 export interface SummaryExtras {
   /** The details of the execution, which shrinking needs. */
   readonly withExecution?: boolean | undefined;
-  /** The `fingerprints` of a violation. */
+  /** The `fingerprints` of a violation. A crash then gets the identity that it would have in a stored trial. */
   readonly examines?: boolean | undefined;
 }
 
@@ -30,7 +33,8 @@ export async function simulateUnrecorded(
 ): Promise<TrialSummary> {
   let reruns = 0;
   const listeners = { onPreflightError, onRepeated: () => reruns++ };
-  const simulated = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal, ...listeners });
+  const run = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal, ...listeners });
+  const simulated = examines ? await addNativeDigests(spec, run, signal) : run;
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
   const { performed = [], mainBeganAt: clientsBeganAt = 0, elections, crashSites } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
@@ -56,4 +60,18 @@ export async function simulateUnrecorded(
       },
     }),
   };
+}
+
+/** Only a run with details notes where its processes ended, so the trial runs once more. */
+async function addNativeDigests(
+  spec: CompleteSpec,
+  run: SimulatedTrial,
+  signal?: AbortSignal,
+): Promise<SimulatedTrial> {
+  if (!trialTraits(spec).simulatesServers || !run.verdict.anomalies.some(lacksStack)) return run;
+  const startedAt = performance.now();
+  const { nativeCode, inherited } = await simulateTrial(spec, { signal });
+  if (nativeCode === undefined) return run;
+  const input = { spec, inherited, nativeCode, traceHash: run.traceHash };
+  return { ...run, verdict: await identifyNativeCrashes(run.verdict, input, limitReplay(startedAt, signal)) };
 }

@@ -10,8 +10,9 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import type { TrialRecord } from '../../diagnosis/record.ts';
 import { findOperation } from '../../diagnosis/record.ts';
+import { formatCrashText, formatSanitizerText } from '../../history/crashes/text.ts';
 import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
-import { crashReasonOf, identifyCrash, identifySanitizerReport } from './crash.ts';
+import { crashReasonOf, findFunctionDigest, formatDigests, isSameIdentity } from './crash.ts';
 import { formatFormerDetail } from './former.ts';
 import { type FindOperation, isMissedWrite, listCoreNames, normalizeShape } from './shape.ts';
 
@@ -53,9 +54,9 @@ function formatDetail(anomaly: Anomaly, find: FindOperation): string {
   const shape = normalizeShape(anomaly);
   switch (shape) {
     case 'crash':
-      return identifyCrash(crashReasonOf(anomaly)) ?? formatFormerDetail(anomaly);
+      return (formatCrashText(crashReasonOf(anomaly)) ?? formatFormerDetail(anomaly)) + formatDigests(anomaly);
     case 'sanitizer-report':
-      return identifySanitizerReport(anomaly);
+      return formatSanitizerText(anomaly.facts) + formatDigests(anomaly);
     case 'newer-then-older':
       return 'reads-disagree';
     case 'no-order': {
@@ -91,7 +92,9 @@ export function isSameFailure(trial: FailureSignature, { oracle, symptoms = [] }
   if (first === undefined || trial.oracle === null) return isSameOracle(trial.oracle, oracle);
   const wanted = standsAlone(first) ? [first] : symptoms.filter((symptom) => !standsAlone(symptom));
   const shown = [...(trial.symptoms ?? []), ...(trial.formerSymptoms ?? [])].flatMap(listPossibleIdentities);
-  return wanted.flatMap(listPossibleIdentities).some((identity) => shown.includes(identity));
+  return wanted
+    .flatMap(listPossibleIdentities)
+    .some((identity) => shown.some((other) => isSameIdentity(identity, other)));
 }
 
 /** Whether the trial's report also opens with the failure, as that of a shrunk trial must. */
@@ -103,6 +106,10 @@ export const opensWithFailure = (trial: FailureSignature, failure: FailureSignat
 
 /** A rerun of a loss must not stop at the first wrong answer, which may be a mere stale read. */
 export const needsFinalReads = (failure: FailureSignature | null): boolean => isLoss(failure?.symptoms?.[0]);
+
+/** Without its own native stack, a rerun would take any crash with the same signal for this one. */
+export const needsNativeStack = (failure: FailureSignature | null): boolean =>
+  findFunctionDigest(failure?.symptoms?.[0] ?? '') !== undefined;
 
 const listPossibleIdentities = (symptom: string): string[] =>
   symptom === STALE_OR_LOST ? [STALE_READ, LOST_WRITE, LOST_ELEMENT] : [symptom];

@@ -20,7 +20,7 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
-import { crashReasonOf } from '../identity/crash.ts';
+import { crashReasonOf, findIdentityBasis, splitIdentity } from '../identity/crash.ts';
 import { computeFormerId, findEquivalentIds } from '../identity/former.ts';
 import {
   type IdentifiedAnomaly,
@@ -135,13 +135,18 @@ export function fingerprintOfAnomaly(
   const name = context.title ?? kindOf(anomaly).title;
   const reason = findCrashMessage(anomaly);
   // Without evidence of a loss, a missed write is listed as a stale read.
-  const parts = (identity === STALE_OR_LOST ? STALE_READ : identity).split(': ');
+  const { text, digests } = splitIdentity(identity === STALE_OR_LOST ? STALE_READ : identity);
+  const title = reason ? appendMessage(name, reason) : name;
+  const byText = buildFingerprint('violation', context, text.split(': '), title);
+  const identifiedBy = findIdentityBasis(anomaly);
   const formerId = computeFormerId(anomaly, context.system, (index) => context.operation?.(index));
   return {
-    ...buildFingerprint('violation', context, parts, reason ? appendMessage(name, reason) : name),
+    ...(identifiedBy ? { ...buildFingerprint('violation', context, digests.slice(-1), title), identifiedBy } : byText),
     ...(reason && { code: reason.code }),
     ...(standsAlone(identity) && { standsAlone: true }),
-    ...(context.storeKey === undefined ? { id: formerId } : { formerIds: [formerId] }),
+    ...(context.storeKey === undefined
+      ? { id: formerId }
+      : { formerIds: identifiedBy ? [formerId, byText.id] : [formerId] }),
   };
 }
 

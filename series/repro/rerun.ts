@@ -9,7 +9,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { recordAgain } from '../confirm/record-again.ts';
 import { type EvidenceRule, whyInconclusive, withoutIgnored } from '../evidence.ts';
-import { type FailureSignature, isSameFailure, needsFinalReads } from '../identity/identity.ts';
+import { type FailureSignature, isSameFailure, needsFinalReads, needsNativeStack } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -107,7 +107,7 @@ export async function rerun(
   }
   // A simulation can be run again to store it, so most need no record.
   const isStored = !isDeterministic || (keepsRuns && isRepeat);
-  const examines = options.isExcused !== undefined;
+  const examines = options.isExcused !== undefined || needsNativeStack(failure);
   const failFast = !keepsRuns && !needsFinalReads(failure);
   const executor = runner.executor(
     first.world,

@@ -15,7 +15,7 @@ type PlannedCrash = NativeCrash & { readonly point?: StopPoint };
 /** A node that is restarted may crash again and again. */
 const CRASHES_MAX = 3;
 /** A program's own time runs ahead of the simulator's. */
-const LEAD_NS_MAX = 1e6;
+export const LEAD_NS_MAX = 1e6;
 
 /** `ends` are those of processes with symbols. An exit counts only if it ends the node, since children often fail. */
 export function planCrashes(ends: readonly FailedProcess[], nodeEvents: readonly NodeEvent[]): PlannedCrash[] {

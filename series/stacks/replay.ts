@@ -4,6 +4,7 @@
  */
 
 import type { CallFrame, NativeStacks } from '../../history/io-events.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
 import { TaskProcess } from '../../runtime/process/task-process.ts';
 import { findProgram } from '../../systems/installed-server.ts';
 import { projectRoot } from '../../trial/project/root.ts';
@@ -21,6 +22,12 @@ interface ReplayedStacks extends Pick<NativeStacks, 'problem'> {
   /** Empty after a problem: only the recorded trace shows that the points were those of the trial. */
   readonly stacks: ReadonlyMap<StopPoint, readonly CallFrame[]>;
 }
+
+const SLACK_MS = 60_000;
+
+/** Ends a replay that takes much longer than its trial and that trial's reruns, which began at `startedAt`. */
+export const limitReplay = (startedAt: number, ...signals: (AbortSignal | undefined)[]): AbortSignal =>
+  abortAfter(performance.now() - startedAt + SLACK_MS, ...signals.filter((signal) => signal !== undefined));
 
 const failWith = (problem: NonNullable<NativeStacks['problem']>): ReplayedStacks => ({ stacks: new Map(), problem });
 

@@ -63,6 +63,7 @@ export const fingerprintSchema = z
     code: z.string().optional(),
     formerIds: z.array(z.string()).optional(),
     standsAlone: z.boolean().optional(),
+    identifiedBy: z.enum(['stack', 'message', 'exit']).optional(),
   })
   .meta({ id: 'Fingerprint' });
 

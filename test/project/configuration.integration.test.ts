@@ -61,7 +61,7 @@ it('init asks which of several systems to test, and writes a workflow that insta
   await inProcessShellIn(root)('init --system etcd --workload set', 0);
   expect(parse(read(root, 'ordeal.yaml'))).toMatchObject({ system: 'etcd', workload: 'set' });
   const workflow = read(root, '.github/workflows/ordeal.yml');
-  expect(workflow).toMatch(/apt-get install -y etcd-server.*pnpm install/s);
+  expect(workflow).toMatch(/apt-get install -y etcd-server fuse3 gdb.*pnpm install/s);
   expect(workflow.match(/(?<=path: )ordeal-data.*/g)).toEqual(Array(2).fill('ordeal-data/ordeal.sqlite*'));
 });
 

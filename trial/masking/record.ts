@@ -7,6 +7,7 @@ import type { Verdict } from '../../checker/verdict.ts';
 import { KEY_ABSENT_ERROR } from '../../history/operation.ts';
 import type { TrialRecorder } from '../../history/store/recorder.ts';
 import { maskData } from '../../runtime/secrets/mask.ts';
+import { addCrashDigests, digestCrashText } from '../verdict/crash-digests.ts';
 
 /** Without `keepsDetails`, log lines and messages are dropped. */
 export function createMaskingRecorder(recorder: TrialRecorder, keepsDetails: boolean): TrialRecorder {
@@ -25,7 +26,9 @@ export function createMaskingRecorder(recorder: TrialRecorder, keepsDetails: boo
 
 export const maskVerdict = (verdict: Verdict): Verdict => ({
   ...maskFields(verdict, 'reasons', 'codedReasons', 'clues', 'misunderstanding'),
-  anomalies: verdict.anomalies.map((anomaly) => maskFields(anomaly, 'argument', 'facts')),
+  anomalies: addCrashDigests(verdict, digestCrashText).anomalies.map((anomaly) =>
+    maskFields(anomaly, 'argument', 'facts'),
+  ),
   keys: verdict.keys.map((key) => maskFields(key, 'reason')),
   ...(verdict.coverage && { coverage: maskFields(verdict.coverage, 'noDeletes') }),
 });

@@ -29,8 +29,8 @@ const SERVER_PACKAGES: readonly (readonly [names: string, packages: string])[] =
   ['memcached', 'memcached'],
   ['rabbitmq-server', 'rabbitmq-server'],
 ];
-/** For faults of disks. The runners have the C compiler that `clock` needs. */
-const FAULT_PACKAGES = ['fuse3'];
+/** For faults of disks, and for native stacks. The runners have the C compiler that `clock` needs. */
+const TOOL_PACKAGES = ['fuse3', 'gdb'];
 /** Newer packages confine mariadbd to its own data folder, and the nodes' folders are in the workspace. */
 const ALLOW_MARIADB = `if [ -f /etc/apparmor.d/mariadbd ]; then
   echo "\\"$GITHUB_WORKSPACE/**\\" rwk," | sudo tee -a /etc/apparmor.d/local/mariadbd
@@ -82,7 +82,7 @@ export function buildInstallCommands(
   const text = systems.flatMap((system) => (isFileName(system) ? sourceOf(system) : `'${system}'`)).join('\n');
   const servers = SERVER_PACKAGES.filter(([programs]) => new RegExp(`['"\`/](${programs})['"\` ]`).test(text));
   const hasNamespaces = network === 'namespaces';
-  const packages = [...servers.map(([, name]) => name), ...FAULT_PACKAGES, ...(hasNamespaces ? ['nftables'] : [])];
+  const packages = [...servers.map(([, name]) => name), ...TOOL_PACKAGES, ...(hasNamespaces ? ['nftables'] : [])];
   return [
     `sudo apt-get update && sudo apt-get install -y ${packages.join(' ')}`,
     ...(packages.includes('mariadb-server') ? [ALLOW_MARIADB] : []),

@@ -199,6 +199,7 @@ ${install.map((command) => `      - run: ${formatRunValue(command)}`).join('\n')
         with:
           name: ordeal-nightly-\${{ github.run_attempt }}
           path: ${formatPath('ordeal-nightly')}
+          include-hidden-files: true
           retention-days: 30
 `;
 }

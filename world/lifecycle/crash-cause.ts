@@ -1,12 +1,15 @@
 /** Reads from a program's last output why it crashed, both to identify the crash and to quote it. */
 
 import { stripVTControlCharacters } from 'node:util';
+import { type CrashDigests, computeDigest, normalizeMessage } from '../../history/crashes/digest.ts';
+import { maskValues } from '../../history/crashes/text.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { parseFinalTrace, summariseCrash } from '../../history/stack-trace.ts';
 import { isErrorLine } from '../processes/supervisor/exit-output.ts';
+import { listStackParts, type PathTranslator } from './printed-stack.ts';
 import { findPanickedFunction } from './rust-source.ts';
 
-interface CrashCause {
+interface CrashCause extends CrashDigests {
   readonly error: string;
   /** The innermost file and function of the store's own code, without a line. Empty if the output names none. */
   readonly frame: string;
@@ -27,27 +30,51 @@ const LOCATED_ERRORS = [
   /panicked at '(?<error>.*)', (?:.*\/)?(?<file>.+\.rs):\d+/,
 ];
 
-/** Adds the `error` and the `frame` to a reason's data. `output` is oldest first. */
-export function addCrashCause(reason: Reason, output: readonly string[]): Reason {
-  return { ...reason, data: { ...findCrashCause(output, String(reason.data.name ?? '')), ...reason.data } };
+/** No program chooses to end by these, so its last output has nothing to do with the cause. */
+const FAULT_SIGNAL = /SIG(?!ABRT)[A-Z]+|^exit code 13[25679]$/;
+/** A last line with such a word says why the program gave up, even if it is not marked as an error. */
+const COMPLAINT =
+  /\b(?:fail|cannot|can't|could ?n[o']t|unable|invalid|illegal|corrupt|damaged|broken|torn|truncated|malformed|bad\b|wrong|missing|mismatch|unexpected|unknown|inconsisten|overflow|assert|abort|refus|denied|giv\w+ up|no (?:such|space)|not\b|out of|too |what\(\))/i;
+
+/** Adds the `error`, the `frame` and a digest to a reason's data. `output` is oldest first. */
+export function addCrashCause(
+  reason: Reason,
+  output: readonly string[],
+  toRealPath: PathTranslator = (path) => path,
+): Reason {
+  return { ...reason, data: { ...findCrashCause(output, String(reason.data.name ?? ''), toRealPath), ...reason.data } };
 }
 
 /** `exit` is the exit code or signal, which counts only if the cause is not recognised. */
-function findCrashCause(output: readonly string[], exit: string): CrashCause {
+function findCrashCause(output: readonly string[], exit: string, toRealPath: PathTranslator): CrashCause {
+  const cause = findPrintedCause(output, exit, toRealPath);
+  return FAULT_SIGNAL.test(exit) ? { error: cause.error, frame: cause.frame, exitDigest: computeDigest(exit) } : cause;
+}
+
+function findPrintedCause(output: readonly string[], exit: string, toRealPath: PathTranslator): CrashCause {
   const lines = output.map((line) => stripVTControlCharacters(line).trimEnd());
   const formatFrame = (file?: string, name = findPanickedFunction(lines, file)): string => joinParts([file, name]);
   const trace = parseFinalTrace(lines);
   const last = (trace?.linesAfter ?? omitUsageText(lines)).filter(isMeaningful).slice(-LAST_LINES);
   const located = last.flatMap((line) => LOCATED_ERRORS.map((pattern) => pattern.exec(line))).findLast(Boolean)?.groups;
-  if (located !== undefined) return { error: String(located.error), frame: formatFrame(located.file, located.name) };
+  if (located !== undefined) {
+    const { error = '', file, name = findPanickedFunction(lines, file) } = located;
+    // gcc names only the function, and clang its whole signature.
+    const functionName = /(\w+)\(/.exec(name ?? '')?.[1] ?? name;
+    return { error, frame: formatFrame(file, name), stackDigest: computeDigest(maskValues(error), file, functionName) };
+  }
 
   // On processes, the host of a node file repeats the message after the stack. The simulator's does not.
   if (trace !== null && last.at(-1)?.startsWith(`crashed: ${trace.error.replace(/^.*?: /, '')}`)) last.pop();
   // The program may have survived an error and ended for another reason, so its last word counts too.
   const notable = last.filter((line) => !ROUTINE_LINE.test(line));
   const errorLine = notable.findLast(isErrorLine);
-  if (trace === null)
-    return { error: joinParts([exit, errorLine, (errorLine === undefined ? last : notable).at(-1)]), frame: '' };
+  if (trace === null) {
+    const error = joinParts([exit, errorLine, (errorLine === undefined ? last : notable).at(-1)]);
+    const digest = computeDigest(exit, normalizeMessage(error));
+    const saysWhy = errorLine !== undefined || COMPLAINT.test(last.at(-1) ?? '');
+    return { error, frame: '', ...(saysWhy ? { messageDigest: digest } : { exitDigest: digest }) };
+  }
   const [frame] = trace.frames;
   const error = trace.error.replace(/^(?:Uncaught |Caused by: |Exception in thread ".*?" )/, '');
   const continuation = error.endsWith(':')
@@ -55,7 +82,13 @@ function findCrashCause(output: readonly string[], exit: string): CrashCause {
     : undefined;
   // Python's bare assertions differ only in their source.
   const assertion = error === 'AssertionError' ? lines.findLast((line) => /^ +assert\b/.test(line)) : undefined;
+  const message = joinParts([error, continuation, assertion]);
+  const lastWords = normalizeMessage(joinParts([errorLine, notable.at(-1)]));
+  const stack = listStackParts(trace, message, lines, toRealPath);
   return {
+    ...(stack === null
+      ? { messageDigest: computeDigest(normalizeMessage(message), lastWords) }
+      : { stackDigest: computeDigest(stack, lastWords) }),
     error: joinParts([error, continuation, assertion, errorLine, notable.at(-1)]),
     frame: formatFrame(frame?.file, frame?.name),
   };

@@ -21,6 +21,7 @@ import type { ExitStatus, ProcessEnd } from '../processes/supervisor/node-proces
 import type { Testbed } from '../processes/testbed.ts';
 import type { Evidence, NodeId, NodeState } from '../world.ts';
 import { addCrashCause } from './crash-cause.ts';
+import type { PathTranslator } from './printed-stack.ts';
 import type { ProgramOutput } from './program-output.ts';
 
 const RESTART_DELAY_NS = 500_000_000;
@@ -50,6 +51,7 @@ export interface NodeRunner<I extends Incarnation> {
   /** Finds a limitation of the world that may have caused its failure. The store is then not to blame. */
   findLimitCause?(incarnation: I): Reason | null;
   stateChanged?(state: NodeState): void;
+  readonly toRealPath?: PathTranslator;
 }
 
 /** What a program has left running at its exit. */
@@ -238,7 +240,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     } else if (worldLimitation !== null) this.endAsBroken(incarnation, worldLimitation);
     else {
       this.#endWithFailure(incarnation, reason, { ...end, ...facts });
-      this.#reportFailure(addCrashCause(reason, output.keptLines), { node, ...end, ...facts });
+      this.#reportFailure(addCrashCause(reason, output.keptLines, this.#runner.toRealPath), { node, ...end, ...facts });
     }
   }
 

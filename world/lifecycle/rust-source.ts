@@ -3,9 +3,9 @@
  * up in the source, so that two panics in one file can be told apart.
  */
 
-import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { findSource } from './source-files.ts';
 
 const PANIC = /panicked at (?:'.*', )?(?<path>\S+\.rs):(?<line>\d+)/;
 const FUNCTION = /^[\w\s()":]*?\bfn (\w+)/;
@@ -27,12 +27,4 @@ export function locateRustLine(path: string, line: number, folder: string): { fi
   } catch {
     return null;
   }
-}
-
-/** The path is relative to Cargo's workspace, which may be any folder of the repository. */
-function findSource(path: string, cwd: string): string | null {
-  if (existsSync(resolve(cwd, path))) return path;
-  const listing = execFileSync('git', ['ls-files', '-z', `:(top,glob)**/${path}`], { cwd, stdio: 'pipe' });
-  const [file, another] = String(listing).split('\0');
-  return file && !another ? file : null;
 }

@@ -15,7 +15,7 @@
  */
 
 import { checkCommitInLeaderTerm } from '../../../world/raft-rules/commit-rule.ts';
-import type { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
+
 import type { AppendEntries, AppendEntriesReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
 import type { RaftFrame, RaftNodeId } from '../../raft/types.ts';
 import type { Invariant, InvariantContext } from '../invariant.ts';
@@ -29,7 +29,7 @@ interface Acknowledged {
   readonly upTo: Map<RaftNodeId, number>;
 }
 
-export function logPreconditions(context: InvariantContext, _history: CommittedHistory): Invariant {
+export function logPreconditions(context: InvariantContext): Invariant {
   /** For each leader, what its followers acknowledged in its term. */
   const acknowledged: Acknowledged[] = context.nodes.map(() => ({ term: -1, upTo: new Map() }));
   /** For each node, the highest commit index with which it has stopped. */

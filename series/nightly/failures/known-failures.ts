@@ -9,7 +9,12 @@
  * symptom that its id names, because a symptom that was merely seen beside it may be another bug.
  */
 
-import type { ExpectedFailure, Fingerprint, NightlyItem } from '../../../history/store/nightly-run.ts';
+import {
+  type ExpectedFailure,
+  type Fingerprint,
+  mayExcuse,
+  type NightlyItem,
+} from '../../../history/store/nightly-run.ts';
 import { collectSymptoms, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
 import { messageOf } from '../../../reports/nightly/failure-text.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -75,7 +80,11 @@ export class KnownFailures {
   /** Whether expected failures own all these symptoms. False for a trial that was not examined, and so has none. */
   #excuses(symptoms: readonly Fingerprint[], system: string): boolean {
     const primary = this.#findPrimarySymptom(symptoms, system);
-    return primary !== undefined && this.#expected.has(this.#findOwner(primary, system)?.id ?? '');
+    return primary !== undefined && this.#isExpected(this.#findOwner(primary, system), primary);
+  }
+
+  #isExpected(failure: TrackedFailure | undefined, symptom: Fingerprint): boolean {
+    return failure !== undefined && this.#expected.has(failure.id) && mayExcuse(failure.id, symptom);
   }
 
   markGone(id: string): void {
@@ -113,7 +122,7 @@ export class KnownFailures {
         ? undefined
         : this.#failures.get(replayOf);
     const failure = replayed ?? this.#findOwner(primary, system) ?? this.#addFailure(primary);
-    const isExpected = this.#expected.has(failure.id);
+    const isExpected = this.#isExpected(failure, primary);
     // A failure that an earlier run left open gains symptoms only from its own replays.
     const mayGainSymptoms = !isExpected && (failure === replayed || failure.state !== 'open');
     const gained = symptoms.filter((symptom) => !standsAlone(symptom));
@@ -151,14 +160,14 @@ export class KnownFailures {
    * symptoms are.
    */
   #findPrimarySymptom(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
-    return symptoms.find((symptom) => !this.#expected.has(this.#findOwner(symptom, system)?.id ?? '')) ?? symptoms[0];
+    return symptoms.find((symptom) => !this.#isExpected(this.#findOwner(symptom, system), symptom)) ?? symptoms[0];
   }
 
   /** Prefers a failure that is expected, then one that is not gone, and then the one named after the symptom. */
   #findOwner(symptom: Fingerprint, system: string): TrackedFailure | undefined {
     const all = [...this.#failures.values()].filter(({ symptoms }) => includesSymptom(symptoms, symptom, system));
     const present = all.filter(({ state }) => state !== 'gone');
-    const expected = all.filter(({ id }) => this.#expected.has(id));
+    const expected = all.filter((failure) => this.#isExpected(failure, symptom));
     const owners = [expected, present].find(({ length }) => length > 0) ?? all;
     return (
       owners.find(({ id }) => id === symptom.id) ??

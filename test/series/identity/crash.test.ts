@@ -1,16 +1,49 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished } from 'vitest';
-import { because } from '../../../history/reasons/reason.ts';
-import { identifyCrash } from '../../../series/identity/crash.ts';
+import { describe, expect, it } from 'vitest';
+import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
+import type { CrashDigests } from '../../../history/crashes/digest.ts';
+import { because, type Reason } from '../../../history/reasons/reason.ts';
+import type { Fingerprint } from '../../../history/store/nightly-run.ts';
+import { describeUnexpectableCrashes, describeWideExpectations } from '../../../reports/nightly/expected.ts';
+import { ordealDirectory } from '../../../runtime/compiled.ts';
+import { learnSecrets } from '../../../runtime/secrets/mask.ts';
+import { isSameIdentity } from '../../../series/identity/crash.ts';
+import { identifyAnomaly } from '../../../series/identity/identity.ts';
+import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
+import { fingerprintOf } from '../../../series/nightly/fingerprint.ts';
+import { digestNativeStack } from '../../../series/stacks/identify-crashes.ts';
+import { maskVerdict } from '../../../trial/masking/record.ts';
+import { toSanitizerAnomaly } from '../../../trial/verdict/sanitizer-reports.ts';
 import { addCrashCause } from '../../../world/lifecycle/crash-cause.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
+import { buildItem, buildNightlyRun } from '../nightly/records.ts';
+
+const toAnomaly = (codedReason: Reason, digests: CrashDigests = {}) =>
+  ({ violation: 'crash', shape: 'crash', core: [], facts: { codedReason, ...digests } }) as unknown as Anomaly;
+const toVerdict = (anomaly: Anomaly) =>
+  ({ outcome: 'violation', anomalies: [anomaly], keys: [] }) as unknown as Verdict;
+const fingerprint = (verdict: Verdict) => fingerprintOf(verdict, { system: 'db', storeKey: 'db' }) as Fingerprint;
+const record = (anomaly: Anomaly): Fingerprint => fingerprint(maskVerdict(toVerdict(anomaly)));
+
+function crash(output: string, name = 'exit code 1', digests: CrashDigests = {}): Anomaly {
+  const reason = because('node-exited', { node: 'n1', name, cause: '' });
+  return toAnomaly(addCrashCause(reason, output.split('\n')), digests);
+}
+
+const idOf = (output: string): string => record(crash(output)).id;
+
+function writeSource(name: string, text: string): string {
+  const file = join(scratchDirectory(), name);
+  writeFileSync(file, text);
+  return file;
+}
 
 const OUTPUTS = {
   'Node.js': 'Error: WHAT\n    at open (node:fs:573:18)\n    at WHERE (DIR/a.mjs:NUM:28)\n\nNode.js v20.20.2',
-  'Node.js, with a class of its own': 'Corrupt: WHAT\n    at WHERE (DIR/a.mjs:NUM:28) {\n  code: 3\n}\nNode.js v20.2.2',
+  'Node.js, with a class of its own': 'CLASS: WHAT\n    at WHERE (DIR/a.mjs:NUM:28) {\n  code: 3\n}\nNode.js v20.2.2',
   'Node.js, in two lines': 'Error: cannot go on:\nWHAT\n    at WHERE (DIR/a.mjs:NUM:28)',
-  Python: 'Traceback (most recent call last):\n  File "DIR/a.py", line NUM, in WHERE\nOSError: WHAT: DIR/log',
+  Python: 'Traceback (most recent call last):\n  File "DIR/a.py", line NUM, in WHERE\nCLASSError: WHAT: DIR/log',
   'Python, by assert':
     'Traceback (most recent call last):\n  File "DIR/a.py", line NUM, in WHERE\n    assert WHAT\nAssertionError',
   Go: 'panic: WHAT\n\ngoroutine NUM [running]:\nmain.(*Log).WHERE.funcNUM({0xcNUM})\n\tDIR/a.go:NUM +0x25\nexit status 2',
@@ -27,42 +60,153 @@ const OUTPUTS = {
   'a program that survived an exception': 'Error: reset\n    at serve (DIR/a.mjs:NUM:28)\nWHERE gives up: WHAT',
 };
 
-describe.each(Object.entries(OUTPUTS))('a crash of %s', (_, template) => {
-  function identify(changes: Record<string, string> = {}): string | null {
-    const values = { WHAT: 'entry NUM is torn', WHERE: 'load', DIR: '/app', NUM: '7', LOG: 'served', ...changes };
+describe.each(Object.entries(OUTPUTS))('a crash of %s, without its source,', (_, template) => {
+  function identify(changes: Record<string, string> = {}): string {
+    const usual = { WHAT: 'entry NUM is torn', CLASS: 'Corrupt', WHERE: 'load', DIR: '/app', NUM: '7', LOG: 'served' };
     let output = `${'INFO LOG\n'.repeat(6)}${template}`;
-    for (const [name, value] of Object.entries(values)) output = output.replaceAll(name, value);
-    const reason = because('node-exited', { node: 'n1', name: 'exit code 1', cause: '' });
-    return identifyCrash(addCrashCause(reason, output.split('\n')));
+    for (const [name, value] of Object.entries({ ...usual, ...changes })) output = output.replaceAll(name, value);
+    expect(record(crash(output)).identifiedBy).not.toBe('exit');
+    return idOf(output);
   }
 
-  it('keeps its identity with other lines, values, folders and logs', () => {
+  it('keeps its id with other lines, values, folders and logs', () => {
     expect(identify({ NUM: '1234', DIR: '/home/my work/store', LOG: 'elected' })).toBe(identify());
   });
 
   it('differs from one with another error, or in another place', () => {
-    expect(new Set([identify(), identify({ WHAT: 'no room' }), identify({ WHERE: 'save' })]).size).toBe(3);
+    expect(new Set([identify(), identify({ WHAT: 'no room', CLASS: 'Full' }), identify({ WHERE: 'save' })]).size).toBe(
+      3,
+    );
   });
 });
 
-it('an exception of a node file has one identity in both worlds', () => {
-  const stack = ['Error: torn', '    at load (/app/a.mjs:2:28)'];
-  const exit = because('node-exited', { node: 'n1', name: 'exit code 19', cause: '' });
-  const simulated = addCrashCause(because('node-threw', { node: 'n1', cause: 'torn' }), stack);
-  expect(identifyCrash(addCrashCause(exit, [...stack, 'crashed: torn']))).toBe(identifyCrash(simulated));
+describe('a crash with a stack', () => {
+  it('has one id, wherever a record was torn', () => {
+    const whole = '{"key":"k1","value":[true,12]}';
+    const ids = Array.from(whole, (_, length) => {
+      try {
+        return JSON.parse(whole.slice(0, length));
+      } catch (error) {
+        return idOf(`${error}\n    at JSON.parse (<anonymous>)\n    at load (/app/a.mjs:2:28)`);
+      }
+    });
+    expect(new Set(ids).size).toBe(1);
+  });
+
+  it('is told from another in its function by its statement, and not by its message or line', () => {
+    const identify = (message: string, line: number, padding = '') =>
+      idOf(
+        `Error: ${message}\n    at load (${writeSource('a.mjs', `${padding}throw torn(x);\nthrow full(x);`)}:${line}:1)`,
+      );
+    expect(identify('banana', 3, '\n\n')).toBe(identify('apple', 1));
+    expect(identify('apple', 2)).not.toBe(identify('apple', 1));
+  });
+
+  it('is told apart by the callers of the functions that report it', () => {
+    const identify = (caller: string) =>
+      idOf(
+        [
+          'TypeError: x',
+          ...['die', 'flush', 'logFatal', 'check', caller].map((name) => `    at ${name} (/a.js:1:1)`),
+        ].join('\n'),
+      );
+    expect(identify('load')).not.toBe(identify('save'));
+  });
+
+  it('keeps its message if main gives up', () => {
+    const trace = `\ngoroutine 1 [running]:\nmain.main()\n\t${writeSource('a.go', 'panic(err)')}:1 +0x25`;
+    expect(idOf(`panic: torn${trace}`)).not.toBe(idOf(`panic: full${trace}`));
+  });
+
+  it('in a node file has one id in both worlds', () => {
+    const traceIn = (host: string) =>
+      `Error: torn\n    at load (/app/a.mjs:2:28)\n    at run (${ordealDirectory()}/dist/${host}:1:1)`;
+    const simulated = addCrashCause(
+      because('node-threw', { node: 'n1', cause: 'torn' }),
+      traceIn('thread.mjs').split('\n'),
+    );
+    expect(idOf(`${traceIn('node.mjs')}\ncrashed: torn`)).toBe(record(toAnomaly(simulated)).id);
+  });
+
+  it('in Rust differs by its function, wherever that stands, and with or without a backtrace', () => {
+    const source = 'fn load() {\n  a.unwrap();\n}\npub(crate) async fn save() {\n  // like fn load\n  a.unwrap();\n}';
+    const panic = (line: number, padding = '') =>
+      `thread 'main' panicked at ${writeSource('log.rs', padding + source)}:${line}:5:\nno value`;
+    expect(idOf(`${panic(4, '\n\n')}\nstack backtrace:\n  1: run\n          at ./src/run.rs:3:1`)).toBe(idOf(panic(2)));
+    expect(idOf(panic(6))).not.toBe(idOf(panic(2)));
+    expect(identifyAnomaly(crash(panic(6)), () => undefined)).toContain('no value at log.rs | save');
+  });
 });
 
-it('equal panics in one Rust file differ by their function, wherever that stands', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ordeal-panic-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const file = join(folder, 'log.rs');
-  const source = 'fn load() {\n  a.unwrap();\n}\npub(crate) async fn save() {\n  // like fn load\n  a.unwrap();\n}';
-  function identify(line: number, linesAdded = 0): string | null {
-    writeFileSync(file, '\n'.repeat(linesAdded) + source);
-    const output = [`thread 'main' panicked at ${file}:${line + linesAdded}:5:`, 'no value'];
-    return identifyCrash(addCrashCause(because('node-exited', { node: 'n1', name: 'SIGABRT', cause: '' }), output));
+it('an id does not depend on what is masked', () => {
+  const anomalies = [
+    crash('Error: no quokka\n    at quokka (/app/quokka.mjs:2:28)'),
+    crash('fatal: no quokka'),
+    toAnomaly(because('node-ended', { node: 'n1', name: 'halt', said: 'no quokka' })),
+    toSanitizerAnomaly({ code: 'other', text: '', data: { kind: 'race', place: 'quokka (a.c:1)' } }, 0),
+  ];
+  const before = anomalies.map((anomaly) => record(anomaly).id);
+  learnSecrets({ CACHE_KEY: 'quokka' });
+  expect(JSON.stringify(anomalies.map(toVerdict).map(maskVerdict))).not.toContain('quokka');
+  expect(anomalies.map((anomaly) => record(anomaly).id)).toEqual(before);
+});
+
+describe('a segfault', () => {
+  function segfault(...functions: string[]): Anomaly {
+    const stack = functions.map((name) => ({ function: name, file: '/db.c', line: 1 }));
+    return crash('error: connection reset', 'signal SIGSEGV', digestNativeStack(stack, { signal: 'SIGSEGV' }, {}));
   }
-  expect(identify(2)).toBe('no value at log.rs | load');
-  expect(identify(2, 4)).toBe(identify(2));
-  expect(identify(6)).toBe('no value at log.rs | save');
+
+  function runNight(failure: string, symptom: Fingerprint) {
+    const expected = [{ failure, reason: 'known', until: '2999-01-01', hasExpired: false }];
+    const item = new KnownFailures([], expected).identify(
+      buildItem({ outcome: 'violation', symptoms: [symptom] }),
+      'db',
+    );
+    const run = { ...buildNightlyRun(1, [item]), expected };
+    return {
+      isExpected: item.isExpected === true,
+      notes: [...describeWideExpectations(run), ...describeUnexpectableCrashes(run)],
+    };
+  }
+
+  it('that is expected excuses no other, even behind a signal handler', () => {
+    const inHandler = (name: string) => record(segfault('quit', 'report', 'onSignal', '<signal handler called>', name));
+    expect(runNight(inHandler('load').id, inHandler('load'))).toEqual({ isExpected: true, notes: [] });
+    expect(runNight(inHandler('load').id, inHandler('save')).isExpected).toBe(false);
+  });
+
+  it.each([segfault(), crash('starting'), crash('starting', 'signal SIGABRT')])(
+    'or any other end without a stack or an error cannot be expected',
+    (anomaly) => {
+      expect(runNight(record(anomaly).id, record(anomaly))).toEqual({
+        isExpected: false,
+        notes: [expect.stringContaining('cannot be expected')],
+      });
+    },
+  );
+
+  it('is still excused by its id of 0.4.0, with a warning', () => {
+    const data = { error: 'signal SIGSEGV | error: connection reset', frame: '' };
+    const { id } = fingerprint(toVerdict(toAnomaly({ code: 'node-exited', text: '', data })));
+    const located = record(segfault('load'));
+    expect(runNight(id, located)).toEqual({
+      isExpected: true,
+      notes: [expect.stringContaining(`replace it with ${located.id}`)],
+    });
+    expect(runNight(id, record(segfault()))).toEqual({
+      isExpected: true,
+      notes: [expect.stringContaining('unrelated crashes')],
+    });
+  });
+
+  it('recurs in the same function, or in a run without a stack', () => {
+    const identify = (functions: string[]) => identifyAnomaly(segfault(...functions), () => undefined);
+    const recurs = (...functions: string[]) => isSameIdentity(identify(['load', 'main']), identify(functions));
+    expect({ moved: recurs('load', 'start'), unknown: recurs(), other: recurs('save', 'main') }).toEqual({
+      moved: true,
+      unknown: true,
+      other: false,
+    });
+  });
 });

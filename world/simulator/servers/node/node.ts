@@ -44,6 +44,7 @@ export class ServerNode {
         site.clock.traceEvent(EVENT.status, site.nodes.indexOf(id), state);
         site.system.stateChanged?.(id, state);
       },
+      toRealPath: (path) => site.files.toRealPath(path),
       findLimitCause: (incarnation) => incarnation.simulatorLimit ?? null,
     });
   }

@@ -1,0 +1,66 @@
+/**
+ * Digests of what identifies a crash. They are computed before secrets are masked, and are numbers, which are never
+ * masked. So they do not depend on the variables of a machine.
+ */
+
+import { createHash } from 'node:crypto';
+import { maskValues, normalizeFrame } from './text.ts';
+
+/** Fields of a crash's reason or anomaly. It has one of the first three, and the last present one decides. */
+export const CRASH_DIGESTS = [
+  // It printed neither a stack nor an error, so unrelated crashes share this digest.
+  'exitDigest',
+  'messageDigest',
+  // Of a stack that it printed.
+  'stackDigest',
+  // Of a stack that gdb has read: its innermost function alone, and then its first frames.
+  'functionDigest',
+  'nativeDigest',
+] as const;
+
+export type CrashDigests = { readonly [name in (typeof CRASH_DIGESTS)[number]]?: number };
+
+/** A frame of the store's own code. */
+export interface CrashFrame {
+  readonly name: string;
+  readonly file?: string;
+  /** The text of its line, which tells two failures in one function apart, and stays the same if the line moves. */
+  readStatement(): string | undefined;
+}
+
+const DIGEST_BYTES = 6;
+const NAMED_FRAMES = 3;
+const QUOTED_FRAMES = 2;
+/** How deep the functions may be nested through which a store ends itself. */
+const HELPER_FRAMES_MAX = 6;
+const FAILURE_HELPER = /abort|assert|fatal|panic|fail(?!over)|throw|raise|exit|unreachable|(?<![a-z])die/i;
+
+export const computeDigest = (...parts: readonly unknown[]): number =>
+  createHash('sha256').update(JSON.stringify(parts)).digest().readUIntBE(0, DIGEST_BYTES);
+
+/** A word with a digit may be a generated name, or a password that differs between machines. */
+export const normalizeMessage = (message: string): string =>
+  maskValues(maskValues(message).replace(/[\w#+-]+/g, (word) => (word.includes('#') ? '#' : word)));
+
+/** The position of the frame that failed. Those before it, such as `die` or `LogFatal`, serve every failure. */
+export const findFailingFrame = (frames: readonly Pick<CrashFrame, 'name'>[]): number =>
+  frames
+    .slice(0, -1)
+    .slice(0, HELPER_FRAMES_MAX)
+    .findLastIndex(({ name }) => FAILURE_HELPER.test(name)) + 1;
+
+/** Programs return all their errors to `main`, and give up there. Such a stack says nothing about the cause. */
+export const failsInMain = (frames: readonly CrashFrame[]): boolean =>
+  frames[findFailingFrame(frames)]?.name === 'main';
+
+/** What counts of a stack, whose innermost frame comes first. */
+export function listFrameParts(frames: readonly CrashFrame[]): unknown[] {
+  const failing = findFailingFrame(frames);
+  return frames
+    .slice(0, failing + NAMED_FRAMES)
+    .map(({ name, file = '', readStatement }, depth) => [
+      name,
+      normalizeFrame(file),
+      depth < failing + QUOTED_FRAMES ? readStatement()?.replace(/\s+/g, '') : null,
+    ]);
+}

@@ -1,0 +1,63 @@
+/** Identifies a crash by the stack that it printed: its class of error, and the first frames of the store's code. */
+
+import path from 'node:path';
+import { unescape as percentDecoded } from 'node:querystring';
+import { type CrashFrame, failsInMain, listFrameParts, normalizeMessage } from '../../history/crashes/digest.ts';
+import { normalizeFrame } from '../../history/crashes/text.ts';
+import type { FinalTrace } from '../../history/stack-trace.ts';
+import { ordealDirectory } from '../../runtime/compiled.ts';
+import { isInside } from '../../runtime/slashes.ts';
+import { findPanickedFunction } from './rust-source.ts';
+import { readStatement } from './source-files.ts';
+
+/** Turns a path as the program saw it into one of this machine. */
+export type PathTranslator = (path: string) => string;
+
+/** As in "SyntaxError", "Error: ENOENT", "OSError: [Errno 28]" and "panic: runtime error". */
+const ERROR_CLASS = /^[\w$.]+(?: \[\w+\]|: (?:E[A-Z]+(?=:)|\[Errno \d+\]|runtime error))?/;
+const RUBY_CLASS = /(?<=\()[A-Z][\w:]+(?=\)$)/;
+/** Programs use these for errors of every kind. */
+const GENERAL_CLASS =
+  /^(?:panic|fatal|(?:java\.lang\.)?(?:Runtime|Assertion|IllegalState)?(?:Error|Exception)(?: \[ERR_ASSERTION\])?)$/;
+/** Python has no frames for these since 3.12. */
+const COMPREHENSION = /^<(?:list|dict|set)comp>$/;
+
+/** `message` is the trace's whole error. It counts only where the frames cannot tell errors apart. */
+export function listStackParts(
+  trace: FinalTrace,
+  message: string,
+  output: readonly string[],
+  toRealPath: PathTranslator,
+): unknown[] | null {
+  const frames = selectFrames(trace, output, toRealPath);
+  const [innermost] = frames;
+  if (innermost === undefined) return null;
+  const errorClass = findErrorClass(message, innermost);
+  const isAmbiguous =
+    GENERAL_CLASS.test(errorClass) && (failsInMain(frames) || innermost.readStatement() === undefined);
+  return [isAmbiguous ? normalizeMessage(message) : errorClass, ...listFrameParts(frames)];
+}
+
+function findErrorClass(message: string, { file = '' }: CrashFrame): string {
+  if (file.endsWith('.rs')) return 'panic';
+  return (file.endsWith('.rb') ? RUBY_CLASS : ERROR_CLASS).exec(message)?.[0] ?? 'Error';
+}
+
+function selectFrames({ frames }: FinalTrace, output: readonly string[], toRealPath: PathTranslator): CrashFrame[] {
+  const ordealCode = path.join(ordealDirectory(), 'dist');
+  // Rust prints more than the place of the panic only if RUST_BACKTRACE is set.
+  const printedAnywhere = frames[0]?.file.endsWith('.rs')
+    ? frames.slice(0, 1).filter((frame) => output.some((line) => line.includes(`panicked at ${frame.path}`)))
+    : frames;
+  return printedAnywhere.flatMap(({ file, line, name = findPanickedFunction(output, file) ?? '', ...frame }) => {
+    const source = toRealPath(frame.path.replace(/^file:\/\/(?:\/(?=\w:))?([^?]*).*/, (_, url) => percentDecoded(url)));
+    // The host of a node file differs between the worlds.
+    if (isInside(ordealCode, source) || COMPREHENSION.test(name)) return [];
+    return { name: shortenName(name, file), file, readStatement: () => readStatement(source, line) };
+  });
+}
+
+/** Whether a method's name includes its class depends on the version of Node.js or Ruby. */
+function shortenName(name: string, file: string): string {
+  return normalizeFrame(name).replace(file.endsWith('.go') ? /^main\./ : /^.*[.#]|<anonymous>/g, '');
+}
