@@ -30,6 +30,8 @@ interface Leadership {
   readonly delivered: Map<NodeId, LogPrefix>;
   /** For each follower, the longest prefix that it may have accepted. */
   readonly accepted: Map<NodeId, LogPrefix>;
+  /** The followers that have sent a refusal since their latest delivery. */
+  readonly refusers: Set<NodeId>;
 }
 
 interface Commit {
@@ -69,7 +71,9 @@ export class CommitRules {
     if (kind === 'append-entries' && term !== undefined) this.#onAppendEntries(fields, term, message);
     // Replies have many forms, and often do not name their request. So anything but a refusal may accept everything.
     else if (kind === 'other' && (isAccepted !== false || !this.#trustsSuccessField))
-      this.#recordAcceptance(message.from);
+      this.#recordAcceptance(message.from, fields);
+    else if (kind === 'other')
+      for (const { refusers } of this.#unaccepted.get(message.from) ?? []) refusers.add(message.from);
   }
 
   /** A leader may also send entries in messages of other types. */
@@ -83,11 +87,17 @@ export class CommitRules {
       last: Math.max(before.last, added.last),
       lastOfTerm: Math.max(before.lastOfTerm, added.lastOfTerm),
     });
+    leadership.refusers.delete(to);
     this.#unaccepted.set(to, (this.#unaccepted.get(to) ?? new Set<Leadership>()).add(leadership));
   }
 
-  #recordAcceptance(follower: NodeId): void {
-    for (const leadership of this.#unaccepted.get(follower) ?? []) {
+  #recordAcceptance(follower: NodeId, { term, isAccepted }: RaftFields): void {
+    const unaccepted = this.#unaccepted.get(follower);
+    for (const leadership of unaccepted ?? []) {
+      // A refusal may overtake the reply to an earlier request, so that reply still counts. No other message does.
+      const mayBeReply = term === undefined ? isAccepted === true : term <= leadership.term;
+      if (leadership.refusers.has(follower) && !mayBeReply) continue;
+      unaccepted?.delete(leadership);
       this.#hasSeenAcceptance = true;
       leadership.accepted.set(follower, leadership.delivered.get(follower) ?? EMPTY_PREFIX);
       this.#justifiedUpTo = Math.max(
@@ -97,7 +107,6 @@ export class CommitRules {
         maxIndexHeldBy(this.#members.size, leadership, 'last'),
       );
     }
-    this.#unaccepted.delete(follower);
   }
 
   get #majority(): number {
@@ -112,6 +121,7 @@ export class CommitRules {
       log: new Map(),
       delivered: new Map(),
       accepted: new Map(),
+      refusers: new Set(),
     };
     this.#leadershipByTerm.set(term, leadership);
     this.#latestLeadership.set(leader, leadership);

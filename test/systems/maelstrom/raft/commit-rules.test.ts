@@ -1,5 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { MessageBody } from '../../../../systems/maelstrom/message.ts';
+import { CommitRules } from '../../../../systems/maelstrom/raft/commit-rules.ts';
 import { RaftMonitor } from '../../../../systems/maelstrom/raft/monitor.ts';
+import { RaftMessageParser } from '../../../../systems/maelstrom/raft/parser.ts';
 import type { SystemObserver } from '../../../../systems/running-system.ts';
 import { seriesLength } from '../../../series-length.ts';
 import { drawDialect, NUMBERINGS } from './dialects.ts';
@@ -46,4 +49,49 @@ describe.each<Numbering>(['from 1', 'from 0', 'after an uncommitted placeholder'
   ])('the mistake "%s" is named', (mistake, words) => {
     expect(SEEDS.some((seed) => accusations(seed, numbering, mistake).join().includes(words))).toBe(true);
   });
+});
+
+it.each([
+  ['refuse', ['justified commit']],
+  ['refuse, and then forward a request', ['justified commit']],
+  ['refuse, lose their term, and accept', []],
+])('in figure 8, if two followers get the old entry late and %s, the rules report %j', (reaction, expected) => {
+  const broken = new Set<string>();
+  const rules = new CommitRules((rule) => broken.add(rule));
+  const parser = new RaftMessageParser({ node: '' });
+  const send = (from: string, to: string, body: MessageBody) =>
+    rules.onSend(parser.parse(body), { from, to, sentAt: 0 });
+  /** Each entry is of term 1. Only `reached` get the request, and they reply in `replyTerm`. */
+  function append(
+    from: string,
+    term: number,
+    [previous = 0, count = 0, commit = 0]: number[],
+    reached: string,
+    replyTerm = term,
+  ) {
+    const entries = Array.from({ length: count }, () => ({ term: 1 }));
+    const body = {
+      type: 'append_entries',
+      term,
+      prev_index: previous,
+      prev_term: Math.min(1, previous),
+      entries,
+      commit,
+    };
+    for (const to of 'abcde') send(from, to, body);
+    for (const to of reached) {
+      rules.onReceive(parser.parse(body), from, to);
+      send(to, from, { type: 'append_entries_ok', term: replyTerm, success: replyTerm === term });
+    }
+  }
+  append('a', 1, [0, 0, 0], 'bcde');
+  append('a', 1, [0, 1, 0], 'bcde');
+  append('a', 1, [1, 1, 1], 'b');
+  append('e', 2, [1, 0, 1], 'cd');
+  append('a', 1, [1, 1, 1], 'cd', 2);
+  if (reaction.includes('forward')) send('c', 'e', { type: 'write' });
+  if (reaction.includes('accept')) append('a', 1, [1, 1, 1], 'cd');
+  append('a', 3, [1, 1, 1], 'bcd');
+  append('a', 3, [2, 0, 2], 'b');
+  expect([...broken]).toEqual(expected);
 });
