@@ -31,9 +31,10 @@ export function drawForeignChase(
   faults: readonly string[],
   nodes: readonly string[],
   electionMs: number,
+  scenarios?: readonly (readonly Partial<Hop>[])[],
 ): FaultParams {
   const draw = draws(seed, 'nemesis.chase');
-  const hops = drawHops(draw, 0).map(
+  const hops = drawHops(draw, 0, scenarios).map(
     (hop, index): Hop => ({
       ...hop,
       order: 'none',

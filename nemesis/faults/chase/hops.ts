@@ -129,6 +129,14 @@ export const MEMBERSHIP_CHANGE_SCENARIOS: typeof SCENARIOS = [5, 10, 15, 20, 30,
   { moment: 'committed', order: 'add', lagNs: 2 * lagMs * MS },
 ]);
 
+/** Figure 8 of the Raft paper: one leader reaches only a minority, and the next nobody, before the first returns. */
+export const FIGURE_8_SCENARIOS: typeof SCENARIOS = [
+  [
+    { moment: 'elected', strike: 'isolate', company: 1 },
+    { moment: 'elected', lagNs: 0, strike: 'isolate', company: 0 },
+  ],
+];
+
 export function drawHops(draw: Draw, occurrence: number, scenarios = SCENARIOS): Hop[] {
   const hops: Hop[] = [];
   const scenarioCount = between(draw(occurrence, CHASE_DRAW_KEY, 1), 1, SCENARIOS_MAX);

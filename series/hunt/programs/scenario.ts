@@ -33,7 +33,7 @@ import type { HuntTarget } from '../target.ts';
 import { drawSpecFromTemplate } from '../templates/draw-spec.ts';
 import { chooseTemplate } from '../templates/template.ts';
 import type { ProgramHuntPlan } from './plan.ts';
-import { ELECTIONS_PER_TRIAL, listProgramTemplates } from './templates.ts';
+import { ELECTIONS_PER_TRIAL, listProgramTemplates, type MaelstromTemplate } from './templates.ts';
 
 /**
  * Nodes that are not known to be a Raft get these in place of an election timeout. Some gossip only every few seconds.
@@ -62,21 +62,26 @@ export function buildProgramSpec(
   const draw = namedDraws(seed, 'hunt.program', ['election', 'clientsMoveOn', 'lateReplies']);
   const isRaft = plan.electionMs !== null;
   const electionMs = Math.max(ELECTION_MIN_MS, plan.electionMs ?? pick(draw('election'), GUESSED_TIMEOUTS_MS));
-  const timeMs = isRaft ? timeMaxMs : Math.min(timeMaxMs, ELECTIONS_PER_TRIAL * electionMs);
+  const usualMs = isRaft ? timeMaxMs : Math.min(timeMaxMs, ELECTIONS_PER_TRIAL * electionMs);
   const { traits, agreesInMs } = workloadOf({ ...target, workload: plan.workload });
-  const choices = { ...plan, workloads: [plan.workload], timeMs };
+  const choices = { ...plan, workloads: [plan.workload], timeMs: usualMs };
   const turn = chooseTemplate(
     seed,
     listProgramTemplates(choices, isRaft, traits.isAdjustable && agreesInMs === undefined),
   );
-  const { window, hasChase, hasReliableNetwork } = turn.template;
+  const { window, hasChase, chaseScenarios, hasReliableNetwork, lengthFactor = 1, prefersLargeCluster } = turn.template;
+  // Another length is the user's choice.
+  const timeMs = usualMs === defaultProgramTimeMs(plan) ? lengthFactor * usualMs : usualMs;
+  const sizes = prefersLargeCluster ? [Math.max(...plan.sizes)] : plan.sizes;
 
   // The faults are drawn as if their window were the whole trial, and then moved into it.
   const windowMs = Math.max(SPEC_MIN_MS.trial, Math.floor((window[1] - window[0]) * timeMs));
   const offsetMs = Math.min(Math.floor(window[0] * timeMs), timeMs - windowMs);
   const hunt = { target, bugs: [], world: 'simulator', electionMs } as const;
-  const spec = drawSpecFromTemplate(seed, turn, { ...hunt, plan: { ...choices, timeMs: windowMs } });
-  const schedule = hasChase ? [drawChase(spec, plan.faults, electionMs), ...spec.schedule] : spec.schedule;
+  const spec = drawSpecFromTemplate(seed, turn, { ...hunt, plan: { ...choices, sizes, timeMs: windowMs } });
+  const schedule = hasChase
+    ? [drawChase(spec, plan.faults, electionMs, chaseScenarios), ...spec.schedule]
+    : spec.schedule;
 
   const network = drawNetwork(seed, hasReliableNetwork ? [] : plan.faults, electionMs * MS);
   const isHarsh = network.lossPpm + network.veryLatePpm >= HARSH_NETWORK.fromPpm;
@@ -103,9 +108,19 @@ export function buildProgramSpec(
   });
 }
 
-function drawChase(spec: CompleteSpec, faults: readonly string[], electionMs: number): ScheduledFault {
+function drawChase(
+  spec: CompleteSpec,
+  faults: readonly string[],
+  electionMs: number,
+  scenarios: MaelstromTemplate['chaseScenarios'],
+): ScheduledFault {
   const name = faults.find(strikesRepeatedly) ?? findBuiltInFault(strikesRepeatedly).name;
-  return planFault(name, 0, spec.timeMs * MS, drawForeignChase(spec.seed, faults, nodesOf(spec), electionMs));
+  return planFault(
+    name,
+    0,
+    spec.timeMs * MS,
+    drawForeignChase(spec.seed, faults, nodesOf(spec), electionMs, scenarios),
+  );
 }
 
 function drawMachine(seed: number, mayCrash: boolean, electionNs: number) {

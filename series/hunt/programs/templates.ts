@@ -4,6 +4,7 @@
  */
 
 import { listBasicStrikes } from '../../../nemesis/faults/chase/foreign.ts';
+import { FIGURE_8_SCENARIOS } from '../../../nemesis/faults/chase/hops.ts';
 import { blocksLinks, freezesNodes } from '../../../nemesis/lookup.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { hasPeers, type ScenarioTemplate } from '../templates/template.ts';
@@ -13,7 +14,12 @@ export interface MaelstromTemplate extends ScenarioTemplate {
   readonly window: readonly [from: number, to: number];
   /** Adds the chase fault, which attacks each new leader in turn. */
   readonly hasChase?: boolean;
+  /** Replaces the usual sequences of attacks. */
+  readonly chaseScenarios?: typeof FIGURE_8_SCENARIOS;
   readonly hasReliableNetwork?: boolean;
+  /** Lengthens the trial, so that enough operations succeed at a low rate. */
+  readonly lengthFactor?: number;
+  readonly prefersLargeCluster?: boolean;
 }
 
 export const ELECTIONS_PER_TRIAL = 14;
@@ -73,6 +79,23 @@ const backlog: MaelstromTemplate = {
 /** Under load, a leader always has a write under way, which hides what it does when it is idle. */
 const quiet: MaelstromTemplate = { ...busy, suits: hasPeers, hasReliableNetwork: true, keys: [1], rates: [4, 5] };
 
+/**
+ * Many Rafts append no entry when they are elected. Such a leader has an old entry on a majority without one of its own
+ * only until a client reaches it.
+ */
+const idleChased: MaelstromTemplate = {
+  ...chased,
+  chaseScenarios: FIGURE_8_SCENARIOS,
+  hasReliableNetwork: true,
+  faultKindCounts: [0],
+  keys: [1],
+  rates: [2],
+  lengthFactor: 2,
+  window: [0, 0.55],
+  // Among three nodes, a leader with one companion is a majority.
+  prefersLargeCluster: true,
+};
+
 /** A pair begins after the first election, and includes its own time to recover. */
 const PAIRS = { hasPairs: true, window: [0.125, 1] } as const;
 const busyPairs: MaelstromTemplate = { ...busy, ...PAIRS, clientSettings: {} };
@@ -118,7 +141,12 @@ export function listProgramTemplates(
   const others = UNCHASED_ROTATION.filter(isSuitable);
   if (isRaft)
     return others
-      .flatMap((other, index) => [index % 3 === 0 ? backlog : chased, chased, other, chased])
+      .flatMap((other, index) => [
+        index % 3 === 0 ? backlog : chased,
+        chased,
+        other,
+        index % 3 === 1 ? idleChased : chased,
+      ])
       .filter(isSuitable);
   return others
     .flatMap((other, index) => (index % 4 === 2 ? [other, chased] : other))

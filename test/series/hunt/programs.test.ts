@@ -58,6 +58,14 @@ it.each([20, 171, 2000])(
   },
 );
 
+it('some chases of a Raft meet an idle leader, in the largest cluster', () => {
+  const plan = { workload: 'lin-kv', sizes: [3, 5], faults: ['partition'], electionMs: 1000, leftOut: {} };
+  const specs = Array.from({ length: 12 }, (_, seed) => buildProgramSpec(seed, target, plan, 14_000));
+  expect(specs.filter(({ ratePerSecond }) => ratePerSecond <= 2)).toMatchObject([
+    { nodes: 5, schedule: [{ kind: 'chase' }] },
+  ]);
+});
+
 describe('the probe', () => {
   const spec = buildCalibrationSpec({ ...target, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
   const probeWith = (trials: TrialSummary[], tally = new Tally()) =>
