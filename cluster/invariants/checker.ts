@@ -29,6 +29,7 @@ import { durableBeforeVisible } from './durable-before-visible.ts';
 import { ElectionDutyChecker } from './election-duties.ts';
 import { electionSafety } from './election-safety.ts';
 import type { FrameHook, Invariant, InvariantContext, ReceivedMessage } from './invariant.ts';
+import { leaderServesLaggingFollowers } from './lagging-followers.ts';
 import { LeadershipChecker } from './leadership.ts';
 import { limitsKept } from './limits.ts';
 import { logIsCompacted } from './log-compaction.ts';
@@ -95,6 +96,7 @@ export const ACTION_INVARIANTS: readonly InvariantFactory[] = [
   snapshotPosition,
   nothingForgotten,
   leaderTakesNextStep,
+  leaderServesLaggingFollowers,
   stepDownPreconditions,
   limitsKept,
   newVotersCatchUp,
