@@ -8,6 +8,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { Json } from '../../history/operation.ts';
 import { type Client, type ClientAccess, type Node, NotDone } from '../define/system.ts';
 import { ConnectionRefused, decodeValue, encodeValue, fromBase64, requestGateway, toBase64 } from './gateway.ts';
+import { acquireLease } from './leases.ts';
 
 type ClientNode = Pick<Node, 'id' | 'url' | 'nodes' | 'options' | 'trial'> & ClientAccess;
 
@@ -27,7 +28,7 @@ interface EtcdResponse {
 }
 
 /** If `isSerializable` is set, nodes serve reads from local state, which etcd documents as possibly stale. */
-export function createEtcdClient(node: ClientNode, isSerializable: boolean): Client {
+export function createEtcdClient(node: ClientNode, isSerializable: boolean, leaseSeconds = 0): Client {
   let isClosed = false;
   const range = async (request: object): Promise<readonly Entry[]> => {
     const body = { ...request, serializable: isSerializable };
@@ -110,7 +111,10 @@ export function createEtcdClient(node: ClientNode, isSerializable: boolean): Cli
         return result === false ? undefined : decodeValue(first.value);
       }),
     // Revisions increase with every change, so they serve as fencing tokens and IDs.
-    acquire: (key: string, owner: string) => runTxn(ifAbsent(key), putRequest(key, owner)),
+    acquire: (key: string, owner: string) =>
+      leaseSeconds > 0
+        ? acquireLease((path, body) => requestAnyMember(node, path, body), key, owner, leaseSeconds)
+        : runTxn(ifAbsent(key), putRequest(key, owner)),
     release: async (key: string, owner: string) =>
       (await runTxn(ifEquals(key, owner), { requestDeleteRange: { key: toBase64(key) } })) !== false,
     generate: async () => Number((await put(`${node.trial}-ids`, null)).header.revision),

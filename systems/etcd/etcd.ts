@@ -19,8 +19,13 @@ const ADDRESS_FORM: AddressForm = {
   parameters: [],
 };
 const DELETE_TIMEOUT_MS = 10_000;
+/**
+ * By default, no trial is long enough for a snapshot. Before 3.6, a follower gets one only if it lags by 5,000 entries.
+ * These are variables because a version that lacks a setting ignores its variable, but refuses its flag.
+ */
+const SNAPSHOT_SETTINGS = { ETCD_SNAPSHOT_COUNT: '100', ETCD_SNAPSHOT_CATCHUP_ENTRIES: '10' };
 
-const options = { reads: ['linearizable', 'serializable'], fsync: ['on', 'off'], url: '' } as const;
+const options = { reads: ['linearizable', 'serializable'], fsync: ['on', 'off'], 'lease-seconds': 0, url: '' } as const;
 
 /** The trials whose members have all started once. */
 const formedTrials = new Set<string | undefined>();
@@ -35,7 +40,7 @@ export const etcd = defineSystem<typeof options>({
   },
   unsupportedFaults: { clock: 'the shift does not reach Go programs', lossy: 'its nodes use only TCP' },
   failoverMs: 1000,
-  holdMs: 0,
+  holdMs: (values) => 1000 * Math.ceil(values['lease-seconds']),
   ports: ['client', 'peer'],
   command: (node) => {
     const { id, directory, host, ports, sharedAddress } = node;
@@ -52,7 +57,7 @@ export const etcd = defineSystem<typeof options>({
       ...(node.options.fsync === 'off' ? ['--unsafe-no-fsync'] : []),
       ...['--logger', 'zap', '--log-outputs', 'stderr', '--log-level', 'warn'],
     ];
-    return { command, environment: unsetVariables(/^ETCD_(?!UNSUPPORTED_ARCH)/) };
+    return { command, environment: { ...unsetVariables(/^ETCD_(?!UNSUPPORTED_ARCH)/), ...SNAPSHOT_SETTINGS } };
   },
   // Starting together is slower: a new member asks each peer whether it has joined before, and waits a second for each
   // one that is also just starting.
@@ -75,7 +80,8 @@ export const etcd = defineSystem<typeof options>({
     return `etcd ${(await Promise.any(members).catch(() => null))?.version ?? 'of unknown version'}`;
   },
 
-  client: (node) => createEtcdClient(node, node.options.reads === 'serializable'),
+  client: (node) =>
+    createEtcdClient(node, node.options.reads === 'serializable', Math.ceil(node.options['lease-seconds'])),
   status: async (node) => {
     const { header, leader, raftTerm } = await fetchStatus(node);
     const members = await listMemberNames(node);
@@ -90,7 +96,14 @@ export const etcd = defineSystem<typeof options>({
     },
     compact: async (node) => {
       const { header } = await fetchStatus(node);
-      await requestGateway(node, 'kv/compaction', { revision: header.revision, physical: true });
+      await requestGateway(node, 'kv/compaction', { revision: header.revision, physical: true }).catch(
+        (error: Error) => {
+          // A compaction applies to all members, so another may have asked for this revision already.
+          if (!error.message.includes('compacted')) throw error;
+        },
+      );
+      // It blocks the member, which is not for us to do to an existing cluster.
+      if (node.options.url === '') await requestGateway(node, 'maintenance/defragment', {});
     },
   },
 });

@@ -11,6 +11,8 @@ import type { NemesisContext } from '../../../nemesis/fault.ts';
 import { changeVoters } from '../../../nemesis/targets/voters.ts';
 import { NotDone } from '../../../systems/define/system.ts';
 import { etcd } from '../../../systems/etcd/etcd.ts';
+import { requestGateway } from '../../../systems/etcd/gateway.ts';
+import { acquireLease } from '../../../systems/etcd/leases.ts';
 import { requireInstalledServer } from '../../../systems/installed-server.ts';
 import type { ClientAnswer, SystemRun } from '../../../systems/running-system.ts';
 import { chooseDefaultFaults } from '../../../trial/spec/possible-faults.ts';
@@ -142,6 +144,20 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
 
   it('supports the operations of the workloads', async () => {
     expect(await runOperations(run.system)).toEqual(EXPECTED);
+  });
+
+  it('renews a lease through another member, until it has expired', async () => {
+    const acquire = async (node: string, owner: string, key: string, seconds: number) => {
+      const url = `http://127.0.0.1:${(run.system.world as ProcessesWorld).place(node).port}`;
+      return acquireLease((route, body) => requestGateway({ url, options: {} }, route, body), key, owner, seconds);
+    };
+    const token = await acquire('n1', 'a', 'long', 600);
+    expect(token).toBeGreaterThan(0);
+    expect(await acquire('n2', 'a', 'long', 600)).toBe(token);
+    expect(await acquire('n3', 'b', 'long', 600)).toBe(false);
+    await acquire('n1', 'a', 'short', 1);
+    await until(() => acquire('n2', 'b', 'short', 600), 'the lease to expire');
+    expect(await acquire('n1', 'a', 'short', 1)).toBe(false);
   });
 
   it('fails over to another member if one is not listening, and reports which', async () => {
