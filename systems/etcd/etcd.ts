@@ -20,7 +20,7 @@ const ADDRESS_FORM: AddressForm = {
 };
 const DELETE_TIMEOUT_MS = 10_000;
 /**
- * By default, no trial is long enough for a snapshot. Before 3.6, a follower gets one only if it lags by 5,000 entries.
+ * By default, no trial is long enough for a snapshot. etcd 3.4 has only the first of these settings.
  * These are variables because a version that lacks a setting ignores its variable, but refuses its flag.
  */
 const SNAPSHOT_SETTINGS = { ETCD_SNAPSHOT_COUNT: '100', ETCD_SNAPSHOT_CATCHUP_ENTRIES: '10' };
