@@ -30,6 +30,12 @@ const LOCATED_ERRORS = [
   /panicked at '(?<error>.*)', (?:.*\/)?(?<file>.+\.rs):\d+/,
 ];
 
+/** Redis and Valkey name the cause early in a report of hundreds of lines, which always ends alike. */
+const BUG_REPORT = {
+  start: /=== \w+ BUG REPORT START/,
+  cause: /(?<===> )\S+ '.*' is not true|Guru Meditation: .*|crashed by signal: \d+/,
+};
+
 /** No program chooses to end by these, so its last output has nothing to do with the cause. */
 const FAULT_SIGNAL = /SIG(?!ABRT)[A-Z]+|^exit code 13[25679]$/;
 /** A last line with such a word says why the program gave up, even if it is not marked as an error. */
@@ -48,6 +54,9 @@ export function addCrashCause(
 /** `exit` is the exit code or signal, which counts only if the cause is not recognised. */
 function findCrashCause(output: readonly string[], exit: string, toRealPath: PathTranslator): CrashCause {
   const cause = findPrintedCause(output, exit, toRealPath);
+  const reported = findBugReportCause(output);
+  if (reported !== undefined && !reported.startsWith('crashed by signal'))
+    return { error: cause.error, frame: cause.frame, messageDigest: computeDigest(normalizeMessage(reported)) };
   return FAULT_SIGNAL.test(exit) ? { error: cause.error, frame: cause.frame, exitDigest: computeDigest(exit) } : cause;
 }
 
@@ -96,8 +105,13 @@ function findPrintedCause(output: readonly string[], exit: string, toRealPath: P
 
 /** Quotes the error of a stack trace, or one that other text buries. Null if the last lines serve as well. */
 export function quoteCrashError(output: readonly string[]): string | null {
-  const error = findUncaughtValue(output) || findErrorBesideUsage(output);
+  const error = findBugReportCause(output) || findUncaughtValue(output) || findErrorBesideUsage(output);
   return summariseCrash(output) ?? (error ? `it says: ${error}` : null);
+}
+
+function findBugReportCause(output: readonly string[]): string | undefined {
+  const start = output.findLastIndex((line) => BUG_REPORT.start.test(line));
+  return start < 0 ? undefined : BUG_REPORT.cause.exec(output.slice(start).join('\n'))?.[0];
 }
 
 /** Node.js prints what was thrown between a marked source line and its version. Errors of addons have no stack. */

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { quoteCrashError } from '../../../world/lifecycle/crash-cause.ts';
+import type { Reason } from '../../../history/reasons/reason.ts';
+import { addCrashCause, quoteCrashError } from '../../../world/lifecycle/crash-cause.ts';
 
 const FLAGS = '\n  -q, --quiet   print no error'.repeat(30);
 const formatUncaught = (value: string): string =>
@@ -25,4 +26,18 @@ it.each([
   ['a marker that is not from Node.js', 'SELEC 1\n^\nserving'],
 ])('a crash with %s is left to its last lines', (_, output) => {
   expect(quoteCrashError(output.split('\n'))).toBeNull();
+});
+
+it('a failed assertion of Redis is quoted and identified by the beginning of its report', () => {
+  const buildReport = (assertion: string): string[] => [
+    '=== REDIS BUG REPORT START ===',
+    `7:M 02 Jan 2027 16:16:21.774 # ==> ${assertion} is not true`,
+    ...new Array<string>(200).fill('used_memory:1'),
+    'Fast memory test PASSED',
+  ];
+  const digestOf = (assertion: string) =>
+    addCrashCause({ data: {} } as Reason, buildReport(assertion)).data.messageDigest;
+  expect(quoteCrashError(buildReport("db.c:53 'found'"))).toBe("it says: db.c:53 'found' is not true");
+  expect(digestOf("db.c:53 'found'")).toBe(digestOf("db.c:71 'found'"));
+  expect(digestOf("db.c:53 'found'")).not.toBe(digestOf("db.c:53 'size > used'"));
 });
