@@ -155,10 +155,11 @@ function decideStage(
   if (end.error !== undefined) return 'write-failed';
   const { between, isComplete } = sliceEvents(io, write, deadline);
   const own = between.filter(({ node }) => node === write.node);
-  // A sync covers the writes that ended before it began. With O_DSYNC, the two are one call.
+  // A sync covers the writes that ended before it began. With O_DSYNC, it is part of one write, and covers no other.
   const isSameCall = (sync: SyncEvent): boolean => sync.number === write.number + 1 && sync.end?.at === end.at;
   const syncs = own
     .filter((event) => event.kind === 'sync')
+    .filter(({ ofWrite = write.number }) => ofWrite === write.number)
     .filter((sync) => sync.number > end.after || isSameCall(sync));
   const covering = syncs.filter((sync) => sync.file === file || sync.file === '*');
   // After a failed sync, a later one may succeed without having written the bytes.

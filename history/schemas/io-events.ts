@@ -75,8 +75,8 @@ const write = z.strictObject({
   lost: z.strictObject({ at: count, ranges: z.array(z.tuple([count, count]).readonly()).readonly() }).exactOptional(),
 });
 
-/** A write with O_SYNC or O_DSYNC is followed by a sync of its own. */
-const sync = z.strictObject({ ...numbered, ...onFile, kind: z.literal('sync') });
+/** A write with O_SYNC or O_DSYNC is followed by a sync of its own, whose `ofWrite` is that write's number. */
+const sync = z.strictObject({ ...numbered, ...onFile, kind: z.literal('sync'), ofWrite: count.exactOptional() });
 
 /**
  * Any other call on the data folder. An open that makes a new file is a `create`, and one with O_TRUNC a `truncate`. A

@@ -15,11 +15,12 @@
  */
 
 import type { TearSeed } from '../world.ts';
-import { FileBlocks } from './blocks.ts';
+import { BLOCK_BYTES, FileBlocks } from './blocks.ts';
 import { collectPaths, Errno, type FileContents, hasType, type Inode, type Ownership } from './inode.ts';
 import type { PowerCutLoss, UndoneChange } from './loss.ts';
+import { RangeSet } from './ranges.ts';
 import { createSurvivors } from './survivors.ts';
-import { type FileChange, RECORD_BYTES, type UndoListener, UndoLog } from './undo-log.ts';
+import { type FileChange, type FileRange, RECORD_BYTES, type UndoListener, UndoLog } from './undo-log.ts';
 
 /** Linux writes dirty data back after this long. */
 const WRITE_BACK_MS = 30_000;
@@ -210,13 +211,15 @@ export class DiskModel {
     if (dataChanges.length > 0) this.#addToJournal('data', file, [], dataChanges);
   }
 
-  /** fsync, or with `isDataOnly` fdatasync. */
-  sync(inode: Inode, isDataOnly = false): void {
-    const changes = this.#undoLog.unsynced(inode);
+  /** fsync, or with `isDataOnly` fdatasync. A write with O_SYNC or O_DSYNC syncs only the pages of its `range`. */
+  sync(inode: Inode, isDataOnly = false, range?: FileRange): void {
+    const unsynced = this.#undoLog.unsynced(inode);
+    const changes = range === undefined ? unsynced : selectChangesInPages(unsynced, range);
     const uncommitted = this.#uncommitted.get(inode);
     const needsJournal =
       !hasType('file', inode) ||
       changes.some(({ isInPlace }) => !isInPlace) ||
+      (changes.length < unsynced.length && this.#hasDataInJournal(inode)) ||
       (isDataOnly ? uncommitted === 'layout' : uncommitted !== undefined);
     this.#undoLog.markDurable(inode, changes);
     inode.syncedAtMs = this.#nowMs();
@@ -327,6 +330,12 @@ export class DiskModel {
     this.#limitMemory();
   }
 
+  #hasDataInJournal(file: Inode): boolean {
+    return this.#journal.some(
+      ({ inode, dataChanges }) => inode === file && dataChanges.some(({ isDurable }) => !isDurable),
+    );
+  }
+
   #limitMemory(): void {
     if (this.undoBytes > this.#undoBytesMax) this.syncAll();
   }
@@ -357,6 +366,25 @@ export class DiskModel {
       changesByFile.get(inode)?.push(dataChanges) ?? changesByFile.set(inode, [dataChanges]);
     for (const [file, changes] of changesByFile) this.#undoLog.markDurable(file, changes.flat());
   }
+}
+
+/**
+ * A write becomes durable only as a whole. So one that reaches into further pages takes their earlier writes along,
+ * since a page never has a write without those before it. That can hide a loss but never invent one.
+ */
+function selectChangesInPages(changes: readonly FileChange[], range: FileRange): FileChange[] {
+  const pages = new RangeSet();
+  const addPages = (at: number, end: number): void =>
+    pages.set(at - (at % BLOCK_BYTES), Math.ceil(end / BLOCK_BYTES) * BLOCK_BYTES, true);
+  addPages(...range);
+  const selected: FileChange[] = [];
+  for (const change of changes.toReversed()) {
+    const { at, length } = change;
+    if (length === 0 || pages.isAll(at, at + length, false)) continue;
+    addPages(at, at + length);
+    selected.push(change);
+  }
+  return selected.reverse();
 }
 
 function throwErrno(code: Errno['code']): never {

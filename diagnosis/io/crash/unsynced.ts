@@ -4,7 +4,7 @@
  */
 
 import { posix } from 'node:path';
-import type { StorageEvent } from '../../../history/io-events.ts';
+import type { StorageEvent, SyncEvent } from '../../../history/io-events.ts';
 
 const NAME_CHANGES: readonly StorageEvent['kind'][] = ['create', 'rename', 'link', 'remove'];
 
@@ -23,7 +23,7 @@ export function findUnsynced(calls: readonly StorageEvent[]): Set<StorageEvent> 
     const { kind, file } = call;
     const to = 'to' in call ? call.to : file;
     if (kind === 'sync' && file === '*') pending.clear();
-    else if (kind === 'sync') pendingAt(file).length = 0;
+    else if (kind === 'sync') removeSynced(pendingAt(file), call);
     else if (kind === 'create' || kind === 'remove') pending.delete(file);
     else if (kind === 'link') pending.set(to, pendingAt(file));
     else if (kind === 'rename') movePaths(pending, file, to);
@@ -33,6 +33,13 @@ export function findUnsynced(calls: readonly StorageEvent[]): Set<StorageEvent> 
     pending.delete('..');
   }
   return new Set([...pending.values()].flat());
+}
+
+/** The sync of a write with O_DSYNC covers no other write. */
+function removeSynced(pending: StorageEvent[], { ofWrite }: SyncEvent): void {
+  const left =
+    ofWrite === undefined ? [] : pending.filter(({ kind, number }) => kind === 'write' && number !== ofWrite);
+  pending.splice(0, pending.length, ...left);
 }
 
 /** The successful calls, in the order in which they took effect. */

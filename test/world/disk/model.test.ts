@@ -13,6 +13,30 @@ const step = fc.record({
 });
 
 describe('the disk model', () => {
+  it('keeps the whole pages of a synced range, whatever came before', () => {
+    const range = fc.tuple(fc.nat(20_000), fc.integer({ min: 1, max: 5000 }));
+    const earlier = fc.array(
+      fc.tuple(fc.constantFrom('write', 'write', 'direct', 'truncate', 'punch', 'range'), range),
+    );
+    fc.assert(
+      fc.property(earlier, range, fc.option(fc.nat()), (steps, last, seed) => {
+        const { disk, open, read } = inMemory();
+        const file = open('a');
+        for (const [index, [f, [at, length]]] of [...steps, ['range', last] as const].entries()) {
+          if (f === 'truncate') disk.truncate(file, at);
+          else if (f === 'punch') disk.punchHole(file, at, at + length);
+          else disk[f === 'direct' ? 'writeDirect' : 'write'](file, at, Buffer.alloc(length, index + 1));
+          if (f === 'range') disk.sync(file, true, [at, at + length]);
+        }
+        const readSynced = () => read(file).subarray(last[0] - (last[0] % 4096), last[0] + last[1]);
+        const synced = readSynced();
+        disk.cutPower(seed);
+        expect(readSynced().equals(synced)).toBe(true);
+      }),
+      { numRuns: 300 },
+    );
+  });
+
   it('cut in order, leaves each file and directory as at some moment since its last sync, within its memory limit', () => {
     const steps = fc.array(step, { maxLength: 40, size: 'max' });
     const property = fc.property(steps, fc.nat(), fc.constantFrom(1000, 6000, 1e9), (all, seed, undoBytesMax) => {

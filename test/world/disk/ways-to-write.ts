@@ -14,6 +14,9 @@ const CASES = [
   [NEW, 'O_DIRECT_append_fdatasync O_DIRECT_append_dirsync rewrite_close_other_fsync rename_append_fdatasync'],
   [OLD, 'rewrite_close unlink_overwrite_fdatasync'],
   ['', 'new_dirsync truncate_fsync O_DIRECT_append rewrite_other_fsync'],
+  [OLD + NEW, 'O_DSYNC_other_page O_SYNC_other_page O_DIRECT_O_DSYNC_other_page'],
+  [NEW + NEW, 'O_DSYNC_then_fsync O_DSYNC_after_direct_append'],
+  [NEW, 'O_DSYNC_same_page O_SYNC_header'],
   [NEW + ZEROS, 'fallocate_fdatasync'],
   [ZEROS, 'punch_fsync O_DIRECT_hole O_DIRECT_preallocated'],
 ] as const;

@@ -58,6 +58,11 @@ export class FuseRequest {
   get inode(): number {
     return this.buffer.readUIntLE(16, 6);
   }
+  /** 0 if the calling thread is in a namespace that this process cannot see. */
+  get thread(): number {
+    return this.buffer.readUInt32LE(32);
+  }
+
   get caller(): { readonly uid: number; readonly gid: number } {
     return { uid: this.buffer.readUInt32LE(24), gid: this.buffer.readUInt32LE(28) };
   }

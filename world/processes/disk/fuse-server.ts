@@ -6,6 +6,7 @@
 import fs from 'node:fs';
 import { Errno, FILE_TYPE, type Inode } from '../../disk/inode.ts';
 import type { DiskModel } from '../../disk/model.ts';
+import type { FileRange } from '../../disk/undo-log.ts';
 import type { Drive } from './drive.ts';
 import { encodeReplyHeader, FUSE_OUT, FuseRequest, OPCODES } from './fuse-protocol.ts';
 
@@ -73,6 +74,21 @@ function createHandlers(
    * open drops it. A notification could do so at once, but may wait for a page that waits for this server.
    */
   const wronglyCached = new WeakSet<Inode>();
+  /**
+   * By thread: its write with O_SYNC or O_DSYNC, which may come in several requests. The kernel ends that call with a
+   * sync, but does not pass on its range.
+   */
+  const syncedWrites = new Map<number, { readonly file: Inode; readonly range: FileRange }>();
+  const takeSyncedRange = (file: Inode): FileRange | undefined => {
+    const write = syncedWrites.get(request.thread);
+    syncedWrites.delete(request.thread);
+    return write?.file === file ? write.range : undefined;
+  };
+  const noteSyncedWrite = (file: Inode, at: number, end: number): void => {
+    const [from, to] = takeSyncedRange(file) ?? [at, end];
+    if (request.thread !== 0)
+      syncedWrites.set(request.thread, { file, range: [Math.min(from, at), Math.max(to, end)] });
+  };
   const requestInode = (): Inode => disk.inode(request.inode);
   const referenceEntry = (inode: Inode): Buffer => {
     inode.references++;
@@ -101,10 +117,11 @@ function createHandlers(
     const id = request.id;
     const inode = requestInode();
     const isDataOnly = (request.u32(8) & SYNC_DATA_ONLY) !== 0;
+    const range = takeSyncedRange(inode);
     inode.syncs++;
     // Data becomes durable in the same step that answers, so no answered sync can be lost.
     drive.sync(inode, (error) => {
-      if (error === null) disk.sync(inode, isDataOnly);
+      if (error === null) disk.sync(inode, isDataOnly, range);
       reply(id, error);
     });
     return null;
@@ -169,6 +186,7 @@ function createHandlers(
       }
       if (!isMapped && request.u32(32) & fs.constants.O_DIRECT) disk.writeDirect(file, at, bytes);
       else disk.write(file, at, bytes);
+      if (!isMapped && request.u32(32) & fs.constants.O_DSYNC) noteSyncedWrite(file, at, at + bytes.length);
       return FUSE_OUT.write(bytes.length);
     },
     fallocate() {

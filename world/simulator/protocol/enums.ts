@@ -97,6 +97,7 @@ export const DISK_REPORTS = [
   'moved-along',
   'moved-data',
   'syncing-deleted',
+  'syncing-range',
 ] as const;
 
 /** The fault that the disk command 'set-condition' injects. */

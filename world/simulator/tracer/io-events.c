@@ -153,7 +153,8 @@ void record_write_end(struct thread *thread, const char *path, const struct file
 void record_sync_begin(struct thread *thread, const char *path) {
   if (!is_recording) return;
   thread->sync_event = begin_event(thread);
-  emit_with_data((struct record){SUBJECT_IO, IO_SYNC, strlen(path), .values = {thread->sync_event}}, path);
+  struct record record = {SUBJECT_IO, IO_SYNC, strlen(path), .values = {thread->sync_event, thread->write_event}};
+  emit_with_data(record, path);
 }
 
 /* The record's data are the path, a NUL, and the new path if there is one. */

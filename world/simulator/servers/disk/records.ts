@@ -37,6 +37,8 @@ export type DiskReport = { readonly path: string } & (
   | { readonly kind: 'sync-called'; readonly isSlowed: boolean }
   /** If the next report is 'synced', its empty path means this deleted file, and not the folder. */
   | { readonly kind: 'syncing-deleted'; readonly realInode: number; readonly size: number }
+  /** The next report is 'synced', and covers only this part of the file. */
+  | { readonly kind: 'syncing-range'; readonly start: number; readonly end: number }
   | { readonly kind: 'synced'; readonly isDataOnly: boolean }
   /** An injected fault has made a call fail. */
   | { readonly kind: 'refused' }
@@ -75,6 +77,7 @@ export function decodeDiskReport(record: EmittedRecord): DiskReport {
     case 'resized':
     case 'measured':
       return { kind, path, size: values[0] };
+    case 'syncing-range':
     case 'punched':
     case 'reserved':
       return { kind, path, start: values[0], end: values[1] };
@@ -101,6 +104,8 @@ const UNTRACED_KINDS: readonly DiskReport['kind'][] = [
   'unwatched',
   'identified',
   'syncing-deleted',
+  // It repeats what the report of the write has said.
+  'syncing-range',
   'moved-along',
   'moved-data',
 ];

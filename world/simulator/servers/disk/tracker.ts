@@ -213,7 +213,12 @@ export class DiskTracker {
         break;
       case 'synced': {
         const inode = this.#findSyncedInode(path, report.isDataOnly);
-        model.sync(inode, report.isDataOnly);
+        const previous = this.#previousReport;
+        model.sync(
+          inode,
+          report.isDataOnly,
+          previous?.kind === 'syncing-range' ? [previous.start, previous.end] : undefined,
+        );
         // Its unreported writes may have made this sync commit the file system's journal, so assume that they did.
         if (this.#untrackedFiles.has(inode)) model.sync(model.root);
         break;

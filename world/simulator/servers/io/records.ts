@@ -24,7 +24,7 @@ export type IoReport = Readonly<
   | { kind: 'send' | 'receive'; number: number; socket: number; length: number; bytes: string }
   /** A write begins, and it has reached the file. */
   | { kind: 'write' | 'written'; number: number; file: string; offset: number; length: number; bytes: string }
-  | { kind: 'sync'; number: number; file: string }
+  | { kind: 'sync'; number: number; file: string; ofWrite?: number }
   | Pick<FileCallEvent, 'kind' | 'number' | 'file' | 'to' | 'size' | 'newSize'>
   /** A sync or a file call has ended, or a write has failed. */
   | { kind: 'ended'; number: number; error: string | null }
@@ -61,7 +61,7 @@ export function decodeIoReport(record: EmittedRecord): IoReport {
       return { kind, number, file, offset: values[1], length: values[2], bytes: data.toString('latin1', pathEnd + 1) };
     }
     case 'sync':
-      return { kind, number, file: String(data) || '.' };
+      return { kind, number, file: String(data) || '.', ...(values[1] !== 0 && { ofWrite: values[1] }) };
     case 'ended':
       return { kind, number, error: values[1] === 0 ? null : getSystemErrorName(-values[1]) };
     case 'kill':

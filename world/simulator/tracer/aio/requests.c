@@ -190,7 +190,7 @@ static void finish_request(struct aio_request *request) {
   else if (!find_path_by_fd(request->file, path)) answer_call(worker, 0);
   else {
     report_if_deleted(request->file, path);
-    end_sync(worker, path, request->iocb.aio_lio_opcode == IOCB_CMD_FDSYNC, 0);
+    end_sync(worker, path, request->iocb.aio_lio_opcode == IOCB_CMD_FDSYNC);
   }
 }
 

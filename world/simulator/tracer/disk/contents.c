@@ -105,7 +105,7 @@ static void finish_write(struct thread *thread, const struct open_file *file, st
   if (check_file_crash_point(thread, CRASH_AFTER, call, file->path)) return;
   // O_SYNC includes the bit of O_DSYNC.
   bool is_data_only = (file->flags & O_SYNC) != O_SYNC;
-  if (file->flags & O_DSYNC) end_sync(thread, file->path, is_data_only, written);
+  if (file->flags & O_DSYNC) end_write_sync(thread, file->path, is_data_only, write);
   else answer_call(thread, written);
 }
 

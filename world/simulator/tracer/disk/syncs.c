@@ -61,11 +61,21 @@ static void complete_sync(struct thread *thread, const char *path, long result) 
   check_file_crash_point(thread, CRASH_AFTER, CRASH_AT_SYNC, path);
 }
 
-void end_sync(struct thread *thread, const char *path, bool is_data_only, long result) {
+void end_sync(struct thread *thread, const char *path, bool is_data_only) {
   if (!check_sync_faults(thread, path)) return;
   flush_mapped_range(thread->disk_inode, 0, INT64_MAX);
   note_synced(path, thread->disk_inode, is_data_only);
-  complete_sync(thread, path, result);
+  complete_sync(thread, path, 0);
+}
+
+/* For a write with O_SYNC or O_DSYNC, Linux syncs only the pages that it has touched. */
+void end_write_sync(struct thread *thread, const char *path, bool is_data_only, const struct file_write *write) {
+  if (!check_sync_faults(thread, path)) return;
+  off_t page = getpagesize(), end = write->offset + write->length;
+  flush_mapped_range(thread->disk_inode, write->offset / page * page, roundup(end, page));
+  report_change(REPORT_SYNCING_RANGE, path, write->offset, end);
+  note_synced(path, thread->disk_inode, is_data_only);
+  complete_sync(thread, path, write->length);
 }
 
 bool sync_file(struct thread *thread) {
@@ -81,7 +91,7 @@ bool sync_file(struct thread *thread) {
   // Another thread may have closed the descriptor during the wait.
   if ((!is_inside || copy.inode != thread->disk_inode) && !find_path_by_inode(thread->disk_inode, path)) *path = 0;
   if (is_inside && copy.inode == thread->disk_inode) report_if_deleted(copy.descriptor, path);
-  end_sync(thread, path, call_number(thread) == SYS_fdatasync, 0);
+  end_sync(thread, path, call_number(thread) == SYS_fdatasync);
   return true;
 }
 

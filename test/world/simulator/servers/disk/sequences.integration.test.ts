@@ -55,7 +55,7 @@ function drawCall(draw: (which: number) => number, maps: boolean): Call {
   const syncs: Call[] = [
     marking(`fsync(${fd})`),
     marking(`fdatasync(${fd})`),
-    marking(`pwritev(${fd}, [${bytes}], ${at}, RWF_DSYNC)`),
+    { line: `pwritev(${fd}, [${bytes}], ${at}, RWF_DSYNC)` },
     ...(maps ? [marking(`if fstat(${fd}).st_size > 0: mmap.mmap(${fd}, 0).flush()`)] : []),
     { line: 'sync_folder()', syncs: 'names' },
     { line: pick(draw(7), ['sync()', `check(libc.syncfs(${fd}))`]), syncs: 'all' },
