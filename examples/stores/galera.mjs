@@ -55,7 +55,7 @@ export default defineSystem({
     return { command, environment: { PATH: `${process.env.PATH}:/usr/sbin` } };
   },
   ready: async (node) => (await statusOf(node, 'wsrep_local_state_comment')) === 'Synced',
-  prepare: ({ nodes }) => sql(nodes[0], 'CREATE TABLE test.data (k VARCHAR(64) PRIMARY KEY, v TEXT)'),
+  prepare: ({ nodes }) => sql(nodes[0], 'CREATE TABLE test.data (k VARBINARY(255) PRIMARY KEY, v TEXT)'),
   version: async (node) => `MariaDB ${(await sql(node, 'SELECT VERSION() v'))[0].v} with Galera`,
 
   // A cluster that has lost its quorum waits for an operator to name the most advanced node.

@@ -94,9 +94,10 @@ export const mariadb = defineSystem({
     };
   },
   ready: (server) => connectToMariadb(server).then((connection) => connection.destroy()),
+  // A varchar would ignore case, accents and trailing spaces.
   prepare: ({ nodes: [server] }) =>
     server &&
-    queryOnce(server, `create table ${server.trial} (k varchar(100) primary key, v json not null) engine=innodb`),
+    queryOnce(server, `create table ${server.trial} (k varbinary(400) primary key, v json not null) engine=innodb`),
   cleanUp: ({ nodes: [server] }) => server && queryOnce(server, `drop table if exists ${server.trial}`),
   syncsWithFsync: true,
   version: async (server) => {

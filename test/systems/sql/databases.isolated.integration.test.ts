@@ -65,6 +65,15 @@ for (const { system, scheme, schema, server, said } of DATABASES)
     const txn = (connection: Connection, ...value: Json[]): Promise<ClientAnswer> =>
       new Promise((resolve) => connection.invoke({ f: 'txn', key: null, value }, 20_000_000_000, resolve));
 
+    it('keeps keys apart that differ in case, accents or trailing spaces', async () => {
+      const keys = ['user-a', 'user-A', 'user-ä', 'user-a '];
+      const connection = connect();
+      await txn(connection, ...keys.map((key, value) => ['w', key, value]));
+      expect(await txn(connection, ...keys.map((key) => ['r', key, null]))).toMatchObject({
+        result: keys.map((key, value) => ['r', key, value]),
+      });
+    });
+
     it('aborts one of two conflicting transactions, and reports a definite failure', async () => {
       const ann = connect();
       const bob = connect();
