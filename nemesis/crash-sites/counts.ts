@@ -3,9 +3,11 @@
 import { z } from 'zod';
 import { SITE_NAME } from '../../history/crash-sites.ts';
 
+export const SITE_CHARACTERS_MAX = 300;
+
 export const crashSiteSchema = z
   .string()
-  .max(300)
+  .max(SITE_CHARACTERS_MAX)
   .regex(SITE_NAME, 'not the name of a crash site, such as "sync wal.log after write"; `hunt --verbose` lists them');
 
 /** Files with random names may give ever new sites. Further ones are ignored. */

@@ -5,8 +5,12 @@
 
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
 import type { z } from 'zod';
+import { SITE_CHARACTERS_MAX, SITES_MAX } from '../../nemesis/crash-sites/counts.ts';
 
-export const BYTES_MAX = { offer: 1_000_000, job: 10_000, result: 64_000_000 } as const;
+/** A job names each crash site twice, with its counts and its first seed. JSON may escape every character. */
+const SITE_BYTES_MAX = 4 * SITE_CHARACTERS_MAX + 300;
+
+export const BYTES_MAX = { offer: 1_000_000, job: 10_000 + SITES_MAX * SITE_BYTES_MAX, result: 64_000_000 } as const;
 type PayloadKind = keyof typeof BYTES_MAX;
 
 /**
