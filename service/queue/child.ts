@@ -51,7 +51,8 @@ async function runTask(
     trial,
     outcome,
     error: describeReportError(writeReport(database, trial).reportError),
-    interrupted: signal.aborted,
+    // Only a trial heeds the signal. Other tasks have stored their whole result by now.
+    interrupted: false,
   });
   switch (task.kind) {
     case 'trial': {

@@ -5,8 +5,10 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { readProcessStartTime } from '../../../history/store/writer-identity.ts';
+import { TaskProcess } from '../../../runtime/process/task-process.ts';
 import { JobTable } from '../../../service/queue/jobs.ts';
 import { openServiceDatabase } from '../../../service/queue/service-database.ts';
+import type { JobRequest, TaskResult } from '../../../service/queue/tasks.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { newTrial } from '../../history/sample.ts';
 import { withJobTable } from '../job-table.ts';
@@ -130,4 +132,19 @@ describe('a child that fails', () => {
       db.close();
     }
   }
+});
+
+it('an upload that is judged in spite of a stop is not interrupted', async () => {
+  const upload = 'a'.repeat(32);
+  mkdirSync(join(directory, 'uploads'));
+  writeFileSync(
+    join(directory, 'uploads', upload),
+    'process,f,key,value,result,start,end\n0,write,k,1,,1,2\n1,read,k,,2,3,4\n',
+  );
+  const check = { kind: 'check', upload, name: 'x.csv', model: 'register', format: 'auto' } as const;
+  const child = new TaskProcess<JobRequest, unknown, TaskResult>('service-job.mjs', {});
+  const ended = child.run({ store: directory, jobTag: '1@1', task: check, files: [] }, Infinity, () => {});
+  child.stop(3_600_000);
+  const { result } = await ended.finally(() => child.close());
+  expect(result).toMatchObject({ outcome: 'violation', interrupted: false });
 });
