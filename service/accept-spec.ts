@@ -12,11 +12,13 @@ import { BUILT_IN_DEFINITIONS, systemOf } from '../trial/spec/definitions.ts';
 import { listOptionChoices } from '../trial/spec/option-choices.ts';
 import { type CompleteSpec, specSchema } from '../trial/spec/schema.ts';
 import { describeUnknownFields, freshSeed, parseSpec } from '../trial/spec/spec.ts';
+import { forcedWaitsMs } from '../trial/spec/time-limit.ts';
 import type { SystemOffer } from './offers.ts';
 import { Problem } from './problem.ts';
 
 const LIMITS = {
   timeMs: 60 * 60_000,
+  scheduleMs: 60 * 60_000,
   recoveryMs: 10 * 60_000,
   checkMs: 10 * 60_000,
   checkMemoryMb: 2000,
@@ -42,8 +44,10 @@ export const requestedSpecSchema = z
   )
   .meta({ id: 'Spec' });
 
-/** Matches names of nodes, faults, workloads and bugs, and fault parameters. Excludes path separators. */
+/** Excludes path separators. */
 const PLAIN_TEXT = /^[\w .,:;+()→-]{0,200}$/;
+/** These fields of a fault are only compared with what the nodes do: crash sites, and a type of message. */
+const MATCHED_FIELDS = ['point', 'type'];
 
 /** Validates a spec and fills in Ordeal's defaults. Throws Problem 400 with the name of the invalid field. */
 export function acceptSpec(
@@ -68,6 +72,11 @@ export function acceptSpec(
   ];
   for (const { field, value, max } of limitedFields)
     if (value > max) throw createSpecProblem(`${field}: the service allows at most ${max}, got ${value}`);
+  const waitsMs = forcedWaitsMs(spec);
+  if (waitsMs > LIMITS.scheduleMs)
+    throw createSpecProblem(
+      `schedule: the service lets its waits prolong a trial by at most ${LIMITS.scheduleMs} ms, got ${waitsMs}`,
+    );
   // An option is trusted if it is not free text, has its default (`usual`) value, or has the configured value. Such
   // values do not come from the request, and so may be paths and addresses.
   const isTrustedOption = (name: string, value: unknown): boolean =>
@@ -77,9 +86,11 @@ export function acceptSpec(
   // Such a system connects to a running cluster whose address is one of its options.
   if (systemOf(spec).existingCluster === 'option' && untrustedOptions.length > 0)
     throw createSpecProblem('options.url: a request may not name the address of a cluster');
-  // These three names are already validated. Each is either built in or a file that the service was started with.
-  const { system: _system, workload: _workload, model: _model, definitions: _definitions, ...rest } = spec;
-  const unsafeField = findUnsafeText({ ...rest, options: Object.fromEntries(untrustedOptions) }, 'spec');
+  // No other text is free. The system, the workload and the model are built in or were given to the service, a script
+  // has only calls of its workload, and recorded variables are checked when they are applied.
+  const unsafeField =
+    findUnsafeText(Object.fromEntries(untrustedOptions), 'spec.options') ??
+    findUnsafeText(spec.schedule, 'spec.schedule', MATCHED_FIELDS);
   if (unsafeField !== null) throw createSpecProblem(`${unsafeField}: a request may not name a path or a program`);
   return spec;
 }
@@ -122,12 +133,13 @@ export function resolveRequest(
 }
 
 /** Looks for a string that could refer to something outside the spec. Returns the path of its field, or null. */
-function findUnsafeText(value: unknown, path: string): string | null {
+function findUnsafeText(value: unknown, path: string, skipped: readonly string[] = []): string | null {
   if (typeof value === 'string') return PLAIN_TEXT.test(value) ? null : path;
   if (typeof value !== 'object' || value === null) return null;
   for (const [name, inner] of Object.entries(value)) {
+    if (skipped.includes(name)) continue;
     if (!PLAIN_TEXT.test(name)) return path;
-    const found = findUnsafeText(inner, `${path}.${name}`);
+    const found = findUnsafeText(inner, `${path}.${name}`, skipped);
     if (found !== null) return found;
   }
   return null;

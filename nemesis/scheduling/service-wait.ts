@@ -12,7 +12,7 @@ const POLL_INTERVAL_NS = 50 * MS;
  * How long the store must have served, so that clients see what the last fault did, and write what the next may lose. A
  * store that recovers late gets longer.
  */
-const SERVICE_PERIOD_NS = { min: 400 * MS, max: 2000 * MS } as const;
+export const SERVICE_PERIOD_NS = { min: 400 * MS, max: 2000 * MS } as const;
 
 export class ServiceWait {
   readonly #clock: Clock;

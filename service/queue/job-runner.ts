@@ -43,6 +43,8 @@ export interface JobRunnerParts {
 
 /** A task that exceeds its limit is assumed to hang and is killed. A trial's limit is derived from its spec. */
 const CHECK_MS_MAX = 10 * 60_000;
+/** A store that recovers slowly after each of many faults must not keep other trials waiting for days. */
+const TRIAL_MS_MAX = 4 * 60 * 60_000;
 /** Histories that need more memory should be checked with the CLI on a larger machine. */
 const HEAP_MB_MAX = { trials: 3072, checks: 1536 } as const;
 const SIMULATED_GRACE_MS = 8000;
@@ -381,7 +383,7 @@ function computeGraceMs(task: Task): number {
 function computeTimeLimitMs(task: Task, definitions: Definitions): number {
   if (task.kind !== 'trial') return CHECK_MS_MAX;
   // Under overload, a trial may run twice.
-  return 2 * trialTimeLimitMs({ ...task.spec, definitions });
+  return Math.min(TRIAL_MS_MAX, 2 * trialTimeLimitMs({ ...task.spec, definitions }));
 }
 
 /** Describes a process that exited without a result, quoting its last line of standard error. */

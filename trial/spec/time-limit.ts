@@ -2,6 +2,7 @@
 
 import { MS } from '../../history/time-units.ts';
 import { crashPointOf } from '../../nemesis/crash-point.ts';
+import { SERVICE_PERIOD_NS } from '../../nemesis/scheduling/service-wait.ts';
 import type { CompleteSpec } from './schema.ts';
 import { trialTraits } from './traits.ts';
 
@@ -29,6 +30,21 @@ export function serviceWaitsMs({ schedule }: Pick<CompleteSpec, 'schedule'>, eac
 /** The most that faults wait for their crash points. */
 export const crashPointWaitsMs = ({ schedule }: CompleteSpec): number =>
   schedule.reduce((sum, fault) => sum + Math.ceil((crashPointOf(fault)?.limitNs ?? 0) / MS), 0);
+
+/** Crash points exist only in the simulator. Their waits are in virtual time, and nearly all of them end early. */
+const CRASH_POINT_SHARE = 0.1;
+
+/**
+ * How much a schedule can prolong a trial even if the store recovers at once. A hunt allows the whole recovery time
+ * before each of its many faults, but such a wait ends soon after the earlier faults have healed.
+ */
+export function forcedWaitsMs(spec: CompleteSpec): number {
+  const faultsNs = spec.schedule.reduce(
+    (sum, { durationNs, lingerNs = 0, rushNs = 0 }) => sum + durationNs + lingerNs + rushNs + SERVICE_PERIOD_NS.max,
+    0,
+  );
+  return Math.ceil(Math.min(serviceWaitsMs(spec), faultsNs / MS) + CRASH_POINT_SHARE * crashPointWaitsMs(spec));
+}
 
 /** How long a trial's phases may take together on a slow but working system. */
 export function longestTrialMs(spec: CompleteSpec): number {
