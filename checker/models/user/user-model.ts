@@ -25,10 +25,17 @@ export const OPTIONAL_FUNCTIONS = [
 ] as const;
 export type OptionalFunction = (typeof OPTIONAL_FUNCTIONS)[number];
 
-/** `Function` admits a helper that has the name of a hint (hints.ts), and still lets an editor complete the hint. */
+/** With a single signature, or with two alike, the parameters of a hint beside it would lose their types. */
+interface AnyFunction {
+  // biome-ignore-start lint/suspicious/noExplicitAny: any function must fit, and it must fit as any callback
+  (...args: any[]): any;
+  <_Unused>(...args: any[]): any;
+  // biome-ignore-end lint/suspicious/noExplicitAny: see above
+}
+
+/** `AnyFunction` admits a helper that has the name of a hint (hints.ts), and still lets an editor complete the hint. */
 type Hints<State> = {
-  // biome-ignore lint/complexity/noBannedTypes: a second signature would leave the hint's parameters without types
-  [Name in OptionalFunction]?: NonNullable<ModelByEquality<State, Invocation, Json>[Name]> | Function;
+  [Name in OptionalFunction]?: NonNullable<ModelByEquality<State, Invocation, Json>[Name]> | AnyFunction;
 };
 
 /**

@@ -88,3 +88,14 @@ it('the types admit own members, and still describe hints', async () => {
   expect(text).toBe('1.0');
   for (const model of [new Digits(), withData, hinted]) await check(historyOf(21), model);
 });
+
+it('the types let a hint be passed on as a callback, beside a helper with the name of another', () => {
+  const model: Model<number> = {
+    init: () => 0,
+    step: (state) => state,
+    describeState: (state) => state.toFixed(1),
+    partition: (text: string, at: number) => text.slice(at),
+  };
+  const described: string[] = [1].map(model.describeState ?? String);
+  expect(described).toEqual(['1.0']);
+});
