@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import type { FaultPeriod } from '../../../../../diagnosis/faults/periods.ts';
+import { undidMissedValue } from '../../../../../diagnosis/io/diagnose-events.ts';
 import { parseFault } from '../../../../../history/fault-record.ts';
 import type { IoEvent } from '../../../../../history/io-events.ts';
 import { renderEventDiagram } from '../../../../../reports/trial/messages/io/section.ts';
@@ -229,6 +231,11 @@ describe('the fact above the path', () => {
     ['a later truncation', [COPY, sync(5020), sync(5040, { kind: 'truncate', newSize: 0 })], 'It truncated that file'],
     ['a sync of all files', [COPY, sync(5020, { file: '*' })], 'had synced'],
     ['O_DSYNC', [{ ...COPY, ...end(4) }, sync(5010, end(4))], 'had synced'],
+    [
+      'O_DSYNC on another write',
+      [COPY, write(5015, 'head', { offset: 9000 }), sync(5015, { ofWrite: 4 })],
+      'never synced it',
+    ],
     ['a sync that overlaps the write', [{ ...COPY, ...end(4) }, sync(5020)], 'never synced it'],
     ['a sync by another node', [COPY, sync(5020, { node: 'n2' })], 'never synced it'],
     ['a sync of another file', [COPY, sync(5020, { file: 'index' })], 'synced only other paths'],
@@ -243,6 +250,21 @@ describe('the fact above the path', () => {
     ['a mapped file', [sync(5020)], 'was not seen writing the value'],
   ])('is true of %s', async (_, events, fact) => {
     expect(render(await buildLostWrite([REQUEST, ...events, ANSWER, READ])).text).toContain(fact);
+  });
+
+  it('puts an undone write down to the power cut of its node and time', async () => {
+    const data = await buildLostWrite([REQUEST, undo(100), ANSWER, kill(5200, true), READ]);
+    const isBlamed = (node: string, ms: number): boolean =>
+      undidMissedValue(data, {
+        targets: [node],
+        startedAt: ms * MS,
+        endedAt: (ms + 100) * MS,
+      } as unknown as FaultPeriod);
+    expect({ own: isBlamed('n1', 5200), later: isBlamed('n1', 5600), elsewhere: isBlamed('n2', 5200) }).toEqual({
+      own: true,
+      later: false,
+      elsewhere: false,
+    });
   });
 
   it('does not take a sync that began after the acknowledgement for that of the write', async () => {
