@@ -12,7 +12,7 @@ fc.configureGlobal({ seed: Number(process.env.ORDEAL_TEST_SEED ?? 1) });
 afterAll(saveProcessState());
 if (inject('tier') === 'unit') forbidChildProcesses();
 // Trials on processes then end by a count of operations: see trial/phases/operation-quota.ts.
-else process.env.ORDEAL_TEST_QUOTA = '1';
+else process.env.ORDEAL_SLOW_MACHINE = '1';
 
 /** Synchronous calls, such as those of git and esbuild, are not reported on this channel. */
 function forbidChildProcesses(): void {

@@ -20,6 +20,6 @@ it('in these tests, a slow trial on processes goes on until half of its planned 
 
 it("a user's trial ends on time, however little it has done", async () => {
   onTestFinished(saveProcessState());
-  delete process.env.ORDEAL_TEST_QUOTA;
+  delete process.env.ORDEAL_SLOW_MACHINE;
   await expect(runSlowTrial()).rejects.toMatchObject({ outcome: 'vacuous' });
 });

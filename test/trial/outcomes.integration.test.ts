@@ -74,7 +74,7 @@ describe.concurrent('a store', () => {
 it('a fault that is due before the end still happens if Ordeal stalls past both', async () => {
   // The trial must end by its timer.
   onTestFinished(saveProcessState());
-  delete process.env.ORDEAL_TEST_QUOTA;
+  delete process.env.ORDEAL_SLOW_MACHINE;
   const stall = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, USUAL.timeMs);
   const prepare = (): void => {
     setTimeout(stall, USUAL.timeMs - 100);

@@ -1,7 +1,6 @@
 /**
- * Only for Ordeal's own tests, which set ORDEAL_TEST_QUOTA=1. Their trials on processes last a second or two, in which
- * a starved machine does too little for a verdict. With a quota, the clients go on until enough operations have
- * succeeded. It is a variable because the tests start trials through every command, and in other processes.
+ * In a short trial on processes, a starved machine may do too little for a verdict. With ORDEAL_SLOW_MACHINE=1, the
+ * clients go on until enough operations have succeeded. It is a variable because it describes the machine, not a trial.
  */
 
 import { MS } from '../../history/time-units.ts';
@@ -17,7 +16,7 @@ const QUOTA = { share: 0.5, max: 100 };
  * nothing has succeeded for the recovery time, because the store may be down for good.
  */
 export function watchOperationQuota({ spec, system, clients }: TrialContext): () => boolean {
-  const isEnabled = process.env.ORDEAL_TEST_QUOTA === '1' && traitsOf(spec).hasRealTime;
+  const isEnabled = process.env.ORDEAL_SLOW_MACHINE === '1' && traitsOf(spec).hasRealTime;
   if (!isEnabled || spec.idle || hasPickedOperations(spec)) return () => false;
   const { clock } = system.world;
   const { counts } = clients;
