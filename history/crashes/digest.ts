@@ -11,7 +11,7 @@ export const CRASH_DIGESTS = [
   // It printed neither a stack nor an error, so unrelated crashes share this digest.
   'exitDigest',
   'messageDigest',
-  // Of a stack that it printed.
+  // Of a stack that it printed, or of an assertion that names its place.
   'stackDigest',
   // Of a stack that gdb has read: its innermost function alone, and then its first frames.
   'functionDigest',

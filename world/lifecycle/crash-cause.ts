@@ -56,7 +56,7 @@ function findCrashCause(output: readonly string[], exit: string, toRealPath: Pat
   const cause = findPrintedCause(output, exit, toRealPath);
   const reported = findBugReportCause(output);
   if (reported !== undefined && !reported.startsWith('crashed by signal'))
-    return { error: cause.error, frame: cause.frame, messageDigest: computeDigest(normalizeMessage(reported)) };
+    return { error: cause.error, frame: cause.frame, stackDigest: computeDigest(normalizeMessage(reported)) };
   return FAULT_SIGNAL.test(exit) ? { error: cause.error, frame: cause.frame, exitDigest: computeDigest(exit) } : cause;
 }
 
