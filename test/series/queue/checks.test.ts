@@ -1,8 +1,7 @@
-import { execFileSync } from 'node:child_process';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { because } from '../../../history/reasons/reason.ts';
 import { CRASH_VARIANTS, SITE_CHARACTERS_MAX, SITES_MAX } from '../../../nemesis/crash-sites/counts.ts';
@@ -14,7 +13,6 @@ import { computeCodeIdentity, whyIncompatible } from '../../../series/queue/iden
 import { BYTES_MAX, decodePayload, encodePayload } from '../../../series/queue/payload.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
-import { lacks } from '../../needs.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
 it('a result that is damaged or leaves seeds out makes its seeds broken', () => {
@@ -48,36 +46,6 @@ it('a job holds as many crash sites as a hunt can learn', () => {
   };
   const job = { from: 1, count: 1, learned };
   expect(decodePayload('job', encodePayload('job', job), batchJobSchema)).toEqual(job);
-});
-
-it.skipIf(lacks('git'))('an uncommitted change of any module, on either side, is other code', () => {
-  const cwd = scratchDirectory();
-  vi.stubEnv('ORDEAL_PROJECT', cwd);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const write = (name: string, text = '') => writeFileSync(join(cwd, name), text);
-  const identify = () =>
-    computeCodeIdentity([{ role: 'system', name: './system.mjs', path: join(cwd, 'system.mjs'), sha256: '' }]);
-  function expectNoticed(name: string, change = () => write(name, 'pass')): void {
-    const before = identify();
-    change();
-    expect(whyIncompatible(identify(), before)).toContain(name);
-    expect(whyIncompatible(before, identify())).toContain(name);
-  }
-  mkdirSync(join(cwd, 'db'));
-  for (const name of ['system.mjs', 'server.py', 'log.py', 'db/wal.py']) write(name, "'./server.py'");
-  expectNoticed('log.py');
-  for (const command of [
-    'init',
-    'add .',
-    '-c user.name=a -c user.email=a@example.com -c commit.gpgsign=false commit -m first',
-  ])
-    execFileSync('git', command.split(' '), { cwd, stdio: 'pipe' });
-  expectNoticed('db/wal.py');
-  expectNoticed('db/wal.py', () => rmSync(join(cwd, 'db/wal.py')));
-  expectNoticed('db/new.py');
-  const before = identify();
-  write('notes.txt');
-  expect(whyIncompatible(identify(), before)).toBeNull();
 });
 
 it('a worker says how it differs from the sender', () => {

@@ -87,31 +87,34 @@ it.skipIf(cannotReplay || lacks('c++'))(
   },
 );
 
-it.skipIf(cannotReplay)('a segfault has the id of its place, whether or not it is optimized or stored', async () => {
-  const folder = buildStore();
-  vi.stubEnv('ORDEAL_PROJECT', folder);
-  onTestFinished(() => {
-    vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true, force: true });
-  });
-  const system = join(folder, 'system.mjs');
-  const settings = { system, world: 'simulator', faults: [], timeMs: 400, ratePerSecond: 100, seed: 1 };
-  const spec = parseSpec(await loadSpec(settings, { system }));
-  async function identify(flags: string) {
-    execSync(`cc -g ${flags} -o store segfaults.c`, { cwd: folder });
-    return (await simulateUnrecorded(spec, { examines: true })).fingerprints?.[0]?.id;
-  }
-  const inCompaction = await identify('-O0 -DBROKEN=compact');
-  expect(await identify('-O0 -DBROKEN=checkpoint')).not.toBe(inCompaction);
-  execSync('cc -g -O2 -DBROKEN=compact -o store segfaults.c', { cwd: folder });
-  await withScratchDatabase(async (store) => {
-    const { stored } = await runStored(spec, { store, report: false, examines: true }, () => {});
-    expect(fingerprintOfTrial(store, store.getTrial(stored.id))).toMatchObject({
-      id: inCompaction,
-      identifiedBy: 'stack',
+it.skipIf(cannotReplay || lacks('cc'))(
+  'a segfault has the id of its place, whether or not it is optimized or stored',
+  async () => {
+    const folder = buildStore();
+    vi.stubEnv('ORDEAL_PROJECT', folder);
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      rmSync(folder, { recursive: true, force: true });
     });
-  });
-});
+    const system = join(folder, 'system.mjs');
+    const settings = { system, world: 'simulator', faults: [], timeMs: 400, ratePerSecond: 100, seed: 1 };
+    const spec = parseSpec(await loadSpec(settings, { system }));
+    async function identify(flags: string) {
+      execSync(`cc -g ${flags} -o store segfaults.c`, { cwd: folder });
+      return (await simulateUnrecorded(spec, { examines: true })).fingerprints?.[0]?.id;
+    }
+    const inCompaction = await identify('-O0 -DBROKEN=compact');
+    expect(await identify('-O0 -DBROKEN=checkpoint')).not.toBe(inCompaction);
+    execSync('cc -g -O2 -DBROKEN=compact -o store segfaults.c', { cwd: folder });
+    await withScratchDatabase(async (store) => {
+      const { stored } = await runStored(spec, { store, report: false, examines: true }, () => {});
+      expect(fingerprintOfTrial(store, store.getTrial(stored.id))).toMatchObject({
+        id: inCompaction,
+        identifiedBy: 'stack',
+      });
+    });
+  },
+);
 
 describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a Rust library', () => {
   let folder: string;
