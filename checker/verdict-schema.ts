@@ -7,6 +7,7 @@
 import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import { reasonSchema } from '../history/schemas/reason.ts';
+import { seenSitesSchema } from '../history/schemas/seen-sites.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
 import { EXPECTATIONS, isIsolationExpectation, WEAK_CONSISTENCY_MODELS } from './expectations.ts';
 import { KIND_OF_ISOLATION_ANOMALY } from './explain/kinds/isolation-names.ts';
@@ -180,6 +181,8 @@ const coverageSchema = z.object({
   valueBytes: z.number().exactOptional(),
   /** Why values were not padded, although the spec asked for it. */
   noLargeValues: z.string().exactOptional(),
+  /** The crash sites that simulated servers came to: in the preflight (`routine`), and only later (`other`). */
+  sites: seenSitesSchema.exactOptional(),
   /** The main phase's operations: how many its rate asked for (0 without a rate), ran and succeeded. */
   load: z
     .object({

@@ -23,6 +23,8 @@ export interface ShrunkDescription {
   readonly steps: readonly string[];
   /** Set if the smaller trial shows another anomaly. */
   readonly change: string | null;
+  /** Set if it still has large values. */
+  readonly valueBytes?: number | undefined;
 }
 
 export function describeShrunkTrial(database: ResultsDatabase, id: string): ShrunkDescription {
@@ -30,6 +32,7 @@ export function describeShrunkTrial(database: ResultsDatabase, id: string): Shru
   return {
     sentence: describeStoredResult(data),
     steps: formatScriptSteps(data),
+    valueBytes: data.verdict.coverage?.valueBytes,
     change: describeShrunkAnomaly(database, id),
   };
 }

@@ -5,7 +5,7 @@
  * Normally passes and violations count, and vacuous trials (which tested too little) do not. Reruns of a recorded
  * failure differ in two ways. A clean rerun does not count unless it had the recorded faults and the failing
  * operations. And a shrunk trial may be too small ever to pass, yet still show that the failure is gone, so some
- * reasons for being vacuous are waived.
+ * reasons for being vacuous are waived. Crash sites are counted over all reruns, in repro/sites/.
  */
 
 import type { Reason } from '../history/reasons/reason.ts';

@@ -17,6 +17,7 @@ type ResultClass = 'clean' | 'violation' | 'outage' | 'unfit' | 'spoiled';
  * - `find`: the series becomes a violation.
  * - `spoils`: the series becomes broken or unknown, like the trial.
  * - `echo`: the trial was meant to reproduce a known violation. If none is known, it acts as `find`.
+ * - `none`: the trial is not listed. Its violation still keeps the series from passing; see set-aside.ts.
  */
 export type SeriesEffect = 'counts' | 'find' | 'spoils' | 'echo' | 'none';
 
@@ -41,7 +42,7 @@ const EFFECTS: Record<Purpose, Record<ResultClass, SeriesEffect>> = {
   planning: { clean: 'none', violation: 'find', outage: 'find', unfit: 'none', spoiled: 'spoils' },
   /**
    * A calibration trial, which checks that a simulation is deterministic or measures the election timeout. It may pause
-   * a node, although the system need not stay available through that. JSON output has this name.
+   * a node, although the user has not asked for that fault. JSON output has this name.
    */
   probe: { clean: 'none', violation: 'find', outage: 'none', unfit: 'none', spoiled: 'spoils' },
   /** The first run of a spec, with which later ones are compared. */

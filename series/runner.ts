@@ -133,13 +133,13 @@ export class Runner {
   /** Runs a trial that only helps to judge another one, and is not recorded. */
   async #runAuxiliary(
     spec: CompleteSpec,
-    { tally, signal, onComparing }: RunnerTrialOptions,
+    { tally, signal, examines, onComparing }: RunnerTrialOptions,
   ): Promise<TrialSummary | null> {
     const isStopped = () => signal?.aborted || this.#isClosed;
     if (isStopped()) return null;
     const { isSelfContained } = traitsOf(spec);
     if (!isSelfContained) onComparing?.();
-    const options = { purpose: 'rerun', tally, signal, failFast: true, report: false } as const;
+    const options = { purpose: 'rerun', tally, signal, examines, failFast: true, report: false } as const;
     let trial: TrialSummary | null;
     if (!this.#inProcess) trial = await this.#runWithOverloadRetry(spec, options);
     else if (isSelfContained) trial = await simulateUnrecorded(spec, options);
@@ -147,9 +147,8 @@ export class Runner {
       trial = await withScratchDatabase((database) =>
         this.#runWithOverloadRetry(spec, { ...options, store: database }),
       );
-    if (trial === null || isStopped()) return null;
-    tally.add({ ...trial, purpose: 'rerun' });
-    return trial;
+    if (trial !== null) tally.add({ ...trial, purpose: 'rerun' });
+    return isStopped() ? null : trial;
   }
 
   async #runWithOverloadRetry(spec: CompleteSpec, options: RunnerTrialOptions): Promise<TrialSummary | null> {
@@ -166,8 +165,11 @@ export class Runner {
     if (spec.byHand) return resolveRerun(first.trial, null, options.store);
     options.onRerun?.();
     const alone = await this.#runOnce(spec, { ...options, closing: undefined, rank: -1 }, true);
-    if (alone !== null) options.tally.add({ ...alone.trial, purpose: 'rerun' });
-    return resolveRerun(first.trial, alone?.trial ?? null, options.store);
+    const resolved = resolveRerun(first.trial, alone?.trial ?? null, options.store);
+    // A second violation replaces the first, which may have been another failure.
+    const other = resolved.outcome === 'violation' ? first : alone;
+    if (other !== null) options.tally.add({ ...other.trial, purpose: 'rerun' });
+    return resolved;
   }
 
   /** Runs a trial to its end and records it. Throws if its process crashed or hung, and left no verdict. */

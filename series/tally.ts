@@ -2,7 +2,8 @@
  * Adds up the trials of a series (such as a hunt, or the reruns of a failure) and decides its outcome. purposes.ts says
  * how each trial counts.
  *
- * Any violation makes the series a violation. Otherwise a broken or unknown trial decides, and then an interruption. A
+ * A violation makes the series a violation, or at least unknown if its trial was only an aid (set-aside.ts).
+ * Otherwise a broken or unknown trial decides, and then an interruption. A
  * pass needs positive evidence: enough conclusive trials, and each requested fault and workload in effect in a trial
  * that passed. Without that, the series is vacuous.
  */
@@ -16,6 +17,7 @@ import { CoverageGaps } from './coverage-gaps.ts';
 import { whyInconclusive } from './evidence.ts';
 import { learnFromTrial, NOTHING_LEARNED } from './hunt/servers/learned.ts';
 import { effectOf, purposeOf } from './purposes.ts';
+import { SetAsideViolations } from './set-aside.ts';
 import type { TrialSummary } from './summary.ts';
 
 export interface TallyOptions {
@@ -25,8 +27,10 @@ export interface TallyOptions {
   readonly needed?: number;
   /** Default: passes and violations are. Reruns of a failure have their own rule; see evidence.ts. */
   readonly isConclusive?: (trial: TrialSummary) => boolean;
+  /** Whether the user expects a violation. */
+  readonly isExcused?: ((trial: TrialSummary) => boolean) | undefined;
   /** Gets every trial too. It is the tally of a command that runs several series. */
-  readonly parent?: Tally | undefined;
+  readonly parent?: Pick<Tally, 'add'> | undefined;
 }
 
 /** The work that a series had done at some point. */
@@ -77,8 +81,6 @@ export class Tally {
   independentNodes = false;
   /** The violations, each with the work that it took to find it. */
   readonly finds = new Map<TrialSummary, Effort>();
-  /** The trials that were broken or undecided. */
-  readonly brokenOrUnknown: TrialSummary[] = [];
   /** The seeds whose trials were stopped at the end of the budget, and do not count. */
   readonly stopped: number[] = [];
   /** For each cause of vacuous trials, one of its sentences and their number. */
@@ -101,6 +103,8 @@ export class Tally {
   readonly gaps = new CoverageGaps();
   /** The simulated seeds that were vacuous because too little succeeded. */
   #unservedSeeds = 0;
+  readonly #spoiled: TrialSummary[] = [];
+  readonly #setAside: SetAsideViolations;
   readonly #effective = new Set<string>();
   readonly #countsByShape = new Map<string, number>();
   readonly #options: TallyOptions;
@@ -109,6 +113,7 @@ export class Tally {
 
   constructor(options: TallyOptions = {}) {
     this.#options = options;
+    this.#setAside = new SetAsideViolations(options.isExcused);
     this.requested = options.requested ?? [];
   }
 
@@ -116,6 +121,7 @@ export class Tally {
     this.#options.parent?.add(trial);
     increment(this.purposes, purposeOf(trial));
     if (trial.reruns) increment(this.purposes, 'rerun', trial.reruns);
+    const findsBefore = this.finds.size;
     switch (effectOf(trial)) {
       case 'counts':
         this.#count(trial);
@@ -128,15 +134,35 @@ export class Tally {
         if (this.finds.size === 0) this.finds.set(trial, this.effort);
         break;
       case 'spoils':
-        this.brokenOrUnknown.push(trial);
+        this.#spoiled.push(trial);
         break;
       case 'none':
     }
+    // Whatever the table of purposes says, no violation of the store under test is dropped.
+    const isUnlisted = trial.outcome === 'violation' && this.finds.size === findsBefore;
+    if (isUnlisted && purposeOf(trial) !== 'control') this.#setAside.add(trial);
+  }
+
+  /** An unknown trial for each violation that is neither listed as a find, nor accounted for by one. */
+  get doubts(): readonly TrialSummary[] {
+    return this.#setAside.listDoubts(this.finds.keys());
+  }
+
+  /** The trials that were broken or undecided, or else the doubts. */
+  get brokenOrUnknown(): readonly TrialSummary[] {
+    return this.#spoiled.length > 0 ? this.#spoiled : this.doubts;
+  }
+
+  /** For auxiliary trials that were broken, and that the series turns out to depend on. */
+  addSpoiled(...trials: readonly TrialSummary[]): void {
+    this.#spoiled.push(...trials);
   }
 
   /** For a trial beyond the end of its series. It counts only as the first violation, so timing changes no totals. */
   addSurplus(trial: TrialSummary): void {
-    if (trial.outcome === 'violation' && this.finds.size === 0) this.add(trial);
+    if (trial.outcome !== 'violation') return;
+    if (this.finds.size === 0) this.add(trial);
+    else this.#setAside.add(trial);
   }
 
   /** For faults that took effect outside the series. Those that were requested must still take effect within it. */
@@ -146,7 +172,7 @@ export class Tally {
 
   /** Ends the series before it begins, because an auxiliary trial was broken in a way that all trials would be. */
   giveUpAfter(trial: TrialSummary): void {
-    this.brokenOrUnknown.push(trial);
+    this.#spoiled.push(trial);
     this.gaveUp = true;
   }
 
@@ -200,7 +226,7 @@ export class Tally {
       const keepsBundle = increment(this.#countsByShape, trial.shape ?? outcome) <= BUNDLES_PER_SHAPE_MAX;
       const kept = keepsBundle ? trial : { ...trial, bundle: undefined };
       if (outcome === 'violation') this.finds.set(kept, this.effort);
-      else this.brokenOrUnknown.push(kept);
+      else this.#spoiled.push(kept);
     }
   }
 

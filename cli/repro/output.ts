@@ -186,7 +186,7 @@ function formatLogsCommand(summary: ReproSummary): string | null {
 /** The anomaly's sentence, or why the reruns proved nothing, or how sure it is that the failure is gone. */
 function explainOutcome({ recurrence, decisiveRun, sentence, title, outcome }: ReproSummary): string | undefined {
   if (isCleanButUndecided(recurrence)) return UNCHANGED_CODE_ADVICE;
-  if (decisiveRun === undefined) return outcome === 'pass' ? recurrence?.why : undefined;
+  if (decisiveRun === undefined) return outcome === 'pass' || outcome === 'vacuous' ? recurrence?.why : undefined;
   const why = recurrence?.outcome === 'vacuous' ? recurrence.why : (sentence ?? describeFailure(decisiveRun));
   // The headline has the name already, unless this is another anomaly.
   return `seed ${decisiveRun.seed}: ${why.replace(`${title}: `, '')}`;

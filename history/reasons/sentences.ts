@@ -209,6 +209,8 @@ export const SENTENCES = {
     `none of ${count} operations "${name}" succeeded${cause === '' ? '' : `; their error: ${cause}`}`,
   'expected-before-faults': () =>
     'the trials ended in an expected failure before any fault took effect: fix it, or avoid it with other options',
+  'night-without-faults': () =>
+    'none of the configured faults took effect within the budget: raise it, or give the trials without faults less of it',
   'fault-never-happened': ({ name }: StringFields<'name'>) => `the fault ${name} was asked for, but never happened`,
   'fault-without-effect': ({ name, times, why }: StringFields<'name' | 'why'> & NumberFields<'times'>) =>
     `the fault ${name} happened ${times === 1 ? 'once, but showed no effect' : `${times} times, but none of them showed any effect`}${why}`,
@@ -272,6 +274,8 @@ export const SENTENCES = {
     `one search rejected ${part}, and another found an order, ${replay}: a defect of the checker`,
 
   // Series of trials
+  'extra-run-failed': ({ failure }: StringFields<'failure'>) =>
+    `the store failed in a run that Ordeal added, with faults or deadlines of its own: ${failure}`,
   'machine-overloaded': ({ why }: StringFields<'why'>) => why,
   'budget-ended': ({ seconds, command }: NumberFields<'seconds'> & StringFields<'command'>) =>
     `the budget ended when the trial had waited ${seconds} s for the store to start or to recover; to run it to its end: ${command}`,

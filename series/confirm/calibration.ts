@@ -97,7 +97,7 @@ export class Calibration {
 
   /**
    * Adds the trials to the caller's tally. Those that failed only because of the check's short deadlines or the
-   * simulator get the purpose 'rerun', which does not affect the outcome.
+   * simulator get the purpose 'rerun', which accuses nobody.
    */
   finish(isRefused: boolean): void {
     for (const trial of this.#trials) {

@@ -27,6 +27,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
 import { limitsOf } from '../repro/certainty.ts';
+import { reachedSchema } from '../repro/sites/reached.ts';
 import { findMovedSystem } from './moved-system.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';
@@ -42,6 +43,8 @@ export const entrySchema = z.strictObject({
   symptoms: z.array(z.string()).optional(),
   /** The client methods in the failure's proof. A try counts only if each succeeds. */
   methods: z.array(z.string()).optional(),
+  /** For simulated servers: the crash sites of the failing trial, which the tries must reach too. */
+  reached: reachedSchema.optional(),
   /** The commit at which the failure was found, for reproducing it. */
   commit: z.string().nullable(),
   note: z.string(),

@@ -67,8 +67,8 @@ export interface ItemResult
   readonly outcome: TrialOutcome;
   readonly sentence: string;
   readonly fingerprint: Fingerprint | null;
-  /** Set if a matrix trial would have been vacuous without its sanitizers' reports. It is not stored. */
-  readonly vacuity?: Fingerprint | undefined;
+  /** Why a matrix trial cannot pass even if its failure is expected. It is not stored. */
+  readonly reservation?: Fingerprint | undefined;
   /** Set if a hunt is vacuous after too few seeds to blame the system. It is not stored. */
   readonly isTooShort?: boolean;
   /** The id of its trial in the results database. */
@@ -107,15 +107,15 @@ export function buildFailedResult(item: PlanItem, reason: Reason, interrupted: b
   };
 }
 
-/** A further result of the same trial, so that expected reports do not hide that it tested too little. */
-export function buildVacuousResult(
+/** A further result of the same trial, so that an expected failure does not hide what else went wrong. */
+export function buildFurtherResult(
   { id, title, trial, seed, report }: Pick<ItemResult, 'id' | 'title' | 'trial' | 'seed' | 'report'>,
   fingerprint: Fingerprint,
 ): ItemResult {
   return {
-    id: `${id}/vacuous`,
+    id: `${id}/${fingerprint.outcome}`,
     title,
-    outcome: 'vacuous',
+    outcome: fingerprint.outcome,
     sentence: messageOf(fingerprint),
     fingerprint,
     trial,

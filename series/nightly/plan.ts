@@ -5,6 +5,7 @@
  */
 
 import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
@@ -15,6 +16,7 @@ import { buildHuntItems } from './hunt-items.ts';
 import { expandMatrix } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
 import { itemTargetOf } from './plan-item.ts';
+import { listFaultsBySystem } from './possible-faults.ts';
 import { buildRegressionItems, computeRegressionBudgetMs, estimateDemand } from './regression-items.ts';
 import { packTurns } from './rotation.ts';
 import { buildTrialItems } from './trial-items.ts';
@@ -38,6 +40,8 @@ export interface NightlyPlan {
   readonly unplanned: readonly string[];
   /** How many cells the matrices have. */
   readonly combinations: number;
+  /** The systems whose matrices or hunts have faults. The run cannot pass without any of these. */
+  readonly systemsWithFaults: readonly string[];
 }
 
 export interface NightlyPlanOptions {
@@ -74,6 +78,11 @@ export function planNightlyRun(
     throw new InputError(
       `the plan has ${items.length} items, more than ${NIGHTLY_ITEMS_MAX}: give it a smaller budget`,
     );
+  const possibleFaults = listFaultsBySystem({ items: hunts });
+  const withFaults = [
+    ...cells.map(({ spec }) => spec).filter(({ faults }) => faults?.length),
+    ...hunts.filter(({ hunted, system }) => (hunted.faults ?? possibleFaults[system])?.length),
+  ];
   return {
     date,
     budgetMs,
@@ -81,6 +90,7 @@ export function planNightlyRun(
     items,
     unplanned: [...trials.unplanned, ...corpus.deferred],
     combinations: cells.length,
+    systemsWithFaults: [...new Set(withFaults.map(({ system = DEFAULT_SYSTEM }) => system))],
     definitions: config.definitions ?? BUILT_IN_DEFINITIONS,
     hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };
@@ -119,7 +129,14 @@ export function selectShard(plan: NightlyPlan, { index, count }: Shard): Nightly
         return trials++ % count === index - 1 ? [item] : [];
     }
   });
-  return { ...plan, items };
+  // The shard that has a system's first trial with faults answers for them.
+  const systemsWithFaults = plan.systemsWithFaults.filter((system) => {
+    const first = plan.items.find(
+      (item) => item.kind === 'trial' && item.system === system && item.spec.faults.length > 0,
+    );
+    return first === undefined || items.includes(first);
+  });
+  return { ...plan, items, systemsWithFaults };
 }
 
 /** The record of a planned item that has not run yet. */

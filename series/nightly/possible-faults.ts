@@ -7,7 +7,7 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { NightlyPlan } from './plan.ts';
 
-export function listFaultsBySystem({ items }: NightlyPlan): { [system: string]: string[] } {
+export function listFaultsBySystem({ items }: Pick<NightlyPlan, 'items'>): { [system: string]: string[] } {
   const bySystem = new Map<string, string[]>();
   // Items with the same `check` hash test the same thing, so one of each is enough.
   const itemsByCheck = new Map(items.map((item) => [item.check, item]));

@@ -30,7 +30,7 @@ import { KnownFailures } from './failures/known-failures.ts';
 import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
 import { buildMissedFaultItems } from './failures/missed-faults.ts';
 import { type FailureReplayResult, replayFailure } from './failures/replay.ts';
-import { buildVacuousResult, type ItemContext, type ItemOptions, type ItemResult, type OutputPaths } from './item.ts';
+import { buildFurtherResult, type ItemContext, type ItemOptions, type ItemResult, type OutputPaths } from './item.ts';
 import { createPendingItem, type NightlyPlan, type Shard } from './plan.ts';
 import { type PlanItem, storeKeyOfItem } from './plan-item.ts';
 import { listFaultsBySystem } from './possible-faults.ts';
@@ -119,13 +119,13 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   const listedFailures = new Set<string | undefined>();
   /** Adds a result for each further failure of the same trial that the run does not list yet. */
   const identifyFailures = (
-    { vacuity, isTooShort: _, ...result }: ItemResult,
+    { reservation, isTooShort: _, ...result }: ItemResult,
     system: string,
     replayOf?: string,
   ): ItemResult[] => {
     const primary = known.identify(result, system, replayOf);
     const results: ItemResult[] = [primary];
-    if (primary.isExpected && vacuity !== undefined) results.push(buildVacuousResult(result, vacuity));
+    if (primary.isExpected && reservation !== undefined) results.push(buildFurtherResult(result, reservation));
     listedFailures.add(primary.fingerprint?.id);
     for (const failure of known.identifySeparate(result, system)) {
       const id = failure.fingerprint?.id;
@@ -190,7 +190,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   await (options.remote
     ? runRemotely(plan, tracker, signal, options.remote)
     : withRunner({}, (runner) => runLocally(plan, tracker, signal, runner)));
-  for (const item of buildMissedFaultItems(plan.items, [...items.values()])) items.set(item.id, item);
+  for (const item of buildMissedFaultItems(plan, [...items.values()])) items.set(item.id, item);
   publish({ endedAt: Date.now(), interrupted: signal.aborted });
   return record;
 }

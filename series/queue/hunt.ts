@@ -27,6 +27,7 @@ import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
 import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/seed-executor.ts';
 import { learnedSchema, NOTHING_LEARNED } from '../hunt/servers/learned.ts';
+import { isCounted } from '../purposes.ts';
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -74,6 +75,9 @@ export const batchJobSchema = z.strictObject({
   learned: learnedSchema.optional(),
 });
 
+/** A seed's own trial, and the reruns of it that failed. */
+const TRIALS_PER_SEED_MAX = 20;
+
 const summarySchema = z.object({
   seed: countSchema,
   world: z.enum(WORLD_KINDS),
@@ -102,6 +106,7 @@ const summarySchema = z.object({
   peersConnected: z.boolean().optional(),
   silentNodes: z.array(nameSchema).optional(),
   uncalledMethods: z.array(nameSchema).optional(),
+  purpose: z.enum(['seed', 'rerun']).exactOptional(),
   noLargeValues: z.string().optional(),
   bundle: z.string().optional(),
 });
@@ -154,9 +159,11 @@ type Batch = SeedBatch & Pick<Hunt, 'world'>;
 /** A result that does not account for each of its seeds makes them broken. Only a violation may end a batch early. */
 export function parseBatchResult(seeds: Batch, result: unknown): readonly TrialSummary[] {
   try {
-    const trials = decodePayload('result', result, z.array(summarySchema).max(seeds.count));
-    const isComplete = trials.length === seeds.count || trials.at(-1)?.outcome === 'violation';
-    if (isComplete && trials.every(({ seed }, offset) => seed === seeds.from + offset)) return trials;
+    const all = decodePayload('result', result, z.array(summarySchema).max(seeds.count * TRIALS_PER_SEED_MAX));
+    const trials = all.filter(isCounted);
+    const isComplete =
+      trials.length === seeds.count || (trials.length < seeds.count && trials.at(-1)?.outcome === 'violation');
+    if (isComplete && trials.every(({ seed }, offset) => seed === seeds.from + offset)) return all;
     return markSeedsBroken(seeds, 'the result does not account for its seeds');
   } catch (error) {
     return markSeedsBroken(seeds, messageOf(error));
@@ -219,12 +226,17 @@ export async function runBatch(
   stopAtFind = true,
 ): Promise<TrialSummary[]> {
   const trials: TrialSummary[] = [];
-  const onTrial = ({ spec: _, ...trial }: TrialSummary): void =>
+  const onTrial = ({ spec: _, reached: __, ...trial }: TrialSummary): void =>
     void trials.push({ ...trial, bundle: dropIfTooLarge(trial.bundle) });
   const createExecutor = (): SeedExecutor => ({ ...createLocalExecutor(hunt, runner), capacity: () => 1 });
   // Only the sender sees all seeds, so only it may give up.
   const limits = { from, seedsMax, signal, keepGoing: !stopAtFind, isHopeless: undefined };
-  const tally = new Tally();
+  // Only the sender knows whether the failure of a rerun is expected too.
+  const add = (trial: TrialSummary): void => {
+    if (hunt.examines && trial.purpose === 'rerun' && trial.outcome === 'violation')
+      onTrial({ ...trial, bundle: undefined });
+  };
+  const tally = new Tally({ parent: { add } });
   tally.learned = learned;
   await runHunt({ main: hunt }, { ...limits, tally, createExecutor, onTrial });
   return trials;

@@ -5,6 +5,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { currentCommit, testedCommit } from '../../trial/provenance.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialHistory } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
 import type { EvidenceRule } from '../evidence.ts';
@@ -15,11 +16,13 @@ import type { TimedScenario } from './neighbours.ts';
 import { findNightlyFailureRate, listOtherFailureIds } from './nightly-output.ts';
 import type { RerunResult } from './rerun.ts';
 import { buildRerunSpec } from './rerun-spec.ts';
+import { type Reached, readReached } from './sites/reached.ts';
 
 export interface RecordedFailure extends FailureSignature, EvidenceRule, TimedScenario {
   /** The check that failed. */
   readonly oracle: Oracle;
   readonly rate?: FailureRate | undefined;
+  readonly reached?: Reached | undefined;
 }
 
 /**
@@ -41,8 +44,14 @@ export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, 
   if (anomalies[0] === undefined) throw new InputError(`trial ${id} shows no violation`);
   const proof = anomalies.flatMap(({ core }) => core).flatMap((index) => operations[index] ?? []);
   const spec = buildRerunSpec(database, trial);
+  // An anomaly without a proof, such as a crash, comes at the end of its trial.
+  const shownAtNs = anomalies.some(({ core }) => core.length === 0)
+    ? Infinity
+    : proof.reduce((latest, { completedAt }) => Math.max(latest, completedAt ?? Infinity), 0);
+  const faults = data.faults.filter(({ startedAt }) => startedAt <= shownAtNs);
   return {
     spec,
+    ...(trialTraits(spec).simulatesServers && { reached: readReached(spec, faults, data.verdict) }),
     oracle: oracleOfAnomaly(anomalies[0]),
     symptoms: listSymptoms(identified),
     methods: [...new Set(proof.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f))].sort(),

@@ -3,7 +3,8 @@
  *
  * 1. the recorded trial: once in the simulator, repeatedly on processes;
  * 2. the original trial, if the recorded one was shrunk from it;
- * 3. neighbours of both (other seeds and timing), because any code change shifts the events of a seed.
+ * 3. neighbours of both (other seeds and timing), because any code change shifts the events of a seed;
+ * 4. a short hunt, if those runs missed a crash site that the failure had reached (sites/).
  *
  * The failure *recurs* if a run shows it. It is *gone* if no run failed in any way, and enough runs were conclusive,
  * which means that they could have failed, and the code has changed. Otherwise it is *undecided*. A shrunk trial may be
@@ -13,6 +14,7 @@
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeFailure } from '../describe-failure.ts';
 import { whyInconclusive, withoutIgnored } from '../evidence.ts';
@@ -24,12 +26,16 @@ import { buildNeighbourSpec, fitSpecToFailover, measureTimeScale } from './neigh
 import { type ProgressListener, reportTries } from './progress.ts';
 import type { RecordedFailure } from './recorded-failure.ts';
 import { type RerunOptions, type RerunResult, rerun, storeDecisiveRun } from './rerun.ts';
+import { explainUnreachableSite, SiteHunt } from './sites/site-hunt.ts';
+
+const SITE_HUNT = 'a hunt over the present crash sites';
 
 export type RerunStage =
   | 'the recorded trial'
   | 'the original trial'
   | 'a nearby seed'
-  | 'a seed near the original trial';
+  | 'a seed near the original trial'
+  | typeof SITE_HUNT;
 
 export interface RecurrenceOptions extends Omit<RerunOptions, 'failure' | 'onTry'>, TryPlan {
   /** The runs test the very code that failed. */
@@ -62,7 +68,10 @@ export const NO_TIME = 'the budget left too little time';
 /** Throws InputError if the original trial no longer suits the system. */
 export async function decideRecurrence(failure: RecordedFailure, options: RecurrenceOptions): Promise<Recurrence> {
   const tally = new Tally({ parent: options.parent, isConclusive: (run) => whyInconclusive(run, failure) === null });
-  const { stages, recorded, cleanTries, isEnough } = await runStages(failure, { ...options, parent: tally });
+  const reruns = await runStages(failure, { ...options, parent: tally });
+  const { stages, recorded } = reruns;
+  const { cleanTries, unreachableSite } = await requireCrashSites(failure, reruns, { ...options, parent: tally });
+  const isEnough = reruns.isEnough && unreachableSite === null;
   tally.interrupted = options.signal?.aborted ?? false;
   const runs = [...stages.values()].flatMap(({ trials }) => trials);
   const violations = withoutIgnored(tally.finds.keys(), failure);
@@ -85,13 +94,17 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
   if (isClean && options.isCodeUnchanged)
     return { ...details, answer: 'undecided', outcome: 'unknown', why: UNCHANGED_CODE };
   if (isClean) {
-    const certainty = describeCertainty(failure.rate, cleanTries + (options.cleanBefore ?? 0));
+    const certainty = stages.has(SITE_HUNT)
+      ? `reruns missed a crash site of the failure, but ${SITE_HUNT} ran that code, and found nothing`
+      : describeCertainty(failure.rate, cleanTries + (options.cleanBefore ?? 0));
     const why = [certainty, failure.spec.original && 'the original trial no longer fails either'];
     return { ...details, answer: 'gone', outcome: 'pass', why: why.filter(Boolean).join('; ') };
   }
   const undecided = { ...details, answer: 'undecided' } as const;
   if (failed?.outcome === 'violation')
     return { ...undecided, outcome: 'violation', why: `another failure may hide it: ${describeFailure(failed)}` };
+  if (unreachableSite !== null && failed === undefined && !tally.interrupted)
+    return { ...undecided, decisiveRun: undefined, outcome: 'vacuous', why: explainUnreachableSite(unreachableSite) };
   if (tally.interrupted || run === undefined) return { ...undecided, outcome: 'unknown', why: NO_TIME };
   return { ...undecided, outcome: failed?.outcome ?? 'vacuous', why: whyInconclusive(run, failure) ?? run.summary };
 }
@@ -109,7 +122,7 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
   const repeats = isDeterministic ? (options.sampleSize ?? 1) : planned.repeats;
   const onTry = reportTries('the recorded trial', repeats, options.onProgress);
   const recorded = await rerun(scaleOnProcesses(spec), repeats, { ...options, failure, onTry });
-  const stages = new Map<RerunStage, RerunResult>([['the recorded trial', recorded]]);
+  const stages = new Map<RerunStage, Pick<RerunResult, 'trials'>>([['the recorded trial', recorded]]);
   let isOutOfTime = recorded.tally.missing > 0 && performance.now() >= deadline;
 
   // Another failure does not end the search at once, because a later run may still show this one.
@@ -176,4 +189,31 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
   );
   const isEnough = originalRuns >= needed && !isOutOfTime;
   return { ...result, isEnough, cleanTries: result.cleanTries + (isEnough && shortfall > 0 ? needed : 0) };
+}
+
+/** Counts only the tries that reached the failure's crash sites. If nothing else is missing, it hunts for the rest. */
+async function requireCrashSites(
+  failure: RecordedFailure,
+  { stages, cleanTries, isEnough }: Awaited<ReturnType<typeof runStages>>,
+  options: RecurrenceOptions & { readonly parent: Tally },
+): Promise<{ readonly cleanTries: number; readonly unreachableSite: string | null }> {
+  if (!trialTraits(failure.spec).simulatesServers) return { cleanTries, unreachableSite: null };
+  const { parent: tally, signal } = options;
+  const isConclusive = (run: TrialSummary): boolean =>
+    whyInconclusive(run, { ...failure, mayFaultsDiffer: true }) === null;
+  const isOver = (): boolean =>
+    signal?.aborted || tally.brokenOrUnknown.length > 0 || withoutIgnored(tally.finds.keys(), failure).length > 0;
+  const hunt = new SiteHunt(failure, [...stages.values()].flatMap(({ trials }) => trials).filter(isConclusive));
+  const reachingTries = Math.min(cleanTries, hunt.fewestCrashes);
+  if (!isEnough || isOver()) return { cleanTries: reachingTries, unreachableSite: null };
+  const trials: TrialSummary[] = [];
+  const unreachableSite = await hunt.findUnreachableSite(cleanTries, async (spec) => {
+    if (isOver()) return null;
+    stages.set(SITE_HUNT, { trials });
+    options.onProgress?.(`${SITE_HUNT}: run ${trials.length + 1}`, SITE_HUNT);
+    const result = await rerun(spec, 1, { ...options, failure, sampleSize: 1, keepsRuns: false });
+    trials.push(...result.trials);
+    return isOver() ? null : (result.trials.find(isConclusive) ?? null);
+  });
+  return { cleanTries: reachingTries, unreachableSite };
 }

@@ -73,6 +73,8 @@ export const FLAWS = [
   'keeps-exiting',
   'grants-all',
   'skips-syncs',
+  'aborts-in-checkpoint',
+  'forgets-in-checkpoint',
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
 
@@ -151,7 +153,7 @@ export const CLUSTER_OF: { readonly [mistake in Mistake]?: Cluster } = {
   'member-must-return-empty': 'changing',
 };
 
-/** The size of the values for a client that falls out of step after a large answer. */
+/** Only values of this size bring the store to a checkpoint, or make a client fall out of step. */
 export const LARGE_VALUE_BYTES = 1000;
 
 /** `jam` is a fault of the system file's own. */
@@ -273,6 +275,8 @@ export const PLAIN: Case = {
 
 export const simulatesServers = ({ description, world }: Case): boolean =>
   world === 'simulator' && (description === 'javascript' || description === 'yaml');
+
+export const hasCheckpointFlaw = ({ flaws }: Case): boolean => flaws.some((flaw) => flaw.endsWith('-in-checkpoint'));
 
 export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power') ?? false;
 

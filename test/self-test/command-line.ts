@@ -5,6 +5,7 @@ import { STANDARD_SEED_PERIOD } from '../../series/hunt/processes/standard/seeds
 import {
   type Case,
   type Command,
+  hasCheckpointFlaw,
   LABELS,
   LARGE_VALUE_BYTES,
   SETTINGS,
@@ -105,7 +106,9 @@ export function specOf(attempt: Attempt): object {
     ...times,
     ...LOAD,
     ratePerSecond: rateOf(attempt),
-    ...(attempt.mistake === 'client-falls-out-of-step' && { valueBytes: LARGE_VALUE_BYTES }),
+    ...((attempt.mistake === 'client-falls-out-of-step' || hasCheckpointFlaw(attempt)) && {
+      valueBytes: LARGE_VALUE_BYTES,
+    }),
   };
 }
 

@@ -18,6 +18,7 @@ import {
   type Fault,
   FLAWS,
   HABITS,
+  hasCheckpointFlaw,
   INVARIANT_STYLES,
   LEASES,
   MISTAKES,
@@ -93,6 +94,7 @@ export const cases: fc.Arbitrary<Case> = fc
 export function fitted(drawn: Case): Case {
   return [
     withRoomForMistake,
+    withRoomForCheckpoint,
     fitToDescription,
     fitPower,
     fitProgram,
@@ -134,6 +136,25 @@ function withRoomForMistake(drawn: Case): Case {
   if (mistake.includes('config'))
     return { ...one, spelling: { ...one.spelling, inConfig: SETTINGS, isRedundant: false } };
   return one;
+}
+
+/** A checkpoint needs a spec with large values. The other flaws work only on numbers. */
+function withRoomForCheckpoint(drawn: Case): Case {
+  if (!hasCheckpointFlaw(drawn)) return drawn;
+  return {
+    ...drawn,
+    flaws: drawn.flaws.slice(-1),
+    flawedTrial: null,
+    // A supervisor would hide an abort, and a fault would explain it.
+    quirks: drawn.quirks.filter((quirk) => quirk === 'busy' || quirk === 'slow'),
+    faults: [],
+    description: drawn.description === 'hooks' ? 'javascript' : drawn.description,
+    cluster: null,
+    command: 'run-spec',
+    workload: 'register',
+    model: null,
+    world: 'simulator',
+  };
 }
 
 function fitToDescription(drawn: Case): Case {

@@ -116,6 +116,16 @@ export const SIMULATED_NODES: FoundCases = {
     outcome: 'pass',
     says: /No lease had two holders/,
   },
+  'a store that aborts in each checkpoint': {
+    fields: { flaws: ['aborts-in-checkpoint'] },
+    outcome: 'violation',
+    says: /--no-large-values/,
+  },
+  'a busy store that loses its data in a checkpoint': {
+    fields: { flaws: ['forgets-in-checkpoint'], quirks: ['busy'] },
+    outcome: 'violation',
+    says: /--no-large-values/,
+  },
   'a find that does not repeat': {
     fields: { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
     outcome: 'broken',

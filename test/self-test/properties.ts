@@ -227,6 +227,10 @@ export const PROPERTIES = {
     return passed(run) && run.truth.notes.has('keeps exiting') ? 'a node exited after each start' : null;
   },
 
+  'a node that aborted is never passed'(run) {
+    return passed(run) && run.truth.notes.has('aborted') ? 'it aborted in a checkpoint' : null;
+  },
+
   'what was offered and not tested is named'(run) {
     const unnamed = passed(run)
       ? untestedIn(run).filter((name) => !new RegExp(`\\b${name}s?\\b`).test(caveatsIn(run)))

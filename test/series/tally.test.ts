@@ -64,8 +64,8 @@ it('ends with the worst outcome, and an interruption hides no violation', () => 
   });
 });
 
-it('takes an outage for a find in planning, but not in a probe', () => {
-  expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'probe' }]).outcome).toBe('pass');
+it('takes an outage for a find in planning, and for a doubt in a probe', () => {
+  expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'probe' }]).outcome).toBe('unknown');
   expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'planning' }]).outcome).toBe('violation');
 });
 
@@ -113,3 +113,14 @@ it.each([
     untested: [],
   });
 });
+
+it.each(['seed', 'planning', 'probe', 'baseline', 'rerun', 'recording', 'shrinking'] as const)(
+  'never drops the violation of a %s trial, not even beside an expected one',
+  (purpose) => {
+    const outage = { ...wrong, oracle: OUTAGE, symptoms: ['outage'], purpose };
+    expect(tallyTrials([pass, outage]).outcome).not.toBe('pass');
+    const isExcused = ({ oracle }: typeof wrong) => oracle !== OUTAGE;
+    const { finds, brokenOrUnknown } = tallyTrials([wrong, { ...wrong, purpose: 'rerun' }, outage], { isExcused });
+    expect(finds.size + brokenOrUnknown.length).toBe(2);
+  },
+);

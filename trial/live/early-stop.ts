@@ -3,7 +3,8 @@
  * has stopped serving. It looks at fixed virtual times and counts search steps, so all runs of a spec stop alike.
  *
  * It decides no verdict. Healing, recovery and the final reads follow as usual, so a lost write is still told from a
- * stale read. A trial that stopped and then shows no violation cannot pass (verdict/conclude.ts).
+ * stale read. A trial that stopped and then shows no violation cannot pass (verdict/conclude.ts). The outage so far
+ * counts towards the recovery time.
  */
 
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
@@ -53,6 +54,7 @@ export function watchForEarlyStop(
     const operations = changes.take();
     const records = [...faults.values()];
     mainNs += LOOK_EVERY_NS;
+    const lastFaultAt = Math.max(0, ...records.map(({ startedAt, endedAt }) => endedAt ?? startedAt));
     isContradicted ||= withRealClock(() => history?.addAndReject(operations, clockFaultsOf(spec, records)) ?? false);
     // A mistake in the client, such as a write that it does not await, may show only once a fault makes calls fail.
     const mayStop =
@@ -71,7 +73,8 @@ export function watchForEarlyStop(
     driver.pauseClients(isDown ? BACKOFF.pauseNs : 0);
 
     if (isContradicted && mayStop) driver.stop('contradiction');
-    else if (isDown && hasFailure && hasLasted(OUTAGE_SHARE * spec.recoveryMs * MS)) driver.stop('outage');
+    else if (isDown && hasFailure && hasLasted(OUTAGE_SHARE * spec.recoveryMs * MS))
+      driver.stopInOutage(Math.max(lastFaultAt, clock.now() - (outageNs ?? 0) + LOOK_EVERY_NS));
   };
   const poll = (): void => {
     const { phase, faults: active } = driver.progress();

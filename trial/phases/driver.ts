@@ -13,6 +13,7 @@
 
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
+import type { SeenSites } from '../../history/schemas/seen-sites.ts';
 import { MS } from '../../history/time-units.ts';
 import type { CrashSiteResult } from '../../nemesis/crash-sites/chooser.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
@@ -44,6 +45,7 @@ import {
 } from './recovery.ts';
 import { findObstacleInSpec, type RenewalObstacle } from './renewals/try-renewal.ts';
 import { examinesReplicas } from './replica-reads.ts';
+import { watchSeenSites } from './seen-sites.ts';
 import { connectClients } from './start.ts';
 
 /** The names in progress reports: 'ordeal' is the phase with faults, and 'healing' includes the recovery. */
@@ -90,6 +92,7 @@ export interface DriveResult {
   /** When each scheduled fault began to heal, by its index. */
   readonly healTimes?: ReadonlyMap<number, number>;
   readonly crashSites?: CrashSiteResult;
+  readonly seenSites?: SeenSites;
   /** When the last heal had taken effect. */
   readonly healedAt: number;
   /** When the last fault of `examineReplicas` had healed. The system had recovered from all earlier ones. */
@@ -134,6 +137,7 @@ export class Driver {
   readonly #result: { -readonly [field in keyof DriveResult]: DriveResult[field] };
   #sentBefore = 0;
   #isSharded = false;
+  #outageBeganAt = Infinity;
   #phase: Phase = 'starting';
 
   constructor(
@@ -161,6 +165,9 @@ export class Driver {
    */
   start(earlierPreflight?: PreflightResult): void {
     Object.assign(this.#result, earlierPreflight);
+    const { crashPoints } = this.#trial.system.world;
+    if (crashPoints)
+      this.#result.seenSites = watchSeenSites(crashPoints, () => ['starting', 'preflight'].includes(this.#phase));
     this.#run(this.#runPhases());
   }
 
@@ -173,6 +180,13 @@ export class Driver {
   stop(cause?: DriveResult['stoppedEarly']): void {
     if (cause !== undefined) this.#result.stoppedEarly = cause;
     this.#mainPhase.stop();
+  }
+
+  /** Ends the main phase of a store that has not served since `beganAt`, although no fault was active. */
+  stopInOutage(beganAt: number): void {
+    // A system with this step is not healed before it has run.
+    if (this.#trial.system.afterHealing === undefined) this.#outageBeganAt = beganAt;
+    this.stop('outage');
   }
 
   /** From now on, each client waits this long after each of its turns in the main phase. */
@@ -322,7 +336,10 @@ export class Driver {
       (yield* awaitOtherRoles(this.#trial, this.#intactNodes())) ??
       (yield* this.#provesByConnecting()
         ? recoverByConnecting(this.#trial)
-        : this.#probeWith(workload.agreesInMs === null ? workload.unconditionalKinds() : workload.kinds().reads));
+        : this.#probeWith(
+            workload.agreesInMs === null ? workload.unconditionalKinds() : workload.kinds().reads,
+            this.#outageBeganAt,
+          ));
     if (outage === null) this.#result.recoveredAfterNs ??= system.world.clock.now() - this.#result.healedAt;
     else this.#recordOutage(outage);
     return outage === null;
@@ -353,9 +370,16 @@ export class Driver {
     if (yield* this.#recover()) result.finalReads = yield* runFinalReads(this.#trial, this.#currentMembers(), true);
   }
 
-  #probeWith(kinds: readonly string[]): Coroutine<RecoveryOutage | null> {
+  #probeWith(kinds: readonly string[], outageBeganAt = Infinity): Coroutine<RecoveryOutage | null> {
     const { servingNodeCounts = null } = this.#result;
-    return awaitRecovery(this.#trial, () => this.#currentMembers(), kinds, servingNodeCounts, this.#isSharded);
+    return awaitRecovery(
+      this.#trial,
+      () => this.#currentMembers(),
+      kinds,
+      servingNodeCounts,
+      this.#isSharded,
+      outageBeganAt,
+    );
   }
 
   /** Where the system's invariants watch each node, one new connection is proof enough. */

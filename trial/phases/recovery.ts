@@ -34,13 +34,14 @@ export function* awaitRecovery(
   kinds: readonly string[],
   servingBeforeFaults: ServingNodeCounts | null,
   isSharded: boolean,
+  outageBeganAt: number,
 ): Coroutine<RecoveryOutage | null> {
   const { spec, system, workload, clients } = trial;
   const deadline = system.world.clock.now() + spec.recoveryMs * MS;
   const survey: ProbeSurvey = new Map();
   // A write to a key of the main phase would hide the loss of its value.
   workload.useNewProbeKey();
-  const outage = yield* awaitService(trial, members, kinds, servingBeforeFaults, survey);
+  const outage = yield* awaitService(trial, members, kinds, servingBeforeFaults, survey, outageBeganAt);
   if (outage !== null) return outage;
   if (!isSharded) yield* awaitSingleLeader(trial, deadline);
   // Spare the final reads the search for a node that serves.
@@ -106,8 +107,9 @@ export function* writeUsedKeys(
 }
 
 /**
- * The time limit starts with the first probe. Only a round that began after the limit can fail, so a stall of Ordeal
- * itself cannot.
+ * The time limit starts with the first probe, or with an outage that the main phase has seen. Only a round that began
+ * after the limit can fail, so a stall of Ordeal itself cannot. The probes go on for their full time even then, so that
+ * stored trials keep their traces.
  */
 function* awaitService(
   trial: TrialContext,
@@ -115,17 +117,21 @@ function* awaitService(
   kinds: readonly string[],
   servingBeforeFaults: ServingNodeCounts | null,
   survey: ProbeSurvey,
+  outageBeganAt = Infinity,
 ): Coroutine<RecoveryOutage | null> {
   const { world } = trial.system;
   const deadline = world.clock.now() + trial.spec.recoveryMs * MS;
+  let overdue: RecoveryOutage | null = null;
   for (let round = 0; ; round++) {
     const isLast = world.clock.now() > deadline;
+    const isOverdue = world.clock.now() > outageBeganAt + trial.spec.recoveryMs * MS;
     const nodes = members();
     yield* probeNodes(trial, nodes, kinds, survey, round);
     const starting = nodes.filter((node) => world.view(node).state === 'starting');
     const outage =
       starting.length > 0 ? { nodes: starting, exchange: null } : findOutage(survey, nodes, servingBeforeFaults);
-    if (outage === null || isLast) return outage;
+    if (outage === null || isLast) return outage ?? overdue;
+    if (isOverdue) overdue = outage;
     yield* sleep(world.clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_MAX_NS));
   }
 }

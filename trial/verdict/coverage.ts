@@ -135,6 +135,7 @@ export class CoverageCounter {
       ...(skipped.length > 0 && { skippedOperations: skipped }),
       ...(uncalled.length > 0 && { uncalledMethods: uncalled }),
       ...(valueBytes !== undefined && { valueBytes }),
+      ...(drive.seenSites && { sites: drive.seenSites }),
       ...(noDeletes !== null && { noDeletes }),
       ...(this.#dependantExits.size > 0 && { dependantExits: Object.fromEntries(this.#dependantExits) }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),

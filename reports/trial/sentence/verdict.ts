@@ -92,8 +92,9 @@ export function describeMalformedAnswer(verdict: Verdict): string[] {
   return reason === undefined ? [] : [`There was also a malformed answer: ${truncate(reason.text, 300)}.`];
 }
 
-export function describePadding({ coverage }: Verdict): string[] {
-  const bytes = coverage?.valueBytes;
+export const describePadding = ({ coverage }: Verdict): string[] => describeValueSize(coverage?.valueBytes);
+
+export function describeValueSize(bytes: number | undefined): string[] {
   if (bytes === undefined) return [];
   return [
     `The store got each value padded to a text of ${pluralize(bytes, 'byte')}.`,

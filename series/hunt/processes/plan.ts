@@ -145,12 +145,12 @@ async function discoverWorkloads(
     // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
     const second = isRegister(workload) ? null : await runPlanningTrial(workload, false);
     if (second !== null && classifyResult(second) === 'unfit') unfit.set(workload, first);
-    else tally.brokenOrUnknown.push(first);
+    else tally.addSpoiled(first);
   }
   await Promise.all(fitting.map(checkWorkload));
   // If every workload fails, none is left out, and the failures count against the hunt.
   if (unfit.size === fitting.length) {
-    tally.brokenOrUnknown.push(...unfit.values());
+    tally.addSpoiled(...unfit.values());
     return fitting;
   }
   for (const name of fitting) if (unfit.has(name)) leftOut[name] = unfit.get(name)?.summary ?? '';

@@ -127,8 +127,11 @@ async function measureShortestTimeoutNs(fields: HuntTarget, check: Calibration, 
 }
 
 function buildLeaderPauseSpec(fields: HuntTarget, timeMs: number, pauseTimesNs: readonly number[], durationNs: number) {
+  // A promise of availability does not extend to pauses that the user has not asked for.
+  const { availability: _, ...options } = fields.options ?? {};
   const faultFree = parseSpec({
     ...fields,
+    options,
     timeMs,
     faults: [],
     ratePerSecond: Math.ceil((1000 * CALIBRATION_OPERATIONS) / timeMs),

@@ -1,6 +1,6 @@
 /** Says at which crash sites a hunt of simulated servers has crashed the store, and what that leaves untested. */
 
-import { callOfSite, isRecoverySite } from '../../../history/crash-sites.ts';
+import { callOfSite, isRecoverySite, isRewritingSite } from '../../../history/crash-sites.ts';
 import { type CrashCounts, countCrashes, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
 import { pluralize } from '../../../runtime/text.ts';
@@ -15,9 +15,6 @@ export interface SiteCoverage {
   readonly sites: CrashCounts;
 }
 
-/** No checkpoint or compaction can do without one of these. */
-const REWRITING_CALLS = ['overwrite', 'truncate', 'rename', 'remove'];
-
 export const ONLY_APPENDS_WARNING =
   'while it served, the store only appended to its files, so no checkpoint was tested: hunt longer, lower its thresholds, or make `admin.compact` start one';
 
@@ -26,11 +23,11 @@ export function computeSiteCoverage(hunt: Hunt, { learned }: Tally): SiteCoverag
   if (hunt.kind !== 'servers' || !hunt.plan.faults.some(crashesNodes) || learned.trials === 0) return null;
   const sites = learned.crashCounts;
   const names = Object.keys(sites);
-  const calls = names.filter((site) => !isRecoverySite(site)).map(callOfSite);
+  const serving = names.filter((site) => !isRecoverySite(site));
   return {
     seen: names.length,
     crashed: names.length - listUncrashedSites(sites).length,
-    onlyAppends: calls.includes('write') && !calls.some((call) => REWRITING_CALLS.includes(call)),
+    onlyAppends: serving.map(callOfSite).includes('write') && !serving.some(isRewritingSite),
     sites,
   };
 }

@@ -12,7 +12,6 @@ import { loadTrialData } from '../../../trial/trial-report.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { shrinkFind } from '../../hunt/keep-finds.ts';
 import { runWithVacuousRetries } from '../../retry-vacuous.ts';
-import { createSingleTrialOptions } from '../../runner.ts';
 import { runsSlowly } from '../../slow-trials.ts';
 import type { TrialEvent } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
@@ -55,16 +54,12 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
   const onEvent = (event: TrialEvent): void => {
     if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
   };
-  const single = createSingleTrialOptions();
+  const isExcused = known?.createExcuseTest(item.system);
+  const single = { purpose: 'single', tally: new Tally({ isExcused }) } as const;
   const run = (spec: CompleteSpec) =>
     runner.record(spec, { ...single, store: database, signal, onEvent, examines: known?.expectsAny });
   const hasTime = (): boolean => !signal.aborted && single.tally.effort.wallMs + item.estimateMs < context.limitMs;
-  const { spec, trial, note } = await runWithVacuousRetries(
-    item.spec,
-    run,
-    hasTime,
-    known?.createExcuseTest(item.system),
-  );
+  const { spec, trial, note } = await runWithVacuousRetries(item.spec, run, hasTime, isExcused);
   const { wallMs } = single.tally.effort;
   // To stop shrinking and store the result takes about as long as this trial took to start and end.
   const overheadMs = Math.max(0, wallMs - spec.timeMs);
@@ -80,9 +75,17 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
       : null;
   const result = buildFindResult({ ...item, again: formatRunCommand(spec) }, { ...find, shrunk }, context);
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
-  const vacuity =
-    isAlsoVacuous(trial) && fingerprintOfReason('vacuous', trial.reasons[1] ?? because('also-vacuous'), item.system);
-  return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested, ...(vacuity && { vacuity }) };
+  const doubt = single.tally.doubts[0]?.reasons[0];
+  const reservation = doubt
+    ? fingerprintOfReason('unknown', doubt, item.system)
+    : isAlsoVacuous(trial) && fingerprintOfReason('vacuous', trial.reasons[1] ?? because('also-vacuous'), item.system);
+  return {
+    ...result,
+    ...single.tally.gaps.shared,
+    sentence,
+    tested: trial.tested,
+    ...(reservation && { reservation }),
+  };
 }
 
 /** Only the first trial with a new failure is shrunk. A matrix with a number of `seeds` runs just those trials. */

@@ -40,7 +40,7 @@ const resultSchema = z.object({
   }).shape,
   outcome: nightlyItemSchema.shape.outcome.unwrap(),
   wallMs: z.number().min(0),
-  vacuity: fingerprintSchema.optional(),
+  reservation: fingerprintSchema.optional(),
   /** The bundle (the whole record) of a trial that did not pass, in base64. */
   packed: z.string().optional(),
 });

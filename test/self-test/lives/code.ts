@@ -18,6 +18,9 @@ export interface Code {
   readonly obstacle: Obstacle | null;
   /** A delay of each answer, which changes the trace and fixes nothing. */
   readonly latencyNs: number;
+  /** When the server takes a checkpoint, and whether its file has another name. Neither fixes anything. */
+  readonly checkpoint: 'soon' | 'later' | 'out of reach';
+  readonly isRenamed: boolean;
 }
 
 export interface StoreSettings extends Code, Pick<Life, 'workload' | 'flaw' | 'trigger'> {

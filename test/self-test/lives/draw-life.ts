@@ -10,6 +10,7 @@ const DRAWN_STEPS_MAX = 3000;
 const WEIGHTED_STEPS: readonly (readonly [weight: number, Step])[] = [
   [10, { do: 'find', by: 'run' }],
   [10, { do: 'find', by: 'nightly' }],
+  [5, { do: 'find', by: 'hunt' }],
   [50, { do: 'shrink' }],
   [15, { do: 'keep', isSlow: false }],
   [15, { do: 'keep', isSlow: true }],
@@ -24,6 +25,9 @@ const WEIGHTED_STEPS: readonly (readonly [weight: number, Step])[] = [
   [3, { do: 'botch-fix', obstacle: 'cannot-start' }],
   [2, { do: 'botch-fix', obstacle: 'stray-error' }],
   [2, { do: 'botch-fix', obstacle: 'broken-build' }],
+  [6, { do: 'move-site', to: 'later' }],
+  [3, { do: 'move-site', to: 'out of reach' }],
+  [6, { do: 'rename-site' }],
   [1, { do: 'add-flaw', kind: 'invents', shows: 'soon' }],
   [2, { do: 'add-flaw', kind: 'invents', shows: 'late' }],
   [1, { do: 'add-flaw', kind: 'asserts', shows: 'soon' }],
@@ -55,6 +59,7 @@ const subjects = fc.constantFrom<Pick<Life, 'workload' | 'flaw'>>(
   { workload: 'register', flaw: 'invents' },
   { workload: 'register', flaw: 'reads-stale' },
   { workload: 'register', flaw: 'overflows' },
+  { workload: 'register', flaw: 'checkpoint-loses' },
   { workload: 'list-append', flaw: 'loses-writes' },
   { workload: 'list-append', flaw: 'invents' },
 );

@@ -12,6 +12,8 @@ const flawKind = z.enum([
   'overflows',
   'overflows-log',
   'asserts',
+  // The only flaw of the server in server/. All others are those of store.ts.
+  'checkpoint-loses',
 ]);
 export type FlawKind = z.output<typeof flawKind>;
 
@@ -26,18 +28,20 @@ const defineStep = <Name extends string, Shape extends z.ZodRawShape>(name: Name
   z.strictObject({ do: z.literal(name), ...shape });
 
 const stepSchema = z.discriminatedUnion('do', [
-  defineStep('find', { by: z.enum(['run', 'nightly']) }),
+  defineStep('find', { by: z.enum(['run', 'nightly', 'hunt']) }),
   defineStep('shrink', {}),
   // Adds a regression. The tries of a slow one are split over several nightly runs.
   defineStep('keep', { isSlow: z.boolean() }),
   defineStep('expect', {}),
 
-  // These edit the code. All but `add-flaw` replace the previous attempt at a fix.
+  // These edit the code. All but `add-flaw` and the edits of sites replace the previous attempt at a fix.
   defineStep('refactor', {}),
   defineStep('delay-flaw', {}),
   defineStep('fix-partly', { leaves: z.enum(['the found seed', 'half of the other seeds']) }),
   defineStep('fix', { flaws: z.enum(['first', 'all']) }),
   defineStep('botch-fix', { obstacle }),
+  defineStep('move-site', { to: z.enum(['later', 'out of reach']) }),
+  defineStep('rename-site', {}),
   defineStep('add-flaw', { kind: flawKind, shows: z.enum(['soon', 'late', 'in some seeds']) }),
 
   // These ask whether the flaw is fixed.
@@ -62,3 +66,5 @@ export const lifeSchema = z.strictObject({
   steps: z.array(stepSchema).readonly(),
 });
 export type Life = z.output<typeof lifeSchema>;
+
+export const hasServer = ({ flaw }: Pick<Life, 'flaw'>): boolean => flaw === 'checkpoint-loses';

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { COMMAND } from '../../cli/command.ts';
+import { lacksPtrace } from '../../needs.ts';
 import { seriesLength } from '../../series-length.ts';
 import type { Life, Step } from './life.ts';
 import { describeLifeFailures, tryLife } from './search.ts';
@@ -98,12 +99,45 @@ const LONG_LIVES: Lives = {
   },
 };
 
+const BISECT: Step = { do: 'bisect' };
+const SHORT_SERVER_LIVES: Lives = {
+  'a crash site is renamed, and its flaw is then fixed': {
+    flaw: 'checkpoint-loses',
+    trigger: 'requests',
+    steps: [FIND, { do: 'rename-site' }, BISECT, FIX, BISECT],
+  },
+};
+const LONG_SERVER_LIVES: Lives = {
+  'a checkpoint comes later and later, and is then fixed': {
+    flaw: 'checkpoint-loses',
+    steps: [
+      FIND,
+      { do: 'keep', isSlow: false },
+      { do: 'move-site', to: 'out of reach' },
+      BISECT,
+      { do: 'move-site', to: 'later' },
+      { do: 'corpus' },
+      FIX,
+      NIGHTLY,
+    ],
+  },
+};
+
+const lacksSimulator = await lacksPtrace();
+
 describe('Ordeal knows whether a flaw is fixed', () => {
   const lives = seriesLength({ suite: SHORT_LIVES, nightly: { ...SHORT_LIVES, ...LONG_LIVES } });
+  const serverLives = seriesLength({
+    suite: SHORT_SERVER_LIVES,
+    nightly: { ...SHORT_SERVER_LIVES, ...LONG_SERVER_LIVES },
+  });
 
-  it.each(Object.entries(lives))('when %s', async (_, life) => {
+  async function checkLife(_: string, life: Lives[string]): Promise<void> {
     const tried = await tryLife(COMMAND, { ...PLAIN, ...life });
     expect(tried.failures.length, describeLifeFailures(tried)).toBe(0);
     expect(tried.life.steps).toEqual(life.steps);
-  });
+  }
+
+  it.each(Object.entries(lives))('when %s', checkLife);
+  it.skipIf(lacksSimulator).each(Object.entries(serverLives))('when %s', checkLife);
 });

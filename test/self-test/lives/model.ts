@@ -1,7 +1,7 @@
 /** What is known about a project without asking Ordeal: which steps are possible, and what they do to its code. */
 
 import type { Code, Flaw } from './code.ts';
-import type { Life, Step } from './life.ts';
+import { hasServer, type Life, type Step } from './life.ts';
 
 /**
  * In requests, of which a usual trial has 200. `delayed` lies beyond the end of a shrunk trial. Before `late`, more
@@ -19,16 +19,29 @@ export interface Model {
 const plantFlaw = ({ flaw }: Model['life']): Flaw => ({ kind: flaw, onset: ONSETS.planted, seeds: 'all' });
 
 export function createModel(life: Model['life']): Model {
-  return { life, past: [], code: { first: plantFlaw(life), second: null, obstacle: null, latencyNs: 0 } };
+  return {
+    life,
+    past: [],
+    code: { first: plantFlaw(life), second: null, obstacle: null, latencyNs: 0, checkpoint: 'soon', isRenamed: false },
+  };
 }
 
 export const hasDone = ({ past }: Model, name: Step['do']): boolean => past.some((step) => step.do === name);
 export const isQuestion = (step: Step): boolean => ['repro', 'bisect', 'corpus', 'nightly'].includes(step.do);
+const editsSite = (step: Step): boolean => step.do === 'move-site' || step.do === 'rename-site';
 export const isEdit = (step: Step): boolean =>
-  ['refactor', 'delay-flaw', 'fix-partly', 'fix', 'botch-fix', 'add-flaw'].includes(step.do);
+  editsSite(step) || ['refactor', 'delay-flaw', 'fix-partly', 'fix', 'botch-fix', 'add-flaw'].includes(step.do);
+
+function suitsStore({ life }: Model, step: Step): boolean {
+  if (step.do === 'find') return step.by !== (hasServer(life) ? 'nightly' : 'hunt');
+  if (!hasServer(life)) return !editsSite(step);
+  if (step.do === 'nightly') return !step.hunts && step.matrices.join() === 'plain';
+  return !isEdit(step) || editsSite(step) || step.do === 'fix';
+}
 
 export function isPossible(model: Model, step: Step): boolean {
   const { life, past, code } = model;
+  if (!suitsStore(model, step)) return false;
   const [find] = past;
   if (find?.do !== 'find') return step.do === 'find';
   const canPrepare = !past.some(isEdit) && !hasDone(model, step.do);
@@ -72,6 +85,10 @@ function describeEdit({ life, code }: Model, step: Step): Partial<Code> {
       return { first: planted, latencyNs: code.latencyNs + LATENCY_STEP_NS };
     case 'delay-flaw':
       return { first: { ...planted, onset: ONSETS.delayed } };
+    case 'move-site':
+      return { checkpoint: step.to };
+    case 'rename-site':
+      return { isRenamed: true };
     case 'fix-partly':
       return { first: { ...planted, seeds: step.leaves } };
     case 'fix':

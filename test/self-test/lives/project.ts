@@ -1,13 +1,16 @@
 /** A user's folder, with the store's source, its built file and ordeal.yaml, in which the real command runs. */
 
+import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { bundleFile } from '../project.ts';
 import { type Ended, execute } from '../run-case.ts';
 import { entriesIn } from '../store/journal.ts';
 import { JOURNAL_FILE, type JournalEntry, type StoreSettings } from './code.ts';
-import type { Life } from './life.ts';
+import { hasServer, type Life } from './life.ts';
 
+const SERVER_SOURCE = fileURLToPath(new URL('server/server.c', import.meta.url));
 const SOURCE_FILE = 'source.mjs';
 const BUILT_FILE = 'store.mjs';
 export const BUILD_COMMAND = `cp ${SOURCE_FILE} ${BUILT_FILE}`;
@@ -39,13 +42,14 @@ export class Project {
   readonly #config: object;
 
   /** `ordeal` is the path of the command. */
-  constructor(ordeal: string, folder: string, { workload, build }: Pick<Life, 'workload' | 'build'>) {
+  constructor(ordeal: string, folder: string, { workload, flaw, build }: Pick<Life, 'workload' | 'flaw' | 'build'>) {
     this.#ordeal = ordeal;
     this.#folder = folder;
     this.#config = { system: `./${BUILT_FILE}`, workload, ...(build === 'key' && { build: BUILD_COMMAND }) };
     mkdirSync(folder, { recursive: true });
     this.writeJson('package.json', {});
     this.configure({});
+    if (hasServer({ flaw })) execFileSync('cc', [SERVER_SOURCE, '-o', join(folder, 'server')]);
   }
 
   readJson<T>(name: string): T {
@@ -65,9 +69,9 @@ export class Project {
     const path = join(this.#folder, SOURCE_FILE);
     // A refactoring also moves every line.
     const padding = settings.latencyNs > 0 ? '\n' : '';
+    const code = bundleFile(hasServer(settings) ? 'lives/server/system.ts' : 'lives/store.ts');
     if (settings.obstacle === 'broken-build') rmSync(path, { force: true });
-    else
-      writeFileSync(path, `${padding}const SETTINGS = ${JSON.stringify(settings)};\n${bundleFile('lives/store.ts')}`);
+    else writeFileSync(path, `${padding}const SETTINGS = ${JSON.stringify(settings)};\n${code}`);
   }
 
   /** Does nothing if ordeal.yaml has the build command, so that Ordeal finds the built file of an earlier version. */

@@ -53,7 +53,13 @@ export const PROPERTIES: Record<string, (observation: Observation) => string | n
     return claim && obstacle !== null && obstacle !== 'stray-error' ? `${claim.by} overlooked ${obstacle}` : null;
   },
 
+  'nothing is gone whose crash site has only moved or been renamed'({ claims, code }) {
+    const claim = claims.find(({ isGone }) => isGone);
+    return claim && code.first?.kind === 'checkpoint-loses' ? `${claim.by} called it gone` : null;
+  },
+
   'a real fix is confirmed'({ claims, code, step }) {
+    if (code.checkpoint === 'out of reach') return null;
     const hasShortBudget = step.do === 'nightly' && step.hunts;
     const claim = claims.find(({ isGone }) => !isGone);
     return claim && isCorrect(code) && !hasShortBudget ? `${claim.by} did not call it gone` : null;

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { EXIT } from '../run-case.ts';
 import { isCorrect, type StoreSettings } from './code.ts';
-import type { Step, StepOf } from './life.ts';
+import { hasServer, type Step, type StepOf } from './life.ts';
 import { hasDone, type Model } from './model.ts';
 import { describePlan, type NightlyResult, runNightly, SLOW_TRY_MS, TRIAL } from './nightly.ts';
 import { BUILD_COMMAND, CommandError, type CommandRun, Project, parseOutput } from './project.ts';
@@ -11,6 +11,18 @@ import type { Answer, Claim, Observation } from './properties.ts';
 
 /** A flaw in half of the seeds escapes this many tries once in a million times. */
 const TRIES = '21';
+/** The server's flaw shows at nearly every crash at its site. */
+const SERVER_TRIES = '2';
+const CHECKPOINT_POINT = { sites: ['sync snapshot.draft after write'], when: 'before', limitNs: 5e9 };
+const CRASH_IN_CHECKPOINT = {
+  world: 'simulator',
+  timeMs: 2000,
+  clients: 3,
+  bursts: true,
+  schedule: [
+    { kind: 'kill', at: 5e8, durationNs: 1e8, asked: { target: 'all', order: ['n1'], point: CHECKPOINT_POINT } },
+  ],
+};
 const REGRESSION = 'flaw';
 const BUNDLE = 'flaw.ordeal';
 
@@ -48,6 +60,10 @@ export class User {
     return { workload, flaw, trigger, ...this.#model.code, foundSeedTag: this.#foundSeedTag };
   }
 
+  get #tries(): string {
+    return hasServer(this.#model.life) ? SERVER_TRIES : TRIES;
+  }
+
   get #trial(): string {
     return this.#trials.get('shrunk') ?? this.#trials.get('original') ?? 'latest';
   }
@@ -71,7 +87,7 @@ export class User {
         return this.#ask('repro', ['repro', BUNDLE, '--store', `ordeal-data-${this.#model.past.length}`]);
       case 'bisect': {
         const buildFlag = this.#model.life.build === 'flag' ? ['--build', BUILD_COMMAND] : [];
-        return this.#ask('bisect', ['repro', this.#trial, '--bisect', '--tries', TRIES, ...buildFlag]);
+        return this.#ask('bisect', ['repro', this.#trial, '--bisect', '--tries', this.#tries, ...buildFlag]);
       }
       case 'corpus':
         return this.#ask('corpus', ['corpus', 'run']);
@@ -84,12 +100,26 @@ export class User {
 
   async #find({ by }: StepOf<'find'>): Promise<void> {
     this.#project.build();
+    if (hasServer(this.#model.life)) return this.#findInServer(by);
     const { run, trial } = await (by === 'run' ? this.#findByRun() : this.#findByNightly());
     if (run.exitCode === EXIT.pass || run.exitCode === EXIT.vacuous) throw new FlawNotFound();
     const [started] = run.journal;
     if (run.exitCode !== EXIT.violation || !trial || !started) throw new CommandError(run);
     this.#trials.set('original', trial);
     this.#foundSeedTag = started.seedTag;
+  }
+
+  async #findInServer(by: StepOf<'find'>['by']): Promise<void> {
+    this.#project.writeJson('spec.json', CRASH_IN_CHECKPOINT);
+    const hunt = ['hunt', '--world=simulator', '--faults=kill,power', '--seeds=10', '--threads=1', '--no-shrink'];
+    const run = await this.#project.run(
+      ...(by === 'hunt' ? hunt : ['run', '--spec=spec.json']),
+      `--seed=${this.#model.life.seed}`,
+    );
+    if (run.exitCode === EXIT.pass || run.exitCode === EXIT.vacuous) throw new FlawNotFound();
+    const [, trial] = /ordeal repro (\S+)/.exec(run.out) ?? [];
+    if (run.exitCode !== EXIT.violation || !trial) throw new CommandError(run);
+    this.#trials.set('original', trial);
   }
 
   async #findByRun() {
@@ -106,7 +136,7 @@ export class User {
   }
 
   async #keep({ isSlow }: StepOf<'keep'>): Promise<void> {
-    await this.#project.runOrThrow('corpus', 'add', this.#trial, '--name', REGRESSION, '--tries', TRIES);
+    await this.#project.runOrThrow('corpus', 'add', this.#trial, '--name', REGRESSION, '--tries', this.#tries);
     // As if a slow machine had measured it. A short budget would split it too, but would depend on the load.
     const file = `test/corpus/${REGRESSION}.json`;
     if (isSlow) this.#project.writeJson(file, { ...this.#project.readJson<object>(file), runMs: SLOW_TRY_MS });

@@ -44,6 +44,7 @@ export type Note =
   | 'invariant consulted'
   | 'invariant broken'
   | 'keeps exiting'
+  | 'aborted'
   | 'noticed the simulator'
   | 'a worker survived a kill'
   | `worker ${string}`

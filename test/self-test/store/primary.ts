@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../../history/operation.ts';
-import type { Flaw } from '../case.ts';
+import { type Flaw, LARGE_VALUE_BYTES } from '../case.ts';
 import { apply, GARBAGE, showsData, withInvented, workloadOf } from './data-types.ts';
 import { claimTrialNumber, note, type Request, recordAnswer, type Status, TRIAL_ZERO } from './journal.ts';
 import { freed } from './lease.ts';
@@ -14,6 +14,7 @@ import { thisCase } from './this-case.ts';
 type Data = Map<string | null, Json>;
 
 const GARBAGE_EVERY = 5;
+const CHECKPOINT_VALUES_MIN = 6;
 
 export class Primary {
   readonly #log: Log;
@@ -30,6 +31,7 @@ export class Primary {
   readonly #hiddenKeys = new Set<string | null>();
   #awaitsPoll = thisCase.quirks.includes('changes-role');
   #changes = 0;
+  #largeValues = 0;
   #reads = 0;
   #wrongAnswers = 0;
 
@@ -71,6 +73,7 @@ export class Primary {
       reply({ refused: true });
       return;
     }
+    this.#takeCheckpointIfDue(request);
     this.#makeWayFor(request);
     const correctBefore = this.#correct.get(request.key) ?? null;
     const before = this.#actual.get(request.key) ?? null;
@@ -96,6 +99,19 @@ export class Primary {
       recordAnswer(trial, { ...request, result: told, isWrong, isLost: times === 0, status });
       reply({ result: told });
     });
+  }
+
+  /** Depending on `flawedAfter`, the first one comes within Ordeal's preflight of large values, or only in a trial. */
+  #takeCheckpointIfDue({ value }: Request): void {
+    if (String(value).length < LARGE_VALUE_BYTES) return;
+    if (++this.#largeValues % (CHECKPOINT_VALUES_MIN + thisCase.flawedAfter) !== 0) return;
+    if (this.#misbehaves('forgets-in-checkpoint')) {
+      note('forgot its data');
+      this.#actual.clear();
+    }
+    if (!this.#misbehaves('aborts-in-checkpoint')) return;
+    note('aborted');
+    throw new Error('the checkpoint failed');
   }
 
   /** A lock that excludes nobody forgets its holder whenever somebody asks. Its tokens still rise. */

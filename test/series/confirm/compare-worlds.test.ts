@@ -135,7 +135,7 @@ it.each([
   ['pass', 'pass', false, 2, 'vacuous'],
   ['silent', 'pass', true, 4, 'vacuous'],
   ['silent', 'silent', false, 4, 'vacuous'],
-  ['silent', 'loss', false, 4, 'vacuous'],
+  ['silent', 'loss', false, 4, 'unknown'],
   ['silent', 'contradiction', false, 4, 'violation'],
   ['broken', 'pass', true, 4, 'vacuous'],
   ['broken', 'broken', false, 4, 'broken'],

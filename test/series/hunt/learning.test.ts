@@ -48,6 +48,11 @@ it('a site without a crash brings more seeds to the scenario that reached it', (
   expect(listPaddedSeeds().length).toBeGreaterThan(2 * before.length);
 });
 
+it('no seed stops early if a failure is expected', () => {
+  expect(buildSeedSpec(1, hunt).stopsEarly).toBe(true);
+  expect(buildSeedSpec(1, { ...hunt, examines: true }).stopsEarly).toBe(false);
+});
+
 it('the command for one seed includes the seeds that it learned from', () => {
   expect(formatSeedRerun(hunt, 100, 103)).toMatch(/--seed 103 --seeds 1$/);
   expect(formatSeedRerun(hunt, 100, 120)).toMatch(/--seed 100 --seeds 21 --keep-going$/);

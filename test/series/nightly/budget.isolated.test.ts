@@ -45,7 +45,10 @@ function runItems(seconds: Record<string, number>, options: Partial<NightlyRunOp
     vi.advanceTimersByTime(1000 * (seconds[planned.id] ?? 0));
     return [buildBareResult(planned, 'pass', 'fine')];
   });
-  return runPlan({ ...plan, budgetMs: 100_000, items: Object.keys(seconds).map(planItem) }, options);
+  return runPlan(
+    { ...plan, systemsWithFaults: [], budgetMs: 100_000, items: Object.keys(seconds).map(planItem) },
+    options,
+  );
 }
 
 function runPlan(planned: NightlyPlan, options: Partial<NightlyRunOptions> = {}): Promise<NightlyRun> {
@@ -157,6 +160,23 @@ it('a configuration that requires more seeds than its budget holds does not pass
   scriptMachine(1);
   const run = await runPlan(planOf('system: ./budgeted.js\nmatrices: [{ seeds: 2 }]', 60));
   expect(nightlyOutcomeOf(run)).toBe('unknown');
+});
+
+const CALM = 'system: ./budgeted.js\nmatrices: [{ faults: [[]], seeds: 1 }, { name: kills, faults: [[kill]] }]';
+
+it.each([
+  { seconds: 25, slowdown: 1, outcome: 'vacuous' },
+  { seconds: 100, slowdown: 4.5, outcome: 'vacuous' },
+  { seconds: 100, slowdown: 1, outcome: 'pass' },
+])('a night of $seconds s, $slowdown times as slow as planned, needs a fault: $outcome', async (night) => {
+  scriptMachine(night.slowdown);
+  expect(nightlyOutcomeOf(await runPlan(planOf(CALM, night.seconds)))).toBe(night.outcome);
+});
+
+it('a hunt that names its faults runs however late it is', async () => {
+  const begun = scriptMachine(1);
+  await runPlan(planOf(`${CALM}\nhunt: { faults: [kill] }`, 25));
+  expect(listIds(begun, 'hunt')).toHaveLength(1);
 });
 
 it.each([

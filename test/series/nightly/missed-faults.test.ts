@@ -11,5 +11,7 @@ it.each([
 ])('an expected crash that asked for $faults and tested $tested adds $added', ({ faults, tested, added }) => {
   const item = buildFailedItem('violation', 'crash', { isExpected: true, tested });
   const planned = { id: item.id, kind: 'trial', spec: parseSpec({ seed: 1, faults }) } as TrialItem;
-  expect(buildMissedFaultItems([planned], [item]).map(({ outcome }) => outcome)).toEqual(added);
+  expect(
+    buildMissedFaultItems({ items: [planned], systemsWithFaults: [] }, [item]).map(({ outcome }) => outcome),
+  ).toEqual(added);
 });

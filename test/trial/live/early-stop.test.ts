@@ -10,13 +10,15 @@ await addFile('system', system);
 const kill = {
   kind: 'kill',
   durationNs: 10 * MS,
-  awaitServiceNs: 30_000 * MS,
+  awaitServiceNs: 40_000 * MS,
   asked: { target: 'all', order: ['n1'] },
 };
 const schedule = Array.from({ length: 10 }, (_, index) => ({ ...kill, at: (index + 1) * 1000 * MS }));
 const USUAL = { seed: 1, world: 'simulator', clients: 4, ratePerSecond: 50, stopsEarly: true };
-const simulate = (flaw: string) =>
-  simulateTrial(ownSpec({ ...USUAL, system, schedule, timeMs: 11_000, writeOnceKeys: true, options: { flaw } }));
+const simulate = (flaw: string, recoveryMs = 30_000) =>
+  simulateTrial(
+    ownSpec({ ...USUAL, system, schedule, recoveryMs, timeMs: 11_000, writeOnceKeys: true, options: { flaw } }),
+  );
 
 it('a trial stops after the first loss, still reads every key, and reproduces exactly', async () => {
   const { verdict, faults, drive, traceHash } = await simulate('forgets');
@@ -37,8 +39,12 @@ it('a store that a crash has corrupted gets no further fault, and few calls', as
   expect(drive?.performed.length).toBeLessThan(400);
 });
 
-it('a store that recovers after the trial has stopped is neither accused nor passed', async () => {
-  const { verdict } = await simulate('slow');
+it('the stop grants no extra time to recover', async () => {
+  expect((await simulate('slow', 33_000)).verdict.anomalies).toMatchObject([{ shape: 'no-progress' }]);
+});
+
+it('a store that recovers in time, but after the trial has stopped, is neither accused nor passed', async () => {
+  const { verdict } = await simulate('slow', 35_500);
   expect(verdict).toMatchObject({ outcome: 'vacuous', codedReasons: [{ code: 'stopped-in-outage' }] });
 });
 

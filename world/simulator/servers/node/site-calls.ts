@@ -18,7 +18,7 @@ export interface StartConditions {
 
 export class SiteCalls {
   /** `gapNs` is the time since the last call at that site, or else since the node started, but at least a second. */
-  onCall: (site: string, gapNs: number) => void = () => {};
+  readonly listeners: ((site: string, gapNs: number) => void)[] = [];
   readonly #lastCallTimes = new Map<string, number>();
   readonly #servingSites = new Set<string>();
   #startedAt = 0;
@@ -52,7 +52,8 @@ export class SiteCalls {
     if (isRecovering && this.#isFirstStart) return;
     if (!isRecovering) this.#servingSites.add(name);
     const site = isRecovering ? toRecoverySite(name) : name;
-    this.onCall(site, atNs - (this.#lastCallTimes.get(site) ?? Math.min(this.#startedAt, atNs - SECOND)));
+    const gapNs = atNs - (this.#lastCallTimes.get(site) ?? Math.min(this.#startedAt, atNs - SECOND));
+    for (const listener of this.listeners) listener(site, gapNs);
     this.#lastCallTimes.set(site, atNs);
   }
 }

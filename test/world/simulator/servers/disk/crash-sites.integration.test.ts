@@ -23,7 +23,7 @@ const CHECKPOINT = STEPS.map(([call]) => call).join('; ');
 
 function watchSites(machine: Machine): string[] {
   const sites: string[] = [];
-  machine.crashPoint.calls.onCall = (site) => sites.push(crashSiteSchema.parse(site));
+  machine.crashPoint.calls.listeners.push((site) => sites.push(crashSiteSchema.parse(site)));
   return sites;
 }
 

@@ -1,0 +1,130 @@
+/**
+ * A clean rerun says nothing about a crash site that it missed. But a real fix may remove a site, so that cannot be the
+ * end. This short hunt looks for a trial that runs the site's code as it is now, and crashes at each site of that code.
+ */
+
+import { callOfSite, isRewritingSite } from '../../../history/crash-sites.ts';
+import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
+import { crashesNodes } from '../../../nemesis/lookup.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import type { TrialSummary } from '../../summary.ts';
+import { varySpec } from '../varied-spec.ts';
+import { inferReached, isSameCrash, type Reached, type SiteCrash } from './reached.ts';
+import { aimScenario, generateScenarios } from './scenarios.ts';
+import { classifySite, listSeen, listSuccessors, stepOfSite } from './successors.ts';
+
+/** Resolves to null if the run was not clean or not conclusive, or if the search is over. */
+export type RunCleanly = (spec: CompleteSpec) => Promise<TrialSummary | null>;
+
+/** The most crashes that the hunt adds at the missed site, or at those with the same call. */
+const REPEATS_MAX = 10;
+/** A scenario gives up a site after so many runs that waited for it in vain. */
+const MISSES_MAX = 2;
+const RUNS_MAX = 100;
+
+export class SiteHunt {
+  readonly #spec: CompleteSpec;
+  readonly #recorded: Reached;
+  /** What each clean run has reached, in the reruns and in the hunt. */
+  readonly #clean: Reached[];
+  /** The sites that each scenario comes to, by its kind of crash and its position. */
+  readonly #surveys = new Map<string, SeenSites | undefined>();
+  #runs = 0;
+
+  constructor(
+    { spec, reached }: { spec: CompleteSpec; reached?: Reached | undefined },
+    cleanReruns: readonly TrialSummary[],
+  ) {
+    this.#spec = spec;
+    this.#recorded = reached ?? inferReached(spec);
+    this.#clean = cleanReruns.flatMap((run) => run.reached ?? []);
+  }
+
+  /** How many clean runs had the rarest of the failure's crashes. Infinity if it had none at a site. */
+  get fewestCrashes(): number {
+    return Math.min(...this.#listGoals().map((crash) => this.#count(crash)));
+  }
+
+  /** Makes up for each crash that too few of the tries had. Resolves to the first site that is out of reach, or null. */
+  async findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
+    const goals = this.#listGoals();
+    // Changed code hardly ever repeats dozens of crashes in one run, so they share the tries.
+    const needed = Math.max(1, Math.floor(tries / goals.length));
+    for (const crash of goals) {
+      const count = this.#count(crash);
+      if (count < needed && !(await this.#makeUpFor(crash, Math.min(needed, count + REPEATS_MAX), run)))
+        return crash.site;
+    }
+    return null;
+  }
+
+  /** A plain crash may have failed only because a checkpoint came before it, so the reruns need that checkpoint too. */
+  #listGoals(): SiteCrash[] {
+    const { crashes, seen } = this.#recorded;
+    const { kind } = this.#spec.schedule.find(crashesNodes) ?? {};
+    if (seen === undefined || kind === undefined) return crashes;
+    const isSeenAgain = (site: string): boolean =>
+      this.#clean.some((run) => run.seen && listSuccessors(site, seen, run.seen).length > 0);
+    const checkpoints = seen.other.filter((site) => isRewritingSite(site) && classifySite(site, seen) === 'occasional');
+    const site = checkpoints.findLast((one) => !isSeenAgain(one));
+    return site === undefined ? crashes : [...crashes, { kind, site, when: 'after' }];
+  }
+
+  async #makeUpFor(missed: SiteCrash, needed: number, run: RunCleanly): Promise<boolean> {
+    const hasMoved = this.#count(missed) === 0;
+    let position = 0;
+    for (const scenario of generateScenarios(this.#spec, missed.kind)) {
+      const key = `${missed.kind} ${position++}`;
+      if (!this.#surveys.has(key)) this.#surveys.set(key, (await this.#run(scenario, run))?.seen);
+      const seen = this.#surveys.get(key);
+      if (seen === undefined) continue;
+      const isInPlace = !hasMoved && listSeen(seen).includes(missed.site);
+      const sites = isInPlace ? [missed.site] : listSuccessors(missed.site, this.#recorded.seen, seen);
+      await this.#crashAtEach(sites, { scenario, seen, missed, needed }, run);
+      // One call has several sites, and some of those need an earlier crash.
+      const crashedSteps = sites.filter((site) => this.#count({ ...missed, site }) > 0).map(stepOfSite);
+      if (sites.length > 0 && sites.every((site) => crashedSteps.includes(stepOfSite(site)))) return true;
+    }
+    return false;
+  }
+
+  async #crashAtEach(
+    sites: readonly string[],
+    { scenario, seen, missed, needed }: { scenario: CompleteSpec; seen: SeenSites; missed: SiteCrash; needed: number },
+    run: RunCleanly,
+  ): Promise<void> {
+    const follow = (site: string): string[] => selectClosest(site, listSuccessors(site, this.#recorded.seen, seen));
+    const closest = selectClosest(missed.site, sites);
+    const misses = new Map<string, number>();
+    const isPending = (site: string): boolean =>
+      this.#count({ ...missed, site }) < (closest.includes(site) ? needed / closest.length : 1) &&
+      (misses.get(site) ?? 0) < MISSES_MAX;
+    for (let attempt = 0; ; attempt++) {
+      const targets = [...new Set([...closest, ...sites])].filter(isPending);
+      const [site] = targets;
+      const aimed = site === undefined ? null : aimScenario(scenario, missed, targets, follow);
+      if (site === undefined || aimed === null) return;
+      const reached = await this.#run(attempt === 0 ? aimed : varySpec(aimed, attempt), run);
+      if (!reached?.crashes.some((crash) => isSameCrash(crash, { ...missed, site })))
+        misses.set(site, (misses.get(site) ?? 0) + 1);
+    }
+  }
+
+  async #run(spec: CompleteSpec, run: RunCleanly): Promise<Reached | undefined> {
+    const reached = this.#runs++ < RUNS_MAX ? (await run(spec))?.reached : undefined;
+    if (reached !== undefined) this.#clean.push(reached);
+    return reached;
+  }
+
+  #count(crash: SiteCrash): number {
+    return this.#clean.filter(({ crashes }) => crashes.some((other) => isSameCrash(crash, other))).length;
+  }
+}
+
+/** The site itself, or else those with its call. */
+const selectClosest = (site: string, sites: readonly string[]): string[] =>
+  sites.includes(site) ? [site] : sites.filter((other) => callOfSite(other) === callOfSite(site));
+
+export const explainUnreachableSite = (site: string): string =>
+  `the failure came to the crash site "${site}", but neither its reruns nor a short hunt could test that code: ` +
+  "lower the store's thresholds or intervals until it runs; if the fix has removed it, rely on a new hunt instead";

@@ -1,0 +1,58 @@
+/**
+ * Finds the code of a recorded crash site among the sites of a changed store. An edit may rename a site's file, reorder
+ * its calls or remove it, whether or not it fixes anything. So this goes by the kind of code, and by files.
+ */
+
+import {
+  callOfSite,
+  isRecoverySite,
+  isRewritingSite,
+  isSendSite,
+  withoutRecovery,
+} from '../../../history/crash-sites.ts';
+import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
+import { ANY_FILE } from './reached.ts';
+
+/** 'routine' code serves ordinary operations. 'occasional' code takes checkpoints, compacts, or rotates logs. */
+type CodeKind = 'routine' | 'occasional' | 'recovery';
+
+const APPENDING_CALLS = ['write', 'sync', 'answer', 'send'];
+
+/** A site without the call before it: "sync wal.log". */
+export const stepOfSite = (site: string): string => withoutRecovery(site).replace(/ after .*/, '');
+const fileOfSite = (site: string): string | undefined => stepOfSite(site).split(' ')[1];
+
+export const listSeen = (seen: SeenSites | undefined): string[] => (seen ? [...seen.routine, ...seen.other] : []);
+
+/** Whether the site's own call is one that ordinary operations may make, whatever came before it. */
+const isRoutineStep = (site: string, { routine }: SeenSites): boolean =>
+  isSendSite(site) ||
+  (APPENDING_CALLS.includes(callOfSite(site)) && routine.some((other) => fileOfSite(other) === fileOfSite(site)));
+
+export function classifySite(site: string, seen: SeenSites): CodeKind {
+  if (isRecoverySite(site)) return 'recovery';
+  // Concurrent operations make their calls in other orders than the preflight's.
+  const [, previousCall = 'write'] = / after (\S+)/.exec(site) ?? [];
+  const isReordered = isRoutineStep(site, seen) && APPENDING_CALLS.includes(previousCall);
+  return isReordered || seen.routine.includes(site) ? 'routine' : 'occasional';
+}
+
+/**
+ * The present sites in the same kind of code as a recorded one. Empty unless one of them shows that this very code has
+ * run: it is the site itself, is on the same file, or is new. A timer that has always written statistics does not.
+ */
+export function listSuccessors(site: string, recorded: SeenSites | undefined, present: SeenSites): string[] {
+  const sites = listSeen(present);
+  const listOfKind = (kind: CodeKind): string[] => sites.filter((other) => classifySite(other, present) === kind);
+  if (sites.includes(site)) return listOfKind(classifySite(site, present));
+  const kind = classifySite(site, recorded ?? present);
+  const earlier = listSeen(recorded);
+  const isRelated = (other: string): boolean => {
+    if (kind === 'occasional' && isRoutineStep(other, present)) return false;
+    if (fileOfSite(site) === ANY_FILE) return callOfSite(other) === callOfSite(site);
+    const isOnSameFile = fileOfSite(other) === fileOfSite(site);
+    // Appends to a log say nothing about the code that empties it.
+    return !earlier.includes(other) || (isOnSameFile && (kind !== 'routine' || !isRewritingSite(site)));
+  };
+  return listOfKind(kind).some(isRelated) ? listOfKind(kind) : [];
+}

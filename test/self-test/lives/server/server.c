@@ -1,0 +1,96 @@
+/*
+ * A server with registers, a synced log and checkpoints: server PORT SNAPSHOT SECONDS BYTES ORDER. It takes a checkpoint
+ * after that time or that much log. With the order "flawed", it empties the log before the snapshot is safe.
+ *
+ * Each connection carries one line: "KEY" to read, or "KEY VALUE" to write.
+ */
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#define KEYS_MAX 10000
+
+/* The latest record of each key. */
+static char *records[KEYS_MAX];
+static int log_fd, folder_fd;
+
+static void require(int condition) {
+  if (!condition) abort();
+}
+
+static char **find_record(const char *line) {
+  size_t length = strcspn(line, " \n");
+  char **record = records;
+  while (*record && (strncmp(*record, line, length) != 0 || (*record)[length] != ' ')) record++;
+  return record;
+}
+
+/* Returns NULL unless the line is whole. */
+static char *read_line(FILE *file) {
+  char *line = NULL;
+  size_t size = 0;
+  return file && getline(&line, &size, file) > 0 && strchr(line, '\n') ? line : NULL;
+}
+
+static int put(int fd, const char *text) { return write(fd, text, strlen(text)) == (ssize_t)strlen(text); }
+
+/* Returns the bytes of the whole records. */
+static off_t replay(const char *path) {
+  FILE *file = fopen(path, "r");
+  off_t bytes = 0;
+  for (char *line; (line = read_line(file)); bytes += strlen(line)) *find_record(line) = line;
+  return bytes;
+}
+
+static void truncate_log(off_t bytes) { require(ftruncate(log_fd, bytes) == 0 && fsync(log_fd) == 0); }
+
+static void take_checkpoint(const char *snapshot, int is_flawed) {
+  char draft[100];
+  snprintf(draft, sizeof draft, "%s.draft", snapshot);
+  if (is_flawed) truncate_log(0);
+  int fd = creat(draft, 0600);
+  for (char **record = records; *record; record++) require(put(fd, *record));
+  require(fsync(fd) == 0 && close(fd) == 0 && rename(draft, snapshot) == 0 && fsync(folder_fd) == 0);
+  if (!is_flawed) truncate_log(0);
+}
+
+static void serve(int fd) {
+  FILE *connection = fdopen(fd, "r");
+  char *line = read_line(connection);
+  if (line) {
+    char **record = find_record(line);
+    int is_write = strchr(line, ' ') != NULL;
+    if (is_write) require(put(log_fd, *record = line) && fsync(log_fd) == 0);
+    put(fd, *record && !is_write ? strchr(*record, ' ') : "null\n");
+  }
+  fclose(connection);
+}
+
+int main(int count, char **args) {
+  require(count == 6);
+  signal(SIGPIPE, SIG_IGN);
+  log_fd = open("log", O_WRONLY | O_CREAT | O_APPEND, 0600);
+  folder_fd = open(".", O_RDONLY);
+  require(fsync(folder_fd) == 0);
+  replay(args[2]);
+  truncate_log(replay("log"));
+
+  struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(atoi(args[1]))};
+  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  struct pollfd listener = {.fd = socket(AF_INET, SOCK_STREAM, 0), .events = POLLIN};
+  setsockopt(listener.fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+  require(bind(listener.fd, (struct sockaddr *)&address, sizeof address) == 0 && listen(listener.fd, 100) == 0);
+  for (time_t last = time(NULL);;) {
+    if (poll(&listener, 1, 1000) > 0) serve(accept(listener.fd, NULL, NULL));
+    if (time(NULL) - last < atol(args[3]) && lseek(log_fd, 0, SEEK_END) < atol(args[4])) continue;
+    take_checkpoint(args[2], strcmp(args[5], "flawed") == 0);
+    last = time(NULL);
+  }
+}

@@ -1,0 +1,86 @@
+import { expect, it } from 'vitest';
+import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
+import { crashPointOf } from '../../../nemesis/crash-point.ts';
+import { decideRecurrence } from '../../../series/repro/recurrence.ts';
+import type { Reached } from '../../../series/repro/sites/reached.ts';
+import { listSeen } from '../../../series/repro/sites/successors.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { createScriptedRunner } from '../scripted-results.ts';
+
+const oracle = { violation: 'linearizability', invariant: null } as const;
+const LOG = ['write log after sync', 'sync log after write', 'answer after sync'];
+const STATISTICS = ['truncate stats', 'write stats after truncate'];
+const listCheckpointSites = (file: string) => [`create ${file}`, `sync ${file} after write`, `rename ${file}`];
+const SITE = 'sync snapshot after write';
+const RECORDED = { routine: LOG, other: [...STATISTICS, ...listCheckpointSites('snapshot')] };
+const RENAMED = { routine: LOG, other: listCheckpointSites('image') };
+const NO_CHECKPOINT = { routine: LOG, other: STATISTICS };
+
+const crashedAt = (site: string, seen = RECORDED): Reached => ({
+  crashes: [{ kind: 'kill', site, when: 'before' }],
+  seen,
+});
+
+/** Asks about a store that comes to the given sites, and loses data if it crashes at `flawedSite`. */
+async function decide(reached: Reached | undefined, sitesOf: (spec: CompleteSpec) => SeenSites, flawedSite?: string) {
+  const point = { sites: [reached?.crashes[0]?.site ?? SITE], when: 'before' };
+  const schedule = [{ kind: 'kill', at: 0, durationNs: 1, asked: { target: 'all', order: ['n1'], point } }];
+  const spec = parseSpec({ system: 'etcd', world: 'simulator', nodes: 1, seed: 1, schedule });
+  const runner = createScriptedRunner((run) => {
+    const seen = sitesOf(run);
+    const crashes = run.schedule.flatMap((fault) => {
+      const { sites, when = 'before' } = crashPointOf(fault) ?? {};
+      const site = sites?.find((name) => listSeen(seen).includes(name));
+      return site === undefined ? [] : { kind: fault.kind, site, when };
+    });
+    const hasFailed = crashes.some(({ site }) => site === flawedSite);
+    return { reached: { crashes, seen }, ...(hasFailed ? { outcome: 'violation', oracle } : { outcome: 'pass' }) };
+  });
+  return decideRecurrence({ spec, oracle, reached }, { runner, tries: 3 });
+}
+
+it('reruns that reach the site need no hunt', async () => {
+  expect(await decide(crashedAt(SITE), () => RECORDED)).toMatchObject({ answer: 'gone', tally: { trials: 3 } });
+});
+
+it.each([...RENAMED.other, undefined])(
+  'a renamed checkpoint is crashed at each site; its flaw is at %s',
+  async (site) => {
+    const withLargeValues = ({ valueBytes }: CompleteSpec) => (valueBytes ? RENAMED : NO_CHECKPOINT);
+    for (const sitesOf of [() => RENAMED, withLargeValues])
+      expect((await decide(crashedAt(SITE), sitesOf, site)).answer).toBe(site ? 'recurs' : 'gone');
+  },
+);
+
+it.each([
+  ['a crash in it', crashedAt(SITE), NO_CHECKPOINT],
+  ['a plain crash after it', { crashes: [], seen: RECORDED }, NO_CHECKPOINT],
+  ['a regression of an earlier release', undefined, { routine: LOG, other: [] }],
+  [
+    'a crash while it emptied the log',
+    crashedAt('truncate log'),
+    { routine: LOG, other: ['write log after truncate'] },
+  ],
+])('a checkpoint that is out of reach leaves %s undecided', async (_, reached, present) => {
+  const { why, ...recurrence } = await decide(reached, () => present);
+  expect(recurrence).toMatchObject({ answer: 'undecided', outcome: 'vacuous', cleanTries: 0 });
+  expect(why).toContain("lower the store's thresholds");
+});
+
+it.each([
+  ['a sync is added', 'answer after write', ['write log after write', 'answer after write'], LOG],
+  [
+    'each write now replaces the file',
+    'write db after truncate',
+    ['write db after truncate'],
+    listCheckpointSites('new'),
+  ],
+])('a store without checkpoints is fixed when %s', async (_, site, before, routine) => {
+  const reached = crashedAt(site, { routine: before, other: [] });
+  expect((await decide(reached, () => ({ routine, other: [] }))).answer).toBe('gone');
+});
+
+it('a site that the failure waited for in vain is not needed', async () => {
+  expect((await decide({ crashes: [], seen: NO_CHECKPOINT }, () => NO_CHECKPOINT)).answer).toBe('gone');
+});
