@@ -64,6 +64,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
     options: buildOptionsSchema(system.options ?? {}, system),
     // A client program says only at its start whether it answers `status`.
     hasStatus: hasClientProgram || systemAndRoles.some(({ status }) => status !== undefined),
+    hasAfterHealing: system.afterHealing !== undefined,
     hasTime: systemAndRoles.some(({ time }) => time !== undefined),
     ownFaults: system.faults,
     unsupportedFaults: system.unsupportedFaults,

@@ -185,7 +185,7 @@ export class Driver {
   /** Ends the main phase of a store that has not served since `beganAt`, although no fault was active. */
   stopInOutage(beganAt: number): void {
     // A system with this step is not healed before it has run.
-    if (this.#trial.system.afterHealing === undefined) this.#outageBeganAt = beganAt;
+    if (!systemOf(this.#trial.spec).hasAfterHealing) this.#outageBeganAt = beganAt;
     this.stop('outage');
   }
 
