@@ -1,8 +1,7 @@
 /**
  * The rule by which a nightly run spends its budget: work gets only the time that more telling work leaves.
  *
- * 1. Required work: regressions, canaries, trials with a number of `seeds`, a hunt that names its faults, and at least
- *    one trial or hunt.
+ * 1. Required work: regressions, canaries, trials with a number of `seeds`, and at least one trial or hunt.
  * 2. Core trials: the first to partition and the first to kill each system.
  * 3. Shrinking a new failure.
  * 4. The hunt's share. The hunt runs last, so it also gets whatever is left over.
@@ -72,7 +71,6 @@ export class Budget implements TimeLeft {
 
   admits(item: PlanItem): boolean {
     if (item.kind === 'corpus' || item.kind === 'canary' || !this.hasTested) return true;
-    if (item.kind === 'hunt' && item.asked?.length) return true;
     if (item.kind === 'hunt') return item.leastMs <= QUICK_HUNT_MS || this.#expectMs(item) <= this.leftMs;
     if (item.priority !== 'required') return this.#expectMs(item) <= computeRoomMs(item, this);
     // It is left out only if the configuration asks for too much, and never because the machine is slow.

@@ -1,6 +1,7 @@
 /** The trials of the hunt for a missed crash site (site-hunt.ts), and how they are aimed at other sites. */
 
 import { callOfSite, isRecoverySite } from '../../../history/crash-sites.ts';
+import { SECOND } from '../../../history/time-units.ts';
 import { crashPointOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { isRecoveryPoint } from '../../../nemesis/faults/at-crash-point.ts';
 import { compactsLogs } from '../../../nemesis/lookup.ts';
@@ -12,17 +13,30 @@ import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
 import type { SiteCrash } from './reached.ts';
 
 /** Enough for each template of a hunt to have had its turn. */
-const HUNT_SEEDS = 40;
+const HUNT_SEEDS = { singleNode: 15, cluster: 40 };
+/** Just over ten minutes, a common period of timers. */
+const LONG_WAIT_NS = 660 * SECOND;
 const POINT_SITES_MAX = 100;
 
-/**
- * The failure's own trials come first, because they have all else that it needs. Then come those seeds of a hunt that
- * choose their crash sites, one for each way to wait for timers, write large values or compact.
- */
+/** The failure's own trials come first, because they have all else that it needs. */
 export function* generateScenarios(spec: CompleteSpec, crashKind: string): Generator<CompleteSpec> {
   yield spec;
+  // After its last call, a script can wait for a timer at little cost.
+  if (spec.script !== undefined) yield { ...spec, schedule: spec.schedule.map(withLongWait) };
   const original = buildOriginalSpec(spec);
   if (original?.world === 'simulator') yield original;
+  yield* listHuntScenarios(spec, crashKind);
+}
+
+function withLongWait(fault: ScheduledFault): ScheduledFault {
+  const point = crashPointOf(fault);
+  return point?.sites === undefined || isRecoveryPoint(point)
+    ? fault
+    : withCrashPoint(fault, { ...point, limitNs: LONG_WAIT_NS });
+}
+
+/** One seed of a hunt for each way to wait for timers, compact or write large values. The last costs the most. */
+function listHuntScenarios(spec: CompleteSpec, crashKind: string): CompleteSpec[] {
   const { system, options, workload, model, expect, holdMs, check, nodes, deletes, largeValues, definitions } = spec;
   const { startMs, recoveryMs, environment } = spec;
   const faults = [crashKind, ...listPossibleFaults(spec).filter(compactsLogs)];
@@ -46,14 +60,14 @@ export function* generateScenarios(spec: CompleteSpec, crashKind: string): Gener
     },
     plan: { workloads: [workload], sizes: [nodes], faults, timeMs: null, startMs, recoveryMs, leftOut: {} },
   };
-  const styles = new Set<string>();
-  for (let seed = 0; seed < HUNT_SEEDS; seed++) {
+  const byStyle = new Map<string, CompleteSpec>();
+  for (let seed = 0; seed < HUNT_SEEDS[nodes === 1 ? 'singleNode' : 'cluster']; seed++) {
     const scenario = buildSeedSpec(seed, hunt);
     const point = scenario.schedule.map(crashPointOf).find(Boolean);
     const style = `${point?.choose} ${point?.limitNs} ${scenario.valueBytes}`;
-    if (point !== undefined && !styles.has(style)) yield { ...scenario, environment };
-    styles.add(style);
+    if (point !== undefined && !byStyle.has(style)) byStyle.set(style, { ...scenario, environment });
   }
+  return [...byStyle.values()].sort((a, b) => (a.valueBytes ?? 0) - (b.valueBytes ?? 0));
 }
 
 /**

@@ -63,6 +63,7 @@ export class SiteHunt {
     const { crashes, seen } = this.#recorded;
     const { kind } = this.#spec.schedule.find(crashesNodes) ?? {};
     if (seen === undefined || kind === undefined) return crashes;
+    if (crashes.some(({ site }) => classifySite(site, seen) === 'occasional')) return crashes;
     const isSeenAgain = (site: string): boolean =>
       this.#clean.some((run) => run.seen && listSuccessors(site, seen, run.seen).length > 0);
     const checkpoints = seen.other.filter((site) => isRewritingSite(site) && classifySite(site, seen) === 'occasional');

@@ -173,12 +173,6 @@ it.each([
   expect(nightlyOutcomeOf(await runPlan(planOf(CALM, night.seconds)))).toBe(night.outcome);
 });
 
-it('a hunt that names its faults runs however late it is', async () => {
-  const begun = scriptMachine(1);
-  await runPlan(planOf(`${CALM}\nhunt: { faults: [kill] }`, 25));
-  expect(listIds(begun, 'hunt')).toHaveLength(1);
-});
-
 it.each([
   ['is a gap beside a trial', '[{}]', 'pass'],
   ['never passes alone', '[]', 'vacuous'],
