@@ -117,7 +117,7 @@ export class User {
       `--seed=${this.#model.life.seed}`,
     );
     if (run.exitCode === EXIT.pass || run.exitCode === EXIT.vacuous) throw new FlawNotFound();
-    const [, trial] = /ordeal repro (\S+)/.exec(run.out) ?? [];
+    const [, trial] = /ordeal (?:repro|shrink) (\S+)/.exec(run.out) ?? [];
     if (run.exitCode !== EXIT.violation || !trial) throw new CommandError(run);
     this.#trials.set('original', trial);
   }
