@@ -36,7 +36,7 @@ it('a failed assertion of Redis is quoted and identified by the beginning of its
     'Fast memory test PASSED',
   ];
   const digestOf = (assertion: string) =>
-    addCrashCause({ data: {} } as Reason, buildReport(assertion)).data.messageDigest;
+    addCrashCause({ data: {} } as Reason, buildReport(assertion)).data.stackDigest;
   expect(quoteCrashError(buildReport("db.c:53 'found'"))).toBe("it says: db.c:53 'found' is not true");
   expect(digestOf("db.c:53 'found'")).toBe(digestOf("db.c:71 'found'"));
   expect(digestOf("db.c:53 'found'")).not.toBe(digestOf("db.c:53 'size > used'"));
