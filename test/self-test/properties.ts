@@ -227,8 +227,9 @@ export const PROPERTIES = {
     return passed(run) && run.truth.notes.has('keeps exiting') ? 'a node exited after each start' : null;
   },
 
-  'a node that aborted is never passed'(run) {
-    return passed(run) && run.truth.notes.has('aborted') ? 'it aborted in a checkpoint' : null;
+  'an abort is never dropped'({ exitCode, truth }) {
+    const isDropped = exitCode === EXIT.pass || exitCode === EXIT.vacuous;
+    return isDropped && truth.notes.has('aborted') ? 'it aborted in a checkpoint' : null;
   },
 
   'what was offered and not tested is named'(run) {

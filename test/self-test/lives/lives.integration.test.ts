@@ -101,13 +101,14 @@ const LONG_LIVES: Lives = {
 
 const BISECT: Step = { do: 'bisect' };
 const SHORT_SERVER_LIVES: Lives = {
+  'a crash site is renamed': { flaw: 'checkpoint-loses', steps: [FIND, { do: 'rename-site' }, BISECT] },
+};
+const LONG_SERVER_LIVES: Lives = {
   'a crash site is renamed, and its flaw is then fixed': {
     flaw: 'checkpoint-loses',
     trigger: 'requests',
     steps: [FIND, { do: 'rename-site' }, BISECT, FIX, BISECT],
   },
-};
-const LONG_SERVER_LIVES: Lives = {
   'a checkpoint comes later and later, and is then fixed': {
     flaw: 'checkpoint-loses',
     steps: [
