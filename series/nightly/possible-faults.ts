@@ -5,9 +5,9 @@
 
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
-import type { NightlyPlan } from './plan.ts';
+import type { PlanItem } from './plan-item.ts';
 
-export function listFaultsBySystem({ items }: Pick<NightlyPlan, 'items'>): { [system: string]: string[] } {
+export function listFaultsBySystem({ items }: { readonly items: readonly PlanItem[] }): { [system: string]: string[] } {
   const bySystem = new Map<string, string[]>();
   // Items with the same `check` hash test the same thing, so one of each is enough.
   const itemsByCheck = new Map(items.map((item) => [item.check, item]));

@@ -9,6 +9,7 @@ import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { trialTraits } from '../../../trial/spec/traits.ts';
 import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
 import type { SiteCrash } from './reached.ts';
 
@@ -24,7 +25,7 @@ export function* generateScenarios(spec: CompleteSpec, crashKind: string): Gener
   // After its last call, a script can wait for a timer at little cost.
   if (spec.script !== undefined) yield { ...spec, schedule: spec.schedule.map(withLongWait) };
   const original = buildOriginalSpec(spec);
-  if (original?.world === 'simulator') yield original;
+  if (original !== null && trialTraits(original).simulatesServers) yield original;
   yield* listHuntScenarios(spec, crashKind);
 }
 

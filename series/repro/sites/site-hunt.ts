@@ -45,7 +45,7 @@ export class SiteHunt {
     return Math.min(...this.#listGoals().map((crash) => this.#count(crash)));
   }
 
-  /** Makes up for each crash that too few of the tries had. Resolves to the first site that is out of reach, or null. */
+  /** Makes up for each crash that too few tries had. Resolves to the first site that is out of reach, or null. */
   async findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
     const goals = this.#listGoals();
     // Changed code hardly ever repeats dozens of crashes in one run, so they share the tries.
@@ -58,7 +58,7 @@ export class SiteHunt {
     return null;
   }
 
-  /** A plain crash may have failed only because a checkpoint came before it, so the reruns need that checkpoint too. */
+  /** A plain crash may have failed only because a checkpoint came before it, so the reruns need one too. */
   #listGoals(): SiteCrash[] {
     const { crashes, seen } = this.#recorded;
     const { kind } = this.#spec.schedule.find(crashesNodes) ?? {};

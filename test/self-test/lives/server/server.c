@@ -1,6 +1,6 @@
 /*
- * A server with registers, a synced log and checkpoints: server PORT SNAPSHOT SECONDS BYTES ORDER. It takes a checkpoint
- * after that time or that much log. With the order "flawed", it empties the log before the snapshot is safe.
+ * A server with registers, a synced log and checkpoints: server PORT SNAPSHOT SECONDS BYTES ORDER. It takes a
+ * checkpoint after that time or that much log. With the order "flawed", it empties the log before the snapshot is safe.
  *
  * Each connection carries one line: "KEY" to read, or "KEY VALUE" to write.
  */
