@@ -52,7 +52,7 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
   });
 
   // On arm64, single steps cannot follow a loop that takes a lock.
-  const isPossible = (name: string): boolean => process.arch === 'x64' || name !== 'a_long_loop_can_spin_with_a_lock';
+  const isPossible = (name: string): boolean => process.arch === 'x64' || !name.includes('loop_can_spin_with');
 
   it.each(listCases('CASE', 'local').filter(isPossible))('agrees with Linux: %s', async (name) => {
     const lines = await runNatively(CASES, [name], newFolder());

@@ -84,13 +84,14 @@ static inline bool emulate_instruction(registers *r, uint32_t code, struct clock
 }
 
 /* An exclusive store always fails after a step, so its loop would seem to spin. */
-static inline bool can_single_step(uint32_t code) {
+static inline bool can_single_step(uint32_t code, const registers *r) {
+  (void)r;
   bool raises_exception = code >> 24 == 0xd4, is_exclusive = (code & 0x3f800000) == 0x08000000;
   return !raises_exception && !is_exclusive;
 }
 
 /* Atomic instructions set no flags on aarch64. */
-static inline void clear_atomic_flags(pid_t tid, uint32_t code) { (void)tid, (void)code; }
+static inline void clear_step_flags(pid_t tid, uint32_t code) { (void)tid, (void)code; }
 
 #define BREAKPOINT_CODE "\x00\x00\x20\xd4"
 #define BREAKPOINT_TRAP_CODE TRAP_BRKPT

@@ -60,10 +60,10 @@ static inline bool trap_cycle_counter(void);
 /* Emulates the instruction that begins with these four bytes. Returns false if it is not one that we trap. */
 static inline bool emulate_instruction(registers *, uint32_t code, struct clock_page *);
 
-/* Whether the instruction is no call, and does the same when ptrace runs it as a single step. */
-static inline bool can_single_step(uint32_t code);
-/* After an atomic instruction, clears flags that no program uses but that would hide a cycle from threads/spins.c. */
-static inline void clear_atomic_flags(pid_t tid, uint32_t code);
+/* Whether the instruction makes no stop of its own, and does the same when ptrace runs it as a single step. */
+static inline bool can_single_step(uint32_t code, const registers *);
+/* After a single step, clears flags that no program uses but that would hide a cycle from threads/spins.c. */
+static inline void clear_step_flags(pid_t tid, uint32_t code);
 
 /* Bytes of one of the kernel's register sets, such as NT_PRSTATUS. With the set 0, they are unavailable. */
 struct register_range {

@@ -122,18 +122,24 @@ static inline bool emulate_instruction(registers *r, uint32_t code, struct clock
   return true;
 }
 
-static inline bool can_single_step(uint32_t code) {
+static inline bool can_single_step(uint32_t code, const registers *r) {
   enum { PUSHF = 0x9c, POPF = 0x9d, INT3 = 0xcc };
   uint8_t first = code;
-  return (code & 0xffff) != CALL_INSTRUCTION && first != PUSHF && first != POPF && first != INT3;
+  // An epoll without a timeout makes no stop. Before Go 1.14, an idle thread may spin with it and never read the clock.
+  if ((code & 0xffff) == CALL_INSTRUCTION)
+    return (r->rax == SYS_epoll_wait || r->rax == SYS_epoll_pwait) && (int)r->r10 == 0;
+  return first != PUSHF && first != POPF && first != INT3;
 }
 
-static inline void clear_atomic_flags(pid_t tid, uint32_t code) {
-  enum { LOCK = 0xf0, PARITY = 1 << 2, HALF_CARRY = 1 << 4 };
-  if ((uint8_t)code != LOCK) return;
+static inline void clear_step_flags(pid_t tid, uint32_t code) {
+  enum { LOCK = 0xf0, PARITY = 1 << 2, HALF_CARRY = 1 << 4, TRAP = 1 << 8 };
+  bool is_call = (code & 0xffff) == CALL_INSTRUCTION;
+  if ((uint8_t)code != LOCK && !is_call) return;
   registers r;
   get_registers(tid, &r);
-  r.eflags &= ~(PARITY | HALF_CARRY);
+  // A call copies the flags to r11, and with them that of the single step.
+  if (is_call) r.r11 &= ~TRAP;
+  else r.eflags &= ~(PARITY | HALF_CARRY);
   set_registers(tid, r, NO_CALL);
 }
 

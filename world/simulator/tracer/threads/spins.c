@@ -46,10 +46,10 @@ static bool single_step(struct thread *thread, int *status) {
   read_memory(thread, instruction_pointer(&current), &code, sizeof code);
   long result = result_of(&current);
   bool may_restart_call = result <= RESTART_SYS && result > RESTART_SYS - RESTART_RESULTS;
-  if (!can_single_step(code) || may_restart_call) return false;
+  if (!can_single_step(code, &current) || may_restart_call) return false;
   int stop = run_until_stop(thread, PTRACE_SINGLESTEP);
   if (!is_stopped_by(stop, SIGTRAP)) *status = stop;
-  else clear_atomic_flags(thread->tid, code);
+  else clear_step_flags(thread->tid, code);
   return is_stopped_by(stop, SIGTRAP);
 }
 

@@ -5,7 +5,9 @@
 #include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <net/if.h>
+#include <sys/epoll.h>
 #include <sys/ioctl.h>
+#include <sys/syscall.h>
 #include <sys/timex.h>
 
 static const char *text_of(const struct sockaddr *address) {
@@ -67,6 +69,15 @@ CASE(threads_can_spin_for_each_other) {
   handle(SIGALRM, 0);
   ualarm(5000, 0);
   while (handled[SIGALRM] == 0) continue;
+}
+
+CASE(a_loop_can_spin_with_an_epoll) {
+  int epoll = epoll_create1(0);
+  struct epoll_event event;
+  pthread_t other = start_thread(spin_for_stage);
+  while (stage != 1) syscall(SYS_epoll_pwait, epoll, &event, 1, 0, NULL, 0);
+  stage = 2;
+  SHOW(join(other));
 }
 
 static pthread_spinlock_t lock;
