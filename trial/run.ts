@@ -22,7 +22,7 @@ import { distrustFailuresWithoutSpace, watchDisk } from './disk-watch.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { selectIoEvents } from './io/select.ts';
 import { withPlainValues } from './large-values/padding.ts';
-import { maskIoEvents, maskStack } from './masking/io-events.ts';
+import { maskEventStacks, maskIoEvents } from './masking/io-events.ts';
 import { maskNodeFiles } from './masking/node-files.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
@@ -155,9 +155,7 @@ async function runInSimulator(given: CompleteSpec, id: string, options: RunOptio
   const logLines = record.logLines.map((line) => ({ ...line, text: paths.rewriteText(line.text) }));
   options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.rewriteData(record.nodeEvents) });
   if (io !== undefined) {
-    const events = maskIoEvents(selectIoEvents(io.events, simulated)).map((event) =>
-      event.stack ? { ...event, stack: maskStack(event.stack, paths) } : event,
-    );
+    const events = maskEventStacks(maskIoEvents(selectIoEvents(io.events, simulated)), paths);
     options.store.writeIoRecord(id, { ...io, events });
   }
   const nondeterminism = verdict.outcome === 'violation' ? await compareWithOtherRun(spec, simulated, options) : null;

@@ -6,6 +6,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib';
 import type { z } from 'zod';
 import type { IoEvent, IoRecord } from '../io-events.ts';
+import { groupBy } from '../lists.ts';
 import type { ioListingSchema } from '../schemas/io-events.ts';
 
 /** Both columns are compressed with gzip. */
@@ -23,8 +24,14 @@ const UNPACKED_BYTES_MAX = 64 * 2 ** 20;
 export const unpackColumn = (column: Buffer): Buffer => gunzipSync(column, { maxOutputLength: UNPACKED_BYTES_MAX });
 
 export function packIoRecord({ events, nativeStacks, total, fileCallCount }: IoRecord): IoRecordRow {
-  const stacks = [...new Set(events.flatMap(({ stack }) => (stack === undefined ? [] : [stack])))];
-  const stackIndexes = new Map(stacks.map((stack, index) => [stack, index]));
+  // Each node, and each start of it, has its own copies of the same stacks.
+  const copies = [
+    ...groupBy([...new Set(events.flatMap(({ stack }) => (stack === undefined ? [] : [stack])))], (stack) =>
+      JSON.stringify(stack),
+    ).values(),
+  ];
+  const stacks = copies.flatMap((equal) => equal.slice(0, 1));
+  const stackIndexes = new Map(copies.flatMap((equal, index) => equal.map((stack) => [stack, index] as const)));
   const listing: EventListing = {
     total,
     fileCallCount,

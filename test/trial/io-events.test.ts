@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { IoEvent } from '../../history/io-events.ts';
 import type { Operation } from '../../history/operation.ts';
+import { packIoRecord, unpackIoRecord } from '../../history/store/io-record.ts';
 import { encodeAsBytes } from '../../runtime/byte-forms.ts';
 import { learnSecrets } from '../../runtime/secrets/mask.ts';
 import { selectIoEvents } from '../../trial/io/select.ts';
@@ -44,4 +45,14 @@ it("keeps of a long trial the kills, and the events around the proof's operation
     recording: { operations, faults: [], nodeEvents: [], logLines: [], messages: [] },
   }).map(({ number }) => number);
   expect([1, 1000, 2500, 4000, 6000, 6001].filter((number) => kept.includes(number))).toEqual([1000, 4000, 6001]);
+});
+
+it('stores equal stacks once', () => {
+  const events = toSends(['a', 'b']).map((event) => ({
+    ...event,
+    stack: [{ function: 'save', file: 'wal.go', line: 7 }],
+  }));
+  const [first, second] = unpackIoRecord(packIoRecord({ events, total: 2 })).events;
+  expect(first?.stack).toEqual(events[0]?.stack);
+  expect(second?.stack).toBe(first?.stack);
 });

@@ -39,3 +39,14 @@ export const maskStack = (stack: readonly CallFrame[], paths: RelativePaths): Ca
 
 const nameStream = (event: TransferEvent | WriteEvent): string =>
   `${event.node} ${event.kind} ${event.kind === 'write' ? event.file : event.connection}`;
+
+/** Events that share a stack keep sharing it. A long trial has a hundred thousand events, but few distinct stacks. */
+export function maskEventStacks(events: readonly IoEvent[], paths: RelativePaths): IoEvent[] {
+  const masked = new Map<readonly CallFrame[], CallFrame[]>();
+  return events.map((event) => {
+    if (event.stack === undefined) return event;
+    const stack = masked.get(event.stack) ?? maskStack(event.stack, paths);
+    masked.set(event.stack, stack);
+    return { ...event, stack };
+  });
+}
