@@ -27,10 +27,11 @@ export function askLeader(
   request: AdminOrder,
   timeoutNs: number,
   done: (answer: AdminResult) => void,
+  firstAsked?: NodeId,
 ): void {
   const { clock } = context.world;
   const deadline = clock.now() + timeoutNs;
-  let leaderHint: NodeId | null = null;
+  let leaderHint = firstAsked ?? null;
   const attempt = (message: string): void => {
     const remainingNs = deadline - clock.now();
     if (remainingNs <= 0) {

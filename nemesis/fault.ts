@@ -91,6 +91,8 @@ export interface Fault {
    * only they are given long durations.
    */
   readonly leaderParams?: { readonly [parameter: string]: string };
+  /** Overrides drawn parameters so that its nodes keep running, but cannot finish a write until it heals. */
+  readonly stallParams?: { readonly [parameter: string]: string };
   /** If it uses hooks: the parameters whose effect is easiest to see on an external cluster. */
   readonly hookRetryParams?: FaultParams;
   /** `done` receives null if there is no target (for example, every node is already down). */

@@ -36,6 +36,13 @@ export class LinkTable {
     this.#apply(changes, done);
   }
 
+  /** Changes one fault's rule for one of its links. */
+  #replace(id: number, change: LinkChange, done: () => void): void {
+    const others = (this.#contributions.get(id) ?? []).filter((link) => linkName(link) !== linkName(change));
+    this.#contributions.set(id, [...others, change]);
+    this.#apply([change], done);
+  }
+
   /** Message counters, summed over the given links. */
   counts(links: readonly DirectedLink[], done: (sum: LinkSums) => void): void {
     const wanted = new Set(links.map(linkName));
@@ -47,12 +54,16 @@ export class LinkTable {
   /**
    * Adds one rule to all of `links`. `removeRule` removes it again, and reports the traffic on those links in between.
    */
-  impose(links: readonly DirectedLink[], rule: Partial<LinkRule>, done: (removeRule: RemoveRule) => void): void {
+  impose(
+    links: readonly DirectedLink[],
+    rule: Partial<LinkRule>,
+    done: (removeRule: RemoveRule, changeRule: ChangeRule) => void,
+  ): void {
     const changes = links.map((link) => ({ ...link, rule }));
     this.counts(links, (before) => {
       const removeRule: RemoveRule = (onRemoved) =>
         this.counts(links, (after) => this.remove(id, () => onRemoved(subtractCounts(after, before))));
-      const id = this.add(changes, () => done(removeRule));
+      const id = this.add(changes, () => done(removeRule, (change, then) => this.#replace(id, change, then)));
     });
   }
 
@@ -74,6 +85,7 @@ export class LinkTable {
   }
 }
 
+export type ChangeRule = (change: LinkChange, done: () => void) => void;
 type RemoveRule = (onRemoved: (traffic: LinkSums) => void) => void;
 
 export type LinkSums = Omit<LinkCounts, keyof DirectedLink>;
@@ -103,9 +115,11 @@ function mapCounters(inputs: readonly LinkSums[], compute: (counter: keyof LinkS
   };
 }
 
-/** Delays add up; every other setting takes the worse of the two values. */
+/** Delays add up, and the later rule paces a backlog. Every other setting takes the worse of the two values. */
 function combineRules(a: LinkRule, b: Partial<LinkRule>): LinkRule {
   return {
+    ...a,
+    ...b,
     drop: a.drop || (b.drop ?? false),
     cut: a.cut || (b.cut ?? false),
     lossPpm: Math.max(a.lossPpm, b.lossPpm ?? 0),

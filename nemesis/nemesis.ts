@@ -4,7 +4,7 @@
  *
  * Two kinds of entries delay all later ones. One with `until: 'failover'` holds the schedule until another node leads.
  * One with `awaitServiceNs` is postponed until the store acknowledges writes again. Timers are therefore set only up to
- * the next such entry.
+ * the next such entry. A schedule with rounds has a player of its own (scheduling/round-player.ts).
  */
 
 import type { Json } from '../history/operation.ts';
@@ -12,14 +12,17 @@ import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from './fault.ts';
 import { createClockRateReset } from './faults/clock.ts';
+import { blocksLinks, stopsNodes } from './lookup.ts';
 import { addEffect, buildFaultRecord, buildTargetlessRecord } from './records.ts';
 import { FAULTS } from './registry.ts';
 import { mustReproduce } from './rerun/differences.ts';
 import { currentLeaders, RerunTargeting } from './rerun/targeting.ts';
 import { type LastWriteTimes, waitForFailover } from './scheduling/failover.ts';
-import type { ScheduledFault } from './scheduling/schedule.ts';
+import { RoundPlayer } from './scheduling/round-player.ts';
+import { isRoundStep, type ScheduledFault } from './scheduling/schedule.ts';
 import { ServiceWait } from './scheduling/service-wait.ts';
 import { aimPairedFault } from './targets/paired.ts';
+import { RoundTargeting } from './targets/round-targeting.ts';
 import { currentLeader, mapConcurrently } from './targets/targets.ts';
 import { beginOnUsedLinks, canRetarget } from './targets/used-links.ts';
 import { wrapWithWitness } from './witnessed.ts';
@@ -35,6 +38,8 @@ export interface NemesisObserver {
   rush?(index: number, rushNs: number): void;
   /** Returns the entry of the schedule as it should begin now, with its crash sites named. */
   aim?(index: number): ScheduledFault | undefined;
+  /** How many changes the system has acknowledged. */
+  countWrites?(): number;
 }
 
 export interface Nemesis {
@@ -97,6 +102,11 @@ export function startNemesis(
   const firstTargets = new Map<number, NodeId | undefined>();
 
   const rerunTargeting = new RerunTargeting(context);
+  const listAwayNodes = (): NodeId[] =>
+    [...activeFaults.values()].flatMap(({ record }) =>
+      stopsNodes(record) || blocksLinks(record) ? record.targets : [],
+    );
+  const roundTargeting = new RoundTargeting(context, listAwayNodes);
   const requiredFaults = new Set(
     schedule.filter((planned) => mustReproduce(planned) || (planned.awaitServiceNs !== undefined && !planned.optional)),
   );
@@ -159,6 +169,7 @@ export function startNemesis(
         activeFaults.set(index, { record, fault });
         firstTargets.set(index, fault.targets[0]);
         if (onStopped !== null) healFault(index);
+        else if (rounds !== null) rounds.onBegun(index);
         else if (planned.until !== undefined) healAfterFailover(index, fault, planned.durationNs - triedNs);
         else
           world.clock.after(Math.max(Math.min(DURATION_MIN_NS, planned.durationNs), planned.durationNs - triedNs), () =>
@@ -167,7 +178,10 @@ export function startNemesis(
       }
       stepDone();
     };
-    const { asked, pinned } = aimPairedFault(context, observer.aim?.(index) ?? planned, firstTargets.get(index - 1));
+    const withSites = observer.aim?.(index) ?? planned;
+    const { asked, pinned } = isRoundStep(planned)
+      ? roundTargeting.aim(withSites)
+      : aimPairedFault(context, withSites, firstTargets.get(index - 1));
     const begin: Fault['begin'] = (cluster, params, done) =>
       wrapWithWitness(definition, world.witness)(pinned ? { ...cluster, pinned } : cluster, params, done);
     if (canRetarget(context, definition, planned)) beginOnUsedLinks(context, definition, planned, onBegun);
@@ -234,6 +248,7 @@ export function startNemesis(
   const finishEntry = (index: number): void => {
     requiredFaults.delete(schedule[index] as ScheduledFault);
     finishedCount++;
+    rounds?.onFinished(index);
     releaseSchedule(index);
   };
 
@@ -247,12 +262,23 @@ export function startNemesis(
     scheduleFrom(index + 1, (schedule[index] as ScheduledFault).at);
   };
 
-  scheduleFrom(0, 0);
+  const rounds = schedule.some(isRoundStep)
+    ? new RoundPlayer(world.clock, schedule, {
+        begin: beginFault,
+        heal: healFault,
+        rush: (index, rushNs) => observer.rush?.(index, rushNs),
+        countWrites: () => observer.countWrites?.() ?? 0,
+        listAwayNodes,
+        lastWriteTimes,
+      })
+    : null;
+  if (rounds === null) scheduleFrom(0, 0);
+  else cancels.push(rounds.play());
 
   return {
     rerunTargeting,
     heldNs,
-    postponedNs,
+    postponedNs: () => rounds?.postponedNs() ?? postponedNs(),
     hasRequiredFaultsLeft: () => requiredFaults.size > 0,
     active: () => [...activeFaults.values()].map(({ fault }) => fault.summary),
     healAll(done) {

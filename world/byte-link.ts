@@ -51,6 +51,12 @@ export class ByteLink implements DirectedLink {
     return transmittedAt + delayNs + Math.floor((this.#draw(connection, period) / 2 ** 32) * (jitterNs + 1));
   }
 
+  /** When the rule has just changed: how much longer data must wait that was written so long ago. */
+  backlogDelayNs(ageNs: number): number {
+    const { backlogNs = 0, backlogSpeedup } = this.rule;
+    return backlogSpeedup === undefined ? 0 : Math.ceil(Math.max(0, backlogNs - ageNs) / backlogSpeedup);
+  }
+
   countSent(isDelayed: boolean): void {
     this.sent++;
     if (this.blocked) this.dropped++;

@@ -70,6 +70,8 @@ export interface Operator {
   mayLead?(node: NodeId): boolean;
   /** Why a node that a user's hooks were to add is still no member; null if there is none. */
   unfinishedChange?(): string | null;
+  /** Present if the status is polled. Polls the running nodes now, and from then on at this interval. */
+  pollEvery?(intervalMs: number): void;
   /** Present if the status is polled. Polls the running nodes one last time, and calls `done` within `timeoutNs`. */
   finishPolls?(timeoutNs: number, done: (summary: PollSummary) => void): void;
   /** Sends the order to one node, without retries. Calls `done` exactly once, within `timeoutNs`. */

@@ -23,6 +23,7 @@ export const faultParamsSchema = someOf({
   // Faults on links.
   shape: z.string(),
   mode: z.string(),
+  reopen: z.record(z.string(), z.json()),
   links: z.array(z.object({ from: z.string(), to: z.string() })),
   parameters: z.record(z.string(), z.number()),
   // Faults on one type of message.
@@ -36,6 +37,7 @@ export const faultParamsSchema = someOf({
   lookNs: z.number(),
   // Membership changes.
   size: z.number(),
+  via: z.string(),
   // Wall clocks.
   pattern: z.string(),
   offsetMs: z.number(),
@@ -60,6 +62,7 @@ export const faultFactsSchema = someOf({
     call: z.string(),
     when: z.string(),
     site: z.string(),
+    count: z.number(),
     file: z.string(),
     peer: z.string(),
     unwritten: names,

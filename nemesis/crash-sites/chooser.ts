@@ -17,6 +17,7 @@ import type { PlannedCrashPoint } from '../faults/at-crash-point.ts';
 import { dropsUnsynced, type NamedFault } from '../lookup.ts';
 import { paramsOf } from '../scheduling/params.ts';
 import type { ScheduledFault } from '../scheduling/schedule.ts';
+import type { NodeActivities } from './activities.ts';
 import {
   addCrashCounts,
   type CrashCounts,
@@ -25,11 +26,14 @@ import {
   SITES_MAX,
   type SiteCounts,
 } from './counts.ts';
+import { pickByWeight, weighCrash } from './weights.ts';
 
 /** Calls at one site that follow each other this closely form a run, such as the writes of one snapshot. */
 const RUN_GAP_NS = 100 * MS;
 /** A crash comes at one of this many first calls of a run. */
 const COUNT_MAX = 6;
+/** An activity that the trial has not seen yet is crashed at one of this many first calls at new sites. */
+const NEW_CALLS_MAX = 16;
 /** How many sites that only earlier trials have reached a fault also waits for. */
 const UNSEEN_SITES_MAX = 4;
 /** Just before a sync, the most data is unsynced, and each power cut keeps other sectors of it. */
@@ -56,6 +60,8 @@ export interface CrashSiteResult {
   readonly schedule: ScheduledFault[];
 }
 
+type SiteWatch = Pick<CrashPoints, 'watchSites' | 'disarm'>;
+
 interface ChooserSpec {
   readonly seed: number;
   readonly schedule: readonly ScheduledFault[];
@@ -64,6 +70,8 @@ interface ChooserSpec {
 
 export class CrashSiteChooser {
   readonly schedule: ScheduledFault[];
+  readonly activities: NodeActivities;
+  readonly #crashPoints: SiteWatch;
   readonly #draw: Draw;
   readonly #drawOrder: Draw;
   readonly #earlierCounts: CrashCounts;
@@ -71,7 +79,9 @@ export class CrashSiteChooser {
   #counts: CrashCounts = {};
   #hasJustMissed = false;
 
-  constructor({ seed, schedule, crashCounts = {} }: ChooserSpec, crashPoints: Pick<CrashPoints, 'watchSites'>) {
+  constructor({ seed, schedule, crashCounts = {} }: ChooserSpec, crashPoints: SiteWatch, activities: NodeActivities) {
+    this.activities = activities;
+    this.#crashPoints = crashPoints;
     this.schedule = [...schedule];
     this.#draw = draws(seed, 'nemesis.site');
     this.#drawOrder = draws(seed, 'nemesis.site.order');
@@ -88,30 +98,63 @@ export class CrashSiteChooser {
   aim(index: number): ScheduledFault {
     const planned = this.schedule[index] as ScheduledFault;
     const point = crashPointOf(planned);
-    if (point?.choose === undefined) return planned;
-    this.schedule[index] = withCrashPoint(planned, this.#choosePoint(index, planned, point));
+    this.activities.noteBeginning(planned);
+    if (point?.during === 'catch-up') this.activities.whenCaughtUp(() => this.#crashPoints.disarm());
+    if (point?.choose === undefined || point.choose === 'new') return planned;
+    const chosen = point.during
+      ? this.#chooseInActivity(index, planned, point, point.during)
+      : this.#choosePoint(index, planned, point);
+    this.schedule[index] = withCrashPoint(planned, chosen);
     return this.schedule[index];
   }
 
   /** Takes the record of a fault that has just struck. */
   noteFault(record: FaultRecord): void {
     const planned = this.schedule[record.index];
-    const { sites: [chosen] = [], when } = (planned && crashPointOf(planned)) ?? {};
-    if (chosen === undefined) return;
+    const { sites: [chosen] = [], when = 'before' } = (planned && crashPointOf(planned)) ?? {};
     const reached = reachedSiteOf(record);
+    const site = reached ?? chosen;
+    this.activities.noteBegun(record);
+    if (site === undefined) return;
     const counter = reached === undefined ? 'missed' : `${crashKindOf(record)} ${when}`;
-    this.#counts = addCrashCounts(this.#counts, { [reached ?? chosen]: { [counter]: 1 } });
+    this.#counts = addCrashCounts(this.#counts, { [site]: { [counter]: 1 } });
     this.#hasJustMissed = reached === undefined;
   }
 
   #noteCall(node: NodeId, site: string, gapNs: number): void {
     const seen = this.#seen.get(site) ?? { nodes: new Set(), calls: 0, longestGapNs: 0, currentRun: 0, longestRun: 0 };
     if (this.#seen.size < SITES_MAX) this.#seen.set(site, seen);
+    this.activities.noteCall(node, site);
     seen.nodes.add(node);
     seen.calls++;
     seen.longestGapNs = Math.max(seen.longestGapNs, gapNs);
     seen.currentRun = gapNs < RUN_GAP_NS ? seen.currentRun + 1 : 1;
     seen.longestRun = Math.max(seen.longestRun, seen.currentRun);
+  }
+
+  /** A cluster has too few crashes to take all sites in turn, so this draws one by its promise. */
+  #chooseInActivity(
+    index: number,
+    planned: ScheduledFault,
+    { limitNs }: PlannedCrashPoint,
+    during: NonNullable<PlannedCrashPoint['during']>,
+  ): Partial<PlannedCrashPoint> {
+    const counts = addCrashCounts(this.#earlierCounts, this.#counts);
+    const kind = crashKindOf(planned);
+    const candidates = this.activities.listSites(during).flatMap((seen) =>
+      listSides(seen.site).map((when) => ({
+        ...seen,
+        when,
+        weight: weighCrash(seen, `${kind} ${when}`, counts[seen.site]),
+      })),
+    );
+    const drawCount = (max: number): number => between(this.#draw(index, DRAW_KEY.count), 1, max);
+    if (this.#seen.size === 0) return { ...AFTER_SEND, during, count: drawCount(COUNT_MAX), limitNs };
+    if (candidates.length === 0)
+      return { choose: 'new', during, when: 'after', count: drawCount(NEW_CALLS_MAX), limitNs };
+    const { site, when, isRoutine, fewestCalls } = pickByWeight(this.#draw(index, DRAW_KEY.site), candidates);
+    // A routine site comes as often as clients write, which they seldom do.
+    return { sites: [site], during, when, count: isRoutine ? 1 : drawCount(Math.min(COUNT_MAX, fewestCalls)), limitNs };
   }
 
   #choosePoint(index: number, planned: ScheduledFault, point: PlannedCrashPoint): Partial<PlannedCrashPoint> {

@@ -8,7 +8,14 @@
 import { z } from 'zod';
 import { callOfSite, isRecoverySite } from '../../history/crash-sites.ts';
 import { MS } from '../../history/time-units.ts';
-import { type CrashLocation, type CrashPoint, type Evidence, type NodeId, requireControl } from '../../world/world.ts';
+import {
+  type CrashLocation,
+  type CrashPoint,
+  type Evidence,
+  type NodeId,
+  type NodeState,
+  requireControl,
+} from '../../world/world.ts';
 import { crashSiteSchema } from '../crash-sites/counts.ts';
 import { SERVICE_WAIT_MAX_NS } from '../scheduling/schedule.ts';
 import { type ClusterView, likelyLeader } from '../targets/targets.ts';
@@ -18,8 +25,16 @@ export const crashPointSchema = z
     call: z.enum(['sync', 'rename', 'send']).optional(),
     /** Counts the calls at any of these crash sites. */
     sites: z.array(crashSiteSchema).min(1).max(100).optional(),
-    /** The trial chooses a site: one of the next recovery, or else preferably a frequent or a rare one. */
-    choose: z.enum(['frequent', 'rare', 'recovery']).optional(),
+    /**
+     * The trial chooses a site: one of the next recovery, or else preferably a frequent or a rare one. With 'new', it
+     * counts the calls at all sites that the node has not reached before.
+     */
+    choose: z.enum(['frequent', 'rare', 'recovery', 'new']).optional(),
+    /**
+     * What the node is doing, and so which sites there are to choose from. In a 'catch-up', the node may still be
+     * starting, and the wait ends once it has caught up.
+     */
+    during: z.enum(['service', 'catch-up', 'maintenance']).optional(),
     when: z.enum(['before', 'after']).optional(),
     /** Crash at the n-th matching call, counted from the start of the fault. */
     count: z.number().int().min(1).max(1_000_000).default(1),
@@ -50,8 +65,17 @@ export const crashPointSchema = z
 
 export type PlannedCrashPoint = z.output<typeof crashPointSchema>;
 
-export const isRecoveryPoint = ({ choose, sites = [] }: PlannedCrashPoint): boolean =>
-  choose === 'recovery' || sites.some(isRecoverySite);
+/** Whether the point waits for the node's next start. */
+export const isRecoveryPoint = ({ choose, during, sites = [] }: PlannedCrashPoint): boolean =>
+  during === undefined && (choose === 'recovery' || sites.some(isRecoverySite));
+
+/** Whether another fault leads the node to the point, and not a client or a timer. */
+export const followsFault = (point: PlannedCrashPoint): boolean =>
+  isRecoveryPoint(point) || (point.during ?? 'service') !== 'service';
+
+/** The states in which a crash with this point can hit a node. */
+export const listCrashableStates = (point: PlannedCrashPoint | undefined): NodeState[] =>
+  point?.during === 'catch-up' ? ['starting', 'running', 'paused'] : ['running', 'paused'];
 
 type OnReached = (node: NodeId, location: CrashLocation | null) => void;
 
@@ -66,7 +90,13 @@ export function waitForCrashPoint(
   crash: (facts: Evidence) => void,
 ): void {
   const { call = 'site', when = 'before', limitNs } = planned;
-  const point = { ...planned, call, when, inRecovery: isRecoveryPoint(planned) } as const;
+  const point = {
+    ...planned,
+    call,
+    when,
+    inRecovery: isRecoveryPoint(planned),
+    atNewSites: planned.choose === 'new',
+  } as const;
   (call === 'site' ? waitForSite : waitForCall)(cluster, nodes, point, limitNs, (node, location) =>
     crash({
       struckAt: cluster.world.clock.now(),

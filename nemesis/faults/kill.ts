@@ -19,7 +19,7 @@ import {
 import type { Fault } from '../fault.ts';
 import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 import { NO_TRAITS } from '../traits.ts';
-import { crashPointSchema, waitForCrashPoint } from './at-crash-point.ts';
+import { crashPointSchema, listCrashableStates, waitForCrashPoint } from './at-crash-point.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { hasHold: 2, hold: 3 } as const;
@@ -63,7 +63,7 @@ export function beginCrashWith(chooseAction: (crashes: Crashes) => NodeAction): 
     const { world, lostNodes } = context;
     const { holdNs: requestedHoldNs, point, ...target } = schema.parse(params);
     const holdNs = killLosesUnsynced(world) ? requestedHoldNs : 0;
-    const nodes = resolveTargets(context, target, ['running', 'paused']);
+    const nodes = resolveTargets(context, target, listCrashableStates(point));
     if (nodes.length === 0) {
       done(null);
       return;

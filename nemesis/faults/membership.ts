@@ -16,6 +16,8 @@ const schema = z.object({
   size: z.number().int().min(1),
   /** A permutation of all nodes. The first `size` nodes become the voters. */
   order: z.array(z.string()),
+  /** The node that is asked first, such as a leader that is cut off. Default: the leader. */
+  via: z.string().optional(),
 });
 
 const CHANGE_TIMEOUT_NS = 4_000_000_000;
@@ -36,7 +38,7 @@ export const membership: Fault = {
     order: shuffle(draw, occurrence, nodes),
   }),
   begin(context, params, done) {
-    const { size, order } = schema.parse(params);
+    const { size, order, via } = schema.parse(params);
     const { lostNodes } = context;
     const before = [...currentMembers(context)].sort();
     const hadLeader = currentVoters(context).length > 0;
@@ -61,7 +63,7 @@ export const membership: Fault = {
         onHealed(noEffect ? { evidence: { ...evidence, noEffect }, tookEffect: false } : { evidence, tookEffect });
       });
     };
-    changeVoters(context, voters, CHANGE_TIMEOUT_NS, (answer) => {
+    const onAnswer = (answer: AdminResult): void => {
       const confirm = watchAdminChange(context, answer, `the members ${formatNodeSet(voters)}`, () =>
         voters.some(reportsChange),
       );
@@ -73,7 +75,14 @@ export const membership: Fault = {
         heal: (onHealed) =>
           confirm((unconfirmed) => restore(answer.accepted && unconfirmed === null, unconfirmed ?? refusal, onHealed)),
       });
-    });
+    };
+    changeVoters(
+      context,
+      voters,
+      CHANGE_TIMEOUT_NS,
+      onAnswer,
+      context.world.nodes.find((node) => node === via),
+    );
   },
 };
 

@@ -7,6 +7,7 @@ import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import { currentMembers, likelyLeader, narrowToGroup } from '../targets/targets.ts';
 import { formatNodeSet } from '../targets/voters.ts';
 import { NO_TRAITS } from '../traits.ts';
+import { prepareReopening, reopenSchema } from './reopen-links.ts';
 
 /** Each key selects an independent seeded random number. */
 const DRAW_KEY = { shape: 0, mode: 1 } as const;
@@ -24,12 +25,13 @@ export const PARTITION_SHAPES = [
 ] as const;
 export type PartitionShape = (typeof PARTITION_SHAPES)[number];
 
-const schema = z.object({
+export const partitionSchema = z.object({
   shape: z.enum(PARTITION_SHAPES),
   /** drop: messages vanish and connections stay. cut: connections are closed and refused. */
   mode: z.enum(['drop', 'cut']),
   /** A permutation of all nodes. The first ones form the smaller side. */
   order: z.array(z.string()),
+  reopen: reopenSchema.optional(),
 });
 
 export const partition: Fault = {
@@ -39,7 +41,7 @@ export const partition: Fault = {
   traits: { ...NO_TRAITS, messages: 'blocked', targeting: 'one-node' },
   needs: ['links'],
   hook: 'cut',
-  paramsSchema: schema,
+  paramsSchema: partitionSchema,
   hookRetryParams: { shape: 'one', mode: 'drop' },
   leaderParams: { shape: 'leader' },
   draw: (draw: Draw, occurrence, nodes) => ({
@@ -48,7 +50,7 @@ export const partition: Fault = {
     order: shuffle(draw, occurrence, nodes),
   }),
   begin(context, params, done) {
-    const { shape, mode, order } = schema.parse(params);
+    const { shape, order, ...manner } = partitionSchema.parse(params);
     // In a system with several leaders, such as one for each shard, only one leader's group is partitioned.
     const cluster = narrowToGroup(context, order);
     const inScope = order.filter((node) => cluster.scope?.includes(node) ?? true);
@@ -59,7 +61,7 @@ export const partition: Fault = {
     const first = context.pinned ?? (leader === null ? [] : [leader]);
     const arranged = [...first, ...candidates.filter((node) => !first.includes(node))];
     const description = { targets: listIsolatedNodes(shape, arranged), summary: describePartition(shape, arranged) };
-    blockLinks(context, listBlockedLinks(shape, arranged), mode, description, done);
+    blockLinks(context, listBlockedLinks(shape, arranged), manner, description, done);
   },
 };
 
@@ -76,7 +78,7 @@ function drawShape(drawn: number, nodes: number): PartitionShape {
 export function blockLinks(
   { world, links, isLinkUsed }: NemesisContext,
   blocked: readonly DirectedLink[],
-  mode: 'drop' | 'cut',
+  { mode, reopen }: Pick<z.output<typeof partitionSchema>, 'mode' | 'reopen'>,
   { targets, summary }: Pick<ActiveFault, 'targets' | 'summary'>,
   done: (active: ActiveFault | null) => void,
 ): void {
@@ -84,14 +86,19 @@ export function blockLinks(
     done(null);
     return;
   }
+  const reopenLinks = prepareReopening(world, { blocked, targets }, reopen);
   const closesConnections = mode === 'cut' && world.links?.abilities.includes('close');
-  links.impose(blocked, closesConnections ? { cut: true } : { drop: true }, (removeRule) =>
+  links.impose(blocked, closesConnections ? { cut: true } : { drop: true }, (removeRule, changeRule) =>
     done({
       targets,
       summary: `${summary}${closesConnections ? ' (connections cut)' : ''}`,
       evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
       heal: (onHealed) =>
-        removeRule(({ dropped, delivered }) => onHealed({ evidence: { dropped, delivered }, tookEffect: dropped > 0 })),
+        reopenLinks(changeRule, () =>
+          removeRule(({ dropped, delivered }) =>
+            onHealed({ evidence: { dropped, delivered }, tookEffect: dropped > 0 }),
+          ),
+        ),
     }),
   );
 }

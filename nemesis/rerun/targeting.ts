@@ -12,7 +12,7 @@ import { SECOND } from '../../history/time-units.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import type { RecordedTargets, ScheduledFault } from '../scheduling/schedule.ts';
-import { type ClusterView, currentLeader, narrowToGroup } from '../targets/targets.ts';
+import { type ClusterView, currentLeader, narrowToGroup, renameNodes } from '../targets/targets.ts';
 
 /** The fault as it was drawn, which chooses its nodes afresh. */
 export const dropRecordedTargets = ({ recorded: _, ...planned }: ScheduledFault): ScheduledFault => planned;
@@ -53,7 +53,7 @@ export class RerunTargeting {
   ): void {
     const context = { ...this.#context, durationNs };
     const unelected = this.remapLeaders(recorded?.leaders ?? []);
-    const params = recorded === undefined ? (drawn as Json) : this.#renameNodes(drawn as Json);
+    const params = recorded === undefined ? (drawn as Json) : renameNodes(drawn as Json, this.#nodeByRecordedName);
     const beginAsPlanned = (): void => begin(context, params, (active) => done(active, params));
     const pinned = recorded?.nodes.flatMap((node) => this.#nodeByRecordedName.get(node) ?? []) ?? [];
     const mayWait = waitedNs < Math.max(WAIT_MIN_NS, durationNs / 2);
@@ -82,9 +82,5 @@ export class RerunTargeting {
       else this.#nodeByRecordedName.set(other, before).set(recorded, leader);
     }
     return unelected;
-  }
-
-  #renameNodes(params: Json): Json {
-    return JSON.parse(JSON.stringify(params), (_, value) => this.#nodeByRecordedName.get(value) ?? value);
   }
 }

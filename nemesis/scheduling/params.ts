@@ -11,6 +11,10 @@ import type { ScheduledFault } from './schedule.ts';
 
 export const paramsOf = ({ asked }: ScheduledFault): FaultParams => keepValidFields(faultParamsSchema, asked);
 
+/** The nodes that a fault may hit, in the order in which it chooses among them. */
+export const nodeOrderOf = ({ order, target }: FaultParams): readonly NodeId[] =>
+  order ?? (typeof target === 'object' ? target.order : []);
+
 /** The steps of a chase. They were validated with the spec. */
 export const hopsOf = (planned: ScheduledFault): Hop[] => (paramsOf(planned).hops ?? []) as Hop[];
 
@@ -25,7 +29,7 @@ export const canAim = ({ traits: { targeting } }: Fault): boolean =>
   targeting === 'any-nodes' || targeting === 'one-node';
 
 /** Overrides drawn parameters so that the fault hits these nodes. Empty if the fault cannot be aimed. */
-export function buildAimParams(fault: Fault, target: 'one' | 'leader' | 'others' | 'all'): FaultParams {
+export function buildAimParams(fault: Fault, target: 'one' | 'minority' | 'leader' | 'others' | 'all'): FaultParams {
   if (!canAim(fault)) return {};
   return fault.traits.messages === 'blocked' ? { shape: target } : { target };
 }

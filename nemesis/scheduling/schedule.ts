@@ -31,6 +31,26 @@ export type RecordedTargets = z.infer<typeof recordedSchema>;
 
 export const SERVICE_WAIT_MAX_NS = 3_600_000 * MS;
 
+const waitSchema = z.number().int().nonnegative().max(SERVICE_WAIT_MAX_NS);
+
+const roundSchema = z.strictObject({
+  /** The faults of one round share this number. */
+  number: z.number().int().nonnegative(),
+  /**
+   * Whom it hits: the node of the round's first fault, or of the other nodes the leader, a follower or any. Nodes that
+   * another fault has taken away come last. Without it, the fault chooses by its parameters.
+   */
+  hits: z.enum(['same', 'leader', 'follower', 'other']).optional(),
+  /** Once it has begun, the schedule waits up to this many nanoseconds for the other nodes to acknowledge a write. */
+  waitAfterBeginNs: waitSchema.optional(),
+  /** The same wait, once it has healed. */
+  waitAfterHealNs: waitSchema.optional(),
+  /** The wait after its begin goes on for this many acknowledged writes, while clients hurry. */
+  writes: z.number().int().min(1).max(1_000_000).optional(),
+});
+
+export type RoundStep = z.infer<typeof roundSchema>;
+
 export const scheduledFaultSchema = z.object({
   /** The fault's name, as for `--faults`. */
   kind: z.string(),
@@ -61,7 +81,7 @@ export const scheduledFaultSchema = z.object({
    * Waits at most this long, in nanoseconds, until earlier faults have healed and the system acknowledges writes again.
    * Later faults and the end of the trial move by the wait.
    */
-  awaitServiceNs: z.number().int().nonnegative().max(SERVICE_WAIT_MAX_NS).optional(),
+  awaitServiceNs: waitSchema.optional(),
   /** Its wait for service does not move the end of the trial, so the time may be up before it begins. */
   optional: z.boolean().optional(),
   /**
@@ -74,6 +94,11 @@ export const scheduledFaultSchema = z.object({
     .nonnegative()
     .max(10_000 * MS)
     .optional(),
+  /**
+   * Makes it a step of a round. In such a schedule, faults begin and heal strictly in the order of their times: while
+   * one waits, for its crash point for example, all later ones move.
+   */
+  round: roundSchema.optional(),
   /** A network fault takes other links if none of its own has carried traffic between nodes that now run. */
   movable: z.boolean().optional(),
   /** In a rerun: whom the fault hit in the recorded trial. This overrides the target in `asked`. */
@@ -81,6 +106,8 @@ export const scheduledFaultSchema = z.object({
 });
 
 export type ScheduledFault = z.infer<typeof scheduledFaultSchema>;
+
+export const isRoundStep = ({ round }: ScheduledFault): boolean => round !== undefined;
 
 /** A fault's name with the role that it aims at, if any: "kill:cache". */
 export const qualifiedFaultName = ({ kind, asked }: ScheduledFault): string =>

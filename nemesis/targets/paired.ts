@@ -8,7 +8,7 @@ import type { NodeId } from '../../world/world.ts';
 import type { ScheduledFault } from '../scheduling/schedule.ts';
 import { type ClusterView, likelyLeader, narrowToGroup } from './targets.ts';
 
-interface PairedAim {
+export interface AimedParams {
   readonly asked: ScheduledFault['asked'];
   /** The fault must hit exactly these nodes, or wait. */
   readonly pinned?: readonly NodeId[];
@@ -21,7 +21,7 @@ export function aimPairedFault(
   cluster: ClusterView,
   { paired, recorded, asked }: ScheduledFault,
   firstNode: NodeId | undefined,
-): PairedAim {
+): AimedParams {
   if (paired === undefined || paired === 'any' || recorded !== undefined || firstNode === undefined) return { asked };
   const order = orderSchema.safeParse(asked).data?.order ?? [];
   if (!order.includes(firstNode)) return { asked };

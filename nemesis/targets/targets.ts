@@ -33,7 +33,7 @@ export const TARGET_KINDS = ['one', 'minority', 'majority', 'all', 'leader'] as 
 
 /**
  * `order` is a permutation of all nodes: the first ones that qualify are taken. 'others' is all but the first of them.
- * It is never drawn, and serves the second fault of a pair (paired.ts).
+ * It is never drawn, and serves the later faults of a pair or a round.
  */
 export const targetSchema = z.object({ target: z.enum([...TARGET_KINDS, 'others']), order: z.array(z.string()) });
 export type FaultTarget = z.infer<typeof targetSchema>;
@@ -127,6 +127,10 @@ export function currentVoters(cluster: ClusterView): readonly NodeId[] {
   const leader = currentLeader(cluster);
   return leader === null ? [] : (cluster.operator.status(leader)?.voters ?? []);
 }
+
+/** Replaces the names of nodes anywhere in a fault's parameters. */
+export const renameNodes = <Params>(params: Params, newNames: ReadonlyMap<NodeId, NodeId>): Params =>
+  JSON.parse(JSON.stringify(params), (_, value) => newNames.get(value) ?? value);
 
 /** Runs `act` on every item at once; `done` gets the results in the items' order. */
 export function mapConcurrently<T, R>(

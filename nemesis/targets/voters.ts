@@ -19,6 +19,7 @@ export function changeVoters(
   voters: readonly NodeId[],
   timeoutNs: number,
   done: (answer: AdminResult) => void,
+  firstAsked?: NodeId,
 ): void {
   const { world } = context;
   let isDone = false;
@@ -32,10 +33,11 @@ export function changeVoters(
   };
   restartExited(() => {
     keepRestarting();
-    askLeader(context, { order: 'voters', voters }, timeoutNs, (answer) => {
+    const onAnswer = (answer: AdminResult): void => {
       isDone = true;
       done(answer);
-    });
+    };
+    askLeader(context, { order: 'voters', voters }, timeoutNs, onAnswer, firstAsked);
   });
 }
 

@@ -67,6 +67,7 @@ export class UserOperator implements Operator {
   /** What was wrong with the latest status, as long as none has had a role. Null once one has. */
   #statusProblem: string | null | undefined;
   #timer: NodeJS.Timeout | null;
+  private readonly pollAll: () => void;
 
   constructor(
     system: AnySystem,
@@ -104,7 +105,15 @@ export class UserOperator implements Operator {
       }
       this.onChange();
     };
+    this.pollAll = pollAll;
     this.#timer = reporting.length === 0 ? null : setInterval(pollAll, STATUS_POLL_INTERVAL_MS).unref();
+  }
+
+  pollEvery(intervalMs: number): void {
+    if (this.#timer === null) return;
+    clearInterval(this.#timer);
+    this.#timer = setInterval(this.pollAll, intervalMs).unref();
+    this.pollAll();
   }
 
   stop(): void {

@@ -2,8 +2,10 @@ import { expect, it } from 'vitest';
 import { parseFault } from '../../history/fault-record.ts';
 import { SECOND } from '../../history/time-units.ts';
 import { crashPointOf } from '../../nemesis/crash-point.ts';
+import { NodeActivities } from '../../nemesis/crash-sites/activities.ts';
 import { CrashSiteChooser } from '../../nemesis/crash-sites/chooser.ts';
 import { CRASH_VARIANTS, type CrashCounts } from '../../nemesis/crash-sites/counts.ts';
+import { ScriptedCluster } from './scripted-cluster.ts';
 
 const SITES = ['write log', 'sync log after write', 'answer after sync', 'rename snapshot'];
 
@@ -20,7 +22,11 @@ function createTrial(seed: number, choose = 'frequent', crashCounts: CrashCounts
   const watchSites = (onCall: typeof report): void => {
     report = onCall;
   };
-  const chooser = new CrashSiteChooser({ seed, schedule, crashCounts }, { watchSites });
+  const chooser = new CrashSiteChooser(
+    { seed, schedule, crashCounts },
+    { watchSites, disarm() {} },
+    new NodeActivities(new ScriptedCluster().context.world.clock, new Map()),
+  );
   let index = 0;
   const crash = ({ misses = false } = {}) => {
     const planned = chooser.aim(index);

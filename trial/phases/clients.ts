@@ -64,6 +64,8 @@ export class Clients {
   readonly changedKeys = new Set<string | null>();
   /** For each node, when the latest change that it acknowledged was invoked. */
   readonly changedAt = new Map<NodeId, number>();
+  /** How many changes were acknowledged. */
+  changeCount = 0;
   /** How many operations were recorded. */
   invoked = 0;
   /** The completed operations, if the final reads need them to tell what is missing. */
@@ -171,6 +173,7 @@ export class Clients {
       if (outcome === 'info') this.reconnect(client);
       if (outcome === 'ok' && !isReadOnlyOperation(invocation)) {
         for (const changed of keysOf(invocation)) this.changedKeys.add(changed);
+        this.changeCount++;
         this.changedAt.set(answer.node, invokedAt);
       }
       done(answer);

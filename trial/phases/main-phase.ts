@@ -4,7 +4,8 @@
  */
 
 import { MS } from '../../history/time-units.ts';
-import type { FaultRecord } from '../../history/trial-records.ts';
+import { type FaultRecord, STATUS_POLL_INTERVAL_MS } from '../../history/trial-records.ts';
+import { NodeActivities } from '../../nemesis/crash-sites/activities.ts';
 import { CrashSiteChooser } from '../../nemesis/crash-sites/chooser.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { delaysMessages } from '../../nemesis/lookup.ts';
@@ -100,7 +101,9 @@ export class MainPhase {
         guessLeader: this.#createLeaderGuesser(),
       };
       const faults = faultsOf(systemOf(spec), spec.world);
-      this.crashSites = world.crashPoints && new CrashSiteChooser(spec, world.crashPoints);
+      this.crashSites =
+        world.crashPoints &&
+        new CrashSiteChooser(spec, world.crashPoints, new NodeActivities(world.clock, clients.changedAt));
       // Faults are retried only on real or simulated servers. In other simulations, trying another seed is cheap, and a
       // stored spec must keep its trace hash.
       const mayRetry = trialTraits(spec).recoversSlowly && spec.script === undefined;
@@ -111,9 +114,14 @@ export class MainPhase {
         {
           fault: (record) => this.record(record),
           faultActed: (record) => recorder.fault(record),
-          healing: (index) => this.healTimes.set(index, world.clock.now()),
+          healing: (index) => {
+            this.healTimes.set(index, world.clock.now());
+            this.crashSites?.activities.noteHealing(index);
+          },
+          countWrites: () => clients.changeCount,
           aim: (index) => this.crashSites?.aim(index),
           rush: (index, rushNs) => {
+            this.#pollStatusEvery(spec.statusPollMs);
             this.#turns.onRush();
             this.#rush?.begin(index, rushNs);
           },
@@ -121,6 +129,7 @@ export class MainPhase {
         clients.changedAt,
         faults,
       );
+      this.#pollStatusEvery(spec.statusPollMs);
       this.#pacing = new Pacing(spec, this.#rush ?? world.clock);
       this.#isBelowQuota = watchOperationQuota(this.#trial);
       const onTimeUp = (): void => this.#stopAfterOvertime(0);
@@ -156,7 +165,13 @@ export class MainPhase {
   stop(): void {
     const end = this.#end;
     this.#end = null;
+    if (end && this.#trial.spec.statusPollMs) this.#pollStatusEvery(STATUS_POLL_INTERVAL_MS);
     end?.();
+  }
+
+  /** Also polls at once, so that the next fault knows who leads. */
+  #pollStatusEvery(intervalMs: number | undefined): void {
+    if (intervalMs !== undefined) this.#trial.system.operator.pollEvery?.(intervalMs);
   }
 
   /**

@@ -21,8 +21,8 @@ export class RushClock implements Clock {
   readonly #clock: Clock;
   readonly #speedInRush: number;
   readonly #timers = new Set<Timer>();
-  /** The indexes of the faults that are about to strike. */
-  readonly #imminentFaults = new Set<number>();
+  /** The indexes of the faults that are about to strike, each with the identity of its latest rush. */
+  readonly #imminentFaults = new Map<number, symbol>();
   /** The last change of speed: its time on the world's clock and on this one. */
   #lastSpeedChange = { worldNs: 0, ownNs: 0, speed: 1 };
 
@@ -46,10 +46,15 @@ export class RushClock implements Clock {
     };
   }
 
+  /** A second call for the same fault prolongs its rush. */
   begin(faultIndex: number, rushNs: number): void {
-    this.#imminentFaults.add(faultIndex);
+    const rush = Symbol();
+    this.#imminentFaults.set(faultIndex, rush);
     this.#changeSpeed(this.#speedInRush);
-    this.#clock.after(rushNs + OVERTIME_NS, () => this.end(faultIndex));
+    this.#clock.after(
+      rushNs + OVERTIME_NS,
+      () => this.#imminentFaults.get(faultIndex) === rush && this.end(faultIndex),
+    );
   }
 
   end(faultIndex: number): void {

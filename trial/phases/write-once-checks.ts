@@ -18,7 +18,7 @@ const WINDOW = { ok: 2, info: 30 };
 /** A failover has only this many of the latest keys read, or a long trial would do little else. */
 const REREAD_KEYS_MAX = 48;
 /** Where operations are expensive, the limits drop to these once there are enough keys. */
-const SPARING = { afterKeys: 24, window: { ok: 1, info: 1 }, rereadKeys: 4 };
+const SPARING = { afterKeys: 16, occasionsPerWindow: 4, window: { ok: 1, info: 1 }, rereadKeys: 4 };
 /** A key is deleted once faults have begun or ended this many times since its write. */
 const DELETE_AFTER_FAULT_EVENTS = 6;
 
@@ -36,6 +36,7 @@ export class WriteOnceChecks {
 
   readonly #sparesOperations: boolean;
   #keyCount = 0;
+  #occasions = 0;
   #faultEvents = 0;
   /** Oldest first, each with the count of fault events from which its delete is due. */
   readonly #toDelete: { readonly key: string; readonly dueAt: number }[] = [];
@@ -48,6 +49,7 @@ export class WriteOnceChecks {
   }
 
   openWindow(): void {
+    if (this.#isSparing && ++this.#occasions % SPARING.occasionsPerWindow !== 0) return;
     this.#writesLeft = { ...(this.#isSparing ? SPARING.window : WINDOW) };
   }
 

@@ -110,7 +110,7 @@ export class ReplFaults {
     const sideOf = (node: NodeId) => sides.find((side) => side.includes(node)) ?? sides.at(-1);
     const links = allLinks(this.#context.world.nodes).filter(({ from, to }) => sideOf(from) !== sideOf(to));
     const description = { targets: sides.slice(0, -1).flat(), summary: sides.map(formatNodeSet).join(' | ') };
-    await this.#begin(partition, (done) => blockLinks(this.#context, links, 'drop', description, done));
+    await this.#begin(partition, (done) => blockLinks(this.#context, links, { mode: 'drop' }, description, done));
     this.#cutLinks.push(...links);
     this.#nodes.lastTargets = description.targets;
     return `partition ${description.summary}`;

@@ -91,6 +91,11 @@ export const specSchema = z.strictObject({
     .tuple([z.number().int().min(1), z.number().int().max(28_800_000)])
     .refine(([min, max]) => min <= max, 'the shorter time must come first')
     .optional(),
+  /**
+   * While faults run, how often `status` is called, apart from once in each rush (`rushNs`). Default: every 200 ms.
+   * Hunts of simulated servers call it less often, to save time.
+   */
+  statusPollMs: z.number().int().min(10).max(600_000).optional(),
   /** How long a node's process may take to become ready. Default: the system's own limit. */
   startMs: z.number().int().min(100).max(3_600_000).optional(),
   /** How long a client waits for an answer. After that, the outcome of the operation is unknown. */

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { addCrashPoints } from '../../nemesis/crash-point.ts';
 import { isWithinDrift, limitToDrift } from '../../nemesis/faults/clock.ts';
 import { faultTraits, shiftsClocks } from '../../nemesis/lookup.ts';
-import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { isRoundStep, qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
@@ -233,9 +233,14 @@ function requireValidSchedule(spec: CompleteSpec, system: TrialSystem): void {
   const faults = faultsOf(system, spec.world);
   const driftPpm = system.guarantees?.driftMaxPpm?.(spec);
   const invalid = (why: string) => new InputError(`the trial's schedule is not valid: ${why}`);
+  const hasRounds = spec.schedule.some(isRoundStep);
   for (const [index, planned] of spec.schedule.entries()) {
     const fault = faults.get(planned.kind);
     if (fault === undefined) throw invalid(describeUnknownName('fault', planned.kind, [...faults.keys()]));
+    if (hasRounds && planned.until !== undefined)
+      throw invalid(
+        `schedule.${index} has "until", which a schedule with rounds cannot have: use "round.waitAfterBeginNs"`,
+      );
     // `asked` holds the fault's parameters.
     const { error } = fault.paramsSchema.safeParse(planned.asked);
     if (error !== undefined) throw invalid(describeIssues(error, `schedule.${index}.asked`));

@@ -20,7 +20,9 @@ const countFinalFaults = ({ examineReplicas = {} }: CompleteSpec): number =>
 export function serviceWaitsMs({ schedule }: Pick<CompleteSpec, 'schedule'>, eachMs = Infinity): number {
   return schedule
     .filter(({ optional }) => !optional)
-    .flatMap(({ awaitServiceNs = 0, lingerNs, durationNs }) => [
+    .flatMap(({ awaitServiceNs = 0, lingerNs, durationNs, round }) => [
+      round?.waitAfterBeginNs ?? 0,
+      round?.waitAfterHealNs ?? 0,
       awaitServiceNs,
       lingerNs === undefined ? 0 : durationNs,
     ])

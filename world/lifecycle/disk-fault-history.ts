@@ -3,7 +3,7 @@
  * incarnation (one run of its process) may have met a disk error, or if one of its files was ever damaged.
  */
 
-import type { DiskCounts, Evidence, FileSystemFault } from '../world.ts';
+import { causesDiskErrors, type DiskCounts, type Evidence, type FileSystemFault } from '../world.ts';
 
 export class DiskFaultHistory {
   #isInjectingErrors = false;
@@ -20,7 +20,7 @@ export class DiskFaultHistory {
 
   /** Call this before the disk's fault changes. Call the returned function with the disk's counts afterwards. */
   noteFaultChange({ kind }: FileSystemFault): (counts: DiskCounts) => void {
-    this.#isInjectingErrors = kind !== 'none' && kind !== 'slow';
+    this.#isInjectingErrors = causesDiskErrors(kind);
     this.#incarnation.mayFail ||= this.#isInjectingErrors;
     return ({ refused }) => {
       this.#incarnation.mayFail = this.#isInjectingErrors || refused > this.#incarnation.refusedBefore;

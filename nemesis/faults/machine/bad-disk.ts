@@ -1,11 +1,17 @@
 /**
- * The disk fault for nodes that are external programs: syncs are slow, writes or syncs fail, or the disk is full. A
- * node may exit after an error. The fault counts only if it hit at least one call.
+ * The disk fault for nodes that are external programs: syncs are slow or stall, writes or syncs fail, or the disk is
+ * full. A node may exit after an error. The fault counts only if it hit at least one call.
  */
 
 import { z } from 'zod';
 import { below, between } from '../../../seed/draw.ts';
-import { type DiskCounts, type Done, type FileSystemFault, requireControl } from '../../../world/world.ts';
+import {
+  causesDiskErrors,
+  type DiskCounts,
+  type Done,
+  type FileSystemFault,
+  requireControl,
+} from '../../../world/world.ts';
 import { type Fault, type FaultEffect, toFaultEffect } from '../../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';
 import { NO_TRAITS } from '../../traits.ts';
@@ -14,13 +20,17 @@ import { NO_TRAITS } from '../../traits.ts';
 const DRAW_KEY = { kindOffset: 2, delay: 3 } as const;
 
 const KINDS = ['slow', 'full', 'sync-error', 'write-error'] as const;
-const ERROR_DESCRIPTIONS = {
+const DESCRIPTIONS = {
+  stalled: 'stalled',
   full: 'full',
   'sync-error': 'fails syncs (EIO)',
   'write-error': 'fails writes (EIO)',
 } as const;
 
-const schema = targetSchema.extend({ kind: z.enum(KINDS), delayMs: z.number().int().min(1).max(5000).default(100) });
+const schema = targetSchema.extend({
+  kind: z.enum([...KINDS, 'stalled']),
+  delayMs: z.number().int().min(1).max(5000).default(100),
+});
 
 export const badDisk: Fault = {
   name: 'disk',
@@ -29,6 +39,7 @@ export const badDisk: Fault = {
   needs: ['files', 'kill'],
   uses: 'mount',
   paramsSchema: schema,
+  stallParams: { kind: 'stalled' },
   draw: (draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes, ['one', 'one', 'minority', 'leader', 'majority']),
     // Failing writes come first: they also reach a store that never syncs, or that preallocates its files. Later
@@ -48,12 +59,12 @@ export const badDisk: Fault = {
       mapConcurrently(nodes, (node, set) => requireControl(world, 'fileSystems').setFault(node, fault, set), then);
     const heal = (before: readonly DiskCounts[], onHealed: Done<FaultEffect>): void =>
       setAll({ kind: 'none' }, (after) => {
-        const counter = kind === 'slow' ? 'slowed' : 'refused';
+        const counter = causesDiskErrors(kind) ? 'refused' : 'slowed';
         const hits = after.map((counts, index) => counts[counter] - (before[index]?.[counter] ?? 0));
         const noEffect = hits.some((count) => count > 0) ? null : "no write or sync in the nodes' directories met it";
         const stopped = nodes.filter((node) => world.view(node).state === 'exited');
         // After a disk error, a store may rightly refuse writes until an operator restarts it.
-        const failed = nodes.filter((_, index) => kind !== 'slow' && hits[index] !== 0);
+        const failed = nodes.filter((_, index) => causesDiskErrors(kind) && hits[index] !== 0);
         mapConcurrently(failed, requireControl(world, 'crashes').kill, () =>
           lostNodes.restart(world, failed, (restarted) =>
             onHealed(toFaultEffect({ [counter]: hits, stopped, restarted, noEffect })),
@@ -63,7 +74,7 @@ export const badDisk: Fault = {
     setAll({ kind, delayMs }, (before) =>
       done({
         targets: nodes,
-        summary: `disk of ${nodes.join(', ')} ${kind === 'slow' ? `${delayMs} ms slower` : ERROR_DESCRIPTIONS[kind]}`,
+        summary: `disk of ${nodes.join(', ')} ${kind === 'slow' ? `${delayMs} ms slower` : DESCRIPTIONS[kind]}`,
         evidence: before,
         heal: (onHealed) => heal(before, onHealed),
       }),

@@ -9,7 +9,7 @@ import { CLIENTS } from '../../../world/roles.ts';
 import type { DirectedLink, NodeId } from '../../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../../fault.ts';
 import { injectClientFault } from '../../faults/machine/client-links.ts';
-import { blockLinks } from '../../faults/partition.ts';
+import { blockLinks, partitionSchema } from '../../faults/partition.ts';
 import { blocksLinks } from '../../lookup.ts';
 import { type FaultTarget, resolveTargets, targetSchema } from '../targets.ts';
 import { formatNodeSet } from '../voters.ts';
@@ -25,7 +25,6 @@ const TARGET_OF_SHAPE: { readonly [shape: string]: FaultTarget['target'] } = {
   'leader-with-minority': 'leader',
 };
 
-const partitionSchema = z.object({ shape: z.string(), mode: z.enum(['drop', 'cut']), order: z.array(z.string()) });
 const delaySchema = z.object({ target: targetSchema, parameters: z.looseObject({ delayNs: z.number().default(0) }) });
 
 /** Begins `fault` between `others` and some of the role's nodes, which are in `context.scope`. */
@@ -46,13 +45,7 @@ export function beginBetweenRoles(
   const sides = `${formatNodeSet(nodes)} | ${formatNodeSet(otherSide)}`;
   if (nodes.length === 0 || otherSide.length === 0) done(null);
   else if (others !== CLIENTS && partitionParams)
-    blockLinks(
-      context,
-      listLinksBetween(nodes, otherSide),
-      partitionParams.mode,
-      { targets: nodes, summary: sides },
-      done,
-    );
+    blockLinks(context, listLinksBetween(nodes, otherSide), partitionParams, { targets: nodes, summary: sides }, done);
   else if (others !== CLIENTS)
     fault.begin(
       context,

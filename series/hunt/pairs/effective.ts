@@ -5,6 +5,7 @@
 
 import { qualifyFaultKind } from '../../../history/fault-names.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
+import { delaysMessages } from '../../../nemesis/lookup.ts';
 import { readRecordedTargets } from '../../../nemesis/records.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 
@@ -14,13 +15,27 @@ export function listEffectivePairs(
   effective: readonly FaultRecord[],
 ): string[] {
   const names = effective.flatMap((second) => {
-    const first = schedule[second.index]?.paired && effective.find(({ index }) => index === second.index - 1);
+    const first = findFirst(schedule, effective, second);
     if (!first || second.startedAt < first.startedAt) return [];
     const when = second.startedAt < (first.endedAt ?? Infinity) ? 'during' : 'after';
     const secondTargets = describeRelativeTargets(first, second, nodes) ?? describeTargets(second, nodes);
     return `${describeFault(first, describeTargets(first, nodes))}, ${when} it ${describeFault(second, secondTargets)}`;
   });
   return [...new Set(names)];
+}
+
+/** In a round, each later fault forms a pair with the first that is no mere delay. */
+function findFirst(
+  schedule: CompleteSpec['schedule'],
+  effective: readonly FaultRecord[],
+  second: FaultRecord,
+): FaultRecord | undefined {
+  const { paired, round } = schedule[second.index] ?? {};
+  if (round === undefined) return paired && effective.find(({ index }) => index === second.index - 1);
+  return effective.find(
+    (first) =>
+      first.index < second.index && schedule[first.index]?.round?.number === round.number && !delaysMessages(first),
+  );
 }
 
 const describeFault = ({ kind, facts, targets }: FaultRecord, whom: string): string =>

@@ -1,6 +1,6 @@
 /**
- * Turns pairs of faults (catalogue.ts) into the schedule of one trial, for real processes, simulated servers and
- * Maelstrom nodes alike. The first fault of a pair mostly hits the leader, and the second comes once another node has
+ * Turns pairs of faults (catalogue.ts) into the schedule of one trial, for a single node or simulated
+ * Maelstrom nodes. The first fault of a pair mostly hits the leader, and the second comes once another node has
  * taken over and served. The nemesis aims the second when it begins (nemesis/targets/paired.ts).
  */
 
@@ -20,8 +20,6 @@ export interface PairTiming {
   readonly servingMs: number;
   /** If set, faults wait up to this long for the system to serve. Otherwise, the pairs are spaced evenly. */
   readonly serviceWaitMs?: number | undefined;
-  /** If set, an outage of the leader waits up to this long for the system to report a new one. */
-  readonly failoverWaitMs?: number | undefined;
 }
 
 export interface PairContext extends PairTiming {
@@ -65,7 +63,7 @@ function drawPair(pair: FaultPair, index: number, startMs: number, context: Pair
   const draw: Draw = (key) => draws(seed, 'hunt.pairs')(index, key);
   const startsAtLeader = isLikely(pair) || chance(draw(DRAW_KEY.atLeader), AT_LEADER_PPM);
   const [firstParams, secondParams] = drawParameters(pair, index, context);
-  const { firstLength, secondLength, offsetMs } = drawTimes(pair, startsAtLeader && isOutage(first), draw, context);
+  const { firstMs, secondMs, offsetMs } = drawTimes(pair, draw, context);
   // An open connection would deliver its backlog at the heal, and tell the old leader what the others have forgotten.
   const connections = isLikely(pair) && target === 'others' && { mode: 'cut' };
   const firstAim = buildAimParams(first, startsAtLeader ? 'leader' : 'one');
@@ -74,18 +72,16 @@ function drawPair(pair: FaultPair, index: number, startMs: number, context: Pair
   return {
     schedule: [
       {
-        ...planFault(first.name, startMs * MS, firstLength.ms * MS, { ...firstParams, ...connections, ...firstAim }),
-        ...firstLength.failoverWait,
+        ...planFault(first.name, startMs * MS, firstMs * MS, { ...firstParams, ...connections, ...firstAim }),
         ...(index > 0 && serviceWait),
       },
       {
-        ...planFault(second.name, (startMs + offsetMs) * MS, secondLength.ms * MS, { ...secondParams, ...secondAim }),
+        ...planFault(second.name, (startMs + offsetMs) * MS, secondMs * MS, { ...secondParams, ...secondAim }),
         paired: target,
-        ...secondLength.failoverWait,
         ...(endsInFailover(pair) && serviceWait),
       },
     ],
-    endMs: startMs + Math.max(firstLength.ms, offsetMs + secondLength.ms),
+    endMs: startMs + Math.max(firstMs, offsetMs + secondMs),
   };
 }
 
@@ -93,57 +89,36 @@ const endsInFailover = ({ second, when, target }: FaultPair): boolean =>
   when === 'after' && target === 'leader' && isOutage(second);
 
 /** `offsetMs` is the time from the start of the first fault to that of the second. */
-function drawTimes(pair: FaultPair, deposesLeader: boolean, draw: Draw, timing: PairTiming) {
+function drawTimes(pair: FaultPair, draw: Draw, timing: PairTiming) {
   const { second, when } = pair;
   const { servingMs } = timing;
   const outageMs = outageMsOf(timing);
   // The rare types of message are sent just as an outage begins or ends.
   if (filtersMessages(second)) {
     const offsetMs = 1 + (when === 'during' ? 0 : outageMs);
-    return { firstLength: fixLength(outageMs), secondLength: fixLength(outageMs + servingMs), offsetMs };
+    return { firstMs: outageMs, secondMs: outageMs + servingMs, offsetMs };
   }
   const isRestart = crashesNodes(second) && !endsInFailover(pair);
-  const secondLength = isRestart
-    ? fixLength(Math.ceil(servingMs / 2))
-    : drawLength(endsInFailover(pair), 0, draw, timing);
+  const secondMs = isRestart ? Math.ceil(servingMs / 2) : drawOutageMs(draw, timing);
   if (when === 'during') {
     // The first fault may outlast a restart. But the other side mostly meets the old leader before it can elect again.
     const outlastsMs = pick(draw(DRAW_KEY.outlasts), pair.target === 'same' ? [0, outageMs] : [0, 0, 0, outageMs]);
-    const overlapMs = secondLength.ms + (isRestart ? outlastsMs : 0);
-    const firstLength = drawLength(deposesLeader, overlapMs, draw, timing);
-    return { firstLength, secondLength, offsetMs: firstLength.ms - overlapMs };
+    const overlapMs = secondMs + (isRestart ? outlastsMs : 0);
+    const firstMs = drawOutageMs(draw, timing) + overlapMs;
+    return { firstMs, secondMs, offsetMs: firstMs - overlapMs };
   }
   // The old leader must have caught up before it can succeed the new one. Other faults strike while it recovers.
   const gapMs = endsInFailover(pair) ? servingMs : drawLogUniform(draw(DRAW_KEY.gap), 1, servingMs);
-  const firstLength = drawLength(deposesLeader, 0, draw, timing);
-  return { firstLength, secondLength, offsetMs: firstLength.ms + gapMs };
+  const firstMs = drawOutageMs(draw, timing);
+  return { firstMs, secondMs, offsetMs: firstMs + gapMs };
 }
-
-interface FaultLength {
-  /** On the schedule's clock, which stands still while a fault waits for a failover. */
-  readonly ms: number;
-  readonly failoverWait?: Pick<ScheduledFault, 'durationNs' | 'until' | 'withoutStatusNs' | 'lingerNs'>;
-}
-
-const fixLength = (ms: number): FaultLength => ({ ms });
 
 /**
- * A length that lets a new leader serve, plus `extraMs`. Longer is not better: a node that stays away raises its term,
+ * A length that lets a new leader serve. Longer is not better: a node that stays away raises its term,
  * and then forces an election instead of catching up with the new leader.
  */
-function drawLength(deposesLeader: boolean, extraMs: number, draw: Draw, timing: PairTiming): FaultLength {
-  const { failoverMs, servingMs, failoverWaitMs } = timing;
-  const ms = between(draw(DRAW_KEY.length), failoverMs + Math.ceil(servingMs / 2), outageMsOf(timing));
-  if (!deposesLeader || failoverWaitMs === undefined) return fixLength(ms + extraMs);
-  return {
-    ms: extraMs,
-    failoverWait: {
-      until: 'failover',
-      durationNs: failoverWaitMs * MS,
-      withoutStatusNs: ms * MS,
-      lingerNs: extraMs * MS,
-    },
-  };
+function drawOutageMs(draw: Draw, timing: PairTiming): number {
+  return between(draw(DRAW_KEY.length), timing.failoverMs + Math.ceil(timing.servingMs / 2), outageMsOf(timing));
 }
 
 /** In a system with roles, the second fault takes the role of the first if it can. */

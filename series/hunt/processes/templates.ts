@@ -1,6 +1,7 @@
 /** The scenario templates for a hunt on real processes; ../templates/template.ts explains the fields. */
 
 import { blocksLinks, crashesOnly, dropsUnsynced } from '../../../nemesis/lookup.ts';
+import { SNAPSHOT_WRITES } from '../rounds/schedule.ts';
 import { HOT_KEY_LOAD, READ_MOSTLY_LOAD, SPARSE_LOAD } from '../templates/load.ts';
 import { drawStragglerDelays, drawUnevenDelays } from '../templates/schedule.ts';
 import { BASE_TRIAL_MS, MIXED_KIND_COUNTS, type ScenarioTemplate } from '../templates/template.ts';
@@ -79,9 +80,11 @@ export const mixedFaults: ScenarioTemplate = {
   }),
 };
 
-/** The old leader comes back just as a new one takes over, while its clients are still waiting. */
-const returningLeader: ScenarioTemplate = {
+/** A single node gets pairs of faults. If neither fits, single faults hit the leader for about one failover. */
+const rounds: ScenarioTemplate = {
   ...briefFaults,
+  rounds: { count: 3 },
+  hasPairs: true,
   // Only a partition leaves the old leader serving its clients.
   preferredFault: blocksLinks,
   preferredFaultPpm: 600_000,
@@ -95,19 +98,23 @@ const returningLeader: ScenarioTemplate = {
     alwaysLeavesGap: true,
   }),
   delayedPpm: 0,
-  timeoutsMs: [3000],
+  timeoutsMs: [400, 400, 1000, 3000],
   hasReaders: true,
-  rates: [300, 500],
-  registerLoads: [SPARSE_LOAD],
-};
-
-const faultPairs: ScenarioTemplate = {
-  ...returningLeader,
-  hasPairs: true,
-  timeoutsMs: [400, 400, 1000],
   clients: [12, 18],
   rates: [200],
   registerLoads: [{}, READ_MOSTLY_LOAD, READ_MOSTLY_LOAD, SPARSE_LOAD],
+};
+
+const variedRounds: ScenarioTemplate = { ...rounds, rounds: { count: 2, hasExtra: true } };
+
+/** The others write so much that a store with default settings sends a snapshot. */
+const longLogRounds: ScenarioTemplate = {
+  ...rounds,
+  rounds: { count: 1, writes: SNAPSHOT_WRITES },
+  hasReaders: false,
+  rates: [1500],
+  readPercents: [10],
+  registerLoads: [{ ...SPARSE_LOAD, readPercent: 5 }],
 };
 
 /** Faults that outlast long timeouts and leases. */
@@ -126,4 +133,4 @@ const longOutage: ScenarioTemplate = {
 };
 
 // biome-ignore format: one turn of the cycle
-export const TEMPLATE_ROTATION: readonly ScenarioTemplate[] = [longOutage, faultPairs, hotKeyRace, briefFaults, mixedFaults, straggler, powerCuts, faultPairs, returningLeader, faultPairs, straggler, briefFaults, faultPairs];
+export const TEMPLATE_ROTATION: readonly ScenarioTemplate[] = [longOutage, rounds, hotKeyRace, briefFaults, mixedFaults, rounds, powerCuts, variedRounds, straggler, rounds, straggler, briefFaults, longLogRounds];

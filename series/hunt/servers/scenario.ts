@@ -9,8 +9,8 @@ import { isRecoverySite } from '../../../history/crash-sites.ts';
 import { MS } from '../../../history/time-units.ts';
 import { addCrashPoints } from '../../../nemesis/crash-point.ts';
 import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
-import { delaysAnyLink } from '../../../nemesis/lookup.ts';
-import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { changesMembers, delaysAnyLink, handsOver } from '../../../nemesis/lookup.ts';
+import { isRoundStep, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws, pick } from '../../../seed/draw.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -19,30 +19,33 @@ import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { allowsDelaysOnly, drawSpecFromTemplate, type PlannedHunt } from '../templates/draw-spec.ts';
-import { chooseTemplate } from '../templates/template.ts';
+import { chooseTemplate, hasPeers } from '../templates/template.ts';
 import { isRegister } from '../workloads.ts';
 import { type CrashSeries, drawCrashSchedule, RUSH_NS } from './crash-schedule.ts';
 import type { Learned } from './learned.ts';
-import { SERVER_TEMPLATE_ROTATION, type ServerTemplate } from './templates.ts';
+import { CLUSTER_ROTATION, rounds, type ServerTemplate, SINGLE_NODE_ROTATION } from './templates.ts';
 
 const CRASH_POINT_PPM = 800_000;
 /** Apart from rushes, a long trial has no more operations than this, as far as the lowest rate allows. */
 const OPERATIONS_MAX = 200;
 const RATE_MIN = 5;
+/** A call of `status` costs as much as an operation, so it is rare while no fault is about to begin. */
+const POLL_MAX_MS = 5000;
 /** How long clients continue after the last fault. */
 const AFTERMATH_MS = 600;
 /** Only a hunt that has come this far lets a cluster wait for slow timers. */
 const PATIENCE = { afterTrials: 20, ppm: 333_000 };
+const FIRST_ROUNDS_MAX = 5;
 const REVISIT = { belowTries: 4, ppm: 667_000 };
 
 export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learned): CompleteSpec {
   const modelSeed = chooseModelSeed(seed, hunt, learned);
   const turn = chooseTemplate(modelSeed, listTemplates(hunt));
-  const { template } = turn;
+  const template = adaptRounds(turn.template, hunt, learned);
   // Only registers take large values.
   const registers = template.valueBytes ? hunt.plan.workloads.filter(isRegister) : [];
   const plan = registers.length > 0 ? { ...hunt.plan, workloads: registers } : hunt.plan;
-  const spec = drawSpecFromTemplate(seed, turn, { ...hunt, plan });
+  const spec = drawSpecFromTemplate(seed, { ...turn, template }, { ...hunt, plan });
   const isPatient = learned.trials >= PATIENCE.afterTrials && chance(draws(modelSeed, 'hunt.patience')(), PATIENCE.ppm);
   const series = template.crashSeries?.({ nodes: spec.nodes, isPatient });
   const valueBytes = registers.length > 0 ? template.valueBytes : undefined;
@@ -55,8 +58,27 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learne
   });
 }
 
-const listTemplates = (hunt: PlannedHunt): ServerTemplate[] =>
-  SERVER_TEMPLATE_ROTATION.filter((candidate) => isApplicable(candidate, hunt));
+/**
+ * A hunt's first trials are shorter, so that they end even within a small budget. And a hunt cannot pass until each
+ * fault that the user has named took effect, so those all get a place in the rounds.
+ */
+function adaptRounds(template: ServerTemplate, { target }: PlannedHunt, { trials }: Learned): ServerTemplate {
+  if (template.rounds === undefined) return template;
+  const { count, writes } = template.rounds;
+  const shorter = { count: Math.min(count, FIRST_ROUNDS_MAX), ...(writes && { writes: [Math.min(...writes)] }) };
+  return {
+    ...template,
+    rounds: { ...template.rounds, ...(trials === 0 && shorter), ...(target.faults && !writes && { hasExtra: true }) },
+  };
+}
+
+function listTemplates(hunt: PlannedHunt): ServerTemplate[] {
+  const isUsable = (template: ServerTemplate): boolean => isApplicable(template, hunt);
+  if (!hasPeers(hunt.plan)) return SINGLE_NODE_ROTATION.filter(isUsable);
+  return CLUSTER_ROTATION.filter(isUsable)
+    .flatMap((other) => [other, rounds])
+    .filter(isUsable);
+}
 
 /**
  * The seed whose template this one takes, which is usually itself. But often only one template reaches a site. So while
@@ -84,6 +106,7 @@ function drawCrashFields(spec: CompleteSpec, series: CrashSeries, plan: ProcessP
     schedule: plan.timeMs === null ? schedule : withinTime.filter(({ at }) => at < spec.timeMs * MS),
     timeMs: plan.timeMs ?? naturalMs,
     faults: undefined,
+    statusPollMs: Math.min(POLL_MAX_MS, series.waitMs),
     // Reading them again after each crash would cost more than the rest of the trial.
     writeOnceKeys: false,
   };
@@ -91,6 +114,17 @@ function drawCrashFields(spec: CompleteSpec, series: CrashSeries, plan: ProcessP
 
 function adaptDrawnFaults(spec: CompleteSpec, template: ServerTemplate, plan: ProcessPlan) {
   const { failoverMs = 0 } = systemOf(spec);
+  // Rounds bring their own rushes and crash points. A slow failover makes them long, and needs no more calls.
+  if (spec.schedule.some(isRoundStep)) {
+    const rate = Math.round((spec.ratePerSecond * 1000) / Math.max(1000, failoverMs));
+    return {
+      ratePerSecond: Math.min(spec.ratePerSecond, Math.max(RATE_MIN, rate)),
+      // Changes of members and handovers are confirmed by polls.
+      ...(!spec.faults.some((name) => changesMembers(name) || handsOver(name)) && {
+        statusPollMs: Math.min(POLL_MAX_MS, Math.max(1000, failoverMs)),
+      }),
+    };
+  }
   const trialMs =
     spec.timeMs + (template.awaitsService ? spec.schedule.length * failoverMs : serviceWaitsMs(spec, failoverMs));
   const affordableRate = Math.max(RATE_MIN, Math.floor((1000 * OPERATIONS_MAX) / trialMs));

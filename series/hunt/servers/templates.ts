@@ -6,8 +6,9 @@
 
 import { blocksLinks, compactsLogs, crashesNodes, losesMessages } from '../../../nemesis/lookup.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
+import { SNAPSHOT_WRITES } from '../rounds/schedule.ts';
 import { drawStragglerDelays, drawUnevenDelays } from '../templates/schedule.ts';
-import { hasPeers, MIXED_KIND_COUNTS, type ScenarioTemplate } from '../templates/template.ts';
+import { MIXED_KIND_COUNTS, type ScenarioTemplate } from '../templates/template.ts';
 import type { CrashSeries } from './crash-schedule.ts';
 
 export interface ServerTemplate extends ScenarioTemplate {
@@ -16,7 +17,7 @@ export interface ServerTemplate extends ScenarioTemplate {
   /** Replaces the drawn faults by a series of crashes at crash sites. */
   readonly crashSeries?: (trial: { readonly nodes: number; readonly isPatient: boolean }) => CrashSeries;
   /** The size to which values are padded. */
-  readonly valueBytes?: number;
+  readonly valueBytes?: number | undefined;
 }
 
 const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(crashesNodes);
@@ -58,8 +59,6 @@ const crashes: ServerTemplate = {
   ],
 };
 
-const clusterCrashes: ServerTemplate = { ...crashes, suits: (plan) => allowsCrashes(plan) && hasPeers(plan) };
-
 /**
  * Waits under a trickle of calls until the store's own timers fire. Most have a period of up to a minute, and some of
  * five. The heartbeats of a cluster make waiting ten times as expensive.
@@ -76,7 +75,6 @@ const timers: ServerTemplate = {
 
 const singleNodeTimers: ServerTemplate = {
   ...timers,
-  suits: (plan) => mayWaitForSites(plan) && !hasPeers(plan),
   crashSeries: () => ({ crashes: 8, choose: 'rare', waitMs: 70_000 }),
 };
 
@@ -121,8 +119,35 @@ const faultPairs: ServerTemplate = {
   }),
 };
 
-/** A single node has few pairs, and gets fewer seeds for them. */
-const clusterPairs: ServerTemplate = { ...faultPairs, suits: hasPeers };
+/** If no round fits, single faults hit the leader. */
+export const rounds: ServerTemplate = {
+  ...faultPairs,
+  hasPairs: false,
+  rounds: { count: 9 },
+  keys: [1, 2, 4],
+  rates: [12],
+  timeoutsMs: [400, 1000, 1000],
+};
+
+const variedRounds: ServerTemplate = { ...rounds, rounds: { count: 4, hasExtra: true } };
+
+/** A store that counts bytes sends a snapshot after some megabytes. */
+const largeValueRounds: ServerTemplate = {
+  ...rounds,
+  suits: mayWaitForSites,
+  rounds: { count: 2, writes: [100, 300] },
+  hasReaders: false,
+  readPercents: [10],
+  valueBytes: largeValues.valueBytes,
+};
+
+const longLogRounds: ServerTemplate = {
+  ...largeValueRounds,
+  rounds: { count: 2, writes: SNAPSHOT_WRITES },
+  clients: [12],
+  registerLoads: [{ keys: 16, readPercent: 2, operationsPerKey: 500 }],
+  valueBytes: undefined,
+};
 
 /** One fault that outlasts long timeouts and leases. */
 const longOutage: ServerTemplate = {
@@ -181,15 +206,16 @@ const hotKeyRace: ServerTemplate = {
   readPercents: [undefined, 75],
 };
 
-/** Races are the cheapest trials of a cluster. */
-const clusterRace: ServerTemplate = { ...hotKeyRace, suits: hasPeers };
-
 /** A race in which only one node's messages are late. */
 const straggler: ServerTemplate = {
-  ...clusterRace,
+  ...hotKeyRace,
   delays: drawStragglerDelays,
   readPercents: [75, 85],
 };
 
 // biome-ignore format: one turn of the cycle
-export const SERVER_TEMPLATE_ROTATION: readonly ServerTemplate[] = [longOutage, clusterPairs, hotKeyRace, straggler, crashes, singleNodeTimers, clusterRace, lossyDatagrams, compactions, largeValues, sequentialFaults, clusterCrashes, timers, faultPairs, clusterPairs, crashes, clusterPairs, singleNodeTimers, sequentialFaults, clusterPairs];
+export const SINGLE_NODE_ROTATION: readonly ServerTemplate[] = [longOutage, hotKeyRace, crashes, singleNodeTimers, lossyDatagrams, compactions, largeValues, sequentialFaults, timers, faultPairs, crashes, singleNodeTimers, sequentialFaults];
+
+/** A cluster's even seeds take these. The odd ones have plain rounds, so that every hunt begins with rounds. */
+// biome-ignore format: one turn of the cycle
+export const CLUSTER_ROTATION: readonly ServerTemplate[] = [variedRounds, hotKeyRace, lossyDatagrams, crashes, sequentialFaults, straggler, largeValueRounds, compactions, sequentialFaults, longLogRounds, hotKeyRace, crashes, variedRounds, sequentialFaults, largeValues, timers];

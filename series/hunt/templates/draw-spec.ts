@@ -7,11 +7,12 @@ import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
-import { holdLimitMs } from '../../../trial/spec/timing.ts';
 import type { WorldKind } from '../../../world/traits.ts';
-import { choosePairs, isLikely, listFaultPairs } from '../pairs/catalogue.ts';
+import { choosePairs, listFaultPairs } from '../pairs/catalogue.ts';
 import { drawPairSchedule, pairLengthMsOf } from '../pairs/schedule.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
+import { buildRoundContext } from '../rounds/context.ts';
+import { drawRoundFaults, drawRoundSchedule } from '../rounds/schedule.ts';
 import { drawClientCrashes } from '../scenarios/draw-scenario.ts';
 import type { HuntTarget } from '../target.ts';
 import { drawReplicaExamination } from './examination.ts';
@@ -21,6 +22,7 @@ import {
   BASE_TRIAL_MS,
   type FailoverInfo,
   MIXED_KIND_COUNTS,
+  type RoundSeries,
   type ScenarioTemplate,
   type TemplateTurn,
 } from './template.ts';
@@ -28,10 +30,12 @@ import {
 /** A change of members comes late in a trial, which then lasts this much longer. */
 const MEMBERSHIP_EXTRA_MS = 2000;
 const GUESSED_FAILOVER_MS = 1000;
-/** From this failover time on, a trial has one pair of faults instead of two. */
-const SLOW_FAILOVER_MS = 4000;
+const PAIRS_PER_TRIAL = 2;
 /** How long the system serves between the steps of a pair. */
 const SERVING = { ms: 600, elections: 1.2 };
+
+/** How often a seed takes the first workload and size outright. Rounds are long, so cheaper trials try the others. */
+const DEFAULT_PPM = { rounds: { workload: 800_000, size: 750_000 }, other: { workload: 300_000, size: 500_000 } };
 
 const CHOICES = ['workload', 'isFirstWorkload', 'size', 'isFirstSize', 'hasDelays', 'delay', 'timeout'] as const;
 
@@ -58,8 +62,12 @@ export function drawSpecFromTemplate(
 ): CompleteSpec {
   const draw = namedDraws(seed, 'hunt.scenario', CHOICES);
   const { workloads, sizes, startMs, recoveryMs } = plan;
-  const workload = pick(draw('workload'), chance(draw('isFirstWorkload'), 300_000) ? workloads.slice(0, 1) : workloads);
-  const nodes = pick(draw('size'), chance(draw('isFirstSize'), 500_000) ? sizes.slice(0, 1) : sizes);
+  const defaultPpm = DEFAULT_PPM[template.rounds ? 'rounds' : 'other'];
+  const workload = pick(
+    draw('workload'),
+    chance(draw('isFirstWorkload'), defaultPpm.workload) ? workloads.slice(0, 1) : workloads,
+  );
+  const nodes = pick(draw('size'), chance(draw('isFirstSize'), defaultPpm.size) ? sizes.slice(0, 1) : sizes);
   const baseFields = { ...target, seed, world, workload, nodes, bugs, startMs, recoveryMs };
   const specWith = (faults: readonly Fault[]): CompleteSpec =>
     parseSpec({ ...baseFields, faults: [...new Set(faults.map(({ name }) => name))], schedule: [] });
@@ -70,8 +78,14 @@ export function drawSpecFromTemplate(
   const failover = { failoverMs: failoverMs || GUESSED_FAILOVER_MS, isStated: failoverMs !== undefined };
   const servingMs = electionMs === undefined ? SERVING.ms : Math.ceil(SERVING.elections * electionMs);
   const choices = { plan, possible, faultFree, specWith, failover, servingMs };
-  const { delayMaxMs, ...faultFields } =
-    (template.hasPairs ? drawPairFaults(pairTurn, choices) : null) ?? drawTemplateFaults(seed, template, choices);
+  const timeoutMs = pick(draw('timeout'), template.timeoutsMs);
+  const combined =
+    template.rounds && nodes > 1
+      ? drawRounds(template.rounds, timeoutMs, choices)
+      : template.hasPairs
+        ? drawPairFaults(pairTurn, choices)
+        : null;
+  const { delayMaxMs, ...faultFields } = combined ?? drawTemplateFaults(seed, template, choices);
   return parseSpec({
     ...baseFields,
     ...drawLoad(seed, template, faultFree),
@@ -79,7 +93,7 @@ export function drawSpecFromTemplate(
     ...(systemOf(faultFree).selfTest && drawClientCrashes(seed)),
     ...drawReplicaExamination(faultFree, plan.faults),
     deletes: target.deletes ?? true,
-    operationTimeoutMs: Math.max(8 * delayMaxMs, pick(draw('timeout'), template.timeoutsMs)),
+    operationTimeoutMs: Math.max(8 * delayMaxMs, timeoutMs),
     faults: undefined,
   });
 }
@@ -96,6 +110,23 @@ interface FaultChoices {
 
 type DrawnFaults = Pick<CompleteSpec, 'schedule' | 'timeMs' | 'spares'> & { readonly delayMaxMs: number };
 
+/** Null if none of the hunt's faults takes a node away, or its `--time` is too short for a round. */
+function drawRounds(
+  series: RoundSeries,
+  clientTimeoutMs: number,
+  { plan, possible, failover, faultFree, specWith }: FaultChoices,
+): DrawnFaults | null {
+  const faults = drawRoundFaults(faultFree.seed, possible, series);
+  const spec = specWith(faults.extra);
+  const context = buildRoundContext(spec, failover, {
+    faults,
+    clientTimeoutMs,
+    recoveryMs: plan.timeMs === null ? spec.recoveryMs : null,
+  });
+  const drawn = drawRoundSchedule(series, context, plan.timeMs);
+  return drawn && { ...drawn, spares: spec.spares, delayMaxMs: 0 };
+}
+
 /** Null if the hunt's faults form no pair, or its `--time` is too short for one. */
 function drawPairFaults(turn: number, choices: FaultChoices): DrawnFaults | null {
   const { plan, possible, failover, servingMs, faultFree, specWith } = choices;
@@ -106,16 +137,10 @@ function drawPairFaults(turn: number, choices: FaultChoices): DrawnFaults | null
   // Waits would make a trial longer than the user asked for.
   const waits = plan.timeMs === null && {
     serviceWaitMs: recoveryMs,
-    failoverWaitMs: failsOver && system.hasStatus ? holdLimitMs({ ...system, failoverMs }) : undefined,
   };
   const timing = { failoverMs, servingMs, ...waits };
-  const isQuick = failoverMs < SLOW_FAILOVER_MS;
-  const usualCount = isQuick ? 2 : 1;
-  const count = plan.timeMs === null ? usualCount : Math.floor(plan.timeMs / pairLengthMsOf(timing));
-  // Two failovers show the old leader's state only if it wins the second election, so they get another try.
-  const pairs = choosePairs(listFaultPairs(possible, nodes), turn, count).flatMap((pair) =>
-    waits && isQuick && isLikely(pair) && pair.when === 'after' ? [pair, pair] : pair,
-  );
+  const count = plan.timeMs === null ? PAIRS_PER_TRIAL : Math.floor(plan.timeMs / pairLengthMsOf(timing));
+  const pairs = choosePairs(listFaultPairs(possible, nodes), turn, count);
   if (pairs.length === 0) return null;
   const spec = specWith(pairs.flatMap(({ first, second }) => [first, second]));
   const { schedule, endMs } = drawPairSchedule(pairs, { ...timing, seed, nodes: nodesOf(spec) });

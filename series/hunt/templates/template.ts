@@ -17,11 +17,21 @@ export interface FailoverInfo {
   readonly isStated: boolean;
 }
 
+export interface RoundSeries {
+  readonly count: number;
+  /** One further kind of fault happens during some of the outages. */
+  readonly hasExtra?: boolean;
+  /** In the last round, the others take one of these numbers of writes while the node is away. */
+  readonly writes?: readonly number[];
+}
+
 export interface ScenarioTemplate extends LoadChoices {
   /** Whether the template suits a hunt. Default: always. */
   readonly suits?: (plan: ProcessPlan) => boolean;
   /** The trial gets pairs of faults (../pairs/). The fields about faults and delays apply only if no pair fits. */
   readonly hasPairs?: boolean;
+  /** A cluster gets rounds (../rounds/) in place of pairs. The other fields about faults apply if none fits. */
+  readonly rounds?: RoundSeries;
   /** Which faults to draw. `none`: only network delays. `removing`: those that can take the leader away. */
   readonly faults: 'none' | 'any' | 'removing';
   /** Which faults are chosen first, with the probability `preferredFaultPpm`. */

@@ -14,7 +14,7 @@ const DURATION_STEP_NS = 1e8;
 
 /**
  * The faults that began before the first anomaly was complete, nearest to its operations first. Each has the time at
- * which it really began, and a fault that waited for a failover has the length that this took.
+ * which it really began, and a fault that lasted through a wait has its real length.
  */
 export function rankSuspectFaults(
   schedule: readonly ScheduledFault[],
@@ -33,10 +33,12 @@ export function rankSuspectFaults(
     .flatMap(({ index, startedAt, endedAt }) => {
       const planned = schedule[index];
       if (planned === undefined || startedAt > Math.max(...anomalyTimes)) return [];
-      const { until, withoutStatusNs: _, lingerNs: __, ...fault } = planned;
+      const { until, round, withoutStatusNs: _, lingerNs: __, ...fault } = planned;
       const end = endedAt ?? startedAt + fault.durationNs;
       const durationNs =
-        until === undefined ? fault.durationNs : Math.ceil((end - startedAt) / DURATION_STEP_NS) * DURATION_STEP_NS;
+        (until ?? round) === undefined
+          ? fault.durationNs
+          : Math.ceil((end - startedAt) / DURATION_STEP_NS) * DURATION_STEP_NS;
       const distanceNs = Math.min(...anomalyTimes.map((time) => Math.max(0, startedAt - time, time - end)));
       return { distance: distanceNs, fault: { ...fault, at: Math.round(startedAt - scheduleStartNs), durationNs } };
     })

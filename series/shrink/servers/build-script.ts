@@ -2,7 +2,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
-import { isRecoveryPoint } from '../../../nemesis/faults/at-crash-point.ts';
+import { followsFault } from '../../../nemesis/faults/at-crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -37,6 +37,8 @@ export function buildScript(
     script,
     examineReplicas,
     operations: null,
+    // A script has no rushes, in which it would find out who leads.
+    statusPollMs: undefined,
     clientsAfterMs: null,
     timeMs: TIME_MIN_MS,
   };
@@ -55,7 +57,7 @@ export const selectProofCalls = (calls: readonly FrozenCall[], { positions }: Fr
 /** Whether a crash waited so long for its site that one of the store's timers must have brought it there. */
 export function waitedForTimer({ fault, struckNs }: FrozenFault): boolean {
   const point = crashPointOf(fault);
-  return point?.sites !== undefined && !isRecoveryPoint(point) && struckNs - fault.at > TIMER_WAIT_MIN_NS;
+  return point?.sites !== undefined && !followsFault(point) && struckNs - fault.at > TIMER_WAIT_MIN_NS;
 }
 
 /**
@@ -68,7 +70,7 @@ export function aimCrashPoint(frozen: FrozenFault, calls: readonly FrozenCall[])
   const { fault, struckNs } = frozen;
   const point = crashPointOf(fault);
   const last = calls.findLast(({ call, mayHaveChanged }) => mayHaveChanged && call.at < struckNs)?.call;
-  if (point === undefined || isRecoveryPoint(point)) return fault;
+  if (point === undefined || followsFault(point)) return fault;
   if (waitedForTimer(frozen)) {
     const moved = moveStart(fault, Math.max(fault.at, last?.at ?? 0));
     return calls.some(({ call }) => call.at > struckNs) ? moved : { ...moved, durationNs: DOWNTIME_NS };

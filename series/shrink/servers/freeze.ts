@@ -131,7 +131,9 @@ function keepReachedSite(fault: ScheduledFault, record: FaultRecord, struckNs: n
   const point = crashPointOf(fault);
   const site = reachedSiteOf(record);
   if (point === undefined || point.call !== undefined) return fault;
-  return site === undefined ? toPlainCrash(fault, struckNs) : withCrashPoint(fault, { ...point, sites: [site] });
+  if (site === undefined) return toPlainCrash(fault, struckNs);
+  const { choose: _, ...named } = point;
+  return withCrashPoint(fault, { ...named, sites: [site], count: record.facts.crashPoint?.count ?? point.count });
 }
 
 /** An outage is reported only after the recovery time. It began with the fault that followed the last change. */

@@ -6,7 +6,7 @@
  */
 
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
-import { isRecoveryPoint } from '../../../nemesis/faults/at-crash-point.ts';
+import { followsFault } from '../../../nemesis/faults/at-crash-point.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyNotScriptable } from '../../../workload/script/rules.ts';
@@ -37,5 +37,5 @@ export function* proposeEarlierCrashes({ spec, calls, faults, proof }: FailingRu
 
 function isAtServingSite({ fault }: FrozenFault): boolean {
   const point = crashPointOf(fault);
-  return point?.sites !== undefined && !isRecoveryPoint(point);
+  return point?.sites !== undefined && !followsFault(point);
 }

@@ -1,12 +1,13 @@
 /** Removes faults. The subsets are the same for every form of trial; only the trial around them differs. */
 
 import { dropRecordedTargets } from '../../../nemesis/rerun/targeting.ts';
-import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
+import { isRoundStep, qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { listRetargetedFaults } from '../processes/guesses.ts';
 import { endOf, keepFaults, trimToFaults, withSchedule } from '../schedules.ts';
 import { buildScript } from '../servers/build-script.ts';
 import type { FrozenFault } from '../servers/freeze.ts';
+import { keepRoundSteps } from './fewer-rounds.ts';
 import { type FailingRun, removeChunks } from './step.ts';
 
 export function* proposeFewerFaults(failing: FailingRun): Iterable<CompleteSpec> {
@@ -50,6 +51,7 @@ function buildTrials({ spec, form, calls }: FailingRun, kept: readonly FrozenFau
     case 'script':
       return [buildScript(spec, calls, schedule)];
     case 'load': {
+      if (spec.schedule.some(isRoundStep)) return [keepRoundSteps(spec, kept)];
       // The faults choose their nodes afresh, since the seed may change.
       const redrawn = kept.map(({ fault, index }) => ({
         ...dropRecordedTargets(fault),

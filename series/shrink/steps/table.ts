@@ -5,6 +5,7 @@ import { proposeEarlierCrashes } from './earlier-crash.ts';
 import { proposeEarlierEnds } from './earlier-end.ts';
 import { proposeFewerFaults, proposeLikeliestFault } from './fewer-faults.ts';
 import { proposeEndOfProof, proposeFewerOperations, proposeHalves } from './fewer-operations.ts';
+import { proposeFewerRounds } from './fewer-rounds.ts';
 import { proposeFirstScripts } from './first-script.ts';
 import {
   proposeCrashesWithoutLoss,
@@ -42,6 +43,7 @@ const MILDER = { load: { limit: 3 }, script: { limit: 3 } };
 
 export const SHRINK_STEPS: readonly ShrinkStep[] = [
   step('named message types', proposeNamedMessageTypes, { quick: ONCE }),
+  step('fewer rounds', proposeFewerRounds, { load: { limit: 30 } }),
   step('plain values', proposePlainValues, { load: { seeds: 1 }, script: { shifts: 1 } }),
   step('a script', proposeFirstScripts, { load: { shifts: 2 } }),
   step('an earlier crash', proposeEarlierCrashes, { load: { limit: 12 }, script: ONCE }),

@@ -61,7 +61,7 @@ export interface AgentState {
 }
 
 /** What the simulator calls in the agent. */
-export interface AgentCalls extends Pick<Required<Operator>, 'ask' | 'finishPolls'>, CustomFaultRunner {
+export interface AgentCalls extends Pick<Required<Operator>, 'ask' | 'pollEvery' | 'finishPolls'>, CustomFaultRunner {
   start(plan: AgentPlan, started: Done<AgentStartResult>): void;
   ping(done: () => void): void;
 

@@ -44,6 +44,7 @@ export function prepareSystemProxy(
       groupOf: (node) => agentState.nodes[node]?.group ?? '',
       mayLead: (node) => agentState.nodes[node]?.mayLead ?? false,
       unfinishedChange: () => sanitize(agentState.unfinishedChange),
+      pollEvery: (intervalMs) => agent.call('pollEvery', intervalMs),
       finishPolls: (timeoutNs, done) => agent.call('finishPolls', timeoutNs, done),
       ask: (node, order, timeoutNs, done) =>
         agent.call('ask', node, order, timeoutNs, (result) => done(sanitize(result))),

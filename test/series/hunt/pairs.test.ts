@@ -24,9 +24,9 @@ describe('the order of pairs', () => {
   it.each([
     { kind: 'processes', world: 'processes' },
     { kind: 'servers', world: 'simulator' },
-  ] as const)('skips none in a hunt of $kind', (where) => {
-    const faults = ['partition', 'kill'];
-    const plan = { workloads: ['register'], sizes: [3], faults, timeMs: null, leftOut: {} };
+  ] as const)('skips none in a hunt of $kind with one node', (where) => {
+    const faults = ['pause', 'kill'];
+    const plan = { workloads: ['register'], sizes: [1], faults, timeMs: null, leftOut: {} };
     const hunt: Hunt = { ...where, target: { system: 'etcd' }, bugs: [], plan };
     const planned = Array.from({ length: 80 }, (_, at) => buildSeedSpec(5000 + at, hunt)).flatMap(({ schedule }) =>
       schedule.flatMap(({ kind, at, paired }, index) => {
@@ -36,7 +36,7 @@ describe('the order of pairs', () => {
         return `${first.kind} ${when} ${kind} ${paired}`;
       }),
     );
-    const possible = ALL_PAIRS.filter(({ first, second }) =>
+    const possible = listFaultPairs([...BUILT_IN_FAULTS.values()], 1).filter(({ first, second }) =>
       [first, second].every(({ name }) => faults.includes(name)),
     );
     expect(new Set(planned)).toEqual(new Set(possible.map(nameOf)));
@@ -61,7 +61,7 @@ it('every pair has valid parameters, and ends within its time', () => {
 
 describe('a simulated pair', () => {
   function buildSpec(name: string) {
-    const context = { seed: 1, nodes, failoverMs: 500, servingMs: 600, serviceWaitMs: 9000, failoverWaitMs: 9000 };
+    const context = { seed: 1, nodes, failoverMs: 500, servingMs: 600, serviceWaitMs: 9000 };
     const { schedule, endMs } = drawPairSchedule(
       ALL_PAIRS.filter((pair) => nameOf(pair) === name),
       context,
@@ -83,6 +83,21 @@ describe('a simulated pair', () => {
         faults.filter(({ index }) => index === 1),
       ),
     ).toEqual([]);
+  });
+
+  it('may wait for a failover and linger, as in the stored specs of clusters', async () => {
+    const drawn = buildSpec('partition during kill others');
+    const [first, second] = drawn.schedule;
+    const spec = parseSpec({
+      ...drawn,
+      schedule: [
+        { ...first, until: 'failover', durationNs: 9e9, lingerNs: 3e8 },
+        { ...second, at: first?.at },
+      ],
+    });
+    const { faults } = await simulateTrial(spec);
+    expect(listEffectivePairs(spec, faults)).toEqual(['partition of the leader, during it kill of the others']);
+    expect(faults[1]?.facts.leaders).not.toEqual(faults[0]?.facts.leaders);
   });
 
   it('records an aim that needs neither the first fault nor the recorded nodes', async () => {

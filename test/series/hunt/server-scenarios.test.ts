@@ -58,7 +58,10 @@ it.each(['etcd', 'redis', 'postgres'])(
     const { hunt, plan, specs } = await seedsOf({ system });
     expect(new Set(specs.flatMap(({ faults }) => faults))).toEqual(new Set(plan.faults));
     expect(new Set(specs.map(({ workload }) => workload))).toEqual(new Set(plan.workloads));
-    for (const { ratePerSecond, timeMs } of specs) expect((ratePerSecond * timeMs) / 1000).toBeLessThan(250);
+    for (const { ratePerSecond, timeMs, schedule } of specs) {
+      const rounds = schedule.at(-1)?.round?.number ?? 1;
+      expect((ratePerSecond * timeMs) / 1000 / rounds).toBeLessThan(250);
+    }
     const sent = scenariosSchema.parse(JSON.parse(JSON.stringify(scenariosOf(hunt))));
     expect(buildSeedSpec(7, { ...sent, target: { system }, bugs: [] })).toEqual(specs[7]);
   },

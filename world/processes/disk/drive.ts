@@ -10,7 +10,7 @@ export class Drive {
   readonly counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
   #fault: FileSystemFault = { kind: 'none' };
   #stalledUntilMs = 0;
-  readonly #pendingSyncs = new Map<() => void, NodeJS.Timeout>();
+  readonly #pendingSyncs = new Map<() => void, NodeJS.Timeout | undefined>();
   /** The files whose mmap pages could not be written back under the current fault. */
   readonly #unwritten = new Set<Inode>();
 
@@ -19,7 +19,9 @@ export class Drive {
   }
 
   setFault(fault: FileSystemFault): void {
+    const endsStall = this.#fault.kind === 'stalled' && fault.kind !== 'stalled';
     this.#fault = fault;
+    if (endsStall) this.release();
     if (fault.kind !== 'write-error') this.#unwritten.clear();
   }
 
@@ -59,9 +61,11 @@ export class Drive {
       done(this.#fault.kind === 'sync-error' || this.#unwritten.has(file) ? this.#countError('EIO') : null);
     };
     const slowMs = this.#fault.kind === 'slow' ? this.#fault.delayMs : 0;
-    if (slowMs > 0) this.counts.slowed++;
+    const isStalled = this.#fault.kind === 'stalled';
+    if (slowMs > 0 || isStalled) this.counts.slowed++;
     const delayMs = Math.max(slowMs, this.#stalledUntilMs - performance.now());
-    if (delayMs > 0) this.#pendingSyncs.set(finish, setTimeout(finish, delayMs));
+    if (isStalled) this.#pendingSyncs.set(finish, undefined);
+    else if (delayMs > 0) this.#pendingSyncs.set(finish, setTimeout(finish, delayMs));
     else finish();
   }
 

@@ -101,7 +101,7 @@ export const DISK_REPORTS = [
 ] as const;
 
 /** The fault that the disk command 'set-condition' injects. */
-export const DISK_FAULTS = ['none', 'slow', 'full', 'write-error', 'sync-error'] as const;
+export const DISK_FAULTS = ['none', 'slow', 'full', 'write-error', 'sync-error', 'stalled'] as const;
 
 /** Machine records, which set up the file system that servers see (servers/view.ts). */
 export const VIEW_RECORDS = ['mount', 'host-folder', 'user-path', 'standard-path'] as const;

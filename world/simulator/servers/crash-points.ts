@@ -28,6 +28,9 @@ export interface CrashPointPlan {
 interface ArmedCrashPoint {
   readonly point: CrashPoint;
   readonly atNs: number;
+  /** The sites that count, or for a point at new sites, those that do not. */
+  readonly sites: readonly string[];
+  readonly callsBySite: Map<string, number>;
   readonly done: Done<CrashLocation | null>;
   /** Files with a write still in progress when the node halted. */
   readonly unwritten: Set<string>;
@@ -62,7 +65,17 @@ export class NodeCrashPoint {
     if ((point.inRecovery ? this.#forNextStart : this.#armed) !== null) return void clock.after(0, () => done(null));
     const cancelTimer = clock.after(limitNs, () => this.#giveUp(armed));
     const files = { unwritten: new Set<string>(), unsynced: new Set<string>() };
-    const armed: ArmedCrashPoint = { point, atNs: clock.now(), done, ...files, cancelTimer, isReached: false };
+    const sites = point.atNewSites ? this.calls.listSites() : (point.sites ?? []).map(withoutRecovery);
+    const armed: ArmedCrashPoint = {
+      point,
+      atNs: clock.now(),
+      sites,
+      callsBySite: new Map(),
+      done,
+      ...files,
+      cancelTimer,
+      isReached: false,
+    };
     if (point.inRecovery) this.#forNextStart = armed;
     else {
       this.#setArmed(armed);
@@ -103,10 +116,13 @@ export class NodeCrashPoint {
     if (armed === null) throw new Error('a node halted without a crash point');
     if (report !== 'halted') return void armed[report].add(String(data));
     const { clock, nodes } = this.#plan;
-    const site = armed.point.sites?.find((name) => withoutRecovery(name) === this.#lastSite);
+    const { sites, atNewSites } = armed.point;
+    const lastName = withoutRecovery(this.#lastSite);
+    const site = atNewSites ? this.#lastSite : sites?.find((name) => withoutRecovery(name) === lastName);
     const isSend = site === undefined ? armed.point.call === 'send' : isSendSite(site);
     const location: CrashLocation = {
       ...(site !== undefined && { site }),
+      ...(atNewSites && { count: armed.callsBySite.get(lastName) ?? 1 }),
       ...(isSend ? { peer: nodes[peerNumber - 1] ?? 'clients' } : { file: String(data) || '.' }),
       unwritten: [...armed.unwritten],
       unsynced: [...new Set([...armed.unwritten, ...armed.unsynced])],
@@ -129,8 +145,8 @@ export class NodeCrashPoint {
   }
 
   #noteSite(name: string, atNs: number): void {
-    this.#lastSite = name;
-    this.calls.noteCall(name, atNs);
+    this.#lastSite = this.calls.noteCall(name, atNs);
+    this.#armed?.callsBySite.set(name, (this.#armed.callsBySite.get(name) ?? 0) + 1);
     if (!this.calls.isRecovering(atNs)) this.#endRecoveryAfter(0);
   }
 
@@ -162,15 +178,15 @@ export class NodeCrashPoint {
       to = 'any',
       while: condition = 'none',
       count = 0,
-      sites = [],
+      atNewSites = false,
     } = this.#armed?.point ?? {};
     const fields = [CRASH_SIDES.indexOf(when), CRASH_RECEIVERS.indexOf(to), CRASH_CONDITIONS.indexOf(condition)];
-    const names = Buffer.from(`\n${sites.map(withoutRecovery).join('\n')}\n`);
+    const names = Buffer.from(`\n${(this.#armed?.sites ?? []).join('\n')}\n`);
     return {
       subject: 'crash-point',
       kind: CRASH_CALLS.indexOf(call),
       values: [this.#version, count, this.#armed?.atNs ?? 0],
-      data: Uint8Array.of(...fields, Number(isStarting), ...names),
+      data: Buffer.concat([Uint8Array.of(...fields, Number(isStarting), Number(atNewSites)), names]),
     };
   }
 }

@@ -48,6 +48,7 @@ export function serveSystem(
     },
     close: (connection) => connections[connection]?.close(),
     ask: (node, order, timeoutNs, done) => operator.ask(node, order, timeoutNs, withStatePush(done)),
+    pollEvery: (intervalMs) => operator.pollEvery(intervalMs),
     finishPolls: (timeoutNs, done) => operator.finishPolls(timeoutNs, done),
     trouble: (nodes, linkFault) => linkFaultHealers.push(clientLinks?.inject(nodes, linkFault)),
     endTrouble: (faultNumber, ended) => linkFaultHealers[faultNumber]?.(ended),

@@ -198,6 +198,17 @@ describe.skipIf(await lacksPtrace())('simulated TCP and UDP', () => {
     expect(result(server)).toBe('5');
   });
 
+  it('can deliver a backlog write by write', () => {
+    const { client, server } = openConnection();
+    setRule({ drop: true });
+    call(client, 'write 2');
+    expect(call(server, 'read 9', 60 * SECOND)).toBe('waits');
+    call(client, 'write 3');
+    setRule({ backlogNs: 60 * SECOND, backlogSpeedup: 10 });
+    expect(result(server)).toBe('2');
+    expect(call(server, 'read 9', 10 * SECOND)).toBe('3');
+  });
+
   it('resets and refuses connections over a cut link', () => {
     const { client, server } = openConnection();
     setRule({ cut: true });

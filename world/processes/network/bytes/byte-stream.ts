@@ -22,7 +22,7 @@ export class ByteStream {
   readonly #source: Socket;
   readonly #target: Socket;
   readonly #now: () => number;
-  readonly #held: { readonly piece: Segment; readonly arrivesAt: number }[] = [];
+  readonly #held: { readonly piece: Segment; readonly sentAt: number; arrivesAt: number }[] = [];
   #heldBytes = 0;
   #connected = false;
   #lastArrival = 0;
@@ -52,7 +52,9 @@ export class ByteStream {
       this.#applyBackpressure();
       return;
     }
-    this.#deliverUntil(Number.POSITIVE_INFINITY);
+    const now = this.#held.length > 0 ? this.#now() : 0;
+    for (const held of this.#held) held.arrivesAt = now + (this.link?.backlogDelayNs(now - held.sentAt) ?? 0);
+    this.#deliverUntil(now);
     this.#lastArrival = 0;
   }
 
@@ -69,7 +71,7 @@ export class ByteStream {
     this.#lastArrival = arrivesAt;
     if (!this.#isBlocked() && this.#held.length === 0 && arrivesAt <= now) this.#deliver(piece);
     else {
-      this.#held.push({ piece, arrivesAt });
+      this.#held.push({ piece, sentAt: now, arrivesAt });
       this.#heldBytes += bytes;
       this.#startTimer();
     }

@@ -74,7 +74,11 @@ export class TcpStream {
 
   /** As in trials on real processes, a new rule ends the delays of the old one. */
   onRuleChanged(): void {
-    for (const queued of this.#queue) queued.arrivesAt = queued.earliest;
+    const now = this.#clock.now();
+    for (const queued of this.#queue) {
+      const delayNs = this.route.link?.backlogDelayNs(now - queued.earliest) ?? 0;
+      queued.arrivesAt = Math.max(queued.earliest, now + delayNs);
+    }
     this.#alarm.clear();
     this.resume();
   }

@@ -21,6 +21,7 @@ export class SiteCalls {
   readonly listeners: ((site: string, gapNs: number) => void)[] = [];
   readonly #lastCallTimes = new Map<string, number>();
   readonly #servingSites = new Set<string>();
+  readonly #names = new Set<string>();
   #startedAt = 0;
   #recoveredAt = 0;
   /** No store promises to survive a crash while it first sets up its folder, so those calls are no sites. */
@@ -45,15 +46,23 @@ export class SiteCalls {
     return atNs < this.#recoveredAt;
   }
 
-  noteCall(name: string, atNs: number): void {
+  /** The sites that the node has reached, by the tracer's names. */
+  listSites(): string[] {
+    return [...this.#names];
+  }
+
+  /** Returns the site of the call. */
+  noteCall(name: string, atNs: number): string {
     if (isSendSite(name) && !this.#awaitsReadyCheck) this.#recoveredAt = 0;
     // Once the node is ready, a call that it makes while it serves is taken for a client's first write.
     const isRecovering = this.isRecovering(atNs) && !(this.#recoveredAt !== Infinity && this.#servingSites.has(name));
-    if (isRecovering && this.#isFirstStart) return;
+    if (isRecovering && this.#isFirstStart) return name;
+    this.#names.add(name);
     if (!isRecovering) this.#servingSites.add(name);
     const site = isRecovering ? toRecoverySite(name) : name;
     const gapNs = atNs - (this.#lastCallTimes.get(site) ?? Math.min(this.#startedAt, atNs - SECOND));
     for (const listener of this.listeners) listener(site, gapNs);
     this.#lastCallTimes.set(site, atNs);
+    return site;
   }
 }

@@ -29,6 +29,8 @@ struct crash_point {
   bool is_reached;
   /* For CRASH_AT_SITE: their names, each between two newlines. */
   char *sites;
+  /* Counts the calls at all sites but those. */
+  bool excludes_sites;
 };
 
 /* The site of the call in progress. No other thread runs between the checks before and after a call. */
@@ -53,7 +55,8 @@ void on_crash_point_record(const struct record *record, const char *data) {
                                           .calls_left = values[1],
                                           .armed_at = values[2],
                                           .is_reached = false,
-                                          .sites = strndup(data + 4, record->length - 4)};
+                                          .excludes_sites = data[4],
+                                          .sites = strndup(data + 5, record->length - 5)};
 }
 
 bool is_halted_at_crash_point(void) { return current_point()->is_reached; }
@@ -129,7 +132,7 @@ static bool is_armed_for(enum crash_side side, enum crash_call call) {
   if (current_point()->call != CRASH_AT_SITE) return current_point()->call == call;
   char line[SITE_NAME_BYTES + 2];
   snprintf(line, sizeof line, "\n%s\n", current_site);
-  return *current_site != 0 && strstr(current_point()->sites, line) != NULL;
+  return *current_site != 0 && (strstr(current_point()->sites, line) == NULL) == current_point()->excludes_sites;
 }
 
 bool check_file_crash_point(struct thread *thread, enum crash_side side, enum crash_call call, const char *path) {

@@ -23,11 +23,19 @@ static void set_folder(const struct record *record, const char *folder) {
   current_drive()->boots = boots;
 }
 
+static void release_stalled_syncs(struct thread *threads) {
+  EACH(thread, threads)
+    if (thread->state == ON_DISK && thread->deadline == NEVER) thread->requested_deadline = thread->deadline = now();
+}
+
 static void set_condition(const struct record *record) {
   current_drive()->fault = record->values[0];
   current_drive()->delay_ns = record->values[1];
   current_drive()->stalled_until = record->values[2];
   current_drive()->slowness = record->values[3];
+  if (current_drive()->fault == DISK_FAULT_STALLED || is_halted_at_crash_point()) return;
+  release_stalled_syncs(program->threads);
+  release_stalled_syncs(program->aio_workers);
 }
 
 void on_disk_command(const struct record *record, const char *data) {

@@ -32,9 +32,10 @@ void begin_sync(struct thread *thread, enum disk_work work, const char *path, in
   if (file != NULL) file->is_ever_synced = true;
   int slowness = file != NULL && file->is_unsynced ? current_drive()->slowness : 1;
   int64_t ns = draw_disk_latency(thread, slowness) + current_drive()->delay_ns + draw_crash_point_delay(thread);
-  report_change(REPORT_SYNC_CALLED, path, current_drive()->fault == DISK_FAULT_SLOW, 0);
+  bool is_stalled = current_drive()->fault == DISK_FAULT_STALLED;
+  report_change(REPORT_SYNC_CALLED, path, is_stalled || current_drive()->fault == DISK_FAULT_SLOW, 0);
   thread->disk_inode = inode;
-  wait_for_disk(thread, work, MAX(ns, current_drive()->stalled_until - now()));
+  wait_for_disk(thread, work, is_stalled ? NEVER - now() : MAX(ns, current_drive()->stalled_until - now()));
 }
 
 /* Returns false if the sync has failed, or the node has halted. */

@@ -1,0 +1,179 @@
+/**
+ * Plays a schedule with rounds. A round depends on the order of its steps: a node must return before it can crash while
+ * it catches up, and must have crashed before the quorum changes. But only the trial shows how long each step takes.
+ *
+ * So the times of such a schedule give only the order of the begins and heals, and the pauses between them. Its clock
+ * stands still until a fault has struck, and during each wait for service. Faults with the same time begin together.
+ */
+
+import { groupBy } from '../../history/lists.ts';
+import { MS } from '../../history/time-units.ts';
+import type { Clock, NodeId } from '../../world/world.ts';
+import type { LastWriteTimes } from './failover.ts';
+import type { ScheduledFault } from './schedule.ts';
+import { ServiceWait } from './service-wait.ts';
+
+export interface RoundControls {
+  readonly lastWriteTimes: LastWriteTimes;
+  /** Must lead to a call of `onBegun`, or of `onFinished` if the fault finds no target. */
+  begin(planned: ScheduledFault, index: number): void;
+  heal(index: number): void;
+  rush(index: number, rushNs: number): void;
+  countWrites(): number;
+  /** The nodes that are stopped or cut off. */
+  listAwayNodes(): readonly NodeId[];
+}
+
+interface ScheduleEvent {
+  readonly at: number;
+  readonly index: number;
+  readonly planned: ScheduledFault;
+  readonly isHeal: boolean;
+}
+
+/** Starts to wait, and returns a function that cancels the wait. */
+type Wait = (done: () => void) => () => void;
+
+const POLL_INTERVAL_NS = 20 * MS;
+/** A wait for many writes looks this often, and gives up if none has succeeded in between. */
+const WRITING_NS = 1000 * MS;
+
+export class RoundPlayer {
+  readonly #clock: Clock;
+  readonly #schedule: readonly ScheduledFault[];
+  readonly #controls: RoundControls;
+  readonly #serviceWait: ServiceWait;
+  readonly #startedAt: number;
+  /** The faults that are under way, by their index. */
+  readonly #states = new Map<number, 'beginning' | 'active' | 'healing'>();
+  /** The time of the schedule's next or current event. */
+  #position = 0;
+  #postponedNs = 0;
+  #onStateChanged = (): void => {};
+
+  constructor(clock: Clock, schedule: readonly ScheduledFault[], controls: RoundControls) {
+    this.#clock = clock;
+    this.#schedule = schedule;
+    this.#controls = controls;
+    this.#serviceWait = new ServiceWait(clock, controls.lastWriteTimes);
+    this.#startedAt = clock.now();
+  }
+
+  /** Returns a function that stops the schedule. */
+  play(): () => void {
+    const waits = this.#playEvents();
+    let cancel: (() => void) | undefined;
+    const resume = (): void => {
+      const next = waits.next();
+      cancel = next.done ? undefined : next.value(resume);
+    };
+    resume();
+    return () => cancel?.();
+  }
+
+  /** How long the schedule's clock has stood still. */
+  postponedNs(): number {
+    return Math.max(this.#postponedNs, this.#clock.now() - this.#startedAt - this.#position);
+  }
+
+  onBegun(index: number): void {
+    this.#states.set(index, 'active');
+    this.#onStateChanged();
+  }
+
+  onFinished(index: number): void {
+    this.#states.delete(index);
+    this.#onStateChanged();
+  }
+
+  *#playEvents(): Generator<Wait> {
+    for (const [at, events] of groupBy(listEvents(this.#schedule), (event) => event.at)) {
+      const pauseNs = at - this.#position;
+      this.#moveTo(at);
+      yield this.#sleep(pauseNs);
+      for (const event of events) {
+        if (event.isHeal) this.#heal(event);
+        else yield* this.#begin(event);
+      }
+      while (this.#hasFault('beginning')) yield this.#awaitStateChange();
+      for (const event of events) yield* this.#awaitService(event);
+    }
+    this.#moveTo(Infinity);
+  }
+
+  #moveTo(position: number): void {
+    this.#postponedNs = this.postponedNs();
+    this.#position = position;
+  }
+
+  *#begin({ planned, index }: ScheduleEvent): Generator<Wait> {
+    const { awaitServiceNs, rushNs } = planned;
+    if (awaitServiceNs !== undefined)
+      yield (done) => this.#serviceWait.wait(this.#clock.now(), awaitServiceNs, () => !this.#hasFault('healing'), done);
+    if (rushNs !== undefined) {
+      this.#controls.rush(index, rushNs);
+      yield this.#sleep(rushNs);
+    }
+    this.#states.set(index, 'beginning');
+    this.#controls.begin(planned, index);
+  }
+
+  #heal({ index }: ScheduleEvent): void {
+    if (!this.#states.has(index)) return;
+    this.#states.set(index, 'healing');
+    this.#controls.heal(index);
+  }
+
+  /** Once the system serves, clients hurry for a moment, or until they have written as much as the step asks for. */
+  *#awaitService({ planned: { round }, index, isHeal }: ScheduleEvent): Generator<Wait> {
+    const limitNs = isHeal ? round?.waitAfterHealNs : round?.waitAfterBeginNs;
+    if (limitNs === undefined) return;
+    const clock = this.#clock;
+    const { countWrites, rush } = this.#controls;
+    const deadline = clock.now() + limitNs;
+    const writesWanted = countWrites() + ((!isHeal && round?.writes) || 0);
+    while (this.#hasFault('healing') && clock.now() < deadline) yield this.#sleep(POLL_INTERVAL_NS);
+    const since = clock.now();
+    while (!this.#hasServedSince(since) && clock.now() < deadline) yield this.#sleep(POLL_INTERVAL_NS);
+    while (countWrites() < writesWanted && this.#hasServedSince(clock.now() - WRITING_NS) && clock.now() < deadline) {
+      rush(index, WRITING_NS);
+      yield this.#sleep(WRITING_NS);
+    }
+    rush(index, 0);
+  }
+
+  #hasServedSince(since: number): boolean {
+    const away = this.#controls.listAwayNodes();
+    return [...this.#controls.lastWriteTimes].some(([node, at]) => at >= since && !away.includes(node));
+  }
+
+  #hasFault(state: 'beginning' | 'healing'): boolean {
+    return [...this.#states.values()].includes(state);
+  }
+
+  #sleep(ns: number): Wait {
+    return (done) => this.#clock.after(ns, done);
+  }
+
+  #awaitStateChange(): Wait {
+    return (done) => {
+      const cancel = (): void => {
+        this.#onStateChanged = () => {};
+      };
+      this.#onStateChanged = () => {
+        cancel();
+        done();
+      };
+      return cancel;
+    };
+  }
+}
+
+function listEvents(schedule: readonly ScheduledFault[]): ScheduleEvent[] {
+  return schedule
+    .flatMap((planned, index) => [
+      { at: planned.at, index, planned, isHeal: false },
+      { at: planned.at + Math.max(1, planned.durationNs), index, planned, isHeal: true },
+    ])
+    .sort((a, b) => a.at - b.at);
+}

@@ -1,0 +1,56 @@
+/**
+ * Aims each fault of a round as it begins, relative to the node that the round's first fault took away. The aim goes
+ * into the fault's parameters, so its record can be rerun or frozen into a script without the rest of the round.
+ */
+
+import type { NodeId } from '../../world/world.ts';
+import { nodeOrderOf, paramsOf } from '../scheduling/params.ts';
+import type { ScheduledFault } from '../scheduling/schedule.ts';
+import type { AimedParams } from './paired.ts';
+import { type ClusterView, currentMembers, likelyLeader, narrowToGroup, renameNodes } from './targets.ts';
+
+export class RoundTargeting {
+  readonly #cluster: ClusterView;
+  readonly #listAwayNodes: () => readonly NodeId[];
+  /** By the number of the round. */
+  readonly #firstNodes = new Map<number, NodeId>();
+
+  constructor(cluster: ClusterView, listAwayNodes: () => readonly NodeId[]) {
+    this.#cluster = cluster;
+    this.#listAwayNodes = listAwayNodes;
+  }
+
+  /** Renames the nodes in the parameters, so that those which the fault should hit come first in its order. */
+  aim(planned: ScheduledFault): AimedParams {
+    const { asked, round, recorded } = planned;
+    if (round?.hits === undefined || recorded?.nodes.length) return { asked };
+    const params = paramsOf(planned);
+    const drawn = nodeOrderOf(params);
+    const firstNode = this.#firstNodes.get(round.number);
+    const isSame = round.hits === 'same' && firstNode !== undefined && drawn.includes(firstNode);
+    const order = isSame ? [...new Set([firstNode, ...drawn])] : this.#rankNodes(drawn, round.hits, firstNode);
+    if (firstNode === undefined && order[0] !== undefined) this.#firstNodes.set(round.number, order[0]);
+    const newNames = new Map(drawn.map((node, position) => [node, order[position] ?? node]));
+    return { asked: renameNodes(asked, newNames), ...(isSame && params.target === 'one' && { pinned: [firstNode] }) };
+  }
+
+  #rankNodes(drawn: readonly NodeId[], hits: string, firstNode: NodeId | undefined): NodeId[] {
+    const cluster = narrowToGroup(
+      this.#cluster,
+      firstNode !== undefined && drawn.includes(firstNode) ? [firstNode] : drawn,
+    );
+    const members = currentMembers(cluster);
+    const away = this.#listAwayNodes();
+    const present = drawn.filter(
+      (node) =>
+        node !== firstNode &&
+        members.includes(node) &&
+        !away.includes(node) &&
+        cluster.world.view(node).state === 'running',
+    );
+    // A leader that is cut off may still claim to lead, and not every system has terms to tell the two apart.
+    const leader = hits === 'leader' || hits === 'follower' ? likelyLeader({ ...cluster, scope: present }) : null;
+    const preferred = present.filter((node) => (node === leader) === (hits === 'leader'));
+    return [...new Set([...preferred, ...present, ...drawn.filter((node) => node !== firstNode), ...drawn])];
+  }
+}

@@ -1,0 +1,57 @@
+/** What the generator of rounds knows about a trial. Its times follow from those that the system states. */
+
+import { chance, draws } from '../../../seed/draw.ts';
+import { systemOf } from '../../../trial/spec/definitions.ts';
+import { holdMsOf } from '../../../trial/spec/hold-time.ts';
+import { capabilitiesOf } from '../../../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { nodesOf } from '../../../trial/spec/spec.ts';
+import type { FailoverInfo } from '../templates/template.ts';
+import type { RoundFaults } from './faults.ts';
+
+export interface RoundContext {
+  readonly seed: number;
+  readonly nodes: readonly string[];
+  readonly faults: RoundFaults;
+  /** How long the system takes to replace a leader, as stated or guessed. */
+  readonly failoverMs: number;
+  /** The length of an outage that outlasts the system's leases and long timeouts. */
+  readonly longOutageMs: number;
+  /** How long a step waits for the system to serve. */
+  readonly serviceWaitMs: number;
+  readonly clientTimeoutMs: number;
+  readonly hasLeases: boolean;
+  /** How long a round waits for the system to recover from the last. Null if all times are fixed, for `--time`. */
+  readonly recoveryMs: number | null;
+  /** Whether a crash can wait for a site. Such trials are simulated, and their clients slow outside of rushes. */
+  readonly hasSites: boolean;
+}
+
+/** A system that states no failover time may need half a minute. On processes, such a wait costs more. */
+const SLOW_FAILOVER_MS = { simulated: 35_000, real: 16_000 };
+/** It may also never fail over, so only some seeds wait that long. */
+const PATIENT_PPM = 333_000;
+const LONG_OUTAGE_MIN_MS = 7000;
+
+export function buildRoundContext(
+  spec: CompleteSpec,
+  { failoverMs, isStated }: FailoverInfo,
+  given: Pick<RoundContext, 'faults' | 'clientTimeoutMs' | 'recoveryMs'>,
+): RoundContext {
+  const { seed, world } = spec;
+  const holdMs = holdMsOf(spec);
+  const hasSites = capabilitiesOf(systemOf(spec), world).has('crash-points');
+  const slowFailoverMs = SLOW_FAILOVER_MS[hasSites ? 'simulated' : 'real'];
+  const isPatient = !isStated && chance(draws(seed, 'hunt.rounds.patience')(), PATIENT_PPM);
+  return {
+    ...given,
+    seed,
+    nodes: nodesOf(spec),
+    failoverMs,
+    // An election may need a second attempt.
+    serviceWaitMs: isPatient ? slowFailoverMs : 2.5 * failoverMs + 1000,
+    longOutageMs: holdMs ? Math.min(holdMs, slowFailoverMs) + failoverMs : Math.max(2 * failoverMs, LONG_OUTAGE_MIN_MS),
+    hasLeases: Boolean(holdMs),
+    hasSites,
+  };
+}

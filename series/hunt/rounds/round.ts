@@ -1,0 +1,204 @@
+/**
+ * Draws one round. A node is taken away, and falls behind while the others serve. It returns, and is crashed while it
+ * catches up. Then the quorum changes, so that whatever this node has stored decides what clients see.
+ *
+ * Every step is drawn, and is left out if the hunt does not allow its fault. Chances are in percent.
+ */
+
+import { MS } from '../../../history/time-units.ts';
+import type { RoundContext } from './context.ts';
+import type { Departure } from './faults.ts';
+import { type Hits, RoundSteps } from './steps.ts';
+import type { OpenFault, RoundTimeline } from './timeline.ts';
+
+export interface RoundPlan {
+  readonly departure: Departure;
+  /** The trial's extra kind of fault happens during this outage. */
+  readonly hasExtra: boolean;
+  /** The others take this many writes meanwhile, so that the node needs a snapshot. */
+  readonly writes?: number | undefined;
+}
+
+interface Round extends RoundContext, RoundPlan {
+  readonly steps: RoundSteps;
+  readonly timeline: RoundTimeline;
+  readonly chances: (typeof CHANCES)[Departure];
+}
+
+/**
+ * A node that has crashed can go wrong only by what it has stored. One that was held up also acts on what it still
+ * believes, above all if it led. A crash would erase that, so it mostly returns undisturbed.
+ */
+// biome-ignore format: a table
+const CHANCES = {
+  crash: { leader: 40, brief: 5, restartAtOnce: 20, narrowsQuorum: 55, crashInCatchUp: 95, maintenance: 10 },
+  'crash in maintenance': { leader: 30, brief: 0, restartAtOnce: 0, narrowsQuorum: 10, crashInCatchUp: 40, maintenance: 90 },
+  isolation: { leader: 60, brief: 15, restartAtOnce: 35, narrowsQuorum: 60, crashInCatchUp: 85, maintenance: 10 },
+  freeze: { leader: 95, brief: 5, restartAtOnce: 5, narrowsQuorum: 5, crashInCatchUp: 5, maintenance: 0 },
+  stall: { leader: 85, brief: 5, restartAtOnce: 10, narrowsQuorum: 20, crashInCatchUp: 40, maintenance: 0 },
+  delay: { leader: 80, brief: 0, restartAtOnce: 20, narrowsQuorum: 10, crashInCatchUp: 30, maintenance: 0 },
+} satisfies Record<Departure, unknown>;
+
+/** A script keeps a crashed node down for at least this long, so a shorter time would change when it is shrunk. */
+const DOWNTIME_MS = 200;
+/** Even a slow store takes a write in this time. */
+const MS_PER_WRITE_MAX = 25;
+
+export function addRound(timeline: RoundTimeline, context: RoundContext, plan: RoundPlan): void {
+  timeline.startRound();
+  const steps = new RoundSteps(context, timeline);
+  const round = { ...context, ...plan, steps, timeline, chances: CHANCES[plan.departure] };
+  const outage = takeNodeAway(round);
+  letNodeFallBehind(round);
+  const isRunning = !['crash', 'crash in maintenance', 'freeze'].includes(plan.departure);
+  const extra = plan.hasExtra ? steps.beginExtra(isRunning) : undefined;
+  if (extra !== undefined) timeline.sleep(context.failoverMs);
+  bringNodeBack(round, outage);
+  if (steps.chance(round.chances.maintenance)) compactAndRestart(round);
+  // The members can be restored only by a cluster that works.
+  timeline.heal(extra);
+}
+
+/** Returns the faults that keep the node away, in the order in which they heal. */
+function takeNodeAway({ steps, timeline, departure, chances, failoverMs, hasSites }: Round): (OpenFault | undefined)[] {
+  const hits = steps.chance(chances.leader) ? 'leader' : 'follower';
+  switch (departure) {
+    case 'crash':
+      return [steps.crashInService(hits, 'one')];
+    case 'crash in maintenance': {
+      const compaction = steps.compact(hits, 'one');
+      steps.rushBefore(compaction);
+      const crash = steps.crash('same', 'one', { choose: 'rare', during: 'maintenance', limitNs: 1000 * MS }, true);
+      timeline.heal(compaction);
+      return [crash];
+    }
+    case 'isolation': {
+      const partition = steps.partition(hits, 'one', steps.pick(['drop', 'cut']));
+      steps.rushBefore(partition);
+      return [partition];
+    }
+    case 'freeze': {
+      // Some latency leaves replies in flight at the pause. The partition then decides in which order they arrive.
+      const latencyMs = steps.drawLogUniform(16, 60);
+      const latency = steps.delay(hits, 'in', latencyMs);
+      if (latency !== undefined && !hasSites) timeline.sleep(5 * latencyMs);
+      const partition = steps.partition(latency ? 'same' : hits, 'one', 'drop');
+      const pause = steps.pause((latency ?? partition) ? 'same' : hits, 'one');
+      steps.rushBefore(partition ?? pause, 2 * latencyMs);
+      timeline.heal(latency);
+      return [pause, partition];
+    }
+    case 'stall': {
+      const stall = steps.stallDisk(hits);
+      steps.rushBefore(stall);
+      return [stall];
+    }
+    case 'delay':
+      return [
+        steps.delay(hits, steps.pick(['in', 'out', 'both']), steps.drawLogUniform(failoverMs / 2, 3 * failoverMs)),
+      ];
+  }
+}
+
+function letNodeFallBehind(round: Round): void {
+  const { steps, timeline, departure, chances, failoverMs, writes } = round;
+  if (writes !== undefined) timeline.awaitService(3 * failoverMs + writes * MS_PER_WRITE_MAX, writes);
+  else {
+    // A node that restarts forgets its timers, and so what it has promised a leader.
+    if (steps.chance(chances.restartAtOnce)) {
+      timeline.sleep(steps.drawLogUniform(1, failoverMs / 20));
+      restart(round, steps.crash('other', 'one'));
+    }
+    // Now and then, the node comes back just as another takes over, while its clients still wait.
+    if (steps.chance(chances.brief)) {
+      timeline.sleep(steps.drawLogUniform(0.7 * failoverMs, 1.3 * failoverMs));
+      return;
+    }
+    steps.serve();
+  }
+  // The others may serve at once, long before the node's timeouts have noticed anything.
+  if (departure === 'delay' || departure === 'stall') timeline.sleep(failoverMs);
+  // Its own clients must give up their old calls, and ask it about what the others have written.
+  if (departure === 'freeze' || (departure === 'isolation' && steps.chance(40))) timeline.sleep(round.clientTimeoutMs);
+  if (steps.chance(round.hasLeases ? 70 : 6)) timeline.sleep(round.longOutageMs);
+  if (writes !== undefined || steps.chance(30)) timeline.heal(steps.compact('same', steps.hasPeers ? 'others' : 'one'));
+  if (departure !== 'freeze' && steps.chance(25)) {
+    // Either side may forget what has happened since the node left.
+    const isOwn = departure === 'isolation' && steps.chance(30);
+    const isOfAllPeers = steps.hasPeers && steps.chance(60);
+    const crash = isOwn
+      ? steps.crash('same', 'one')
+      : isOfAllPeers
+        ? steps.crashInService('same', 'others')
+        : steps.crashInService('leader', 'one');
+    restart(round, crash);
+    if (crash !== undefined && steps.chance(40)) steps.serve();
+  }
+}
+
+function bringNodeBack(round: Round, outage: readonly (OpenFault | undefined)[]): void {
+  const { steps, timeline, chances, failoverMs } = round;
+  // Without this minority, the quorum needs the returning node.
+  const second = steps.chance(chances.narrowsQuorum)
+    ? takeMinorityAway(round, steps.pick(['leader', 'follower']))
+    : undefined;
+  if (second !== undefined) timeline.sleep(steps.pick([50, failoverMs / 2, failoverMs]));
+  timeline.heal(...outage);
+  const crash =
+    round.writes !== undefined || steps.chance(chances.crashInCatchUp)
+      ? crashInCatchUp(round, second === undefined)
+      : undefined;
+  const changesQuorum = steps.chance(second === undefined ? 20 : 90);
+  if (changesQuorum && crash === undefined) {
+    if (steps.chance(60)) steps.serve();
+    else timeline.sleep(steps.drawLogUniform(5, failoverMs));
+  }
+  // The nodes from which it was catching up go, and those that have not seen its return come back.
+  const third = changesQuorum ? takeMinorityAway(round, 'leader') : undefined;
+  if (crash !== undefined) timeline.sleep(DOWNTIME_MS);
+  timeline.heal(...(steps.chance(50) ? [crash, second] : [second, crash]));
+  if (third !== undefined) steps.serve();
+  timeline.heal(third);
+}
+
+/** Crashes the node one or more times. Returns the last crash, which is still open. */
+function crashInCatchUp(round: Round, doOthersServe: boolean): OpenFault | undefined {
+  const { steps, timeline, failoverMs, hasSites, writes } = round;
+  const limitNs = (2 * failoverMs + 1000) * MS;
+  // While the others serve, the node falls behind again during each restart, so further crashes cost little.
+  const counts = doOthersServe ? [2, 4, 6] : [1, 1, 1, 2];
+  let crash: OpenFault | undefined;
+  // Each crash at a new site makes it a known one, so several of them go through the install of a snapshot.
+  for (let left = writes === undefined ? steps.pick(counts) : 6; left > 0; left--) {
+    restart(round, crash);
+    if (!hasSites) timeline.sleep(steps.drawLogUniform(2, failoverMs));
+    const point =
+      writes === undefined
+        ? ({ choose: 'rare' } as const)
+        : ({ choose: 'new', when: 'after', count: steps.pick([1, 2, 3, 5]) } as const);
+    crash = steps.crash('same', 'one', { ...point, during: 'catch-up', limitNs });
+  }
+  return crash;
+}
+
+function takeMinorityAway({ steps, faults }: Round, hits: Hits): OpenFault | undefined {
+  if (!steps.hasPeers) return undefined;
+  if (faults.isolation.length > 0) return steps.partition(hits, 'minority', steps.pick(['cut', 'cut', 'drop']));
+  return steps.crash(hits, 'minority') ?? steps.pause(hits, 'minority');
+}
+
+/** Maintenance builds on the files that a crash has left, and only a restart shows what it has made of them. */
+function compactAndRestart(round: Round): void {
+  const { steps, timeline, faults } = round;
+  if (faults.compact.length === 0) return;
+  steps.serve();
+  timeline.heal(steps.compact('same', 'one'));
+  restart(round, steps.crashInService('same', 'one'));
+  steps.serve();
+}
+
+function restart({ timeline }: Round, crash: OpenFault | undefined): void {
+  if (crash === undefined) return;
+  timeline.sleep(DOWNTIME_MS);
+  timeline.heal(crash);
+}

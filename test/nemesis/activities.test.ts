@@ -1,0 +1,56 @@
+import { expect, it, vi } from 'vitest';
+import { parseFault } from '../../history/fault-record.ts';
+import { NodeActivities } from '../../nemesis/crash-sites/activities.ts';
+import { weighCrash } from '../../nemesis/crash-sites/weights.ts';
+import { ScriptedCluster } from './scripted-cluster.ts';
+
+/** n1 has served, was cut off, and has just come back. */
+function createTrial() {
+  const cluster = new ScriptedCluster();
+  const { clock } = cluster.context.world;
+  const writeTimes = new Map<string, number>();
+  const activities = new NodeActivities(clock, writeTimes);
+  activities.noteCall('n1', 'write log');
+  activities.noteBegun(
+    parseFault({
+      index: 0,
+      kind: 'partition',
+      targets: ['n1'],
+      startedAt: 0,
+      endedAt: null,
+      asked: {},
+      effect: null,
+      bit: false,
+    }),
+  );
+  activities.noteHealing(0);
+  const call = (site: string, node = 'n1'): void => {
+    writeTimes.set('n2', clock.now());
+    activities.noteCall(node, site);
+    cluster.advance(200);
+  };
+  return { activities, call };
+}
+
+it('a site that only the returning node reaches outweighs a routine one, and maintenance has its own', () => {
+  const { activities, call } = createTrial();
+  call('write snapshot');
+  call('write vote', 'n2');
+  call('write log');
+  activities.noteBeginning('compact');
+  call('rename db', 'n2');
+  const [rare, routine, other] = activities.listSites('catch-up');
+  expect([rare?.site, routine?.site, other]).toEqual(['write snapshot', 'write log', undefined]);
+  expect(weighCrash(rare!, 'kill after')).toBeGreaterThan(4 * weighCrash(routine!, 'kill after'));
+  expect(activities.listSites('maintenance')).toMatchObject([{ site: 'rename db' }]);
+});
+
+it('a node has caught up once it has made only routine calls for a while', () => {
+  const { activities, call } = createTrial();
+  const done = vi.fn();
+  activities.whenCaughtUp(done);
+  for (const site of ['write log', 'write snapshot', 'write snapshot', 'write log', 'write log']) call(site);
+  expect(done).not.toHaveBeenCalled();
+  call('write log');
+  expect(done).toHaveBeenCalledOnce();
+});
