@@ -20,6 +20,8 @@ export type RunCleanly = (spec: CompleteSpec) => Promise<TrialSummary | null>;
 const REPEATS_MAX = 10;
 /** A scenario gives up a site after so many runs that waited for it in vain. */
 const MISSES_MAX = 2;
+/** Some calls come only after a certain earlier crash, such as the removal of a leftover file. */
+const CRASHED_SHARE_MIN = 0.75;
 const RUNS_MAX = 100;
 
 export class SiteHunt {
@@ -82,11 +84,17 @@ export class SiteHunt {
       const isInPlace = !hasMoved && listSeen(seen).includes(missed.site);
       const sites = isInPlace ? [missed.site] : listSuccessors(missed.site, this.#recorded.seen, seen);
       await this.#crashAtEach(sites, { scenario, seen, missed, needed }, run);
-      // One call has several sites, and some of those need an earlier crash.
-      const crashedSteps = sites.filter((site) => this.#count({ ...missed, site }) > 0).map(stepOfSite);
-      if (sites.length > 0 && sites.every((site) => crashedSteps.includes(stepOfSite(site)))) return true;
+      if (this.#hasCovered(sites, missed)) return true;
     }
     return false;
+  }
+
+  #hasCovered(sites: readonly string[], missed: SiteCrash): boolean {
+    const crashed = sites.filter((site) => this.#count({ ...missed, site }) > 0);
+    const closest = selectClosest(missed.site, sites);
+    const countSteps = (some: readonly string[]): number => new Set(some.map(stepOfSite)).size;
+    const hasClosest = crashed.some((site) => closest.length === 0 || closest.includes(site));
+    return hasClosest && countSteps(crashed) >= CRASHED_SHARE_MIN * countSteps(sites);
   }
 
   async #crashAtEach(

@@ -11,6 +11,8 @@ import { JOURNAL_FILE, type JournalEntry, type StoreSettings } from './code.ts';
 import { hasServer, type Life } from './life.ts';
 
 const SERVER_SOURCE = fileURLToPath(new URL('server/server.c', import.meta.url));
+/** Each of a server's dozens of reruns takes seconds. */
+const SERVER_HANG_MS = 1_200_000;
 const SOURCE_FILE = 'source.mjs';
 const BUILT_FILE = 'store.mjs';
 export const BUILD_COMMAND = `cp ${SOURCE_FILE} ${BUILT_FILE}`;
@@ -40,6 +42,7 @@ export class Project {
   readonly #ordeal: string;
   readonly #folder: string;
   readonly #config: object;
+  readonly #hasServer: boolean;
 
   /** `ordeal` is the path of the command. */
   constructor(ordeal: string, folder: string, { workload, flaw, build }: Pick<Life, 'workload' | 'flaw' | 'build'>) {
@@ -49,7 +52,8 @@ export class Project {
     mkdirSync(folder, { recursive: true });
     this.writeJson('package.json', {});
     this.configure({});
-    if (hasServer({ flaw })) execFileSync('cc', [SERVER_SOURCE, '-o', join(folder, 'server')]);
+    this.#hasServer = hasServer({ flaw });
+    if (this.#hasServer) execFileSync('cc', [SERVER_SOURCE, '-o', join(folder, 'server')]);
   }
 
   readJson<T>(name: string): T {
@@ -85,7 +89,10 @@ export class Project {
     // A simulated node does not feel the machine's load. CI's variables would give all versions the same commit.
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('GITHUB_'));
     const env = { ...Object.fromEntries(inherited), ORDEAL_IGNORE_OVERLOAD: '1' };
-    const ended = await execute(this.#ordeal, this.#folder, args, { env });
+    const ended = await execute(this.#ordeal, this.#folder, args, {
+      env,
+      ...(this.#hasServer && { timeout: SERVER_HANG_MS }),
+    });
     // The node first starts for the preflight, which has a seed of its own and is not a trial.
     const [preflight, ...entries] = entriesIn<JournalEntry>(readFileSync(journalPath, 'utf8'));
     return { ...ended, journal: entries.filter(({ seedTag }) => seedTag !== preflight?.seedTag) };

@@ -13,6 +13,8 @@ const LOG = ['write log after sync', 'sync log after write', 'answer after sync'
 const STATISTICS = ['truncate stats', 'write stats after truncate'];
 const listCheckpointSites = (file: string) => [`create ${file}`, `sync ${file} after write`, `rename ${file}`];
 const SITE = 'sync snapshot after write';
+/** It comes only after an earlier crash, so no fault meets it. */
+const LEFTOVER = 'remove image';
 const RECORDED = { routine: LOG, other: [...STATISTICS, ...listCheckpointSites('snapshot')] };
 const RENAMED = { routine: LOG, other: listCheckpointSites('image') };
 const NO_CHECKPOINT = { routine: LOG, other: STATISTICS };
@@ -31,7 +33,7 @@ async function decide(reached: Reached | undefined, sitesOf: (spec: CompleteSpec
     const seen = sitesOf(run);
     const crashes = run.schedule.flatMap((fault) => {
       const { sites, when = 'before' } = crashPointOf(fault) ?? {};
-      const site = sites?.find((name) => listSeen(seen).includes(name));
+      const site = sites?.find((name) => name !== LEFTOVER && listSeen(seen).includes(name));
       return site === undefined ? [] : { kind: fault.kind, site, when };
     });
     const hasFailed = crashes.some(({ site }) => site === flawedSite);
@@ -83,4 +85,9 @@ it.each([
 
 it('a site that the failure waited for in vain is not needed', async () => {
   expect((await decide({ crashes: [], seen: NO_CHECKPOINT }, () => NO_CHECKPOINT)).answer).toBe('gone');
+});
+
+it('a site that no crash can meet does not keep a fix undecided', async () => {
+  const present = { ...RENAMED, other: [...RENAMED.other, LEFTOVER] };
+  expect((await decide(crashedAt(SITE), () => present)).answer).toBe('gone');
 });
