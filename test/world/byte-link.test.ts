@@ -1,6 +1,9 @@
+import { Socket } from 'node:net';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { MS } from '../../history/time-units.ts';
 import { ByteLink } from '../../world/byte-link.ts';
+import { ByteStream } from '../../world/processes/network/bytes/byte-stream.ts';
 import { CLEAR_LINK } from '../../world/world.ts';
 
 const SECOND = 1_000_000_000;
@@ -26,4 +29,31 @@ test('a bandwidth limit applies across all connections of a link', () => {
       expect(last).toBe(pieces.reduce((sum, bytes) => sum + bytes, 0) * 1_000_000);
     }),
   );
+});
+
+test.each([
+  ['keeps its pace when the other direction reopens', false, ['a 3000', 'b 3100', 'c 3200', 'd 3200']],
+  ['arrives at once when its rule ends', true, ['a 3000', 'b 3050', 'c 3050', 'd 3050']],
+])('a proxied backlog stays in order, and %s', (_, endsRule, expected) => {
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const arrivals: string[] = [];
+  const source = new Socket();
+  const target = Object.assign(new Socket(), { write: (bytes: Buffer) => arrivals.push(`${bytes} ${Date.now()}`) });
+  const link = new ByteLink('n1', 'n2', 1);
+  const stream = new ByteStream(source, target, link, () => Date.now() * MS);
+  stream.onConnected();
+  link.setRule({ ...CLEAR_LINK, drop: true });
+  for (const text of 'abc') {
+    source.emit('data', Buffer.from(text));
+    vi.advanceTimersByTime(1000);
+  }
+  link.setRule({ ...CLEAR_LINK, backlogNs: 3 * SECOND, backlogSpeedup: 10 });
+  stream.release();
+  source.emit('data', Buffer.from('d'));
+  vi.advanceTimersByTime(50);
+  if (endsRule) link.setRule(CLEAR_LINK);
+  stream.release();
+  vi.runAllTimers();
+  expect(arrivals).toEqual(expected);
 });

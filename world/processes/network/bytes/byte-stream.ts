@@ -6,6 +6,7 @@
 import type { Socket } from 'node:net';
 import { MS } from '../../../../history/time-units.ts';
 import type { ByteLink } from '../../../byte-link.ts';
+import type { LinkRule } from '../../../world.ts';
 
 /** When this many bytes are queued, the sender has to wait, as it would with a full TCP window. */
 const HELD_BYTES_MAX = 1024 * 1024;
@@ -26,6 +27,8 @@ export class ByteStream {
   #heldBytes = 0;
   #connected = false;
   #lastArrival = 0;
+  /** The link's rule at the last release. */
+  #releasedUnder: LinkRule | undefined;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(source: Socket, target: Socket, link: ByteLink | null, now: () => number) {
@@ -52,6 +55,10 @@ export class ByteStream {
       this.#applyBackpressure();
       return;
     }
+    const rule = this.link?.rule;
+    // A change in the other direction must not start the backlog's delays anew.
+    if (rule?.backlogSpeedup !== undefined && rule === this.#releasedUnder) return;
+    this.#releasedUnder = rule;
     const now = this.#held.length > 0 ? this.#now() : 0;
     for (const held of this.#held) held.arrivesAt = now + (this.link?.backlogDelayNs(now - held.sentAt) ?? 0);
     this.#deliverUntil(now);
