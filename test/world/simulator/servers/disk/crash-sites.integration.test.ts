@@ -2,8 +2,10 @@ import fs from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../../../../history/time-units.ts';
 import { crashSiteSchema } from '../../../../../nemesis/crash-sites/counts.ts';
-import type { CrashPoint } from '../../../../../world/world.ts';
+import { crashPointSchema, waitForCrashPoint } from '../../../../../nemesis/faults/at-crash-point.ts';
+import type { CrashPoint, CrashPoints } from '../../../../../world/world.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
+import { ScriptedCluster } from '../../../../nemesis/scripted-cluster.ts';
 import { createMachine, type Machine } from './machine.ts';
 
 /** Each call of a small checkpoint, its site, and the files that it leaves. */
@@ -48,6 +50,26 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash site', () =>
       expect({ reached, files }).toEqual({ reached: [site], files: expected });
       machine.disk.wipe();
     }
+  });
+
+  it('counts as new only if the node has not reached it before the fault', async () => {
+    const machine = await createMachine();
+    machine.run("log = opened('log'); write(log, b'1'); write(log, b'2')");
+    const crashPoints: CrashPoints = {
+      arm: (_, point, limitNs, done) => machine.crashPoint.arm(point, limitNs, done),
+      disarm() {},
+      isAwaitingSite: () => false,
+      watchSites() {},
+    };
+    const { context } = new ScriptedCluster({ crashPoints });
+    const reached: unknown[] = [];
+    waitForCrashPoint(context, ['n1'], crashPointSchema.parse({ choose: 'new', when: 'after', count: 4 }), (facts) => {
+      reached.push(facts.crashPoint);
+      machine.kill();
+    });
+    machine.run(`f = opened('snapshot')${"; write(log, b'3'); write(f, b'x')".repeat(5)}`);
+    expect(reached).toMatchObject([{ site: 'write snapshot after write', count: 2 }]);
+    expect(machine.read('snapshot')).toBe('xxx');
   });
 
   it('is named without the numbers and random parts of its file', async () => {

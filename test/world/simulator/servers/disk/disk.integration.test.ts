@@ -112,6 +112,22 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     expect(machine.disk.counts.slowed).toBe(1);
   });
 
+  it.each([
+    ['stalled', ''],
+    ['none', 'new'],
+  ] as const)('finishes a stalled sync only when the fault ends (then: %s)', async (kind, kept) => {
+    const machine = await createMachine();
+    machine.run("f = opened('f'); sync()");
+    machine.disk.setFault({ kind: 'stalled' });
+    machine.run("write(f, b'new'); aside(lambda: fsync(f))");
+    machine.bench.runFor(10_000 * MS);
+    machine.disk.setFault({ kind });
+    machine.bench.runFor(100 * MS);
+    machine.cut();
+    expect(machine.read('f')).toBe(kept);
+    expect(machine.disk.counts).toMatchObject({ slowed: 1, refused: 0 });
+  });
+
   it('holds syncs back until the cut, and no longer', async () => {
     const machine = await createMachine();
     machine.run("f = opened('f'); fsync(f)");
