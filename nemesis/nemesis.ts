@@ -18,7 +18,7 @@ import { FAULTS } from './registry.ts';
 import { mustReproduce } from './rerun/differences.ts';
 import { currentLeaders, RerunTargeting } from './rerun/targeting.ts';
 import { type LastWriteTimes, waitForFailover } from './scheduling/failover.ts';
-import { RoundPlayer } from './scheduling/round-player.ts';
+import { type OutageWatch, RoundPlayer } from './scheduling/round-player.ts';
 import { isRoundStep, type ScheduledFault } from './scheduling/schedule.ts';
 import { ServiceWait } from './scheduling/service-wait.ts';
 import { aimPairedFault } from './targets/paired.ts';
@@ -40,6 +40,8 @@ export interface NemesisObserver {
   aim?(index: number): ScheduledFault | undefined;
   /** How many changes the system has acknowledged. */
   countWrites?(): number;
+  /** Consulted between rounds. */
+  readonly outageWatch?: OutageWatch | undefined;
 }
 
 export interface Nemesis {
@@ -268,6 +270,7 @@ export function startNemesis(
         heal: healFault,
         rush: (index, rushNs) => observer.rush?.(index, rushNs),
         countWrites: () => observer.countWrites?.() ?? 0,
+        outageWatch: observer.outageWatch,
         listAwayNodes,
         lastWriteTimes,
       })

@@ -177,7 +177,7 @@ export const SENTENCES = {
     'the recorded answers also contradict each other, but the test itself may have caused that: run it again',
   interrupted: () => 'the trial was interrupted before its end',
   'stopped-in-outage': () =>
-    'the trial stopped early, because the store took no change for most of --recovery-time; it did recover afterwards',
+    'the trial stopped early, because the store or a node took no change for most of --recovery-time; it did recover afterwards',
   'ended-early': () => 'the trial was ended before its time',
   'recovery-refused': ({ failure }: StringFields<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,

@@ -13,7 +13,21 @@ import type { LastWriteTimes } from './failover.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { ServiceWait } from './service-wait.ts';
 
+export interface OutageTimes {
+  readonly healedAt: number;
+  readonly watchedSince: number;
+}
+
+export interface OutageWatch {
+  /** How long the system may take to recover from a round. */
+  readonly limitNs: number;
+  isInOutage(times: OutageTimes): boolean;
+  /** Ends the phase with faults. */
+  stopFaults(): void;
+}
+
 export interface RoundControls {
+  readonly outageWatch: OutageWatch | undefined;
   readonly lastWriteTimes: LastWriteTimes;
   /** Must lead to a call of `onBegun`, or of `onFinished` if the fault finds no target. */
   begin(planned: ScheduledFault, index: number): void;
@@ -49,6 +63,7 @@ export class RoundPlayer {
   /** The time of the schedule's next or current event. */
   #position = 0;
   #postponedNs = 0;
+  #lastHealedAt = 0;
   #onStateChanged = (): void => {};
 
   constructor(clock: Clock, schedule: readonly ScheduledFault[], controls: RoundControls) {
@@ -83,6 +98,7 @@ export class RoundPlayer {
 
   onFinished(index: number): void {
     this.#states.delete(index);
+    this.#lastHealedAt = this.#clock.now();
     this.#onStateChanged();
   }
 
@@ -108,14 +124,29 @@ export class RoundPlayer {
 
   *#begin({ planned, index }: ScheduleEvent): Generator<Wait> {
     const { awaitServiceNs, rushNs } = planned;
-    if (awaitServiceNs !== undefined)
-      yield (done) => this.#serviceWait.wait(this.#clock.now(), awaitServiceNs, () => !this.#hasFault('healing'), done);
+    if (awaitServiceNs !== undefined) {
+      const dueAt = this.#clock.now();
+      yield (done) => this.#serviceWait.wait(dueAt, awaitServiceNs, () => !this.#hasFault('healing'), done);
+      yield* this.#awaitRecovery(dueAt);
+    }
     if (rushNs !== undefined) {
       this.#controls.rush(index, rushNs);
       yield this.#sleep(rushNs);
     }
     this.#states.set(index, 'beginning');
     this.#controls.begin(planned, index);
+  }
+
+  /** The next round may restart a node that is stuck, and so hide that. It never begins unless the outage ends. */
+  *#awaitRecovery(dueAt: number): Generator<Wait> {
+    const { outageWatch } = this.#controls;
+    if (outageWatch === undefined || this.#states.size > 0) return;
+    const deadline = Math.max(dueAt, this.#lastHealedAt) + outageWatch.limitNs;
+    const times = { healedAt: this.#lastHealedAt, watchedSince: this.#clock.now() };
+    while (outageWatch.isInOutage(times))
+      yield this.#clock.now() < deadline
+        ? this.#sleep(POLL_INTERVAL_NS)
+        : () => this.#clock.after(0, () => outageWatch.stopFaults());
   }
 
   #heal({ index }: ScheduleEvent): void {

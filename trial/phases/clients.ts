@@ -64,6 +64,9 @@ export class Clients {
   readonly changedKeys = new Set<string | null>();
   /** For each node, when the latest change that it acknowledged was invoked. */
   readonly changedAt = new Map<NodeId, number>();
+  /** For each node, when a call last succeeded, and when one last did not. */
+  readonly servedAt = new Map<NodeId, number>();
+  readonly failedAt = new Map<NodeId, number>();
   /** How many changes were acknowledged. */
   changeCount = 0;
   /** How many operations were recorded. */
@@ -171,6 +174,7 @@ export class Clients {
       client.inFlightIndex = null;
       this.#leaseHolders?.onAnswer(client.connection, invocation, completion);
       if (outcome === 'info') this.reconnect(client);
+      (outcome === 'ok' ? this.servedAt : this.failedAt).set(answer.node, client.completedAt);
       if (outcome === 'ok' && !isReadOnlyOperation(invocation)) {
         for (const changed of keysOf(invocation)) this.changedKeys.add(changed);
         this.changeCount++;

@@ -17,6 +17,7 @@ import type { SeenSites } from '../../history/schemas/seen-sites.ts';
 import { MS } from '../../history/time-units.ts';
 import type { CrashSiteResult } from '../../nemesis/crash-sites/chooser.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
+import type { OutageWatch } from '../../nemesis/scheduling/round-player.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
 import type { ElectionTiming, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
@@ -32,6 +33,7 @@ import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
 import { FinalFaults } from './final-faults.ts';
 import { type FinalReads, foundEverything, runFinalReads } from './final-reads.ts';
 import { MainPhase } from './main-phase.ts';
+import { isInOutage } from './outage-watch.ts';
 import { buildPreflightMismatch, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
 import {
   awaitLateReplies,
@@ -255,7 +257,7 @@ export class Driver {
     result.firstMainIndex = clients.invoked;
     result.mainBeganAt = clock.now();
     // If simulated background faults were too harsh for the start, go on to see whether the system serves without them.
-    if (!result.neverServed) yield* this.#mainPhase.run();
+    if (!result.neverServed) yield* this.#mainPhase.run(this.#createOutageWatch());
     result.mainEndedAt = clock.now();
 
     this.#phase = 'healing';
@@ -286,6 +288,17 @@ export class Driver {
     system.world.clock.after(firstFaultNs, () => {
       this.#isSharded = hasRivalLeaders(system);
     });
+  }
+
+  /** A system with `afterHealing` need not recover before that has run. */
+  #createOutageWatch(): OutageWatch | undefined {
+    const { spec } = this.#trial;
+    if (systemOf(spec).hasAfterHealing) return undefined;
+    return {
+      limitNs: spec.recoveryMs * MS,
+      isInOutage: (times) => isInOutage(this.#trial, this.#currentMembers(), this.#result.servingNodeCounts, times),
+      stopFaults: () => this.stop('outage'),
+    };
   }
 
   #countTraffic(withFinalReads: boolean): void {

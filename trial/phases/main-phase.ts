@@ -12,6 +12,7 @@ import { delaysMessages } from '../../nemesis/lookup.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
+import type { OutageWatch } from '../../nemesis/scheduling/round-player.ts';
 import { findOnlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
 import { type ClusterView, currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
@@ -83,7 +84,7 @@ export class MainPhase {
   }
 
   /** Runs until the time is up or `stop` is called. Faults are still active then. */
-  run(): Coroutine {
+  run(outageWatch?: OutageWatch): Coroutine {
     const { spec, system, clients, recorder } = this.#trial;
     const { world, operator, clientLinks, ownFaults } = system;
     return awaitCallback((done) => {
@@ -118,6 +119,7 @@ export class MainPhase {
             this.healTimes.set(index, world.clock.now());
             this.crashSites?.activities.noteHealing(index);
           },
+          outageWatch,
           countWrites: () => clients.changeCount,
           aim: (index) => this.crashSites?.aim(index),
           rush: (index, rushNs) => {

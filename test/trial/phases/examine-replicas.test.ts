@@ -37,6 +37,23 @@ it.each([
   },
 );
 
+it.each([
+  ['stuck-after-pause', 'all', 'violation', 1],
+  ['read-only-after-pause', 'all', 'violation', 1],
+  ['slow-after-pause', 'all', 'pass', 2],
+  ['none', 'leader', 'pass', 2],
+])('a later round restarts no store that is stuck: %s, served by %s, is a %s', async (flaw, serves, outcome, begun) => {
+  const step = { awaitServiceNs: BASE.recoveryMs * MS, durationNs: 500 * MS };
+  const rounds = [
+    { ...step, kind: 'pause', at: 300 * MS, asked: { target: 'one', order: ['n2'] }, round: { number: 1 } },
+    { ...step, kind: 'kill', at: 900 * MS, asked: { ...asked, target: 'all' }, round: { number: 2 } },
+  ];
+  const { verdict, faults } = await simulateTrial(
+    ownSpec({ ...BASE, schedule: rounds, ratePerSecond: 100, keys: 1, bursts: true, options: { flaw, serves } }),
+  );
+  expect({ outcome: verdict.outcome, begun: faults.length }).toEqual({ outcome, begun });
+});
+
 it('a trial without faults gets no restart', async () => {
   const { faults } = await simulateTrial(ownSpec({ ...ONE_WRITE, schedule: [], examineReplicas: EVERYTHING }));
   expect(faults).toEqual([]);
