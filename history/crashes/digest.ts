@@ -33,7 +33,11 @@ const NAMED_FRAMES = 3;
 const QUOTED_FRAMES = 2;
 /** How deep the functions may be nested through which a store ends itself. */
 const HELPER_FRAMES_MAX = 6;
-const FAILURE_HELPER = /abort|assert|fatal|panic|fail(?!over)|throw|raise|exit|unreachable|(?<![a-z])die/i;
+const FAILURE_HELPER =
+  /abort|assert|fatal|panic|fail(?!over)|throw|raise|exit|unreachable|(?<![a-z])die|^(?:check|must|require|ensure|verify)(?:_?(?:err|error|ok))?$/i;
+
+/** Whether a function's name suggests that the store reports failures of every kind through it. */
+export const isFailureHelper = (name: string): boolean => FAILURE_HELPER.test(name);
 
 export const computeDigest = (...parts: readonly unknown[]): number =>
   createHash('sha256').update(JSON.stringify(parts)).digest().readUIntBE(0, DIGEST_BYTES);
@@ -47,11 +51,13 @@ export const findFailingFrame = (frames: readonly Pick<CrashFrame, 'name'>[]): n
   frames
     .slice(0, -1)
     .slice(0, HELPER_FRAMES_MAX)
-    .findLastIndex(({ name }) => FAILURE_HELPER.test(name)) + 1;
+    .findLastIndex(({ name }) => isFailureHelper(name)) + 1;
 
-/** Programs return all their errors to `main`, and give up there. Such a stack says nothing about the cause. */
-export const failsInMain = (frames: readonly CrashFrame[]): boolean =>
-  frames[findFailingFrame(frames)]?.name === 'main';
+/** Programs return all their errors to `main`, and give up there. And Rust names no caller of a function like `die`. */
+export function hidesCause(frames: readonly CrashFrame[]): boolean {
+  const name = frames[findFailingFrame(frames)]?.name ?? '';
+  return name === 'main' || isFailureHelper(name);
+}
 
 /** What counts of a stack, whose innermost frame comes first. */
 export function listFrameParts(frames: readonly CrashFrame[]): unknown[] {

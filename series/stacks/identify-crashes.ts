@@ -6,8 +6,8 @@ import { removeSignature, selectOwnFrames } from '../../diagnosis/io/own-frames.
 import {
   type CrashDigests,
   computeDigest,
-  failsInMain,
   findFailingFrame,
+  hidesCause,
   listFrameParts,
 } from '../../history/crashes/digest.ts';
 import type { CallFrame } from '../../history/io-events.ts';
@@ -65,7 +65,7 @@ function findFailedProcess({ at, facts }: Anomaly, { crashes, libraries }: Nativ
 export function digestNativeStack(
   stack: readonly CallFrame[],
   { signal, exitCode }: Pick<FailedProcess, 'signal' | 'exitCode'>,
-  { messageDigest }: CrashDigests,
+  { messageDigest, exitDigest }: CrashDigests,
 ): CrashDigests {
   // A store's own handler runs for every fatal signal, so only the code that it interrupted counts.
   const interrupted = stack.findLastIndex((frame) => frame.function === '<signal handler called>') + 1;
@@ -79,9 +79,10 @@ export function digestNativeStack(
   // A store may return its errors through many callers, and give up far from their cause. Then its message counts too.
   const gaveUp =
     interrupted === 0 &&
-    (signal === undefined || (signal === 'SIGABRT' && (failsInMain(frames) || failing.readStatement() === undefined)));
+    (signal === undefined || (signal === 'SIGABRT' && (hidesCause(frames) || failing.readStatement() === undefined)));
+  const lastWords = messageDigest ?? (hidesCause(frames) ? exitDigest : null);
   return {
-    nativeDigest: computeDigest(signal ?? exitCode, listFrameParts(frames), gaveUp ? messageDigest : null),
+    nativeDigest: computeDigest(signal ?? exitCode, listFrameParts(frames), gaveUp ? lastWords : null),
     // Without line tables, an inlined function goes by the name of its caller.
     ...(failing.hasLine && { functionDigest: computeDigest(failing.name) }),
   };

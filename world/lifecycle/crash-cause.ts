@@ -1,7 +1,7 @@
 /** Reads from a program's last output why it crashed, both to identify the crash and to quote it. */
 
 import { stripVTControlCharacters } from 'node:util';
-import { type CrashDigests, computeDigest, normalizeMessage } from '../../history/crashes/digest.ts';
+import { type CrashDigests, computeDigest, isFailureHelper, normalizeMessage } from '../../history/crashes/digest.ts';
 import { maskValues } from '../../history/crashes/text.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { parseFinalTrace, summariseCrash } from '../../history/stack-trace.ts';
@@ -29,6 +29,8 @@ const LOCATED_ERRORS = [
   /Assertion failed: \((?<error>.*)\), function (?<name>.+), file (?:.*\/)?(?<file>.+), line \d+/,
   /panicked at '(?<error>.*)', (?:.*\/)?(?<file>.+\.rs):\d+/,
 ];
+/** As in `assert(0)`, `assert(ok)` and `assert(rc == 0)`. */
+const BARE_CONDITION = /^!?\w+(?: [!=<>]+ [\w-]+)?$/;
 
 /** Redis and Valkey name the cause early in a report of hundreds of lines, which always ends alike. */
 const BUG_REPORT = {
@@ -70,7 +72,15 @@ function findPrintedCause(output: readonly string[], exit: string, toRealPath: P
     const { error = '', file, name = findPanickedFunction(lines, file) } = located;
     // gcc names only the function, and clang its whole signature.
     const functionName = /(\w+)\(/.exec(name ?? '')?.[1] ?? name;
-    return { error, frame: formatFrame(file, name), stackDigest: computeDigest(maskValues(error), file, functionName) };
+    const cause = { error, frame: formatFrame(file, name) };
+    const place = [maskValues(error), file, functionName];
+    if (!isFailureHelper(functionName ?? '') || !BARE_CONDITION.test(error))
+      return { ...cause, stackDigest: computeDigest(...place) };
+    // Every failure may end in this assertion, so it does not stand for a stack.
+    const complaint = last.filter((line) => !LOCATED_ERRORS.some((pattern) => pattern.test(line))).at(-1) ?? '';
+    return isErrorLine(complaint) || COMPLAINT.test(complaint)
+      ? { ...cause, messageDigest: computeDigest(...place, normalizeMessage(complaint)) }
+      : { ...cause, exitDigest: computeDigest(...place) };
   }
 
   // On processes, the host of a node file repeats the message after the stack. The simulator's does not.
@@ -92,7 +102,9 @@ function findPrintedCause(output: readonly string[], exit: string, toRealPath: P
   // Python's bare assertions differ only in their source.
   const assertion = error === 'AssertionError' ? lines.findLast((line) => /^ +assert\b/.test(line)) : undefined;
   const message = joinParts([error, continuation, assertion]);
-  const lastWords = normalizeMessage(joinParts([errorLine, notable.at(-1)]));
+  // A store may repeat the message as it gives up.
+  const wording = error.replace(/^.*?: /, '');
+  const lastWords = normalizeMessage(joinParts([errorLine, notable.at(-1)]).replaceAll(wording, ''));
   const stack = listStackParts(trace, message, lines, toRealPath);
   return {
     ...(stack === null

@@ -2,9 +2,9 @@
 
 import path from 'node:path';
 import { unescape as percentDecoded } from 'node:querystring';
-import { type CrashFrame, failsInMain, listFrameParts, normalizeMessage } from '../../history/crashes/digest.ts';
+import { type CrashFrame, hidesCause, listFrameParts, normalizeMessage } from '../../history/crashes/digest.ts';
 import { normalizeFrame } from '../../history/crashes/text.ts';
-import type { FinalTrace } from '../../history/stack-trace.ts';
+import { type FinalTrace, parseFinalTrace } from '../../history/stack-trace.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { isInside } from '../../runtime/slashes.ts';
 import { findPanickedFunction } from './rust-source.ts';
@@ -21,6 +21,9 @@ const GENERAL_CLASS =
   /^(?:panic|fatal|(?:java\.lang\.)?(?:Runtime|Assertion|IllegalState)?(?:Error|Exception)(?: \[ERR_ASSERTION\])?)$/;
 /** Python has no frames for these since 3.12. */
 const COMPREHENSION = /^<(?:list|dict|set)comp>$/;
+/** Python prints a wrapped error above this line, and Node.js below the frames of the error that wraps it. */
+const PYTHON_CAUSE = /^(?:The above exception was the direct cause|During handling of the above exception)/;
+const NODE_CAUSE = /^ +\[cause\]: /;
 
 /** `message` is the trace's whole error. It counts only where the frames cannot tell errors apart. */
 export function listStackParts(
@@ -33,9 +36,22 @@ export function listStackParts(
   const [innermost] = frames;
   if (innermost === undefined) return null;
   const errorClass = findErrorClass(message, innermost);
-  const isAmbiguous =
-    GENERAL_CLASS.test(errorClass) && (failsInMain(frames) || innermost.readStatement() === undefined);
-  return [isAmbiguous ? normalizeMessage(message) : errorClass, ...listFrameParts(frames)];
+  const isAmbiguous = GENERAL_CLASS.test(errorClass) && (hidesCause(frames) || innermost.readStatement() === undefined);
+  const causeLines = selectCauseLines(trace, output);
+  const cause = parseFinalTrace(causeLines);
+  const causeParts = (cause && listStackParts(cause, cause.error, causeLines, toRealPath)) ?? [];
+  return [isAmbiguous ? normalizeMessage(message) : errorClass, ...listFrameParts(frames), ...causeParts];
+}
+
+/** Output that ends with the trace of the wrapped error, if any. A store may wrap all its errors in one place. */
+function selectCauseLines({ error, frames }: FinalTrace, output: readonly string[]): string[] {
+  const lines = output.filter(Boolean);
+  if (frames[0]?.file.endsWith('.py')) {
+    const above = lines.findLastIndex((line) => line.startsWith('Traceback (')) - 1;
+    return PYTHON_CAUSE.test(lines[above] ?? '') ? lines.slice(0, above) : [];
+  }
+  const start = lines.findLastIndex((line) => NODE_CAUSE.test(line));
+  return start > lines.lastIndexOf(error) ? lines.slice(start).map((line) => line.replace(NODE_CAUSE, '')) : [];
 }
 
 function findErrorClass(message: string, { file = '' }: CrashFrame): string {

@@ -8,7 +8,7 @@ import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { describeUnexpectableCrashes, describeWideExpectations } from '../../../reports/nightly/expected.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { learnSecrets } from '../../../runtime/secrets/mask.ts';
-import { isSameIdentity } from '../../../series/identity/crash.ts';
+import { crashDigestsOf, isSameIdentity } from '../../../series/identity/crash.ts';
 import { identifyAnomaly } from '../../../series/identity/identity.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { fingerprintOf } from '../../../series/nightly/fingerprint.ts';
@@ -113,6 +113,53 @@ describe('a crash with a stack', () => {
     expect(identify('load')).not.toBe(identify('save'));
   });
 
+  it('is told from another bare abort or panic in its function by the code that leads to it', () => {
+    const writeChecks = (name: string, end: string, comment = '') =>
+      writeSource(
+        name,
+        ['read', 'parse'].map((call) => `err = ${call}()\nif (err) {\n${comment}\n${end}\n}`).join('\n'),
+      );
+    const inGo = (line: number, comment?: string) =>
+      idOf(
+        `panic: x\ngoroutine 1 [running]:\nmain.load()\n\t${writeChecks('a.go', 'panic(err)', comment)}:${line} +0x25`,
+      );
+    const inC = (line: number) =>
+      digestNativeStack([{ function: 'load', file: writeChecks('a.c', 'abort();'), line }], { signal: 'SIGABRT' }, {});
+    expect(inGo(4)).not.toBe(inGo(9));
+    expect(inGo(4)).toBe(inGo(4, '// Give up.'));
+    expect(inC(4)).not.toEqual(inC(9));
+  });
+
+  it.each([
+    'Traceback (most recent call last):\n  File "/a.py", line 1, in WHERE\nKeyError: WHAT\n\nThe above exception was the direct cause of the following exception:\n\nTraceback (most recent call last):\n  File "/a.py", line 9, in serve\nStoreError: WHAT',
+    'StoreError: WHAT\n    at serve (/a.js:1:1)\n    at loop (/a.js:2:1)\n    at start (/a.js:3:1) {\n  [cause]: TypeError: WHAT\n      at WHERE (/a.js:4:1)\n}',
+  ])('is told apart by the error that it wraps (%#)', (template) => {
+    const identify = (where: string, what: string) => idOf(template.replace('WHERE', where).replaceAll('WHAT', what));
+    expect(identify('load', 'apple')).not.toBe(identify('save', 'apple'));
+    expect(identify('load', 'apple')).toBe(identify('load', 'banana'));
+  });
+
+  it('has one id if the store repeats the message after it', () => {
+    const identify = (message: string) => idOf(`SyntaxError: ${message}\n    at load (/a.js:1:1)\nfatal: ${message}`);
+    expect(identify('Unterminated string')).toBe(identify('Unexpected end'));
+  });
+
+  it.each([
+    () => `thread 'main' panicked at ${writeSource('a.rs', 'fn die(why: &str) {\n  panic!("{why}");')}:2:5:\nWHAT`,
+    () => "fatal: WHAT\nstore: a.c:3: die: Assertion `0' failed.",
+    () => "fatal: WHAT\nstore: a.c:3: check: Assertion `ok' failed.",
+    () =>
+      `panic: WHAT\ngoroutine 1 [running]:\nmain.must()\n\t${writeSource('a.go', 'panic(err)')}:1\nmain.main()\n\t/a.go:9`,
+  ])('keeps its message if it names only the function that reports every failure (%#)', (print) => {
+    expect(idOf(print().replace('WHAT', 'torn'))).not.toBe(idOf(print().replace('WHAT', 'full')));
+  });
+
+  it('keeps its last line if main exits, even one that does not read like an error', () => {
+    const stack = [{ function: 'main', file: writeSource('a.c', 'if (run()) exit(1);'), line: 1 }];
+    const identify = (line: string) => digestNativeStack(stack, { exitCode: 1 }, crashDigestsOf(crash(line)));
+    expect(identify('the checksums differ')).not.toEqual(identify('the table is full'));
+  });
+
   it('keeps its message if main gives up', () => {
     const trace = `\ngoroutine 1 [running]:\nmain.main()\n\t${writeSource('a.go', 'panic(err)')}:1 +0x25`;
     expect(idOf(`panic: torn${trace}`)).not.toBe(idOf(`panic: full${trace}`));
@@ -176,15 +223,17 @@ describe('a segfault', () => {
     expect(runNight(inHandler('load').id, inHandler('save')).isExpected).toBe(false);
   });
 
-  it.each([segfault(), crash('starting'), crash('starting', 'signal SIGABRT')])(
-    'or any other end without a stack or an error cannot be expected',
-    (anomaly) => {
-      expect(runNight(record(anomaly).id, record(anomaly))).toEqual({
-        isExpected: false,
-        notes: [expect.stringContaining('cannot be expected')],
-      });
-    },
-  );
+  it.each([
+    segfault(),
+    crash('starting'),
+    crash('starting', 'signal SIGABRT'),
+    crash("store: a.c:3: check: Assertion `ok' failed.", 'signal SIGABRT'),
+  ])('or any other end without a stack or an error cannot be expected', (anomaly) => {
+    expect(runNight(record(anomaly).id, record(anomaly))).toEqual({
+      isExpected: false,
+      notes: [expect.stringContaining('cannot be expected')],
+    });
+  });
 
   it('is still excused by its id of 0.4.0, with a warning', () => {
     const data = { error: 'signal SIGSEGV | error: connection reset', frame: '' };
