@@ -4,7 +4,7 @@ import { callOfSite, isRecoverySite } from '../../../history/crash-sites.ts';
 import { SECOND } from '../../../history/time-units.ts';
 import { crashPointOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { isRecoveryPoint } from '../../../nemesis/faults/at-crash-point.ts';
-import { compactsLogs } from '../../../nemesis/lookup.ts';
+import { compactsLogs, crashesNodes } from '../../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
@@ -28,6 +28,15 @@ export function* generateScenarios(spec: CompleteSpec, crashKind: string): Gener
   if (original !== null && trialTraits(original).simulatesServers) yield original;
   yield* listHuntScenarios(spec, crashKind);
 }
+
+/** For a failure without a kill or a power cut. Its store may not be meant to survive one. */
+export const listFaultFreeScenarios = (spec: CompleteSpec): CompleteSpec[] =>
+  listPossibleFaults(spec)
+    .filter(crashesNodes)
+    .slice(0, 1)
+    .flatMap((kind) => listHuntScenarios(spec, kind))
+    .filter(({ valueBytes }) => valueBytes !== undefined)
+    .map((scenario) => ({ ...scenario, faults: [], schedule: [], examineReplicas: undefined }));
 
 function withLongWait(fault: ScheduledFault): ScheduledFault {
   const point = crashPointOf(fault);

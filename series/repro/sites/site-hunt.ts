@@ -8,9 +8,10 @@ import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { TrialSummary } from '../../summary.ts';
+import type { RecordedFailure } from '../recorded-failure.ts';
 import { varySpec } from '../varied-spec.ts';
 import { inferReached, isSameCrash, type Reached, type SiteCrash } from './reached.ts';
-import { aimScenario, generateScenarios } from './scenarios.ts';
+import { aimScenario, generateScenarios, listFaultFreeScenarios } from './scenarios.ts';
 import { classifySite, listSeen, listSuccessors, stepOfSite } from './successors.ts';
 
 /** Resolves to null if the run was not clean or not conclusive, or if the search is over. */
@@ -27,28 +28,35 @@ const RUNS_MAX = 100;
 export class SiteHunt {
   readonly #spec: CompleteSpec;
   readonly #recorded: Reached;
+  /** If a node ended by itself, without any kill or power cut: the last site of a checkpoint before that. */
+  readonly #siteBeforeExit: string | undefined;
   /** What each clean run has reached, in the reruns and in the hunt. */
   readonly #clean: Reached[];
   /** The sites that each scenario comes to, by its kind of crash and its position. */
   readonly #surveys = new Map<string, SeenSites | undefined>();
   #runs = 0;
 
-  constructor(
-    { spec, reached }: { spec: CompleteSpec; reached?: Reached | undefined },
-    cleanReruns: readonly TrialSummary[],
-  ) {
+  constructor({ spec, reached, oracle }: RecordedFailure, cleanReruns: readonly TrialSummary[]) {
     this.#spec = spec;
     this.#recorded = reached ?? inferReached(spec);
+    const { seen } = this.#recorded;
+    if (oracle?.violation === 'crash' && !spec.schedule.some(crashesNodes))
+      this.#siteBeforeExit = seen?.other.findLast(
+        (site) => (isRewritingSite(site) || callOfSite(site) === 'sync') && classifySite(site, seen) === 'occasional',
+      );
     this.#clean = cleanReruns.flatMap((run) => run.reached ?? []);
   }
 
   /** How many clean runs had the rarest of the failure's crashes. Infinity if it had none at a site. */
   get fewestCrashes(): number {
+    if (this.#siteBeforeExit !== undefined && !this.#isSeenAgain(this.#siteBeforeExit)) return 0;
     return Math.min(...this.#listGoals().map((crash) => this.#count(crash)));
   }
 
   /** Makes up for each crash that too few tries had. Resolves to the first site that is out of reach, or null. */
   async findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
+    if (this.#siteBeforeExit !== undefined && !(await this.#reach(this.#siteBeforeExit, run)))
+      return this.#siteBeforeExit;
     const goals = this.#listGoals();
     // Changed code hardly ever repeats dozens of crashes in one run, so they share the tries.
     const needed = Math.max(1, Math.floor(tries / goals.length));
@@ -66,11 +74,20 @@ export class SiteHunt {
     const { kind } = this.#spec.schedule.find(crashesNodes) ?? {};
     if (seen === undefined || kind === undefined) return crashes;
     if (crashes.some(({ site }) => classifySite(site, seen) === 'occasional')) return crashes;
-    const isSeenAgain = (site: string): boolean =>
-      this.#clean.some((run) => run.seen && listSuccessors(site, seen, run.seen).length > 0);
     const checkpoints = seen.other.filter((site) => isRewritingSite(site) && classifySite(site, seen) === 'occasional');
-    const site = checkpoints.findLast((one) => !isSeenAgain(one));
+    const site = checkpoints.findLast((one) => !this.#isSeenAgain(one));
     return site === undefined ? crashes : [...crashes, { kind, site, when: 'after' }];
+  }
+
+  #isSeenAgain(site: string): boolean {
+    return this.#clean.some(({ seen }) => seen && listSuccessors(site, this.#recorded.seen, seen).length > 0);
+  }
+
+  /** Runs the site's code without crashing there. */
+  async #reach(site: string, run: RunCleanly): Promise<boolean> {
+    if (this.#isSeenAgain(site)) return true;
+    for (const scenario of listFaultFreeScenarios(this.#spec)) await this.#run(scenario, run);
+    return this.#isSeenAgain(site);
   }
 
   async #makeUpFor(missed: SiteCrash, needed: number, run: RunCleanly): Promise<boolean> {

@@ -17,10 +17,17 @@ import { ANY_FILE } from './reached.ts';
 type CodeKind = 'routine' | 'occasional' | 'recovery';
 
 const APPENDING_CALLS = ['write', 'sync', 'answer', 'send'];
+const DRAFT_SUFFIX = /[._-](?:new|next|te?mp|draft|part|partial)$/;
 
 /** A site without the call before it: "sync wal.log". */
 export const stepOfSite = (site: string): string => withoutRecovery(site).replace(/ after .*/, '');
 const fileOfSite = (site: string): string | undefined => stepOfSite(site).split(' ')[1];
+
+/** Like "snapshot" and "snapshot.new". The sync of a folder belongs to the file whose name has changed. */
+function areOnRelatedFiles(one: string, other: string): boolean {
+  const [a = '', b = ''] = [one, other].map((site) => / after \S+ (\S+)/.exec(site)?.[1] ?? fileOfSite(site));
+  return a.replace(DRAFT_SUFFIX, '') === b.replace(DRAFT_SUFFIX, '');
+}
 
 export const listSeen = (seen: SeenSites | undefined): string[] => (seen ? [...seen.routine, ...seen.other] : []);
 
@@ -37,9 +44,17 @@ export function classifySite(site: string, seen: SeenSites): CodeKind {
   return isReordered || seen.routine.includes(site) ? 'routine' : 'occasional';
 }
 
+/** A checkpoint empties, replaces or removes a file of ordinary operations, if they write any. */
+function mayHaveCheckpoint({ routine, other }: SeenSites): boolean {
+  const files = routine.filter((site) => !isSendSite(site)).map(fileOfSite);
+  const rewrites = other.filter((site) => isRewritingSite(site) && !isRecoverySite(site));
+  return files.length === 0 || rewrites.some((site) => files.includes(fileOfSite(site)));
+}
+
 /**
  * The present sites in the same kind of code as a recorded one. Empty unless one of them shows that this very code has
- * run: it is the site itself, is on the same file, or is new. A timer that has always written statistics does not.
+ * run: it is the site itself, is on the same file, or is new. New occasional code must look like a checkpoint, since a
+ * longer run also comes to timers that the failure never saw, such as one that writes statistics.
  */
 export function listSuccessors(site: string, recorded: SeenSites | undefined, present: SeenSites): string[] {
   const sites = listSeen(present);
@@ -50,6 +65,8 @@ export function listSuccessors(site: string, recorded: SeenSites | undefined, pr
   const isRelated = (other: string): boolean => {
     if (kind === 'occasional' && isRoutineStep(other, present)) return false;
     if (fileOfSite(site) === ANY_FILE) return callOfSite(other) === callOfSite(site);
+    if (kind === 'occasional')
+      return areOnRelatedFiles(site, other) || (!earlier.includes(other) && mayHaveCheckpoint(present));
     const isOnSameFile = fileOfSite(other) === fileOfSite(site);
     // Appends to a log say nothing about the code that empties it.
     return !earlier.includes(other) || (isOnSameFile && (kind !== 'routine' || !isRewritingSite(site)));

@@ -16,7 +16,7 @@ const SITE = 'sync snapshot after write';
 /** It comes only after an earlier crash, so no fault meets it. */
 const LEFTOVER = 'remove image';
 const RECORDED = { routine: LOG, other: [...STATISTICS, ...listCheckpointSites('snapshot')] };
-const RENAMED = { routine: LOG, other: listCheckpointSites('image') };
+const RENAMED = { routine: LOG, other: [...listCheckpointSites('image'), 'truncate log'] };
 const NO_CHECKPOINT = { routine: LOG, other: STATISTICS };
 
 const crashedAt = (site: string, seen = RECORDED): Reached => ({
@@ -57,6 +57,16 @@ it.each([...RENAMED.other, undefined])(
 
 it.each([
   ['a crash in it', crashedAt(SITE), NO_CHECKPOINT],
+  [
+    'a crash in it, beside a timer that is new,',
+    crashedAt(SITE),
+    { routine: LOG, other: [...listCheckpointSites('metrics'), 'truncate log in recovery'] },
+  ],
+  [
+    'a crash at its sync of the folder',
+    crashedAt('sync . after rename snapshot'),
+    { routine: LOG, other: ['sync . after rename stats'] },
+  ],
   ['a plain crash after it', { crashes: [], seen: RECORDED }, NO_CHECKPOINT],
   ['a regression of an earlier release', undefined, { routine: LOG, other: [] }],
   [
@@ -90,4 +100,20 @@ it('a site that the failure waited for in vain is not needed', async () => {
 it('a site that no crash can meet does not keep a fix undecided', async () => {
   const present = { ...RENAMED, other: [...RENAMED.other, LEFTOVER] };
   expect((await decide(crashedAt(SITE), () => present)).answer).toBe('gone');
+});
+
+it.each([
+  ['recurs', RECORDED, true],
+  ['gone', RECORDED, false],
+  ['undecided', NO_CHECKPOINT, false],
+])('an abort without faults, in a checkpoint that has become rarer: %s', async (answer, withLargeValues, aborts) => {
+  const spec = parseSpec({ system: 'etcd', world: 'simulator', nodes: 1, seed: 1, faults: [] });
+  const crash = { violation: 'crash', invariant: null } as const;
+  const runner = createScriptedRunner(({ valueBytes, schedule }) => {
+    expect(schedule).toEqual([]);
+    const reached = { crashes: [], seen: valueBytes ? withLargeValues : NO_CHECKPOINT };
+    return { reached, ...(valueBytes && aborts ? { outcome: 'violation', oracle: crash } : { outcome: 'pass' }) };
+  });
+  const failure = { spec, oracle: crash, reached: { crashes: [], seen: RECORDED } };
+  expect((await decideRecurrence(failure, { runner, tries: 3 })).answer).toBe(answer);
 });
