@@ -125,7 +125,10 @@ describe('the examples', () => {
   it("of a fault's parameters are valid", () => {
     const examples = all(/^\| `(\w+)` \| `(\{.*?\})`/gm, pages.get('spec.md'));
     expect(examples.length).toBeGreaterThan(0);
-    for (const [kind = '', asked = ''] of examples) BUILT_IN_FAULTS.get(kind)!.paramsSchema.parse(JSON.parse(asked));
+    for (const [kind = '', asked = ''] of examples) {
+      const fault = BUILT_IN_FAULTS.get(kind)!;
+      fault.paramsSchema.or((fault.variant ?? fault).paramsSchema).parse(JSON.parse(asked));
+    }
   });
 
   it.skipIf(lacks('python3')).each([...pages].filter(([name]) => name !== 'client-protocol.md'))(
