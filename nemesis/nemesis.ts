@@ -182,7 +182,7 @@ export function startNemesis(
     };
     const withSites = observer.aim?.(index) ?? planned;
     const { asked, pinned } = isRoundStep(planned)
-      ? roundTargeting.aim(withSites)
+      ? roundTargeting.aim(withSites, index)
       : aimPairedFault(context, withSites, firstTargets.get(index - 1));
     const begin: Fault['begin'] = (cluster, params, done) =>
       wrapWithWitness(definition, world.witness)(pinned ? { ...cluster, pinned } : cluster, params, done);

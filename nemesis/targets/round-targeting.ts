@@ -12,8 +12,8 @@ import { type ClusterView, currentMembers, likelyLeader, narrowToGroup, renameNo
 export class RoundTargeting {
   readonly #cluster: ClusterView;
   readonly #listAwayNodes: () => readonly NodeId[];
-  /** By the number of the round. */
-  readonly #firstNodes = new Map<number, NodeId>();
+  /** By the number of the round: the index of its first fault, and the node at which that was last aimed. */
+  readonly #firstAims = new Map<number, { readonly index: number; readonly node: NodeId }>();
 
   constructor(cluster: ClusterView, listAwayNodes: () => readonly NodeId[]) {
     this.#cluster = cluster;
@@ -21,15 +21,17 @@ export class RoundTargeting {
   }
 
   /** Renames the nodes in the parameters, so that those which the fault should hit come first in its order. */
-  aim(planned: ScheduledFault): AimedParams {
+  aim(planned: ScheduledFault, index: number): AimedParams {
     const { asked, round, recorded } = planned;
     if (round?.hits === undefined || recorded?.nodes.length) return { asked };
     const params = paramsOf(planned);
     const drawn = nodeOrderOf(params);
-    const firstNode = this.#firstNodes.get(round.number);
+    const first = this.#firstAims.get(round.number);
+    // A first fault that found no target is tried again, and chooses afresh.
+    const firstNode = first?.index === index ? undefined : first?.node;
     const isSame = round.hits === 'same' && firstNode !== undefined && drawn.includes(firstNode);
     const order = isSame ? [...new Set([firstNode, ...drawn])] : this.#rankNodes(drawn, round.hits, firstNode);
-    if (firstNode === undefined && order[0] !== undefined) this.#firstNodes.set(round.number, order[0]);
+    if (firstNode === undefined && order[0] !== undefined) this.#firstAims.set(round.number, { index, node: order[0] });
     const newNames = new Map(drawn.map((node, position) => [node, order[position] ?? node]));
     return { asked: renameNodes(asked, newNames), ...(isSame && params.target === 'one' && { pinned: [firstNode] }) };
   }

@@ -94,6 +94,8 @@ export function aimScenario(
   const waiting = ofKind.filter((fault) => crashPointOf(fault)?.sites?.includes(missed.site));
   const isInPhase = (fault: ScheduledFault): boolean => {
     const point = crashPointOf(fault);
+    // A node that catches up may be recovering or not.
+    if (point?.during === 'catch-up') return true;
     return point !== undefined && isRecoveryPoint(point) === isRecoverySite(missed.site);
   };
   const aimed = waiting.length > 0 ? waiting : ofKind.filter(isInPhase);

@@ -38,6 +38,18 @@ it('a node stays away until another has taken a write, and the end of the trial 
   expect(nemesis.postponedNs() / SECOND).toBeCloseTo(1, 1);
 });
 
+it('later steps follow a first fault that had to be tried again', () => {
+  const { cluster } = play([
+    step('pause', [1000, 1010], { hits: 'leader' }),
+    step('kill', [1020, 9000], { hits: 'same' }),
+  ]);
+  for (const node of order) cluster.states[node] = 'starting';
+  cluster.advance(1000);
+  for (const node of order) cluster.states[node] = 'running';
+  cluster.advance(1000);
+  expect(cluster.calls).toEqual(['pause n3', 'resume n3', 'kill n3']);
+});
+
 it('a wait ends at its limit', () => {
   const { cluster } = play([step('pause', [0, 10], { hits: 'follower', waitAfterBeginNs: 400 * MS })]);
   expect(cluster.calls).toEqual(['pause n1', 'resume n1']);
