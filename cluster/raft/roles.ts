@@ -84,6 +84,7 @@ export function becomeLeader(core: Core): void {
   if (core.membership.outgoing !== null) core.mark('joint-inherited');
   syncProgressWithPeers(core, core.termStart);
   if (core.rules.beginsTermWithNoop) core.append([{ index: core.termStart, term: core.term, kind: 'noop' }]);
+  else core.heartbeatDue = true;
   core.flushNeeded = true;
 }
 
