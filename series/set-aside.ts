@@ -39,6 +39,8 @@ export class SetAsideViolations {
   }
 }
 
-/** One bug may have other symptoms in the other world. */
-const isAlike = (find: TrialSummary, violation: TrialSummary): boolean =>
-  find.world === violation.world ? isSameFailure(find, violation) : isSameOracle(find.oracle, violation.oracle);
+/** A wrong answer may have other symptoms in the other world, but another crash is another failure. */
+function isAlike(find: TrialSummary, violation: TrialSummary): boolean {
+  const mayDiffer = find.world !== violation.world && violation.oracle?.violation !== 'crash';
+  return mayDiffer ? isSameOracle(find.oracle, violation.oracle) : isSameFailure(find, violation);
+}

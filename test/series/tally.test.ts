@@ -124,3 +124,14 @@ it.each(['seed', 'planning', 'probe', 'baseline', 'rerun', 'recording', 'shrinki
     expect(finds.size + brokenOrUnknown.length).toBe(2);
   },
 );
+
+it('an expected crash does not account for another crash in the other world', () => {
+  const oracle = { violation: 'crash', invariant: null } as const;
+  const expected = { ...wrong, world: 'simulator' as const, oracle, symptoms: ['crash: torn record'] };
+  const countDoubts = (symptom: string): number => {
+    const rerun = { ...expected, world: 'processes' as const, purpose: 'rerun' as const, symptoms: [symptom] };
+    return tallyTrials([expected, rerun], { isExcused: ({ world }) => world === 'simulator' }).doubts.length;
+  };
+  expect(countDoubts('crash: torn record')).toBe(0);
+  expect(countDoubts('crash: out of memory')).toBe(1);
+});
