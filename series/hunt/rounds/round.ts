@@ -6,6 +6,7 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
+import type { Fault } from '../../../nemesis/fault.ts';
 import type { RoundContext } from './context.ts';
 import type { Departure } from './faults.ts';
 import { type Hits, RoundSteps } from './steps.ts';
@@ -13,8 +14,8 @@ import type { OpenFault, RoundTimeline } from './timeline.ts';
 
 export interface RoundPlan {
   readonly departure: Departure;
-  /** The trial's extra kind of fault happens during this outage. */
-  readonly hasExtra: boolean;
+  /** A further fault that happens during the outage. */
+  readonly extra: Fault | undefined;
   /** The others take this many writes meanwhile, so that the node needs a snapshot. */
   readonly writes?: number | undefined;
 }
@@ -51,7 +52,7 @@ export function addRound(timeline: RoundTimeline, context: RoundContext, plan: R
   const outage = takeNodeAway(round);
   letNodeFallBehind(round);
   const isRunning = !['crash', 'crash in maintenance', 'freeze'].includes(plan.departure);
-  const extra = plan.hasExtra ? steps.beginExtra(isRunning) : undefined;
+  const extra = plan.extra && steps.beginExtra(plan.extra, isRunning);
   if (extra !== undefined) timeline.sleep(context.failoverMs);
   bringNodeBack(round, outage);
   if (steps.chance(round.chances.maintenance)) compactAndRestart(round);

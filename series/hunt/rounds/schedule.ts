@@ -2,7 +2,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
-import { crashesOnly, resizesCluster } from '../../../nemesis/lookup.ts';
+import { changesMembers, crashesOnly } from '../../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import type { RoundSeries } from '../templates/template.ts';
@@ -25,14 +25,17 @@ export function drawRoundFaults(seed: number, possible: readonly Fault[], { hasE
   const draw = draws(seed, 'hunt.rounds.faults');
   const faults = sortRoundFaults(possible);
   const kills = faults.crash.filter(crashesOnly);
-  // A change of members is the one that alters the quorum.
-  const resizes = faults.extra.filter(resizesCluster);
-  const extras = resizes.length > 0 && chance(draw(2), 400_000) ? resizes : faults.extra;
   return {
     ...faults,
     ...(kills.length > 0 && chance(draw(0), 500_000) && { crash: kills }),
-    extra: hasExtra && faults.extra.length > 0 ? [pick(draw(1), extras)] : [],
+    extra: hasExtra ? drawExtraFaults(seed, faults.extra) : [],
   };
+}
+
+/** At most one fault that changes the members, since each excludes the next, and one of the others. */
+function drawExtraFaults(seed: number, possible: readonly Fault[]): Fault[] {
+  const drawn = shuffle(draws(seed, 'hunt.rounds.extra'), 0, possible);
+  return [drawn.find((fault) => !changesMembers(fault)), drawn.find(changesMembers)].flatMap((fault) => fault ?? []);
 }
 
 /** With `timeMs`, it has as many rounds as fit. Null if none does, or if no fault can take a node away. */
@@ -71,7 +74,7 @@ function* drawPlans({ count, writes }: RoundSeries, { seed, faults, hasLeases }:
     const isLast = index === count - 1;
     yield {
       departure,
-      hasExtra: index % 2 === 1 || count === 1,
+      extra: faults.extra[index % (faults.extra.length + 1)],
       writes: writes && forSnapshot && isLast ? pick(draw(), writes) : undefined,
     };
   }

@@ -131,9 +131,7 @@ export class RoundSteps {
   }
 
   /** A change of members may be asked of the node that is away, if that still runs. */
-  beginExtra(isAwayNodeRunning: boolean): OpenFault | undefined {
-    const [fault] = this.#context.faults.extra;
-    if (fault === undefined) return undefined;
+  beginExtra(fault: Fault, isAwayNodeRunning: boolean): OpenFault | undefined {
     const hits = isAwayNodeRunning && this.chance(40) ? 'same' : 'leader';
     if (canAim(fault)) return this.#begin([fault], hits, () => buildAimParams(fault, 'one'));
     if (resizesCluster(fault) && hits === 'same') return this.#begin([fault], hits, (_, [via = '']) => ({ via }));

@@ -19,7 +19,7 @@ export interface FailoverInfo {
 
 export interface RoundSeries {
   readonly count: number;
-  /** One further kind of fault happens during some of the outages. */
+  /** Up to two further kinds of fault happen during some of the outages. */
   readonly hasExtra?: boolean;
   /** In the last round, the others take one of these numbers of writes while the node is away. */
   readonly writes?: readonly number[];
