@@ -124,9 +124,7 @@ const LONG_SERVER_LIVES: Lives = {
   },
 };
 
-const lacksSimulator = await lacksPtrace();
-
-describe('Ordeal knows whether a flaw is fixed', () => {
+describe('Ordeal knows whether a flaw is fixed', async () => {
   const lives = seriesLength({ suite: SHORT_LIVES, nightly: { ...SHORT_LIVES, ...LONG_LIVES } });
   const serverLives = seriesLength({
     suite: SHORT_SERVER_LIVES,
@@ -140,5 +138,5 @@ describe('Ordeal knows whether a flaw is fixed', () => {
   }
 
   it.each(Object.entries(lives))('when %s', checkLife);
-  it.skipIf(lacksSimulator).each(Object.entries(serverLives))('when %s', checkLife);
+  it.skipIf(await lacksPtrace()).each(Object.entries(serverLives))('when %s', checkLife);
 });
