@@ -127,6 +127,8 @@ export const rounds: ServerTemplate = {
   keys: [1, 2, 4],
   rates: [12],
   timeoutsMs: [400, 1000, 1000],
+  // A node that returns is then asked about keys of which it has old values. The write-once keys show losses.
+  registerLoads: [{ operationsPerKey: 500 }],
 };
 
 const variedRounds: ServerTemplate = { ...rounds, rounds: { count: 4, hasExtra: true } };
