@@ -5,6 +5,7 @@
 
 import type { Core } from './core.ts';
 import { FollowerProgress } from './progress.ts';
+import { sendHeartbeat } from './sending.ts';
 import type { RaftNodeId } from './types.ts';
 
 /** Becomes a follower in `term`, which must be at least the current term. `leader` is null if not yet known. */
@@ -84,7 +85,7 @@ export function becomeLeader(core: Core): void {
   if (core.membership.outgoing !== null) core.mark('joint-inherited');
   syncProgressWithPeers(core, core.termStart);
   if (core.rules.beginsTermWithNoop) core.append([{ index: core.termStart, term: core.term, kind: 'noop' }]);
-  else core.heartbeatDue = true;
+  else for (const [node, progress] of core.progress) sendHeartbeat(core, node, progress);
   core.flushNeeded = true;
 }
 
