@@ -1,7 +1,7 @@
 /**
  * Runs a range of a hunt's seeds as one series, until a trial shows a violation or a limit is reached. Simulated seeds
- * run in numerical order. On real processes, `SeedOrder` chooses the most useful seed next. driver.ts calls this for
- * each world of a hunt.
+ * run in numerical order, except that a cluster of servers begins with rounds. On real processes, `SeedOrder` chooses
+ * the most useful seed next. driver.ts calls this for each world of a hunt.
  */
 
 import { because } from '../../history/reasons/reason.ts';
@@ -17,6 +17,7 @@ import { SeedOrder } from './processes/seed-order.ts';
 import { estimateMainPhaseMs } from './processes/trial-length.ts';
 import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
 import { withLearning } from './servers/learning.ts';
+import { hasPlainRounds } from './servers/scenario.ts';
 
 export interface HuntLimits
   extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless'> {
@@ -37,7 +38,7 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
   const { hasRealTime, isDeterministic } = traitsOf(hunt);
   const { jobs, executor } = hasRealTime
     ? prioritizeSeeds(hunt, seedExecutor, end, limits)
-    : { jobs: generateBatches(from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
+    : { jobs: generateSimulatedJobs(hunt, from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
   const isFirstPart = tally.trials === 0;
   const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
   const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, tally.learned) : executor;
@@ -59,8 +60,11 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
   });
 }
 
-function* generateBatches(from: number, end: number, size: number): Generator<SeedBatch> {
-  for (let seed = from; seed < end; seed += size) yield { from: seed, count: Math.min(size, end - seed) };
+function* generateSimulatedJobs(hunt: Hunt, from: number, end: number, size: number): Generator<SeedBatch> {
+  const beginsWithSecond = hunt.kind === 'servers' && from + 1 < end && hasPlainRounds(from + 1, hunt);
+  if (beginsWithSecond) yield* [from + 1, from].map((seed) => ({ from: seed, count: 1 }));
+  for (let seed = beginsWithSecond ? from + 2 : from; seed < end; seed += size)
+    yield { from: seed, count: Math.min(size, end - seed) };
 }
 
 /** Yields seeds in the order that `SeedOrder` chooses, and wraps the executor to report each result back to it. */

@@ -1,12 +1,12 @@
 /**
  * Chooses the next seed of a hunt on real processes, which has time for only a few trials. The trial of a seed is
  * fixed, so that it can be tried again, but the order is free. Within a window of upcoming seeds, the standard
- * scenarios (standard/) go first, and then seeds with a fault or workload that is still untested. A seed is skipped if
- * it cannot end within the budget.
+ * scenarios (standard/) go first, then a cluster's first rounds, and then seeds with a fault or workload that is still
+ * untested. A seed is skipped if it cannot end within the budget.
  */
 
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
+import { isRoundStep, qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import type { Tally } from '../../tally.ts';
 import { UNTESTED_EXTRA_MS } from '../budget.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
@@ -45,6 +45,7 @@ export class SeedOrder {
   readonly #running = new Map<number, RunningTrial>();
   readonly #timesPreferred = new Map<string, number>();
   #overheadsMs: number[] = [];
+  #hasChosenRounds = false;
 
   constructor(hunt: Hunt, tally: Tally, range: SeedRange) {
     this.#hunt = hunt;
@@ -76,6 +77,7 @@ export class SeedOrder {
     const isFirst = first === undefined && onProcesses === 0 && this.#running.size === 0;
     const trial =
       chooseStandardTrial(this.#waiting, [...this.#running.values()], this.#tally) ??
+      this.#chooseFirstRounds() ??
       this.#choosePreferringUntested() ??
       (isFirst ? drawn.sort((a, b) => lengthOf(a) - lengthOf(b))[0] : undefined);
     if (trial === undefined) return null;
@@ -103,6 +105,15 @@ export class SeedOrder {
     const hunt = this.#hunt;
     const standard = hunt.kind === 'processes' ? buildStandardTrial(seed, hunt.target, hunt.plan, hunt.bugs) : null;
     return standard ?? { names: [], spec: buildSeedSpec(seed, hunt) };
+  }
+
+  #chooseFirstRounds(): SeedTrial | undefined {
+    if (this.#hasChosenRounds) return undefined;
+    this.#hasChosenRounds = true;
+    // Rounds with many writes may take up a short budget.
+    return this.#waiting.find(
+      ({ spec: { schedule } }) => schedule.some(isRoundStep) && !schedule.some(({ round }) => round?.writes),
+    );
   }
 
   #choosePreferringUntested(): SeedTrial | undefined {

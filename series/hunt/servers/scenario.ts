@@ -80,6 +80,9 @@ function adaptRounds(template: ServerTemplate, { target }: PlannedHunt, { trials
   };
 }
 
+export const hasPlainRounds = (seed: number, hunt: PlannedHunt): boolean =>
+  chooseTemplate(seed, listTemplates(hunt)).template === rounds;
+
 function listTemplates(hunt: PlannedHunt): ServerTemplate[] {
   const isUsable = (template: ServerTemplate): boolean => isApplicable(template, hunt);
   if (!hasPeers(hunt.plan)) return SINGLE_NODE_ROTATION.filter(isUsable);

@@ -71,3 +71,18 @@ it.each([
   expect(coverage.onlyAppends).toBe(onlyAppends);
   expect(describeSiteCoverage(coverage)).toContain('crashed at 1 of 2 sites in the storage code, 3 times in all');
 });
+
+it.each([
+  { from: 1, seedsMax: 4, order: [1, 2, 3, 4] },
+  { from: 2, seedsMax: 4, order: [3, 2, 4, 5] },
+  { from: 2, seedsMax: 1, order: [2] },
+])("a cluster's hunt begins with plain rounds, and tries each seed once: %j", async ({ from, seedsMax, order }) => {
+  const cluster: Hunt = { ...hunt, plan: { ...plan, sizes: [3] } };
+  const seeds: number[] = [];
+  const run: SeedExecutor['run'] = async (job) => {
+    seeds.push(job.from);
+    return [buildPass(job.from, {})];
+  };
+  await runSeeds(cluster, { seedsPerJob: 1, capacity: () => 1, run }, { from, seedsMax, tally: new Tally() });
+  expect(seeds).toEqual(order);
+});

@@ -1,5 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { isRoundStep } from '../../../nemesis/scheduling/schedule.ts';
+import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
 import { computeStandardCoverage, describeStandardCoverage } from '../../../series/hunt/processes/standard/progress.ts';
 import { STANDARD_SCENARIOS } from '../../../series/hunt/processes/standard/scenarios.ts';
 import { buildStandardTrial, STANDARD_SEED_PERIOD } from '../../../series/hunt/processes/standard/seeds.ts';
@@ -20,6 +22,13 @@ describe('a hunt on processes', () => {
       const { seeds, tally } = await huntFor(25_000, null, { from });
       expect(seeds.slice(0, 3).flatMap(namesOf)).toEqual(POSSIBLE);
       expect(describeStandardCoverage(hunt, tally, String)).toEqual([]);
+    }
+  });
+
+  it('goes on with rounds, from any seed', async () => {
+    for (let from = 1000; from < 1013; from += 3) {
+      const { seeds } = await huntFor(60_000, null, { from });
+      expect(buildSeedSpec(seeds[POSSIBLE.length]!, hunt).schedule.some(isRoundStep)).toBe(true);
     }
   });
 
