@@ -11,25 +11,22 @@ function createTrial() {
   const writeTimes = new Map<string, number>();
   const activities = new NodeActivities(clock, writeTimes);
   activities.noteCall('n1', 'write log');
-  activities.noteBegun(
-    parseFault({
-      index: 0,
-      kind: 'partition',
-      targets: ['n1'],
-      startedAt: 0,
-      endedAt: null,
-      asked: {},
-      effect: null,
-      bit: false,
-    }),
-  );
-  activities.noteHealing(0);
+  let faults = 0;
+  const begin = (kind: string, node: string): number => {
+    const fields = { index: faults, startedAt: 0, endedAt: null, asked: {}, effect: null, bit: false };
+    activities.noteBegun(parseFault({ ...fields, kind, targets: [node] }));
+    return faults++;
+  };
+  activities.noteHealing(begin('partition', 'n1'));
   const call = (site: string, node = 'n1'): void => {
     writeTimes.set('n2', clock.now());
     activities.noteCall(node, site);
     cluster.advance(200);
   };
-  return { activities, call };
+  const catchUp = (...sites: string[]): void => {
+    for (const site of [...sites, 'write log', 'write log', 'write log', 'write log']) call(site);
+  };
+  return { activities, begin, call, catchUp };
 }
 
 it('a site that only the returning node reaches outweighs a routine one, and maintenance has its own', () => {
@@ -60,4 +57,33 @@ it('a node has caught up once it has made only routine calls for a while', () =>
   expect(done).not.toHaveBeenCalled();
   call('write log');
   expect(done).toHaveBeenCalledOnce();
+});
+
+it('a crash early in a catch-up does not make its later sites look rare', () => {
+  const { activities, begin, call, catchUp } = createTrial();
+  catchUp('write vote', 'rename epoch');
+  activities.noteHealing(begin('partition', 'n1'));
+  call('write vote');
+  activities.noteHealing(begin('partition', 'n1'));
+  expect(activities.listSites('catch-up')).toContainEqual(expect.objectContaining({ site: 'rename epoch', share: 1 }));
+});
+
+it('a node is expected to install a snapshot just while it is behind a compaction', () => {
+  const { activities, begin, call, catchUp } = createTrial();
+  const expectsInstall = () => activities.listSites('catch-up').some(({ site }) => site === 'rename snapshot');
+  const missCompaction = (): void => {
+    const outage = begin('kill', 'n1');
+    begin('compact', 'n2');
+    activities.noteHealing(outage);
+  };
+  catchUp('write vote');
+  missCompaction();
+  catchUp('rename snapshot');
+  activities.noteHealing(begin('kill', 'n1'));
+  expect(expectsInstall()).toBe(false);
+  catchUp('write vote');
+  missCompaction();
+  call('write vote');
+  activities.noteHealing(begin('kill', 'n1'));
+  expect(expectsInstall()).toBe(true);
 });
