@@ -45,7 +45,7 @@ export type Departure = 'crash' | 'crash in maintenance' | 'isolation' | 'freeze
 /** How often each way comes. A node that keeps running may go on granting or revoking leases by its own clock. */
 const SHARES: Record<Departure, { readonly usual: number; readonly withLeases: number }> = {
   crash: { usual: 2, withLeases: 1 },
-  'crash in maintenance': { usual: 1, withLeases: 0 },
+  'crash in maintenance': { usual: 2, withLeases: 0 },
   isolation: { usual: 3, withLeases: 2 },
   freeze: { usual: 3, withLeases: 2 },
   stall: { usual: 1, withLeases: 3 },

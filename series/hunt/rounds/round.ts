@@ -39,12 +39,12 @@ type Outage = readonly (OpenFault | undefined)[];
  */
 // biome-ignore format: a table
 const CHANCES = {
-  crash: { leader: 40, brief: 5, restartAtOnce: 10, narrowsQuorum: 55, crashInCatchUp: 95, maintenance: 10 },
-  'crash in maintenance': { leader: 30, brief: 0, restartAtOnce: 0, narrowsQuorum: 10, crashInCatchUp: 15, maintenance: 95 },
-  isolation: { leader: 55, brief: 10, restartAtOnce: 20, narrowsQuorum: 60, crashInCatchUp: 85, maintenance: 10 },
-  freeze: { leader: 95, brief: 5, restartAtOnce: 5, narrowsQuorum: 5, crashInCatchUp: 5, maintenance: 0 },
-  stall: { leader: 85, brief: 5, restartAtOnce: 10, narrowsQuorum: 20, crashInCatchUp: 40, maintenance: 0 },
-  delay: { leader: 80, brief: 0, restartAtOnce: 20, narrowsQuorum: 10, crashInCatchUp: 30, maintenance: 0 },
+  crash: { leader: 40, brief: 5, restartAtOnce: 10, compaction: 70, narrowsQuorum: 55, crashInCatchUp: 95, maintenance: 10 },
+  'crash in maintenance': { leader: 30, brief: 0, restartAtOnce: 0, compaction: 30, narrowsQuorum: 10, crashInCatchUp: 15, maintenance: 95 },
+  isolation: { leader: 55, brief: 10, restartAtOnce: 20, compaction: 60, narrowsQuorum: 60, crashInCatchUp: 85, maintenance: 10 },
+  freeze: { leader: 95, brief: 5, restartAtOnce: 5, compaction: 15, narrowsQuorum: 5, crashInCatchUp: 5, maintenance: 0 },
+  stall: { leader: 85, brief: 5, restartAtOnce: 10, compaction: 15, narrowsQuorum: 20, crashInCatchUp: 40, maintenance: 0 },
+  delay: { leader: 80, brief: 0, restartAtOnce: 20, compaction: 15, narrowsQuorum: 10, crashInCatchUp: 30, maintenance: 0 },
 } satisfies Record<Departure, unknown>;
 
 /** A failover, a restart and a reconnection that each run to their end. */
@@ -52,6 +52,7 @@ const FINDING_SITES = {
   leader: 100,
   brief: 0,
   restartAtOnce: 100,
+  compaction: 100,
   narrowsQuorum: 0,
   crashInCatchUp: 0,
   maintenance: 0,
@@ -145,7 +146,8 @@ function letNodeFallBehind(round: Round): void {
   // Its own clients must give up their old calls, and ask it about what the others have written.
   if (departure === 'freeze' || (departure === 'isolation' && steps.chance(40))) timeline.sleep(round.clientTimeoutMs);
   if (steps.chance(round.hasLeases ? 70 : 6)) timeline.sleep(round.longOutageMs);
-  if (writes !== undefined || round.findsSites || steps.chance(30))
+  // A node that is down or cut off then needs a snapshot. One that is only held up has its backlog to catch up from.
+  if (writes !== undefined || steps.chance(chances.compaction))
     timeline.heal(steps.compact('same', steps.hasPeers ? 'others' : 'one'));
   if (departure !== 'freeze' && !round.findsSites && steps.chance(20)) {
     // Either side may forget what has happened since the node left.

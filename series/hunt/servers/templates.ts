@@ -220,4 +220,4 @@ export const SINGLE_NODE_ROTATION: readonly ServerTemplate[] = [longOutage, hotK
 
 /** A cluster's even seeds take these. The odd ones have plain rounds, so that every hunt begins with rounds. */
 // biome-ignore format: one turn of the cycle
-export const CLUSTER_ROTATION: readonly ServerTemplate[] = [variedRounds, hotKeyRace, lossyDatagrams, crashes, sequentialFaults, straggler, largeValueRounds, compactions, sequentialFaults, longLogRounds, hotKeyRace, crashes, variedRounds, sequentialFaults, largeValues, timers];
+export const CLUSTER_ROTATION: readonly ServerTemplate[] = [sequentialFaults, hotKeyRace, lossyDatagrams, longLogRounds, variedRounds, crashes, straggler, largeValueRounds, sequentialFaults, compactions, hotKeyRace, variedRounds, crashes, sequentialFaults, largeValues, timers];
