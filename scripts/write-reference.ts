@@ -66,7 +66,7 @@ ${formatTable(['name', 'what it is', 'nodes', 'runs on (`--world`)'], systems)}
 ${formatTable(['name', 'what happens', 'possible for'], faults)}
 
 A [system file](../guides/your-store.md) gets \`partition\`, \`kill\`, \`pause\`, \`slow\`, \`chase\`, \`late-request\` and \`lost-reply\`, and the faults of
-[power, disks and clocks](../guides/faults.md#power-disks-and-clocks). With \`status\` and \`admin\`, it also gets \`membership\`, \`wipe\`, \`transfer\` and \`compact\`.
+[power, disks and clocks](../guides/faults.md#power-disks-and-clocks). With \`status\` and \`admin\`, it also gets \`membership\`, \`wipe\` and \`transfer\`; \`compact\` needs only \`admin\`.
 A server that is already running (\`--set url=…\`) gets no faults.
 
 ## Workloads (\`--workload\`)

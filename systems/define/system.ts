@@ -141,8 +141,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    */
   readonly raft?: boolean;
   /**
-   * What an administrator can ask of the store, for the faults that need it. Each function is called with the leader,
-   * if one is known, and must throw if it is refused.
+   * What an administrator can ask of the store, for the faults that need it. Each function must throw if it is
+   * refused. It mostly gets the leader, but any node may be asked to compact or to change the members.
    */
   readonly admin?: {
     /** Makes `joining` a member. The faults `membership` and `wipe` need `add`, `remove` and `status`. */
@@ -255,7 +255,7 @@ export interface FaultAccess<O extends OptionDefaults = OptionDefaults> extends 
 export interface ClientAccess {
   /** URLs of all nodes, in the order of `nodes`. */
   readonly urls: readonly string[];
-  /** Call this when the client switches to another node, so that the history names the node that answered. */
+  /** Call this with a name of `nodes` when the client switches to it, so that the history names the node that answered. */
   turnsTo(node: string): void;
 }
 
