@@ -63,7 +63,9 @@ export interface Recurrence {
 }
 
 const UNCHANGED_CODE = 'the commit is still the one that failed';
-const NO_CHECKPOINT = 'no run showed a checkpoint, so a crash at the start of one is not ruled out';
+const NO_CHECKPOINT =
+  'no run showed a checkpoint, so a crash at the start of one is not ruled out: ' +
+  'if the store has checkpoints, lower its thresholds and ask again';
 export const NO_TIME = 'the budget left too little time';
 
 /** Throws InputError if the original trial no longer suits the system. */

@@ -58,7 +58,7 @@ export class SiteHunt {
     this.#hasNodeEnded = oracle?.violation === 'crash';
     this.#endedInCheckpoint =
       this.#hasNodeEnded &&
-      crashes.length === 0 &&
+      !hasCrashedNearCheckpoint(this.#recorded) &&
       (reached?.endedInCheckpoint ?? namesCheckpoint(symptoms?.[0] ?? ''));
     const isUnaimed = this.#hasNodeEnded ? crashes.length === 0 : !spec.schedule.some(crashesNodes);
     this.#passedSites = seen && isUnaimed ? listMaintenanceSites(seen) : [];
@@ -191,6 +191,13 @@ export class SiteHunt {
   #count(crash: SiteCrash): number {
     return this.#clean.filter(({ crashes }) => crashes.some((other) => isSameCrash(crash, other))).length;
   }
+}
+
+/** If so, its crash sites stand for the checkpoint. A kill in ordinary code or in recovery says nothing about one. */
+function hasCrashedNearCheckpoint({ crashes, seen }: Reached): boolean {
+  if (crashes.length === 0) return false;
+  if (seen === undefined || listMaintenanceSites(seen).some(namesCheckpoint)) return true;
+  return crashes.some(({ site }) => classifySite(site, seen) === 'occasional');
 }
 
 /** The site itself, or else those with its call. */

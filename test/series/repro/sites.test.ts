@@ -97,6 +97,20 @@ it('a site that the failure waited for in vain is not needed', async () => {
   expect((await decide({ crashes: [], seen: NO_CHECKPOINT }, () => NO_CHECKPOINT)).answer).toBe('gone');
 });
 
+it.each([
+  ['no rerun takes one', NO_CHECKPOINT, 'undecided'],
+  ['the reruns take one', RENAMED, 'gone'],
+])('a crash at the start of a checkpoint, after a kill in ordinary code, if %s', async (_, seen, answer) => {
+  const reached = { ...crashedAt('sync log after write', NO_CHECKPOINT), endedInCheckpoint: true };
+  const failure = {
+    spec: parseSpec({ system: 'etcd', world: 'simulator', nodes: 1, seed: 1, faults: ['kill'], timeMs: 2000 }),
+    oracle: { violation: 'crash', invariant: null } as const,
+    reached,
+  };
+  const runner = createScriptedRunner(() => ({ outcome: 'pass', reached: { crashes: reached.crashes, seen } }));
+  expect((await decideRecurrence(failure, { runner, tries: 3 })).answer).toBe(answer);
+});
+
 it('a site that no crash can meet does not keep a fix undecided', async () => {
   const present = { ...RENAMED, other: [...RENAMED.other, LEFTOVER] };
   expect((await decide(crashedAt(SITE), () => present)).answer).toBe('gone');
