@@ -23,7 +23,7 @@ export class SetAsideViolations {
     const { world, oracle, symptoms, summary, fingerprints = [] } = violation;
     const kind = JSON.stringify([world, oracle, symptoms]);
     if (this.#byKind.has(kind) || this.#isExcused?.(violation)) return;
-    const ids = fingerprints.map(({ id }) => ` [${id}]`).join('');
+    const ids = fingerprints.map(({ id, isStackUnread }) => (isStackUnread ? '' : ` [${id}]`)).join('');
     const reason = because('extra-run-failed', { failure: truncate(summary, 400) + ids });
     const doubt = { ...summarizeWithoutVerdict(violation, 'unknown', reason), purpose: purposeOf(violation) };
     this.#byKind.set(kind, { violation, doubt });

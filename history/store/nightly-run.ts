@@ -41,7 +41,9 @@ export const fingerprintSchema = z
     standsAlone: z.boolean().optional(),
     /** What a crash's id is made from. An `exit` is a signal or an exit code, which unrelated crashes share. */
     identifiedBy: z.enum(['stack', 'message', 'exit']).optional(),
-    /** Set for a crash whose id would come from its stack if gdb were installed. */
+    /** Set for a crash whose native stack was not read, as after an interruption. With it, the id would be another. */
+    isStackUnread: z.boolean().optional(),
+    /** Set if the reason for that is a missing gdb. */
     lacksGdb: z.boolean().optional(),
     /** For a loss that its trial's report does not open with: a sentence that names the write and the read. */
     headline: text.optional(),

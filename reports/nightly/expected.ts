@@ -26,6 +26,8 @@ export function describeUnusedExpectations({
 }: NightlyRun): string[] {
   if (endedAt === null || shard !== null) return [];
   const seen = items.flatMap(({ fingerprint, symptoms = [] }) => [fingerprint, ...symptoms]);
+  // Such a crash may be the very one that an entry names.
+  if (seen.some((fingerprint) => fingerprint?.isStackUnread)) return [];
   return expected
     .filter(({ failure }) => !seen.some((fingerprint) => fingerprint?.id === failure))
     .filter(({ failure }) => !replays.some((replay) => replay.failure === failure && !replay.isGone))
@@ -40,7 +42,7 @@ export function describeWideExpectations({ expected = [], items }: NightlyRun): 
   return expected.flatMap(({ failure }) => {
     const excused = items
       .filter(({ fingerprint, isExpected }) => isExpected && fingerprint?.id === failure)
-      .flatMap(({ symptoms = [] }) => symptoms.filter(({ formerIds }) => formerIds !== undefined));
+      .flatMap(({ symptoms = [] }) => symptoms.filter(({ formerIds, isStackUnread }) => formerIds && !isStackUnread));
     if (excused.every((symptom) => isNarrow(failure, symptom))) return [];
     if (excused.some(({ identifiedBy }) => identifiedBy === 'exit'))
       return `${failure} is an id of an earlier release, and excuses unrelated crashes too: ${STACK_ADVICE}`;
@@ -57,16 +59,19 @@ const isNarrow = (failure: string, { id, identifiedBy, formerIds = [] }: Fingerp
 export function describeUnexpectableCrashes({ expected = [], items }: NightlyRun): string[] {
   if (expected.length === 0) return [];
   const ids = items.flatMap(({ fingerprint }) =>
-    fingerprint && !fingerprint.lacksGdb && !mayExcuse(fingerprint.id, fingerprint) ? fingerprint.id : [],
+    fingerprint && !fingerprint.isStackUnread && !mayExcuse(fingerprint.id, fingerprint) ? fingerprint.id : [],
   );
   return [...new Set(ids)].map((id) => `${id} cannot be expected, since unrelated crashes share it: ${STACK_ADVICE}`);
 }
 
 /** Also for a run that expects nothing yet, since its ids are the ones that the user would copy. */
-export function describeMissingGdb({ items }: NightlyRun): string[] {
-  const ids = items.flatMap(({ symptoms = [] }) => symptoms.filter(({ lacksGdb }) => lacksGdb).map(({ id }) => id));
-  return [...new Set(ids)].map(
-    (id) =>
-      `install gdb (apt-get install gdb): without it, the crash ${id} has no stack, and so another id than with it`,
-  );
+export function describeUnreadStacks({ items }: NightlyRun): string[] {
+  const warnings = items
+    .flatMap(({ symptoms = [] }) => symptoms.filter(({ isStackUnread }) => isStackUnread))
+    .map(({ id, lacksGdb }) =>
+      lacksGdb
+        ? `install gdb (apt-get install gdb) before you expect the crash ${id}: without gdb it has no stack, and so another id than with it`
+        : `do not expect the crash ${id}: the replay for its stack was interrupted or failed, and a complete run gives it another id`,
+    );
+  return [...new Set(warnings)];
 }

@@ -3,12 +3,12 @@
  * is one line in the terminal, the summary and the pages, with its details behind `--verbose` or a fold.
  */
 
-import type { NightlyRun } from '../../history/store/nightly-run.ts';
+import type { Fingerprint, NightlyRun } from '../../history/store/nightly-run.ts';
 import { pluralize, truncate } from '../../runtime/text.ts';
 import {
   describeExpected,
-  describeMissingGdb,
   describeUnexpectableCrashes,
+  describeUnreadStacks,
   describeUnusedExpectations,
   describeWideExpectations,
 } from './expected.ts';
@@ -51,7 +51,7 @@ export function listNightlyNotes({ run, failures, open, closed, gaps }: NightlyP
     buildNote('no verdict', withoutVerdict),
     buildNote('not shrunk', describeUnshrunk(failures)),
     buildNote('expected', [
-      ...describeMissingGdb(run),
+      ...describeUnreadStacks(run),
       ...describeUnexpectableCrashes(run),
       ...describeWideExpectations(run),
       ...excused,
@@ -71,11 +71,14 @@ function describeUnshrunk(failures: NightlyPage['failures']): string[] {
   return ids.length === 0 ? [] : [`${subject} still at full size: run the command with “shrink” in place of “repro”`];
 }
 
+const formatId = ({ id, isStackUnread }: Fingerprint): string =>
+  isStackUnread ? `[${id}; another id once its stack is read]` : `[${id}]`;
+
 const nameEarlierFailure = ({ title, fingerprint, last }: EarlierFailure): string =>
-  `${truncate(title, 100)} [${fingerprint.id}], last seen on ${last}`;
+  `${truncate(title, 100)} ${formatId(fingerprint)}, last seen on ${last}`;
 
 const describeEarlierFailure = ({ title, fingerprint, seenOn, last, replay }: EarlierFailure): string =>
-  `${title} [${fingerprint.id}] was seen in ${pluralize(seenOn, 'nightly run')}, last on ${last}${replay ? `; ${replay}` : ''}`;
+  `${title} ${formatId(fingerprint)} was seen in ${pluralize(seenOn, 'nightly run')}, last on ${last}${replay ? `; ${replay}` : ''}`;
 
 function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNote {
   const { items, unplanned = [] } = run;

@@ -83,10 +83,11 @@ export async function runStored(
   }).finally(watch.stop);
   let verdict = judged;
   if (replayInput !== undefined && (report || examines)) {
-    emit({ readsStacks: true });
     // `stacksSignal` does not end this replay, or a crash's id would depend on the time that is left.
     verdict = await identifyNativeCrashes(judged, replayInput, limitReplay(startedAt, settings.signal));
     if (verdict !== judged) settings.store.saveVerdict(stored.id, verdict.outcome, verdict);
+    // From this event on, `stacksSignal` stops a child process, so it must follow the replay above.
+    emit({ readsStacks: true });
     if (report)
       await addStacks(settings.store, stored.id, replayInput, limitReplay(startedAt, settings.signal, stacksSignal));
   }

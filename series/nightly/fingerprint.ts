@@ -142,6 +142,7 @@ export function fingerprintOfAnomaly(
   const formerId = computeFormerId(anomaly, context.system, (index) => context.operation?.(index));
   return {
     ...(identifiedBy ? { ...buildFingerprint('violation', context, digests.slice(-1), title), identifiedBy } : byText),
+    ...(anomaly.facts.isStackUnread === true && { isStackUnread: true }),
     ...(anomaly.facts.lacksGdb === true && { lacksGdb: true }),
     ...(reason && { code: reason.code }),
     ...(standsAlone(identity) && { standsAlone: true }),

@@ -31,7 +31,7 @@ export const lacksStack = (anomaly: Anomaly): boolean =>
   crashReasonOf(anomaly).code === 'program-exited' &&
   crashDigestsOf(anomaly).stackDigest === undefined;
 
-/** Adds digests to crashes with a stack, or notes that gdb is missing. Otherwise returns the same verdict. */
+/** Adds digests to crashes with a stack, or notes that it was not read. Otherwise returns the same verdict. */
 export async function identifyNativeCrashes(
   verdict: Verdict,
   input: ReplayInput,
@@ -42,7 +42,10 @@ export async function identifyNativeCrashes(
   );
   const points = new Set(ends.flatMap((end) => end?.point ?? []));
   const { stacks, problem } = await replayForStacks(input, [...points], signal);
-  if (problem === 'no-gdb') return addCrashDigests(verdict, (_, index) => ends[index] && { lacksGdb: true });
+  if (problem !== undefined) {
+    const unread = { isStackUnread: true, ...(problem === 'no-gdb' && { lacksGdb: true }) } as const;
+    return addCrashDigests(verdict, (_, index) => ends[index] && unread);
+  }
   if (stacks.size === 0) return verdict;
   return addCrashDigests(verdict, (anomaly, index) => {
     const end = ends[index];

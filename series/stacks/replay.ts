@@ -50,8 +50,10 @@ export async function replayForStacks(
     const end = await child.run({ spec, files: filesOf(spec), inherited, points }, Infinity, (stopped) => {
       reader.read(stopped).catch(kill);
     });
-    if (end.result === traceHash) return { stacks: await reader.finish(signal) };
+    const stacks = end.result === traceHash ? await reader.finish(signal) : undefined;
+    // A stop during `finish` leaves lines uncorrected, and those are part of a crash's id.
     if (signal.aborted) return failWith('stopped');
+    if (stacks !== undefined) return { stacks };
     return failWith(end.result === undefined ? 'gdb-failed' : 'other-trace');
   } finally {
     signal.removeEventListener('abort', kill);

@@ -64,6 +64,7 @@ export const fingerprintSchema = z
     formerIds: z.array(z.string()).optional(),
     standsAlone: z.boolean().optional(),
     identifiedBy: z.enum(['stack', 'message', 'exit']).optional(),
+    isStackUnread: z.boolean().optional(),
     lacksGdb: z.boolean().optional(),
   })
   .meta({ id: 'Fingerprint' });

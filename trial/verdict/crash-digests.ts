@@ -7,7 +7,7 @@ import { reasonSchema } from '../../history/schemas/reason.ts';
 
 export function addCrashDigests(
   verdict: Verdict,
-  digest: (anomaly: Anomaly, index: number) => CrashDigests | { readonly lacksGdb: true } | undefined,
+  digest: (anomaly: Anomaly, index: number) => CrashDigests | { readonly isStackUnread: true } | undefined,
 ): Verdict {
   const anomalies = verdict.anomalies.map((anomaly, index) => {
     const digests = digest(anomaly, index);

@@ -128,12 +128,14 @@ export function buildFindResult(
   if (shrunk === null) return exportTrialResult(names, trial, context);
   const original = exportTrialResult({ ...names, id: `${names.id}-original` }, trial, context);
   const shrunkResult = exportTrialResult(names, shrunk.trial, context);
+  // Without its stack, the same crash would be listed a second time, under another id.
+  const shrunkSymptoms = shrunkResult.symptoms?.filter(({ isStackUnread }) => !isStackUnread) ?? [];
   return {
     ...shrunkResult,
     sentence: `${shrunkResult.sentence} ${describeShrinking(shrunk)} ${shrunk.scenario?.slice(0, 1000) ?? ''}`.trim(),
     measures: original.measures,
     fingerprint: original.fingerprint,
-    symptoms: dedupeSymptoms([original, shrunkResult].flatMap(({ symptoms = [] }) => symptoms)),
+    symptoms: dedupeSymptoms([...(original.symptoms ?? []), ...shrunkSymptoms]),
     ...(original.report !== null && { original: original.report }),
   };
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
 import { describeMissingStacks } from '../../../reports/log/stack-text.ts';
-import { describeMissingGdb } from '../../../reports/nightly/expected.ts';
+import { describeUnreadStacks } from '../../../reports/nightly/expected.ts';
 import { runStored, withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import { simulateUnrecorded } from '../../../series/executors/unrecorded-run.ts';
 import { fingerprintOfTrial } from '../../../series/nightly/fingerprint.ts';
@@ -90,7 +90,7 @@ it.skipIf(cannotReplay || lacks('c++'))(
 );
 
 it.skipIf(cannotReplay || lacks('cc'))(
-  'a segfault has the id of its place, whether or not it is optimized or stored, unless gdb is missing',
+  'a segfault has the id of its place, whether or not it is optimized or stored, unless its stack is not read',
   async () => {
     const folder = buildStore();
     vi.stubEnv('ORDEAL_PROJECT', folder);
@@ -109,16 +109,28 @@ it.skipIf(cannotReplay || lacks('cc'))(
     expect(await identify('-O0 -DBROKEN=checkpoint')).not.toBe(inCompaction);
     execSync('cc -g -O2 -DBROKEN=compact -o store segfaults.c', { cwd: folder });
     await withScratchDatabase(async (store) => {
-      const { stored } = await runStored(spec, { store, report: false, examines: true }, () => {});
+      // As in a child process, which is stopped at this event if its caller has given up on stacks.
+      const stop = new AbortController();
+      const { stored } = await runStored(
+        spec,
+        { store, report: false, examines: true, signal: stop.signal },
+        (event) => {
+          if ('readsStacks' in event) stop.abort();
+        },
+      );
       expect(fingerprintOfTrial(store, store.getTrial(stored.id))).toMatchObject({
         id: inCompaction,
         identifiedBy: 'stack',
       });
     });
     vi.stubEnv('PATH', folder);
+    writeFileSync(join(folder, 'gdb'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+    const [unread] = (await simulateUnrecorded(spec, { examines: true })).fingerprints ?? [];
+    expect(unread).toMatchObject({ identifiedBy: 'exit', isStackUnread: true });
+    rmSync(join(folder, 'gdb'));
     const symptoms = [...((await simulateUnrecorded(spec, { examines: true })).fingerprints ?? [])];
     expect(symptoms).toMatchObject([{ identifiedBy: 'exit' }]);
-    expect(describeMissingGdb(buildNightlyRun(1, [buildItem({ symptoms })])).join()).toContain('install gdb');
+    expect(describeUnreadStacks(buildNightlyRun(1, [buildItem({ symptoms })])).join()).toContain('install gdb');
   },
 );
 
