@@ -102,7 +102,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     )
     .option(
       '--tries <n>',
-      `runs of the recorded trial itself; nearby seeds may follow (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
+      `runs of the recorded trial itself; nearby seeds may follow, for simulated servers up to this many tries in all, or 5 (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
       parseIntegerFlag,
     )
     .option(
@@ -264,13 +264,16 @@ async function reproduceRecord(
     line.clear();
     printProblem(text);
   };
+  const onNotice = (text: string): void => {
+    if (!flags.quiet) onWarning(text);
+  };
   // A corpus entry failed long before its fresh run.
   const isUnchanged = entry === undefined && failure !== null && isCodeUnchanged({ trial, changes });
   const reproduction = await withInterruptibleRunner({ max: flags.threads, showsOutput: true }, (runner, signal) =>
     reproduceTrial(
       database,
       { trial, changes, oracle },
-      { ...flags, failure, runner, signal, tally, isCodeUnchanged: isUnchanged, onProgress, onWarning },
+      { ...flags, failure, runner, signal, tally, isCodeUnchanged: isUnchanged, onProgress, onWarning, onNotice },
     ),
   ).finally(line.clear);
   const { recorded, mismatch, outcome, isCutShort } = reproduction;

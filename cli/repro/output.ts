@@ -121,7 +121,10 @@ function formatHeadline(summary: ReproSummary): string {
   if (outcome !== 'pass' && outcome !== 'violation') {
     const { counted, interrupted } = (recurrence ?? recorded).tally;
     const unusable = counted === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result';
-    return `${outcome.toUpperCase()}: ${interrupted ? 'interrupted' : unusable}; before: ${recurrence || recordedOutcome === 'pass' ? name : recordedOutcome}`;
+    const soFar = recurrence === null ? '' : ', none of which showed the failure';
+    const interruption =
+      counted === 0 ? 'interrupted' : `interrupted after ${pluralize(counted, 'usable run')}${soFar}`;
+    return `${outcome.toUpperCase()}: ${interrupted ? interruption : unusable}; before: ${recurrence || recordedOutcome === 'pass' ? name : recordedOutcome}`;
   }
   if (recurrence === null) {
     if (other > 0)

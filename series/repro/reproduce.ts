@@ -19,7 +19,7 @@ import type { Runner } from '../runner.ts';
 import { copyMissingStacks } from '../stacks/copy-stacks.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
-import { countRuns, type FailureRate, planTries } from './certainty.ts';
+import { countRuns, type FailureRate, planReproTries } from './certainty.ts';
 import {
   type EnvironmentDifference,
   findEnvironmentDifferences,
@@ -30,7 +30,7 @@ import { completeStoredRate } from './measure-rate.ts';
 import { findMismatch, hasDrifted, type MismatchContext, mayHaveChanged, type TrialToReproduce } from './mismatch.ts';
 import { type ProgressListener, reportTries } from './progress.ts';
 import type { RecordedFailure } from './recorded-failure.ts';
-import { decideRecurrence, type Recurrence } from './recurrence.ts';
+import { decideRecurrence, type Recurrence, type RerunStage } from './recurrence.ts';
 import { type RerunResult, rerun } from './rerun.ts';
 import { buildRerunSpec } from './rerun-spec.ts';
 
@@ -42,7 +42,7 @@ interface ReproduceOptions {
   readonly signal: AbortSignal;
   /** Gets every run of the command. */
   readonly tally: Tally;
-  /** How often the recorded trial itself runs. */
+  /** How often the recorded trial itself runs. For simulated servers, it also limits the nearby seeds. */
   readonly tries?: number;
   readonly threads?: number;
   /** Kinds of faults to leave out, one at a time, or "each". */
@@ -50,6 +50,8 @@ interface ReproduceOptions {
   readonly isCodeUnchanged: boolean;
   readonly onProgress: ProgressListener;
   onWarning(text: string): void;
+  /** Explains a long wait. */
+  readonly onNotice?: (text: string) => void;
 }
 
 export interface Reproduction extends Pick<MismatchContext, 'sameTrace' | 'decisiveRun'> {
@@ -147,8 +149,7 @@ async function measureNearbyRate(
 async function runReruns(database: ResultsDatabase, repeatOf: string, spec: CompleteSpec, options: ReproduceOptions) {
   const { failure, runner, signal, tries, isCodeUnchanged, onProgress } = options;
   const kindsToOmit = resolveKindsToOmit(spec, options);
-  const { isDeterministic } = traitsOf(spec);
-  const plan = tries === undefined || isDeterministic ? planTries(failure ?? { spec }, 'normal') : { tries };
+  const plan = planReproTries(failure ?? { spec }, tries);
   const repeats = tries ?? countRuns(spec, plan).repeats;
   const sampleSize = tries ?? Math.min(repeats, PROCESS_TRIES);
   const common = {
@@ -162,7 +163,9 @@ async function runReruns(database: ResultsDatabase, repeatOf: string, spec: Comp
     parent: options.tally,
     atOnce: options.threads,
   };
-  const recurrence = failure && (await decideRecurrence(failure, { ...common, ...plan, isCodeUnchanged, onProgress }));
+  const progress = trialTraits(spec).simulatesServers ? explainFurtherRuns(plan.tries, options) : onProgress;
+  const recurrence =
+    failure && (await decideRecurrence(failure, { ...common, ...plan, isCodeUnchanged, onProgress: progress }));
   const recorded =
     recurrence?.recorded ??
     (await rerun(spec, repeats, { ...common, onTry: reportTries('the recorded trial', repeats, onProgress) }));
@@ -183,6 +186,22 @@ async function runReruns(database: ResultsDatabase, repeatOf: string, spec: Comp
       '--without used the recorded trial, which no longer fails, so it does not show which faults are needed',
     );
   return { recurrence, recorded, variants };
+}
+
+/** The runs after the recorded trial may take minutes, so the first of them comes with an explanation. */
+function explainFurtherRuns(tries: number, { onProgress, onNotice }: ReproduceOptions): ProgressListener {
+  let isExplained = false;
+  return (text, stage) => {
+    if (!isExplained && stage !== ('the recorded trial' satisfies RerunStage)) {
+      isExplained = true;
+      onNotice?.(
+        'the recorded trial did not show the failure, but changed code gives a seed other events. ' +
+          `So nearby seeds follow, for ${tries} tries in all, and a short hunt if they miss the failure's code. ` +
+          'Ctrl-C prints the count so far.',
+      );
+    }
+    onProgress(text, stage);
+  };
 }
 
 function resolveKindsToOmit({ schedule }: CompleteSpec, { without, onWarning }: ReproduceOptions): string[] {
