@@ -15,13 +15,14 @@ import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { type FailureRate, limitsOf } from './certainty.ts';
+import { listCrashedSites, type Reached } from './sites/reached.ts';
 
 export interface RerunOptions extends Pick<SeriesOptions, 'signal'> {
   /** After this time, no run begins except the first. */
   readonly budgetMs?: number | null;
   readonly runner: Runner;
   /** Null if the recorded trial did not fail. */
-  readonly failure: (FailureSignature & EvidenceRule) | null;
+  readonly failure: (FailureSignature & EvidenceRule & { readonly reached?: Reached | undefined }) | null;
   /** Called only if a run has to be stored. */
   readonly database?: () => ResultsDatabase;
   /** The id of the recorded trial. Stored reruns name it, and so are never taken for the latest trial. */
@@ -109,10 +110,13 @@ export async function rerun(
   const isStored = !isDeterministic || (keepsRuns && isRepeat);
   const examines = options.isExcused !== undefined || needsNativeStack(failure);
   const failFast = !keepsRuns && !needsFinalReads(failure);
+  // The report of a clean rerun names those that it missed.
+  const failureSites = purpose === 'repeat' ? listCrashedSites(failure?.reached) : [];
+  const origin = { ...(repeatOf && { repeatOf }), ...(failureSites.length > 0 && { failureSites }) };
   const executor = runner.executor(
     first.world,
     isStored && options.database
-      ? { purpose, examines, store: options.database(), origin: repeatOf ? { repeatOf } : {}, failFast }
+      ? { purpose, examines, store: options.database(), origin, failFast }
       : { purpose, examines, withExecution: isTraced && isRepeat },
     isStored || options.isEnough ? () => atOnce : undefined,
   );

@@ -15,6 +15,7 @@ import { formatDuration, hasTimeUnit } from '../../times.ts';
 import { capitalize } from '../../wording.ts';
 import { describeUnusedLinks } from '../coverage.ts';
 import { summarizeVerdict } from '../sentence/short-verdict.ts';
+import { listMissedSites } from '../sentence/verdict.ts';
 import { renderConsistencyLevels } from '../transaction-levels.ts';
 import { isImportedHistory, type TrialData } from '../trial-data.ts';
 import { buildBrokenHeadline } from './broken.ts';
@@ -23,7 +24,8 @@ import { renderGaps } from './non-violation.ts';
 
 export function renderHeader(data: TrialData): Markup {
   const { outcome, provenance } = data.trial;
-  const { title, sentence } = summarizeVerdict(data);
+  const { title: anomalyTitle, sentence } = summarizeVerdict(data);
+  const title = listMissedSites(data).length > 0 ? 'Crash site missed' : anomalyTitle;
   const { lead, details } = outcome === 'broken' ? buildBrokenHeadline(data) : { lead: sentence, details: [] };
   const { scenario } = provenance;
   const related = (data.related ?? []).map(({ text, href }) =>

@@ -7,6 +7,7 @@ import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
+import { reachedSiteOf } from '../../../nemesis/crash-point.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { capitalize, formatKeyName, nameProcessesAsClients } from '../../wording.ts';
@@ -60,7 +61,7 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
       return { whole: whole + clues, body: body + clues };
     }
     case 'pass':
-      return addHeading('Pass', [describePass(data), ...describeClues(verdict)].join(' '));
+      return addHeading('Pass', [describeMissedSites(data) + describePass(data), ...describeClues(verdict)].join(' '));
     case 'unknown':
       return addHeading('Unknown', describeUnknown(data));
     case 'vacuous': {
@@ -112,6 +113,21 @@ function joinReasons(reasons: readonly string[], fallback: string, charsMax = 30
       ? fallback
       : reasons.map((reason) => truncate(reason, charsMax).replace(/[.\s]+$/, '')).join('; ');
   return `${text}.`;
+}
+
+/** For a clean rerun of a failure: the sites at which that failure had crashed, and this trial did not. */
+export function listMissedSites({ trial, faults }: TrialData): string[] {
+  const { failureSites } = trial.provenance;
+  if (trial.outcome !== 'pass' || !Array.isArray(failureSites)) return [];
+  const reached = faults.map(reachedSiteOf);
+  return failureSites.map(String).filter((site) => !reached.includes(site));
+}
+
+function describeMissedSites(data: TrialData): string {
+  const [first, ...others] = listMissedSites(data);
+  if (first === undefined) return '';
+  const more = others.length === 0 ? '' : ` and ${formatCount(others.length)} more`;
+  return `this rerun missed the failure's crash site "${truncate(first, 120)}"${more}, so it alone does not show a fix; `;
 }
 
 function describePass({ verdict, faults }: TrialData): string {

@@ -2,6 +2,7 @@
 
 import { z } from 'zod';
 import type { Verdict } from '../../../checker/verdict.ts';
+import { fileOfSite } from '../../../history/crash-sites.ts';
 import { seenSitesSchema } from '../../../history/schemas/seen-sites.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
@@ -34,6 +35,10 @@ export const isSameCrash = (a: SiteCrash, b: SiteCrash): boolean =>
 
 const withoutRepeats = (crashes: readonly SiteCrash[]): SiteCrash[] =>
   crashes.filter((crash, index) => crashes.findIndex((other) => isSameCrash(crash, other)) === index);
+
+/** Leaves out the crash points that name only a call. */
+export const listCrashedSites = (reached: Reached | undefined): string[] =>
+  [...new Set(reached?.crashes.map(({ site }) => site))].filter((site) => fileOfSite(site) !== ANY_FILE);
 
 /** A fault that waited for its point in vain, or never began, has reached nothing. */
 export function readReached(

@@ -116,3 +116,17 @@ it('only a history without a wrong answer is offered with the warning that it ma
   expect(await textWith(anomaly(1), anomaly(2, { violation: 'linearizability' }))).not.toContain('may pass');
   expect(await textWith()).not.toContain('may pass');
 });
+
+it('the header of a clean rerun opens with a crash site of the failure that it missed', async () => {
+  const crashPoint = { node: 'n1', call: 'sync', when: 'before', site: 'sync log after write' };
+  const data = await trialWith({
+    operations: [operation(1, 'write', 1), read(8, 1)],
+    faults: [fault('kill', 2, 6, { asked: { crashPoint } })],
+  });
+  const renderRerun = (...failureSites: string[]): string =>
+    textOf(renderHeader({ ...data, trial: { ...data.trial, outcome: 'pass', provenance: { failureSites } } }));
+  expect(renderRerun(crashPoint.site)).not.toContain('missed');
+  expect(renderRerun(crashPoint.site, 'rename snapshot')).toMatch(
+    /Crash site missed Ordeal This rerun missed .*rename snapshot.*does not show a fix/,
+  );
+});
