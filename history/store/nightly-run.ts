@@ -132,6 +132,8 @@ export const nightlyItemSchema = z.strictObject({
   uncalledMethods: z.array(name).readonly().optional(),
   /** The workloads, and the faults that took effect. */
   tested: z.array(z.string()).readonly().optional(),
+  /** For a violation: the faults that took effect, or were still in force when it ended the trial. */
+  faultsBeforeFailure: z.array(z.string()).readonly().optional(),
   /** The failure that the item belongs to. */
   fingerprint: fingerprintSchema.nullable(),
   /** What that failure looked like here, if it is a violation. */

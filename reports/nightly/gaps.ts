@@ -68,7 +68,9 @@ function describeNewlySilentNodes(
 }
 
 function describeUnusedFaults(run: NightlyRun, system: string): string[] {
-  const used = new Set(itemsOf(run, system).flatMap(({ tested: effectiveFaults = [] }) => effectiveFaults));
+  const used = new Set(
+    itemsOf(run, system).flatMap(({ tested = [], faultsBeforeFailure = [] }) => [...tested, ...faultsBeforeFailure]),
+  );
   const unused = (run.possibleFaults?.[system] ?? []).filter((name) => !used.has(name));
   if (unused.length === 0 || run.endedAt === null) return [];
   return [`faults that took effect in no trial: ${unused.join(', ')}`];

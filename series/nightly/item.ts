@@ -60,7 +60,15 @@ export interface ItemResult
   extends SharedGaps,
     Pick<
       NightlyItem,
-      'finding' | 'omissions' | 'symptoms' | 'isExpected' | 'tested' | 'log' | 'nodeFiles' | 'original'
+      | 'finding'
+      | 'omissions'
+      | 'symptoms'
+      | 'isExpected'
+      | 'tested'
+      | 'faultsBeforeFailure'
+      | 'log'
+      | 'nodeFiles'
+      | 'original'
     > {
   readonly id: string;
   readonly title: string;

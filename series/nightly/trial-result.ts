@@ -6,7 +6,9 @@
 
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
 import { writeBundle } from '../../history/bundle/bundle.ts';
+import { namesOfFault } from '../../history/fault-names.ts';
 import type { Measurements } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
@@ -21,6 +23,7 @@ import { openProject, targetsOf } from '../../trial/project/project.ts';
 import { filesOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
+import { markBypassedFaults } from '../../trial/verdict/gaps.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { HuntTarget } from '../hunt/target.ts';
 import type { KeptTrial } from '../import-bundle.ts';
@@ -63,7 +66,11 @@ export function exportTrialResult(
     outcome: verdict.outcome,
     sentence: [describeTrialVerdict(data), ...notes].join(' ').slice(0, SENTENCE_CHARS_MAX),
     fingerprint: symptoms[0] ?? fingerprintOf(verdict, { system: data.trial.system }),
-    ...(symptoms.length > 0 && { symptoms, finding: buildFinding(data) }),
+    ...(symptoms.length > 0 && {
+      symptoms,
+      finding: buildFinding(data),
+      faultsBeforeFailure: listFaultsBeforeFailure(data),
+    }),
     ...(failed && exportNodeOutput(database, trial.id, paths.out, `reports/${file}`)),
     trial: trial.id,
     seed: data.trial.seed,
@@ -79,6 +86,12 @@ export function exportTrialResult(
     again: bundle === null ? rerunCommand : ordealCommand('repro', bundle, ...fileFlags),
     measures: computeMeasures(data),
   };
+}
+
+/** A fault gets its proof when it has healed, which a kill never does if the node crashes while it restarts. */
+export function listFaultsBeforeFailure({ faults, verdict }: TrialData): string[] {
+  const struck = markBypassedFaults(faults, verdict.coverage).filter((fault) => !showsNoEffect(fault));
+  return [...new Set(struck.flatMap(namesOfFault))];
 }
 
 function buildFinding(data: TrialData): ItemResult['finding'] {

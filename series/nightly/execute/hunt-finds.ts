@@ -134,6 +134,7 @@ export function buildFindResult(
     ...shrunkResult,
     sentence: `${shrunkResult.sentence} ${describeShrinking(shrunk)} ${shrunk.scenario?.slice(0, 1000) ?? ''}`.trim(),
     measures: original.measures,
+    faultsBeforeFailure: original.faultsBeforeFailure,
     fingerprint: original.fingerprint,
     symptoms: dedupeSymptoms([...(original.symptoms ?? []), ...shrunkSymptoms]),
     ...(original.report !== null && { original: original.report }),

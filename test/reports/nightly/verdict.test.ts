@@ -14,8 +14,9 @@ import { renderSparkline } from '../../../reports/nightly/sparkline.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
 import { isSameCheck, outcomeOfSystem, systemsOf } from '../../../reports/nightly/systems.ts';
 import { computeTrendPoint, findOpenFailures, groupFailures, toStripCell } from '../../../reports/nightly/trends.ts';
+import { listFaultsBeforeFailure } from '../../../series/nightly/trial-result.ts';
 import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from '../../series/nightly/records.ts';
-import { textOf } from '../records.ts';
+import { fault, textOf, trialWith } from '../records.ts';
 
 const stale = buildFailedItem('violation', 'stale read', {
   id: 'trial/stale',
@@ -166,6 +167,14 @@ describe('with several systems', () => {
       'etcd: faults that took effect in no trial: kill',
     ]);
     expect(describeNightlyGaps({ ...tonight, endedAt: null }, [])).toEqual([]);
+  });
+
+  it('a kill is not called unused if the failure ended its trial before the node was back', async () => {
+    const faults = [fault('pause', 1, 2, { bit: false }), fault('kill', 3, 4, { endedAt: null, bit: false })];
+    const faultsBeforeFailure = listFaultsBeforeFailure(await trialWith({ faults }));
+    const possibleFaults = { raft: ['kill', 'pause'] };
+    const tonight = buildNightlyRun(9, [{ ...stale, faultsBeforeFailure }], { possibleFaults });
+    expect(describeNightlyGaps(tonight, [])).toEqual(['faults that took effect in no trial: pause']);
   });
 });
 
