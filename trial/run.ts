@@ -70,6 +70,17 @@ export interface ReplayInput extends Pick<SimulatedTrial, 'traceHash'> {
   readonly spec: CompleteSpec;
   readonly inherited: SimulatedTrial['inherited'];
   readonly nativeCode: NativeCode;
+  readonly isPreflight?: boolean;
+}
+
+/** Undefined unless the run has noted its native code, as simulated servers do in a run with details. */
+export function buildReplayInput(spec: CompleteSpec, run: SimulatedTrial): ReplayInput | undefined {
+  const { nativeCode, inherited, traceHash, preflight } = run;
+  if (nativeCode === undefined) return undefined;
+  // All seeds share a preflight, so it always has this process's variables.
+  return preflight
+    ? { ...preflight, inherited: undefined, nativeCode, isPreflight: true }
+    : { spec, inherited, traceHash, nativeCode };
 }
 
 export interface TrialResult {
@@ -166,10 +177,10 @@ async function runInSimulator(given: CompleteSpec, id: string, options: RunOptio
     options.onEnvironmentRerun?.();
     return simulateTrial(spec, rerunOptions);
   });
-  const { nativeCode, inherited, displaced } = simulated;
+  const { displaced } = simulated;
   if (displaced !== undefined) options.onDisplaced?.(displaced);
-  if (nativeCode !== undefined && checked.outcome === 'violation')
-    options.onReplayable?.({ spec, inherited, traceHash, nativeCode });
+  const replayInput = buildReplayInput(spec, simulated);
+  if (replayInput !== undefined && checked.outcome === 'violation') options.onReplayable?.(replayInput);
   return { verdict: paths.rewriteData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }
 

@@ -12,6 +12,7 @@ import type { NativeCode } from '../world/simulator/servers/io/native-code.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { ClientMethods } from './client-methods.ts';
 import type { DriveResult } from './phases/driver.ts';
+import type { CompleteSpec } from './spec/schema.ts';
 import type { DriveOptions } from './trial-run.ts';
 
 export interface SimulateOptions extends DriveOptions {
@@ -56,6 +57,8 @@ export interface SimulatedTrial {
   readonly inherited?: EnvVariables;
   /** The trial found nothing, but the fault-free run before it failed. The verdict and the record are of that run. */
   readonly onlyPreflightFailed?: boolean;
+  /** Set if the record and `nativeCode` are those of a preflight: what `replayPreflight` needs, and must give. */
+  readonly preflight?: { readonly spec: CompleteSpec; readonly traceHash: string };
   /** If both the trial and a preflight had a violation: the runs that the verdict is not of. */
   readonly displaced?: readonly SimulatedTrial[];
 }

@@ -5,13 +5,17 @@ import type { SimulatedTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
+import { addNativeDigests } from '../stacks/identify-crashes.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 
-export function examineDisplaced(
+export async function examineDisplaced(
   spec: CompleteSpec,
   runs: readonly SimulatedTrial[] = [],
-): Pick<TrialSummary, 'displaced'> {
-  const displaced = runs.map((run) => {
+  signal?: AbortSignal,
+): Promise<Pick<TrialSummary, 'displaced'>> {
+  const identified: SimulatedTrial[] = [];
+  for (const run of runs) identified.push(run.preflight ? await addNativeDigests(spec, run, signal) : run);
+  const displaced = identified.map((run) => {
     const { oracle, summary, symptoms } = summarizeTrial(spec, run);
     const fingerprints = listAllFingerprints(spec, buildRunData(spec, run));
     return { oracle, symptoms, fingerprints, summary: [summary, ...describePadding(run.verdict)].join(' ') };

@@ -81,6 +81,7 @@ export async function runStored(
     onPreflightError: (preflightError) => emit({ preflightError }),
     ...(warnsEarly && { onViolation: (violation) => emit({ violation }) }),
   }).finally(watch.stop);
+  const examinedDisplaced = examines && (await examineDisplaced(spec, displaced, settings.signal));
   let verdict = judged;
   if (replayInput !== undefined && (report || examines)) {
     // `stacksSignal` does not end this replay, or a crash's id would depend on the time that is left.
@@ -104,7 +105,7 @@ export async function runStored(
     stored: { ...stored, ...written },
     ...(reruns > 0 && { reruns }),
     ...(traitsOf(spec).isDeterministic && { answersDigest: digestAnswers(recording.operations) }),
-    ...(examines && examineDisplaced(spec, displaced)),
+    ...examinedDisplaced,
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, finished)) }),
   };

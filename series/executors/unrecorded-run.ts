@@ -4,14 +4,12 @@
  */
 
 import { digestAnswers } from '../../trial/determinism.ts';
-import { type SimulatedTrial, type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
+import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';
-import { identifyNativeCrashes, lacksStack } from '../stacks/identify-crashes.ts';
-import { limitReplay } from '../stacks/replay.ts';
+import { addNativeDigests } from '../stacks/identify-crashes.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 import { examineDisplaced } from './displaced.ts';
 
@@ -49,7 +47,7 @@ export async function simulateUnrecorded(
     ...(shrinksToScript(spec) && { frozen: freezeRun(spec, simulated) }),
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, simulated)) }),
-    ...(examines && examineDisplaced(spec, simulated.displaced)),
+    ...(examines && (await examineDisplaced(spec, simulated.displaced, signal))),
     ...(simulated.onlyPreflightFailed && { onlyPreflightFailed: true }),
     ...(withExecution && {
       execution: {
@@ -62,18 +60,4 @@ export async function simulateUnrecorded(
       },
     }),
   };
-}
-
-/** Only a run with details notes where its processes ended, so the trial runs once more. */
-async function addNativeDigests(
-  spec: CompleteSpec,
-  run: SimulatedTrial,
-  signal?: AbortSignal,
-): Promise<SimulatedTrial> {
-  if (!trialTraits(spec).simulatesServers || !run.verdict.anomalies.some(lacksStack)) return run;
-  const startedAt = performance.now();
-  const { nativeCode, inherited } = await simulateTrial(spec, { signal });
-  if (nativeCode === undefined) return run;
-  const input = { spec, inherited, nativeCode, traceHash: run.traceHash };
-  return { ...run, verdict: await identifyNativeCrashes(run.verdict, input, limitReplay(startedAt, signal)) };
 }

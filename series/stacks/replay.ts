@@ -13,12 +13,12 @@ import { filesOf, type UserFileRecord } from '../../trial/spec/definitions.ts';
 import type { StopPoint, StoppedProcess } from '../../world/simulator/debug-stops.ts';
 import { StackReader } from './stack-reader.ts';
 
-export interface StacksTask extends Pick<ReplayInput, 'spec' | 'inherited'> {
+export interface StacksTask extends Pick<ReplayInput, 'spec' | 'inherited' | 'isPreflight'> {
   readonly files: readonly UserFileRecord[];
   readonly points: readonly StopPoint[];
 }
 
-interface ReplayedStacks extends Pick<NativeStacks, 'problem'> {
+export interface ReplayedStacks extends Pick<NativeStacks, 'problem'> {
   /** Empty after a problem: only the recorded trace shows that the points were those of the trial. */
   readonly stacks: ReadonlyMap<StopPoint, readonly CallFrame[]>;
 }
@@ -32,7 +32,7 @@ export const limitReplay = (startedAt: number, ...signals: (AbortSignal | undefi
 const failWith = (problem: NonNullable<NativeStacks['problem']>): ReplayedStacks => ({ stacks: new Map(), problem });
 
 export async function replayForStacks(
-  { spec, inherited, traceHash }: ReplayInput,
+  { spec, inherited, traceHash, isPreflight = false }: ReplayInput,
   points: readonly StopPoint[],
   signal: AbortSignal,
 ): Promise<ReplayedStacks> {
@@ -47,7 +47,7 @@ export async function replayForStacks(
   const kill = (): void => child.stop(0);
   signal.addEventListener('abort', kill);
   try {
-    const end = await child.run({ spec, files: filesOf(spec), inherited, points }, Infinity, (stopped) => {
+    const end = await child.run({ spec, files: filesOf(spec), inherited, isPreflight, points }, Infinity, (stopped) => {
       reader.read(stopped).catch(kill);
     });
     const stacks = end.result === traceHash ? await reader.finish(signal) : undefined;

@@ -134,6 +134,33 @@ it.skipIf(cannotReplay || lacks('cc'))(
   },
 );
 
+it.skipIf(cannotReplay || lacks('cc'))(
+  'a silent crash in the preflight of large values has the id that it has in a trial',
+  async () => {
+    const folder = buildStore('cc -g -o store large-values.c');
+    vi.stubEnv('ORDEAL_PROJECT', folder);
+    onTestFinished(() => {
+      vi.unstubAllEnvs();
+      rmSync(folder, { recursive: true, force: true });
+    });
+    const system = join(folder, 'large-values.mjs');
+    const settings = { system, world: 'simulator', faults: [], seed: 1, valueBytes: 500, keys: 1, clients: 1 };
+    const buildSpec = async (timeMs: number, ratePerSecond: number) =>
+      parseSpec(await loadSpec({ ...settings, timeMs, ratePerSecond }, { system }));
+    const long = await simulateUnrecorded(await buildSpec(400, 100), { examines: true });
+    const symptoms = [{ id: long.fingerprints?.[0]?.id, identifiedBy: 'stack' }];
+    expect(long).toMatchObject({ fingerprints: symptoms, displaced: [{ fingerprints: symptoms }] });
+
+    const short = await buildSpec(100, 10);
+    expect(await simulateUnrecorded(short, { examines: true })).toMatchObject({
+      onlyPreflightFailed: true,
+      fingerprints: symptoms,
+    });
+    const stored = await withScratchDatabase((store) => runStored(short, { store, examines: true }, () => {}));
+    expect(stored.fingerprints).toMatchObject(symptoms);
+  },
+);
+
 describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a Rust library', () => {
   let folder: string;
   let store: ResultsDatabase;

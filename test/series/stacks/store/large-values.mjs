@@ -1,0 +1,23 @@
+// Describes large-values.c, compiled as ./store.
+import net from 'node:net';
+import { defineSystem } from 'ordeal';
+
+const keys = [];
+const numberOf = (key) => keys.indexOf(key) + 1 || keys.push(key);
+
+export default defineSystem({
+  name: 'spilling',
+  nodes: 1,
+  command: ({ port }) => ['./store', port],
+  client: ({ host, port }) => {
+    const ask = (line) =>
+      new Promise((resolve, reject) => {
+        const socket = net.connect(port, host).on('error', reject);
+        socket.on('data', (bytes) => resolve(JSON.parse(bytes))).write(`${line}\n`);
+      });
+    return {
+      read: (key) => ask(numberOf(key)),
+      write: async (key, value) => void (await ask(`${numberOf(key)} ${JSON.stringify(value)}`)),
+    };
+  },
+});
