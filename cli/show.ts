@@ -9,7 +9,7 @@ import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem, formatSystemLabel } from '../reports/tested-system.ts';
 import { formatDuration } from '../reports/times.ts';
 import { faultNameOf } from '../reports/trial/faults/describe.ts';
-import { formatScriptSteps } from '../reports/trial/script-steps.ts';
+import { BRIEF_STEPS_MAX, formatScriptSteps } from '../reports/trial/script-steps.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
@@ -129,7 +129,7 @@ function printTrialDetails(database: ResultsDatabase, trial: TrialRow, flags: Sh
 
 function printVerdict(data: TrialData): void {
   print(`  ${escapeToOneLine(appendTestedSystem(describeTrialVerdict(data), describeTrialSystem(data.trial)))}\n`);
-  for (const line of formatScriptLines(formatScriptSteps(data))) print(`    ${line}\n`);
+  for (const line of formatScriptLines(formatScriptSteps(data, BRIEF_STEPS_MAX))) print(`    ${line}\n`);
   for (const note of listNotes(data)) print(`  note       ${escapeToOneLine(note)}\n`);
 }
 

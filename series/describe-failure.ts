@@ -1,7 +1,7 @@
 /** Words a trial's result for the terminal, with the name and the sentence that its report has. */
 
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import { formatScriptSteps } from '../reports/trial/script-steps.ts';
+import { BRIEF_STEPS_MAX, formatScriptSteps } from '../reports/trial/script-steps.ts';
 import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { describeShrunkAnomaly } from '../trial/shrunk.ts';
@@ -21,6 +21,8 @@ export interface ShrunkDescription {
   readonly sentence: string;
   /** The numbered steps of its script, if it has one. */
   readonly steps: readonly string[];
+  /** The same, abridged for a terminal. */
+  readonly briefSteps: readonly string[];
   /** Set if the smaller trial shows another anomaly, or may do so. */
   readonly change: string | null;
   /** Set if it still has large values. */
@@ -35,6 +37,7 @@ export function describeShrunkTrial(database: ResultsDatabase, id: string): Shru
   return {
     sentence: describeStoredResult(data),
     steps: formatScriptSteps(data),
+    briefSteps: formatScriptSteps(data, BRIEF_STEPS_MAX),
     valueBytes: data.verdict.coverage?.valueBytes,
     change: describeShrunkAnomaly(database, id) ?? (data.verdict.anomalies[0]?.facts.lacksGdb ? NO_GDB : null),
   };

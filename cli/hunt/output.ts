@@ -205,7 +205,7 @@ function listFinds(result: HuntResult, flags: HuntFlags): Result[] {
     const others = alike.length > 1 ? ` Also in ${pluralize(alike.length - 1, 'other trial')}.` : '';
     return {
       headline: `${formatTrialName(find)}: ${sentence}${others}`,
-      script: shrunk?.scenario ? [shrunk.scenario] : shrunk?.steps,
+      script: shrunk?.scenario ? [shrunk.scenario] : shrunk?.briefSteps,
       notes: [
         ...describeRefusedCalls(find.reasons).map((text): Row => ['note', !sentence.includes(text) && text]),
         ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],

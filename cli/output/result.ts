@@ -3,7 +3,6 @@
  * report, and the next command. Everything else is a detail, which only `--verbose` prints.
  */
 
-import { abridgeSteps } from '../../reports/trial/script-steps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 
 /** A labelled line. It is left out if it has no text. */
@@ -29,12 +28,10 @@ export interface Result {
 }
 
 const LABEL_WIDTH = 7;
-const SCRIPT_STEPS_MAX = 25;
 
 export const labelRows = (label: string, texts: readonly Row[1][]): Row[] => texts.map((text) => [label, text]);
 
-export const formatScriptLines = (steps: readonly string[]): string[] =>
-  abridgeSteps(steps, SCRIPT_STEPS_MAX).map((step) => `  ${step}`);
+export const formatScriptLines = (steps: readonly string[]): string[] => steps.map((step) => `  ${step}`);
 
 export function formatResult(result: Result, { verbose = false }: { readonly verbose?: boolean }): string {
   return `${listLines(result, verbose).map(escapeToOneLine).join('\n')}\n`;

@@ -13,7 +13,7 @@ import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-s
 import { formatTime } from '../../reports/times.ts';
 import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
-import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
+import { BRIEF_STEPS_MAX, formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describePowerLoss, UNSEEN_CALLS_WARNING } from '../../reports/trial/sentence/power-loss.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
@@ -114,7 +114,7 @@ function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialDat
   const caveats = listCaveats(data).filter((caveat) => !sentence.includes(caveat));
   return {
     headline: appendTestedSystem(`${outcome.toUpperCase()}  ${sentence}`, describeTestedSystem(spec)),
-    script: formatScriptSteps(data),
+    script: formatScriptSteps(data, BRIEF_STEPS_MAX),
     notes: [
       ...labelRows('note', isPass ? [] : caveats),
       ['figures', isPass && !flags.verbose && figures && summarizeFigures(figures)],

@@ -93,7 +93,7 @@ function buildShrinkResult(
 ): Result {
   return {
     headline: formatShrinkHeadline(found.sentence, system),
-    script: found.scenario === undefined ? found.steps : [found.scenario],
+    script: found.scenario === undefined ? found.briefSteps : [found.scenario],
     notes: [
       ['shrunk', describeReduction(found)],
       ['hint', found.endedEarly?.cause === 'time' && 'a larger --budget searches longer'],

@@ -2,15 +2,14 @@
 
 import { html, type Markup } from '../escape.ts';
 import { renderSection } from '../parts.ts';
-import { abridgeSteps, formatScriptSteps } from './script-steps.ts';
+import { formatScriptSteps } from './script-steps.ts';
 import type { TrialData } from './trial-data.ts';
 
 const STEPS_MAX = 300;
 
 export function renderScriptSection(data: TrialData): Markup | null {
-  const steps = formatScriptSteps(data);
-  if (steps.length === 0) return null;
-  const lines = abridgeSteps(steps, STEPS_MAX);
+  const lines = formatScriptSteps(data, STEPS_MAX);
+  if (lines.length === 0) return null;
   const button = html`<button type="button" class="copy" data-copy="${lines.join('\n')}">Copy the steps</button>`;
   return renderSection(
     'Steps to reproduce',

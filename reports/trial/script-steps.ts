@@ -32,8 +32,14 @@ interface TimedStep {
 const ANSWER_CHARACTERS_MAX = 80;
 const OTHER_CHANGES_CHARACTERS_MAX = 400;
 
-/** One line for each step, and a last one for Ordeal's other changes, if any. Empty if the trial has no script. */
-export function formatScriptSteps(data: TrialData): string[] {
+/** For a terminal or a summary. */
+export const BRIEF_STEPS_MAX = 25;
+
+/**
+ * One line for each step, and a last one for Ordeal's other changes, if any. Empty if the trial has no script. Of more
+ * than `max` lines, earlier calls are only counted.
+ */
+export function formatScriptSteps(data: TrialData, max = Infinity): readonly string[] {
   const script = listScript(data);
   if (script === null) return [];
   const [anomaly] = diagnose(data).anomalies;
@@ -44,13 +50,13 @@ export function formatScriptSteps(data: TrialData): string[] {
   const finding = anomaly?.core.length === 0 ? String(anomaly.facts.summary ?? anomaly.argument[0]?.text) : null;
   const valueBytes = data.verdict.coverage?.valueBytes;
   const padding = valueBytes ? `; pad each value below to a text of ${pluralize(valueBytes, 'byte')}` : '';
-  const steps: (TimedStep & { readonly note?: string })[] = [
+  const steps: (TimedStep & { readonly note?: string; readonly isFault?: boolean })[] = [
     {
       at: 0,
       text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}${padding}`,
     },
     ...calls,
-    ...script.periods.flatMap((period) => describeFault(period, data)),
+    ...script.periods.flatMap((period) => describeFault(period, data)).map((step) => ({ ...step, isFault: true })),
     ...(anomaly && finding ? [{ at: anomaly.at, text: truncate(finding, 200), note: '  ← wrong' }] : []),
   ].sort((a, b) => a.at - b.at);
   const shown = steps.filter(({ at }) => at <= script.until);
@@ -60,8 +66,10 @@ export function formatScriptSteps(data: TrialData): string[] {
     const overlap = answeredAt > (shown[position + 1]?.at ?? Infinity) ? ` at ${formatTime(answeredAt)}` : '';
     return `${number}. ${formatTime(at).padStart(timeWidth)}  ${escapeToOneLine(text)}${overlap}${note}`;
   });
-  if (script.otherChanges.length === 0) return lines;
-  return [...lines, escapeToOneLine(describeOtherChanges(data, script.otherChanges, shown))];
+  if (script.otherChanges.length > 0)
+    lines.push(escapeToOneLine(describeOtherChanges(data, script.otherChanges, shown)));
+  const faultPositions = shown.flatMap(({ isFault }, position) => (isFault ? position : []));
+  return abridgeSteps(lines, faultPositions, max);
 }
 
 function describeOtherChanges(data: TrialData, changes: readonly Operation[], steps: readonly TimedStep[]): string {
@@ -119,8 +127,19 @@ function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
   ];
 }
 
-/** Keeps the first step and the last ones, which lead to the failure. */
-export function abridgeSteps(steps: readonly string[], max: number): readonly string[] {
-  if (steps.length <= max) return steps;
-  return [...steps.slice(0, 1), `… ${pluralize(steps.length - max + 1, 'more step')}`, ...steps.slice(2 - max)];
+/** Replaces runs of calls with their counts. It keeps the first step, the faults, and the steps before the failure. */
+function abridgeSteps(lines: readonly string[], faultPositions: readonly number[], max: number): readonly string[] {
+  if (lines.length <= max) return lines;
+  // Each fault may add a count to its own line.
+  const tailLength = Math.max(Math.ceil(max / 3), max - 2 - 2 * faultPositions.length);
+  const tailStart = lines.length - tailLength;
+  const kept = [0, ...faultPositions.filter((position) => position < tailStart).slice(-max), tailStart];
+  const head = kept.slice(0, -1).flatMap((position, index) => {
+    const next = kept[index + 1] as number;
+    const foldedCount = next - position - 1;
+    return foldedCount > 1
+      ? [lines[position] as string, `… ${pluralize(foldedCount, 'more step')}`]
+      : lines.slice(position, next);
+  });
+  return [...head, ...lines.slice(tailStart)];
 }

@@ -14,7 +14,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { abridgeSteps, formatScriptSteps } from '../../reports/trial/script-steps.ts';
+import { BRIEF_STEPS_MAX, formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import { summarizeAnomaly, summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
@@ -34,7 +34,6 @@ import { exportNodeOutput } from './node-output.ts';
 import { INDEX_FROM_REPORT } from './out-directory.ts';
 
 const SENTENCE_CHARS_MAX = 2000;
-const STEPS_MAX = 25;
 
 /** `again`: the command that reruns the item if there is no bundle. */
 export interface ItemNames {
@@ -96,7 +95,7 @@ export function listFaultsBeforeFailure({ faults, verdict }: TrialData): string[
 
 function buildFinding(data: TrialData): ItemResult['finding'] {
   const { title, sentence } = summarizeVerdict(data);
-  const steps = abridgeSteps(formatScriptSteps(data), STEPS_MAX);
+  const steps = formatScriptSteps(data, BRIEF_STEPS_MAX);
   return { name: title ?? undefined, headline: sentence.slice(0, SENTENCE_CHARS_MAX), steps };
 }
 

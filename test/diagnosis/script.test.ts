@@ -105,3 +105,18 @@ it('neither lists nor counts a kill of a node that was down, or a fault after th
   expect(formatScriptSteps(data).slice(2, -1)).toEqual(['3. 3.000 s  cut the power of n1', '4. 5.000 s  restart n1']);
   expect(countScript(data)).toEqual({ operations: 2, added: 1, faults: 1, clients: 2, keys: 1 });
 });
+
+it('an abridged script keeps its faults, and counts the calls that it leaves out', async () => {
+  const writes = Array.from({ length: 60 }, (_, index) => operation(1 + index / 4, 'write', index));
+  const trial = await trialWith({
+    operations: [...writes, read(18, null)],
+    faults: [fault('power', 3.2, 5.2)],
+    nodeEvents: [event(3.2, 'n1', 'exited'), event(5.2, 'n1', 'started')],
+  });
+  const data = withScript(trial, 0, 61);
+  const lines = formatScriptSteps(data, 25);
+  expect(lines.join('\n')).toMatch(/start .*\n… 9 more steps\n.*cut the power of n1\n… 8 more steps\n.*restart n1\n/);
+  expect(lines).toHaveLength(25);
+  const counts = lines.map((line) => Number(/^… (\d+)/.exec(line)?.[1] ?? 1));
+  expect(counts.reduce((sum, count) => sum + count)).toBe(formatScriptSteps(data).length);
+});
