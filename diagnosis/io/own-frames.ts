@@ -60,3 +60,7 @@ export function isOwnFrame(frame: CallFrame): boolean {
 }
 
 export const selectOwnFrames = (stack: readonly CallFrame[]): CallFrame[] => stack.filter(isOwnFrame);
+
+/** A store's own handler runs for every fatal signal, so only the code that it interrupted tells where it failed. */
+export const dropSignalHandler = (stack: readonly CallFrame[]): CallFrame[] =>
+  stack.slice(stack.findLastIndex((frame) => frame.function === '<signal handler called>') + 1);

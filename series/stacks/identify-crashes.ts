@@ -2,7 +2,7 @@
 
 import path from 'node:path';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
-import { removeSignature, selectOwnFrames } from '../../diagnosis/io/own-frames.ts';
+import { dropSignalHandler, removeSignature, selectOwnFrames } from '../../diagnosis/io/own-frames.ts';
 import {
   type CrashDigests,
   computeDigest,
@@ -97,9 +97,8 @@ export function digestNativeStack(
   { signal, exitCode }: Pick<FailedProcess, 'signal' | 'exitCode'>,
   { messageDigest, exitDigest }: CrashDigests,
 ): CrashDigests {
-  // A store's own handler runs for every fatal signal, so only the code that it interrupted counts.
-  const interrupted = stack.findLastIndex((frame) => frame.function === '<signal handler called>') + 1;
-  const frames = selectOwnFrames(stack.slice(interrupted)).map(({ function: name, file, line }) => ({
+  const withoutHandler = dropSignalHandler(stack);
+  const frames = selectOwnFrames(withoutHandler).map(({ function: name, file, line }) => ({
     name: removeSignature(name).replace(/::h[\da-f]{16}$|#\d+/g, ''),
     hasLine: line > 0,
     readStatement: () => (line > 0 ? readStatement(path.resolve(projectRoot(), file), line) : undefined),
@@ -108,7 +107,7 @@ export function digestNativeStack(
   if (!failing?.name) return {};
   // A store may return its errors through many callers, and give up far from their cause. Then its message counts too.
   const gaveUp =
-    interrupted === 0 &&
+    withoutHandler.length === stack.length &&
     (signal === undefined || (signal === 'SIGABRT' && (hidesCause(frames) || failing.readStatement() === undefined)));
   const lastWords = messageDigest ?? (hidesCause(frames) ? exitDigest : null);
   return {

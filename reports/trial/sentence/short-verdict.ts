@@ -17,6 +17,7 @@ import { describeLossWithFault } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
 import { createSentenceContext, type SentenceContext } from './context.ts';
+import { describeCrashPlace } from './crash-place.ts';
 import { chooseAnomalyScale } from './precision.ts';
 import { buildHeadedVerdict } from './verdict.ts';
 
@@ -40,7 +41,8 @@ export function summarizeAnomaly(data: TrialData, anomaly: Anomaly): ShortVerdic
     missing && faults.nearWrite && faults.headline
       ? describeMissingWrite(context, missing, faults.headline)
       : describeWithFault(context);
-  return { title: anomalyTitleOf(data, anomaly), sentence: `${capitalize(text)}.` };
+  const sentence = [`${capitalize(text)}.`, ...describeCrashPlace(data, anomaly)].join(' ');
+  return { title: anomalyTitleOf(data, anomaly), sentence };
 }
 
 /** For a missing write, the fault that matters is the one near the write. The read may come much later. */

@@ -18,6 +18,7 @@ import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
 import { describeCrashes } from './circumstances.ts';
 import { createSentenceContext, describeKeyGroup } from './context.ts';
+import { describeCrashPlace } from './crash-place.ts';
 import { CONSISTENCY_NAMES } from './levels.ts';
 import { describeRefusedCalls } from './refused-calls.ts';
 
@@ -204,7 +205,7 @@ function describeFurtherEvidence(data: TrialData, first: Anomaly): string[] {
   const mayHaveUnmentionedLoss = first.violation === 'linearizability' && context.loss === null;
   const lost = mayHaveUnmentionedLoss ? [...context.losses.lost].filter(isRegisterWrite) : [];
   const [write] = lost;
-  const clues = [...describeCrashes(context), ...describeClues(data.verdict)];
+  const clues = [...describeCrashPlace(data, first), ...describeCrashes(context), ...describeClues(data.verdict)];
   if (data.faults.some((fault) => fault.facts.struckAt !== undefined))
     clues.unshift(...describeAnomalyCrashPoint(data, first));
   clues.push(...describeRelatedExceptions(data, first));

@@ -158,6 +158,7 @@ it.skipIf(cannotReplay || lacks('cc'))(
     });
     const stored = await withScratchDatabase((store) => runStored(short, { store, examines: true }, () => {}));
     expect(stored.fingerprints).toMatchObject(symptoms);
+    expect(stored.summary).toContain('It ended in spill (large-values.c:11).');
   },
 );
 
