@@ -1,4 +1,4 @@
-/* Keeps one value for each key, and follows a null pointer at its fifth large value. */
+/* Keeps one value for each key, and follows a null pointer at its eighth large value. */
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -19,7 +19,7 @@ int main(int argc, char **argv) {
     char line[1024] = "";
     if (read(peer, line, sizeof line - 1) <= 0 || sscanf(line, "%d %n", &key, &start) != 1) continue;
     if (line[start]) strcpy(values[key], line + start);
-    if (strlen(line) > 100 && ++large == 5) spill();
+    if (strlen(line) > 100 && ++large == 8) spill();
     dprintf(peer, "%s", *values[key] ? values[key] : "null");
   }
 }
