@@ -5,8 +5,8 @@ import type { SimulatedTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
-import { addNativeDigests } from '../stacks/identify-crashes.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
+import { addNativeDigests } from './native-digests.ts';
 
 export async function examineDisplaced(
   spec: CompleteSpec,

@@ -9,9 +9,9 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';
-import { addNativeDigests } from '../stacks/identify-crashes.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 import { examineDisplaced } from './displaced.ts';
+import { addNativeDigests } from './native-digests.ts';
 
 /** What a summary should include besides its usual fields. */
 export interface SummaryExtras {

@@ -14,17 +14,14 @@ import {
 import type { CallFrame } from '../../history/io-events.ts';
 import { parseFailureDetail } from '../../history/schemas/failure.ts';
 import { projectRoot } from '../../trial/project/root.ts';
-import { buildReplayInput, type ReplayInput } from '../../trial/run.ts';
-import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
-import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialTraits } from '../../trial/spec/traits.ts';
+import type { ReplayInput } from '../../trial/run.ts';
 import { addCrashDigests } from '../../trial/verdict/crash-digests.ts';
 import { readStatement } from '../../world/lifecycle/source-files.ts';
 import type { FailedProcess, NativeCode } from '../../world/simulator/servers/io/native-code.ts';
 import { crashDigestsOf, crashReasonOf } from '../identity/crash.ts';
 import { listOwnBinaries } from './binaries.ts';
 import { LEAD_NS_MAX } from './crashes.ts';
-import { limitReplay, type ReplayedStacks, replayForStacks } from './replay.ts';
+import { type ReplayedStacks, replayForStacks } from './replay.ts';
 
 /** A shell or a supervisor exits this soon after its child has crashed. */
 const PARENT_EXIT_NS_MAX = 1e8;
@@ -32,7 +29,7 @@ const PARENT_EXIT_NS_MAX = 1e8;
 /** All seeds share a preflight, so one replay serves them all. */
 const preflightStacks = new WeakMap<NativeCode, ReplayedStacks>();
 
-const lacksStack = (anomaly: Anomaly): boolean =>
+export const lacksStack = (anomaly: Anomaly): boolean =>
   anomaly.shape === 'crash' &&
   crashReasonOf(anomaly).code === 'program-exited' &&
   crashDigestsOf(anomaly).stackDigest === undefined;
@@ -62,20 +59,6 @@ export async function identifyNativeCrashes(
     const isInCheckpoint = stack.some((frame) => namesCheckpoint(frame.function));
     return { ...digestNativeStack(stack, end, crashDigestsOf(anomaly)), ...(isInCheckpoint && { isInCheckpoint }) };
   });
-}
-
-/** The same for a run in memory. Only a run with details notes where its processes ended, so others run once more. */
-export async function addNativeDigests(
-  spec: CompleteSpec,
-  run: SimulatedTrial,
-  signal?: AbortSignal,
-): Promise<SimulatedTrial> {
-  if (!trialTraits(spec).simulatesServers || !run.verdict.anomalies.some(lacksStack)) return run;
-  const startedAt = performance.now();
-  const detailed = run.preflight ? run : await simulateTrial(spec, { signal });
-  const input = buildReplayInput(spec, { ...detailed, traceHash: run.traceHash });
-  if (input === undefined) return run;
-  return { ...run, verdict: await identifyNativeCrashes(run.verdict, input, limitReplay(startedAt, signal)) };
 }
 
 /** The process whose end has ended the node, if it has symbols. */

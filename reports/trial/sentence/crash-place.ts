@@ -1,4 +1,4 @@
-/** Names the function in which a node crashed, from its native stack. A crash that printed nothing has no other clue. */
+/** Names the function in which a node crashed, from its native stack. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { dropSignalHandler, selectOwnFrames } from '../../../diagnosis/io/own-frames.ts';
