@@ -102,7 +102,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     )
     .option(
       '--tries <n>',
-      `runs of the recorded trial itself; nearby seeds may follow, for simulated servers up to this many tries in all, or 5 (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
+      `runs of the recorded trial itself; nearby seeds may follow (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
       parseIntegerFlag,
     )
     .option(

@@ -71,15 +71,6 @@ export function planTries(
   return { tries: tries + NEARBY_TRIES_ON_PROCESSES, nearbyTries: NEARBY_TRIES_ON_PROCESSES };
 }
 
-/** The plan of `repro`. Simulated servers take seconds for each seed, so `--tries` limits their nearby seeds too. */
-export function planReproTries(failure: Parameters<typeof planTries>[0], askedTries: number | undefined): TryPlan {
-  const { isDeterministic, simulatesServers } = trialTraits(failure.spec);
-  const plan = planTries(failure, 'normal');
-  if (askedTries === undefined) return plan;
-  if (!isDeterministic) return { tries: askedTries };
-  return simulatesServers ? { tries: Math.min(plan.tries, Math.max(askedTries, LIMITS.servers.triesMin)) } : plan;
-}
-
 /** Splits the tries that are due into repeats and neighbours. If no repeat is due, one runs anyway, `uncounted`. */
 export function countRuns(spec: CompleteSpec, { tries, nearbyTries = 0, part, cleanBefore = 0 }: TryPlan) {
   const from = part?.from ?? Math.min(cleanBefore, tries - 1);

@@ -19,7 +19,7 @@ import type { Runner } from '../runner.ts';
 import { copyMissingStacks } from '../stacks/copy-stacks.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { Tally } from '../tally.ts';
-import { countRuns, type FailureRate, planReproTries } from './certainty.ts';
+import { countRuns, type FailureRate, planTries } from './certainty.ts';
 import {
   type EnvironmentDifference,
   findEnvironmentDifferences,
@@ -42,7 +42,7 @@ interface ReproduceOptions {
   readonly signal: AbortSignal;
   /** Gets every run of the command. */
   readonly tally: Tally;
-  /** How often the recorded trial itself runs. For simulated servers, it also limits the nearby seeds. */
+  /** How often the recorded trial itself runs. */
   readonly tries?: number;
   readonly threads?: number;
   /** Kinds of faults to leave out, one at a time, or "each". */
@@ -149,7 +149,8 @@ async function measureNearbyRate(
 async function runReruns(database: ResultsDatabase, repeatOf: string, spec: CompleteSpec, options: ReproduceOptions) {
   const { failure, runner, signal, tries, isCodeUnchanged, onProgress } = options;
   const kindsToOmit = resolveKindsToOmit(spec, options);
-  const plan = planReproTries(failure ?? { spec }, tries);
+  const { isDeterministic } = traitsOf(spec);
+  const plan = tries === undefined || isDeterministic ? planTries(failure ?? { spec }, 'normal') : { tries };
   const repeats = tries ?? countRuns(spec, plan).repeats;
   const sampleSize = tries ?? Math.min(repeats, PROCESS_TRIES);
   const common = {

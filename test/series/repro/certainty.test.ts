@@ -1,11 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  computeDetectionChance,
-  countRuns,
-  describeCertainty,
-  planReproTries,
-  planTries,
-} from '../../../series/repro/certainty.ts';
+import { computeDetectionChance, countRuns, describeCertainty, planTries } from '../../../series/repro/certainty.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 
 it.each([
@@ -31,15 +25,4 @@ it.each([
 it('clean runs come with what they prove', () => {
   expect(describeCertainty({ same: 5, tries: 10 }, 1)).toMatch(/50 % of the time$/);
   expect(describeCertainty(undefined, 5)).toMatch(/rate is unknown.* 46 % or more/);
-});
-
-it.each([
-  { system: 'etcd', world: 'simulator', asked: undefined, tries: 30 },
-  { system: 'etcd', world: 'simulator', asked: 1, tries: 5 },
-  { system: 'etcd', world: 'simulator', asked: 12, tries: 12 },
-  { system: 'etcd', world: 'simulator', asked: 50, tries: 30 },
-  { system: 'etcd', world: 'processes', asked: 1, tries: 1 },
-  { system: 'raft', world: 'simulator', asked: 1, tries: 30 },
-])('repro of $system in the world $world makes $tries tries if asked for $asked', ({ system, world, asked, tries }) => {
-  expect(planReproTries({ spec: parseSpec({ system, world, seed: 1 }) }, asked).tries).toBe(tries);
 });
