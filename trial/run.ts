@@ -73,6 +73,10 @@ export interface ReplayInput extends Pick<SimulatedTrial, 'traceHash'> {
   readonly isPreflight?: boolean;
 }
 
+/** A run has plain values if its preflight ruled out large ones. Its record and its replay must have them too. */
+const toSpecAsRun = (spec: CompleteSpec, { verdict }: SimulatedTrial): CompleteSpec =>
+  verdict.coverage?.noLargeValues === undefined ? spec : withPlainValues(spec);
+
 /** Undefined unless the run has noted its native code, as simulated servers do in a run with details. */
 export function buildReplayInput(spec: CompleteSpec, run: SimulatedTrial): ReplayInput | undefined {
   const { nativeCode, inherited, traceHash, preflight } = run;
@@ -80,7 +84,7 @@ export function buildReplayInput(spec: CompleteSpec, run: SimulatedTrial): Repla
   // All seeds share a preflight, so it always has this process's variables.
   return preflight
     ? { ...preflight, inherited: undefined, nativeCode, isPreflight: true }
-    : { spec, inherited, traceHash, nativeCode };
+    : { spec: toSpecAsRun(spec, run), inherited, traceHash, nativeCode };
 }
 
 export interface TrialResult {
@@ -159,8 +163,7 @@ async function runInSimulator(given: CompleteSpec, id: string, options: RunOptio
   const nodeFiles = nodeFilesOf(options.store.directory, id);
   const simulated = await simulateTrial(given, { ...options, nodeFiles, listsFiles: true });
   const { verdict, batch, traceHash, marks, virtualNs, methods, version, io } = simulated;
-  // The stored spec is that of the run in the record.
-  const spec = verdict.coverage?.noLargeValues === undefined ? given : withPlainValues(given);
+  const spec = toSpecAsRun(given, simulated);
   if (spec !== given) options.store.saveSpec(id, spec as unknown as Json);
   if (version !== undefined) options.store.addProvenance(id, { systemVersion: maskSecrets(version) });
   const paths = new RelativePaths(spec, nodeFiles);

@@ -162,6 +162,23 @@ it.skipIf(cannotReplay || lacks('cc'))(
   },
 );
 
+it.skipIf(cannotReplay || lacks('cc'))('a silent crash has a stack if the store refuses large values', async () => {
+  const folder = buildStore('cc -g -DONLY_SMALL -o store large-values.c');
+  vi.stubEnv('ORDEAL_PROJECT', folder);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  const system = join(folder, 'large-values.mjs');
+  const settings = { system, world: 'simulator', faults: [], seed: 1, valueBytes: 500, keys: 1, clients: 1 };
+  const times = { timeMs: 1000, ratePerSecond: 100, recoveryMs: 1000 };
+  const spec = parseSpec(await loadSpec({ ...settings, ...times }, { system }));
+  expect(await simulateUnrecorded(spec, { examines: true })).toMatchObject({
+    noLargeValues: expect.stringContaining('too large'),
+    fingerprints: [{ identifiedBy: 'stack' }],
+  });
+});
+
 describe.skipIf(cannotReplay || lacks('rustc'))('the replay for the stacks of a Rust library', () => {
   let folder: string;
   let store: ResultsDatabase;

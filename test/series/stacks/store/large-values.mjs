@@ -1,6 +1,6 @@
 // Describes large-values.c, compiled as ./store.
 import net from 'node:net';
-import { defineSystem } from 'ordeal';
+import { defineSystem, NotDone } from 'ordeal';
 
 const keys = [];
 const numberOf = (key) => keys.indexOf(key) + 1 || keys.push(key);
@@ -17,7 +17,9 @@ export default defineSystem({
       });
     return {
       read: (key) => ask(numberOf(key)),
-      write: async (key, value) => void (await ask(`${numberOf(key)} ${JSON.stringify(value)}`)),
+      async write(key, value) {
+        if ((await ask(`${numberOf(key)} ${JSON.stringify(value)}`)) === 'too large') throw new NotDone('too large');
+      },
     };
   },
 });
