@@ -54,13 +54,15 @@ export class SiteHunt {
   constructor({ spec, reached, oracle, symptoms }: RecordedFailure, cleanReruns: readonly TrialSummary[]) {
     this.#spec = spec;
     this.#recorded = reached ?? inferReached(spec);
-    const { crashes, seen } = this.#recorded;
+    const { seen } = this.#recorded;
     this.#hasNodeEnded = oracle?.violation === 'crash';
     this.#endedInCheckpoint =
       this.#hasNodeEnded &&
       !hasCrashedNearCheckpoint(this.#recorded) &&
       (reached?.endedInCheckpoint ?? namesCheckpoint(symptoms?.[0] ?? ''));
-    const isUnaimed = this.#hasNodeEnded ? crashes.length === 0 : !spec.schedule.some(crashesNodes);
+    const isUnaimed = this.#hasNodeEnded
+      ? !hasCrashedInOccasionalCode(this.#recorded)
+      : !spec.schedule.some(crashesNodes);
     this.#passedSites = seen && isUnaimed ? listMaintenanceSites(seen) : [];
     this.#clean = cleanReruns.flatMap((run) => run.reached ?? []);
   }
@@ -110,7 +112,8 @@ export class SiteHunt {
   /** Some checkpoints touch no log. A new call shows one by its file's name, or by continuing the failure's file. */
   #hasTakenOtherCheckpoint(): boolean {
     const earlier = listSeen(this.#recorded.seen);
-    const begun = this.#passedSites.map(fileOfSite);
+    // After a kill, the failure's last files may be those of the restart.
+    const begun = this.#recorded.crashes.length === 0 ? this.#passedSites.map(fileOfSite) : [];
     const isOfCheckpoint = (site: string, seen: SeenSites): boolean =>
       !earlier.includes(site) && (mayHaveCheckpoint(seen) || namesCheckpoint(site) || begun.includes(fileOfSite(site)));
     return this.#clean.some(
@@ -193,11 +196,15 @@ export class SiteHunt {
   }
 }
 
-/** If so, its crash sites stand for the checkpoint. A kill in ordinary code or in recovery says nothing about one. */
-function hasCrashedNearCheckpoint({ crashes, seen }: Reached): boolean {
-  if (crashes.length === 0) return false;
-  if (seen === undefined || listMaintenanceSites(seen).some(namesCheckpoint)) return true;
-  return crashes.some(({ site }) => classifySite(site, seen) === 'occasional');
+/** A kill in ordinary code or in recovery says nothing about a checkpoint. */
+const hasCrashedInOccasionalCode = ({ crashes, seen }: Reached): boolean =>
+  crashes.some(({ site }) => seen === undefined || classifySite(site, seen) === 'occasional');
+
+/** If so, the sites at which it crashed, or which it passed, stand for the checkpoint. */
+function hasCrashedNearCheckpoint(reached: Reached): boolean {
+  const { crashes, seen } = reached;
+  const hasPassedOne = seen !== undefined && listMaintenanceSites(seen).some(namesCheckpoint);
+  return hasCrashedInOccasionalCode(reached) || (crashes.length > 0 && hasPassedOne);
 }
 
 /** The site itself, or else those with its call. */

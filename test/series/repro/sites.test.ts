@@ -111,6 +111,25 @@ it.each([
   expect((await decideRecurrence(failure, { runner, tries: 3 })).answer).toBe(answer);
 });
 
+it.each([
+  ['its stack and its file name it', 'snapshot', true],
+  ['nothing names it', 'image', false],
+])('a crash halfway through a checkpoint, after a kill in ordinary code, needs one if %s', async (_, file, isNamed) => {
+  const halfway = { routine: LOG, other: [`create ${file}`] };
+  const reached = { ...crashedAt('sync log after write', halfway), endedInCheckpoint: isNamed };
+  const failure = {
+    spec: parseSpec({ system: 'etcd', world: 'simulator', nodes: 1, seed: 1, faults: ['kill'], timeMs: 2000 }),
+    oracle: { violation: 'crash', invariant: null } as const,
+    reached,
+  };
+  const decideIfRerunsSee = async (seen: SeenSites) => {
+    const runner = createScriptedRunner(() => ({ outcome: 'pass', reached: { crashes: reached.crashes, seen } }));
+    return (await decideRecurrence(failure, { runner, tries: 3 })).answer;
+  };
+  expect(await decideIfRerunsSee(NO_CHECKPOINT)).toBe('undecided');
+  expect(await decideIfRerunsSee(RENAMED)).toBe('gone');
+});
+
 it('a site that no crash can meet does not keep a fix undecided', async () => {
   const present = { ...RENAMED, other: [...RENAMED.other, LEFTOVER] };
   expect((await decide(crashedAt(SITE), () => present)).answer).toBe('gone');
