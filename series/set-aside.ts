@@ -33,14 +33,17 @@ export class SetAsideViolations {
   listDoubts(finds: Iterable<TrialSummary>): TrialSummary[] {
     let open = [...this.#byKind.values()];
     for (const find of finds) {
-      // The find of a planning trial is examined only when it is stored, and may then turn out to be expected.
-      const mayBeExcused = this.#isExcused !== undefined && (find.fingerprints === undefined || this.#isExcused(find));
+      const mayBeExcused = this.#isExcused !== undefined && (getsIdsWhenStored(find) || this.#isExcused(find));
       if (open.length === 0 || !mayBeExcused) return [];
       open = open.filter(({ violation }) => !isAlike(find, violation));
     }
     return open.map(({ doubt }) => doubt);
   }
 }
+
+/** Holds for a planning trial, and for a crash whose replay failed. Either may then turn out to be expected. */
+const getsIdsWhenStored = ({ fingerprints }: TrialSummary): boolean =>
+  fingerprints?.some(({ isStackUnread, lacksGdb }) => isStackUnread && !lacksGdb) ?? true;
 
 /** A wrong answer may have other symptoms in the other world, but another crash is another failure. */
 function isAlike(find: TrialSummary, violation: TrialSummary): boolean {

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
+import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import { whyInconclusive } from '../../series/evidence.ts';
 import { Tally } from '../../series/tally.ts';
 import { buildIdleSummary, buildSummary, OUTAGE, tallyTrials } from './summaries.ts';
@@ -134,4 +135,18 @@ it('an expected crash does not account for another crash in the other world', ()
   };
   expect(countDoubts('crash: torn record')).toBe(0);
   expect(countDoubts('crash: out of memory')).toBe(1);
+});
+
+const buildCrash = (id: string, more?: Partial<Fingerprint>) => ({
+  ...wrong,
+  world: 'simulator' as const,
+  oracle: { violation: 'crash', invariant: null } as const,
+  symptoms: [`crash: ${id}`],
+  fingerprints: [{ id, outcome: 'violation' as const, title: 'Crash', ...more }],
+});
+const isExcused = ({ fingerprints }: typeof wrong) => fingerprints?.[0]?.id === 'expected';
+
+it('a crash whose replay failed may turn out to be expected, and so does not account for another', () => {
+  const find = { ...buildCrash('unread', { isStackUnread: true }), displaced: [buildCrash('new')] };
+  expect(tallyTrials([find], { isExcused }).doubts).toHaveLength(1);
 });
