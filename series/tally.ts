@@ -141,6 +141,10 @@ export class Tally {
     // Whatever the table of purposes says, no violation of the store under test is dropped.
     const isUnlisted = trial.outcome === 'violation' && this.finds.size === findsBefore;
     if (isUnlisted && purposeOf(trial) !== 'control') this.#setAside.add(trial);
+    this.#setAsideDisplaced(trial);
+  }
+
+  #setAsideDisplaced(trial: TrialSummary): void {
     for (const run of trial.displaced ?? []) this.#setAside.add({ ...trial, ...run, outcome: 'violation' });
   }
 
@@ -163,7 +167,10 @@ export class Tally {
   addSurplus(trial: TrialSummary): void {
     if (trial.outcome !== 'violation') return;
     if (this.finds.size === 0) this.add(trial);
-    else this.#setAside.add(trial);
+    else {
+      this.#setAside.add(trial);
+      this.#setAsideDisplaced(trial);
+    }
   }
 
   /** For faults that took effect outside the series. Those that were requested must still take effect within it. */

@@ -150,3 +150,9 @@ it('a crash whose replay failed may turn out to be expected, and so does not acc
   const find = { ...buildCrash('unread', { isStackUnread: true }), displaced: [buildCrash('new')] };
   expect(tallyTrials([find], { isExcused }).doubts).toHaveLength(1);
 });
+
+it('a trial beyond the end of its series keeps the new failure of its preflight', () => {
+  const tally = tallyTrials([buildCrash('expected')], { isExcused });
+  tally.addSurplus({ ...buildCrash('expected'), displaced: [buildCrash('new')] });
+  expect(tally.doubts).toHaveLength(1);
+});
