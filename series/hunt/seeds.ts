@@ -43,8 +43,8 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
   const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
   const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, tally.learned) : executor;
   const limited = cutoff === undefined ? learning : applyCutoff(cutoff, hunt, learning, limits);
-  // A short budget may skip the lowest seeds.
-  let firstSeed: number | undefined;
+  // On processes, a short budget may skip the lowest seeds.
+  let firstSeed = hasRealTime ? undefined : from;
   const run: SeedExecutor['run'] = (seeds, signals) => {
     firstSeed ??= seeds.from;
     return limited.run(seeds, signals);
