@@ -38,6 +38,8 @@ const hadNoEffectOriginally: Waiver = ({ originallyIneffective }, { data: { name
  */
 const WAIVERS: { readonly [code in ReasonCode]?: { readonly free?: Waiver; readonly picked: Waiver } } = {
   'few-overlapped': { free: () => true, picked: () => true },
+  // This note only repeats what was asked for.
+  'keys-judged-alone': { free: () => true, picked: () => true },
   'few-succeeded': { free: mostSucceeded, picked: anySucceeded },
   'fault-never-happened': { free: hadNoEffectOriginally, picked: hadNoEffectOriginally },
   'fault-without-effect': { free: hadNoEffectOriginally, picked: hadNoEffectOriginally },

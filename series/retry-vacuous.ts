@@ -23,6 +23,7 @@ const RETRYABLE_REASONS: readonly ReasonCode[] = [
   'fault-without-effect',
   'few-succeeded',
   'few-overlapped',
+  'keys-judged-alone',
   'kind-never-succeeded',
 ];
 

@@ -5,9 +5,10 @@
  */
 
 import type { Operation } from '../../history/operation.ts';
+import { because, buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
-import { judgeLinearizable, judgeWithNilReadPolicy, translateOperations, withReason } from '../linearizability.ts';
+import { judgeLinearizable, judgeWithNilReadPolicy, translateOperations } from '../linearizability.ts';
 import type { HistoryModel } from '../models/history-model.ts';
 import { resolveInitial } from '../models/initial-values.ts';
 import { buildVerdictFromFindings } from '../models/whole/whole-model.ts';
@@ -19,8 +20,6 @@ import { WeakConsistencyChecker } from './weak-consistency.ts';
 
 /** In a longer history, only the expected consistency models get a search. */
 const EXTRA_SEARCH_OPERATIONS_MAX = 10_000;
-const KEY_BY_KEY_NOTE =
-  'each key was judged alone; to require one order of the operations on all keys, expect sequential-across-keys';
 
 export function judgeWeakConsistency(
   model: HistoryModel,
@@ -80,7 +79,7 @@ export function judgeWeakConsistency(
   const verdict = judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
   const isKeyByKey = expected.includes('sequential') && !expected.includes('sequential-across-keys');
   return ['pass', 'vacuous'].includes(verdict.outcome) && isKeyByKey && verdict.statistics.keys > 1
-    ? withReason(verdict, KEY_BY_KEY_NOTE)
+    ? { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), because('keys-judged-alone')]) }
     : verdict;
 }
 

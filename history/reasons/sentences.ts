@@ -251,6 +251,8 @@ export const SENTENCES = {
       : `${data.name} answered ${data.answer}, which was not taken as a failure; if such a call failed and had no effect, ${data.remedy}`,
   'answers-assumed': ({ name, meaning }: { name: string; meaning: string }) =>
     `this assumes that ${name} returns ${meaning}; if that is wrong, leave its answers out of the history`,
+  'keys-judged-alone': () =>
+    'each key was judged alone; to require one order of the operations on all keys, expect sequential-across-keys',
   'totals-unjudged': () =>
     'the numbers that increments return do not look like totals, and were not judged; those of add-and-get always are',
   'holds-unjudged': ({ count, grants }: { count: number; grants: number }) =>

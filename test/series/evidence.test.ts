@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
 import { whyInconclusive } from '../../series/evidence.ts';
 import { runSeries } from '../../series/series.ts';
-import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
+import { summarizeTrial, summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally, type TallyOptions } from '../../series/tally.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 
 const RERUN: TallyOptions = { isConclusive: (trial) => whyInconclusive(trial, {}) === null };
 const pass = (...tested: string[]): TrialSummary => ({
@@ -78,3 +80,20 @@ describe('a series', () => {
     expect([...tally.finds.keys()].map(({ seed }) => seed)).toEqual([2]);
   });
 });
+
+it.each(['linearizable', 'sequential'])(
+  'a rerun without overlap counts, if it is expected to be %s',
+  async (expected) => {
+    const spec = parseSpec({
+      seed: 1,
+      world: 'simulator',
+      nodes: 1,
+      clients: 1,
+      faults: [],
+      timeMs: 2000,
+      expect: expected,
+    });
+    const trial = summarizeTrial(spec, await simulateTrial(spec));
+    expect({ outcome: trial.outcome, why: whyInconclusive(trial, {}) }).toEqual({ outcome: 'vacuous', why: null });
+  },
+);
