@@ -55,8 +55,9 @@ export function reproduceFinding(row: FindingRow, { servers, folder, skipsHunt }
   }
 }
 
-export const listHuntFlags = ({ seed, faults, set = [] }: FindingHunt): string[] => [
+export const listHuntFlags = ({ seed, isAlone, faults, set = [] }: FindingHunt): string[] => [
   ...['--seed', String(seed)],
+  ...(isAlone ? ['--seeds', '1'] : []),
   ...(faults === undefined ? [] : ['--faults', faults]),
   ...set.flatMap((setting) => ['--set', setting]),
 ];

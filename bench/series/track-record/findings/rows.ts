@@ -10,6 +10,8 @@ export interface FindingHunt {
    * from earlier ones, so a seed that failed late in a hunt may pass when it comes first.
    */
   readonly seed: number;
+  /** Runs only that seed, because its neighbours show another bug of the store. */
+  readonly isAlone?: boolean;
   readonly faults?: string;
   /** The values of `--set`. */
   readonly set?: readonly string[];
@@ -42,7 +44,7 @@ export const FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-lost-write',
     store: STORES.antietcd,
     finding: 'a power cut loses an acknowledged write',
-    hunt: { seed: 25, anomalies: ['no-order', ...LOST_WRITE_ANOMALIES] },
+    hunt: { seed: 20, isAlone: true, anomalies: ['no-order', ...LOST_WRITE_ANOMALIES] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'power-cut'],
       needs: EXT4_IMAGE,
@@ -53,20 +55,21 @@ export const FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-delete',
     store: STORES.antietcd,
     finding: 'an election brings a deleted key back',
-    hunt: { seed: 24, anomalies: ['stale-read'], message: /'s delete/ },
+    hunt: { seed: 6, isAlone: true, anomalies: ['stale-read'], message: /'s delete/ },
     byHand: { command: ['node', 'by-hand.mjs', 'half-transaction'], pattern: /reads x = old, y = moved/ },
   },
   {
     name: 'antietcd-crash',
     store: STORES.antietcd,
     finding: 'a node exits when it rejoins during a write',
-    hunt: { seed: 29, anomalies: ['crash'], message: /BUG: revision \d+ not locked/ },
+    hunt: { seed: 23, anomalies: ['crash'], message: /BUG: revision \d+ not locked/ },
     byHand: { command: ['node', 'by-hand.mjs', 'crash'], pattern: /has exited:[\s\S]*BUG: revision \d+ not locked/ },
   },
   {
     name: 'antietcd-stale-read',
     store: STORES.antietcd,
     finding: 'a deposed leader serves stale reads',
+    hunt: { seed: 1, anomalies: ['stale-read', 'nil-after-write'] },
     byHand: { command: ['node', 'by-hand.mjs', 'stale-read'], pattern: /acknowledges x = new\nn\d reads x = old/ },
   },
   {
@@ -200,7 +203,7 @@ export const FINDINGS: readonly FindingRow[] = [
     name: 'zmq-raft',
     store: STORES.zmqRaft,
     finding: 'the log does not open after a power cut during an append',
-    hunt: { seed: 13, anomalies: ['crash'], message: /bytesRead <> expected/ },
+    hunt: { seed: 5, anomalies: ['crash'], message: /bytesRead <> expected/ },
     byHand: {
       command: ['node14', 'by-hand.cjs'],
       pattern: /^(writev? at \d+\n){2,}fdatasync\nthe log does not open: .*bytesRead <> expected/,
