@@ -255,7 +255,7 @@ export interface FaultAccess<O extends OptionDefaults = OptionDefaults> extends 
 export interface ClientAccess {
   /** URLs of all nodes, in the order of `nodes`. */
   readonly urls: readonly string[];
-  /** Call this with a name of `nodes` when the client switches to it, so that the history names the node that answered. */
+  /** Call this with a node's name when the client switches to it, so that the history names the node that answered. */
   turnsTo(node: string): void;
 }
 

@@ -3,7 +3,6 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { dropSignalHandler, selectOwnFrames } from '../../../diagnosis/io/own-frames.ts';
 import { findFailingFrame } from '../../../history/crashes/digest.ts';
-import { parseFailureDetail } from '../../../history/schemas/failure.ts';
 import { MS } from '../../../history/time-units.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { formatPlace, shortenFunction } from '../../log/stack-text.ts';
@@ -16,7 +15,8 @@ const EXIT_DELAY_NS_MAX = 100 * MS;
 /** One sentence, or none if the anomaly is no crash with a stack. */
 export function describeCrashPlace({ io }: TrialData, { shape, at, facts }: Anomaly): string[] {
   if (shape !== 'crash') return [];
-  const { node } = parseFailureDetail(facts.detail);
+  // The detail's schema would load zod into the fast start of `check`.
+  const { node } = (facts.detail ?? {}) as { readonly node?: unknown };
   const ends = io?.nativeStacks?.crashes.filter(
     (end) => end.node === node && Math.abs(end.at - at) <= EXIT_DELAY_NS_MAX,
   );

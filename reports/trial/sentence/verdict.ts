@@ -7,7 +7,6 @@ import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
-import { reachedSiteOf } from '../../../nemesis/crash-point.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { capitalize, formatKeyName, nameProcessesAsClients } from '../../wording.ts';
@@ -120,7 +119,7 @@ function joinReasons(reasons: readonly string[], fallback: string, charsMax = 30
 export function listMissedSites({ trial, faults }: TrialData): string[] {
   const { failureSites } = trial.provenance;
   if (trial.outcome !== 'pass' || !Array.isArray(failureSites)) return [];
-  const reached = faults.map(reachedSiteOf);
+  const reached = faults.map(({ facts }) => facts.crashPoint?.site);
   return failureSites.map(String).filter((site) => !reached.includes(site));
 }
 
