@@ -134,24 +134,28 @@ it.skipIf(cannotReplay || lacks('cc'))(
   },
 );
 
+/** Compiles large-values.c as this test's project. Returns a function that builds its specs. */
+function prepareLargeValueStore(compilerFlags: string) {
+  const folder = buildStore(`cc -g ${compilerFlags} -o store large-values.c`);
+  vi.stubEnv('ORDEAL_PROJECT', folder);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    rmSync(folder, { recursive: true, force: true });
+  });
+  const system = join(folder, 'large-values.mjs');
+  const settings = { system, world: 'simulator', faults: [], seed: 1, valueBytes: 500, keys: 1, clients: 1 };
+  return async (times: object) => parseSpec(await loadSpec({ ...settings, ...times }, { system }));
+}
+
 it.skipIf(cannotReplay || lacks('cc'))(
   'a silent crash in the preflight of large values has the id that it has in a trial',
   async () => {
-    const folder = buildStore('cc -g -o store large-values.c');
-    vi.stubEnv('ORDEAL_PROJECT', folder);
-    onTestFinished(() => {
-      vi.unstubAllEnvs();
-      rmSync(folder, { recursive: true, force: true });
-    });
-    const system = join(folder, 'large-values.mjs');
-    const settings = { system, world: 'simulator', faults: [], seed: 1, valueBytes: 500, keys: 1, clients: 1 };
-    const buildSpec = async (timeMs: number, ratePerSecond: number) =>
-      parseSpec(await loadSpec({ ...settings, timeMs, ratePerSecond }, { system }));
-    const long = await simulateUnrecorded(await buildSpec(400, 100), { examines: true });
+    const buildSpec = prepareLargeValueStore('');
+    const long = await simulateUnrecorded(await buildSpec({ timeMs: 400, ratePerSecond: 100 }), { examines: true });
     const symptoms = [{ id: long.fingerprints?.[0]?.id, identifiedBy: 'stack' }];
     expect(long).toMatchObject({ fingerprints: symptoms, displaced: [{ fingerprints: symptoms }] });
 
-    const short = await buildSpec(100, 10);
+    const short = await buildSpec({ timeMs: 100, ratePerSecond: 10 });
     expect(await simulateUnrecorded(short, { examines: true })).toMatchObject({
       onlyPreflightFailed: true,
       fingerprints: symptoms,
@@ -163,16 +167,7 @@ it.skipIf(cannotReplay || lacks('cc'))(
 );
 
 it.skipIf(cannotReplay || lacks('cc'))('a silent crash has a stack if the store refuses large values', async () => {
-  const folder = buildStore('cc -g -DONLY_SMALL -o store large-values.c');
-  vi.stubEnv('ORDEAL_PROJECT', folder);
-  onTestFinished(() => {
-    vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true, force: true });
-  });
-  const system = join(folder, 'large-values.mjs');
-  const settings = { system, world: 'simulator', faults: [], seed: 1, valueBytes: 500, keys: 1, clients: 1 };
-  const times = { timeMs: 1000, ratePerSecond: 100, recoveryMs: 1000 };
-  const spec = parseSpec(await loadSpec({ ...settings, ...times }, { system }));
+  const spec = await prepareLargeValueStore('-DONLY_SMALL')({ timeMs: 1000, ratePerSecond: 100, recoveryMs: 1000 });
   expect(await simulateUnrecorded(spec, { examines: true })).toMatchObject({
     noLargeValues: expect.stringContaining('too large'),
     fingerprints: [{ identifiedBy: 'stack' }],
