@@ -6,13 +6,9 @@
 
 import { execFile, spawn } from 'node:child_process';
 import { openSync } from 'node:fs';
+import { CLIENTS_HOST, layOutHost, PREFIX_LENGTH } from '../../../hosts.ts';
 import { allLinks, type DirectedLink, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
-import { type Addresses, type NetworkConfig, type NodePorts, portNamesOf } from '../control.ts';
-
-const SUBNET = '10.77.0';
-/** The trial's own address, which reaches every node regardless of partitions. */
-const TRIAL_ADDRESS = `${SUBNET}.254`;
-const FIRST_PORT = 10_000;
+import type { Addresses, NetworkConfig, NodePorts } from '../control.ts';
 
 /**
  * The group of our interfaces. A trial that is run again finds those of its first run, and the firewall, and removes
@@ -25,7 +21,7 @@ const BRIDGE_SCRIPT = `
   ip link set lo up
   ip link add name ordeal group ${INTERFACE_GROUP} type bridge mcast_snooping 0
   ip link set ordeal up
-  ip addr add ${TRIAL_ADDRESS}/24 dev ordeal`;
+  ip addr add ${CLIENTS_HOST.address}/${PREFIX_LENGTH} dev ordeal`;
 
 /**
  * A link is a pair of bridge ports, so a cut holds for every protocol and destination. What kernels send to find their
@@ -73,13 +69,8 @@ export class Namespaces {
     await run('sh', ['-ec', BRIDGE_SCRIPT]);
     await nft([FIREWALL_RULES, ...buildSetCommands('add', 'links', this.#links)]);
     const entries = nodes.map(async (node, index): Promise<[NodeId, NodePorts]> => {
-      // There are no proxies here, so the ports that peers dial (`shared`, `from`) are the node's own.
-      const own = Object.fromEntries(portNamesOf(this.#config, node).map((name, index) => [name, FIRST_PORT + index]));
-      const from = Object.fromEntries(nodes.filter((other) => other !== node).map((other) => [other, own]));
-      return [
-        node,
-        { host: `${SUBNET}.${index + 1}`, namespace: await addNamespace(index + 1), own, shared: own, from },
-      ];
+      const ports = layOutHost(this.#config, node);
+      return [node, { ...ports, namespace: await addNamespace(index + 1, ports.host) }];
     });
     return { relayPort: 0, nodes: Object.fromEntries(await Promise.all(entries)) };
   }
@@ -116,12 +107,12 @@ export class Namespaces {
  * descriptor keeps it alive: `ip netns` would need to write under /run, and a mount over /run would hide the programs
  * that some systems keep there.
  */
-async function addNamespace(number: number): Promise<string> {
+async function addNamespace(number: number, address: string): Promise<string> {
   // The route is for multicast and for broadcasts to 255.255.255.255. The IPv6 address is usable at once, if the kernel
   // has IPv6.
   const script = `
     ip link add name eth0 type veth peer name port${number} netns ${process.pid}
-    ip addr add ${SUBNET}.${number}/24 broadcast + dev eth0
+    ip addr add ${address}/${PREFIX_LENGTH} broadcast + dev eth0
     ip link set eth0 addrgenmode none 2>/dev/null && ip addr add fe80::${number}/64 dev eth0 nodad 2>/dev/null || true
     ip link set lo up
     ip link set eth0 up
