@@ -3,7 +3,7 @@
  * get it from Linux namespaces, and the simulator models it, so one description runs in both worlds.
  */
 
-import { type NetworkConfig, type NodePorts, portNamesOf } from './processes/network/control.ts';
+import { declaredPortsOf, hasFixedNumbers, type NetworkConfig, type NodePorts } from './processes/network/control.ts';
 import type { NodeId } from './world.ts';
 
 /** With `proxies`, all nodes share one host, and differ by their ports. */
@@ -22,7 +22,8 @@ export const hostAddressOf = (nodes: readonly NodeId[], node: NodeId): string =>
 /** There are no proxies, so the ports that peers dial (`shared`, `from`) are the node's own. */
 export function layOutHost(config: Pick<NetworkConfig, 'nodes' | 'ports' | 'portsOf'>, node: NodeId): NodePorts {
   const { nodes } = config;
-  const own = Object.fromEntries(portNamesOf(config, node).map((name, index) => [name, FIRST_PORT + index]));
+  const ports = declaredPortsOf(config, node);
+  const own = hasFixedNumbers(ports) ? ports : Object.fromEntries(ports.map((name, at) => [name, FIRST_PORT + at]));
   const from = Object.fromEntries(nodes.filter((other) => other !== node).map((other) => [other, own]));
   return { host: hostAddressOf(nodes, node), own, shared: own, from };
 }

@@ -3,6 +3,7 @@
  * roles, and starts them in the order of their `after` dependencies.
  */
 
+import { listPortNames } from '../../world/processes/network/control.ts';
 import { CLIENTS, type NodeRole as RoleLayout } from '../../world/roles.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { AnySystem, Node, Role } from './system.ts';
@@ -53,7 +54,8 @@ export function whyInvalidRoles(system: SystemOutline): string | null {
     if (!/^[a-z][\w-]{0,23}$/i.test(name) || RESERVED_NAMES.includes(name))
       return `"${name}" cannot name a role: use letters, digits, - and _, but not ${RESERVED_NAMES.join(', ')}`;
     if ((role.command ?? system.command) === undefined) return `the role ${name} has no "command"`;
-    if (takesClients && role.ports?.length === 0) return `the role ${name} takes clients, so it needs a port`;
+    if (takesClients && role.ports !== undefined && listPortNames(role.ports).length === 0)
+      return `the role ${name} takes clients, so it needs a port`;
     const unknown = after.find((other) => !names.includes(other));
     if (unknown !== undefined) return `${name} starts after "${unknown}", but the roles are ${names.join(', ')}`;
   }

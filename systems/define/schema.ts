@@ -11,6 +11,11 @@ import type { AnySystem, OptionDefaults, System } from './system.ts';
 export const millisecondsSchema = z.number().int().min(0).max(600_000);
 export const holdTimeSchema = z.number().int().min(0).max(86_400_000);
 const names = z.array(z.string());
+const PORTS_FORM = 'must be a list of names, as in [client, peer], or names with numbers, as in { client: 2379 }';
+const portNumber = z.number().int().min(1).max(65_535);
+// An object lists keys that look like numbers first, whatever order they were written in.
+const fixedPorts = z.record(z.string().regex(/\D/), portNumber);
+const ports = z.union([names, fixedPorts], PORTS_FORM);
 const callback = functionSchema.optional();
 /** Any value is turned into text. */
 const environment = z.record(z.string(), z.custom<string | number | undefined>()).optional();
@@ -55,7 +60,7 @@ export const roleSchema = z.strictObject({
   after: names.optional(),
   clients: z.boolean().optional(),
   disk: z.boolean().optional(),
-  ports: names.optional(),
+  ports: ports.optional(),
 });
 
 const systemOrNodeFields = {
@@ -78,7 +83,7 @@ export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySyst
     version: z.union([z.string(), functionSchema], 'must be a text or a function').optional(),
     roles: z.record(z.string(), roleSchema).optional(),
     namedNodes: names.optional(),
-    ports: names.min(1).optional(),
+    ports: ports.refine((given) => Object.keys(given).length > 0, 'must have at least one port').optional(),
     network: z.enum(['proxies', 'namespaces']).optional(),
     startMs: z.number().int().min(100).max(3_600_000).optional(),
     urls: z.array(z.url()).min(1).optional(),

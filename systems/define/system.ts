@@ -61,8 +61,11 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    * relative to the system file. Programs must stay in the foreground.
    */
   command?(node: Node<O>): Command | readonly Program[];
-  /** Names of the ports of a node, if it listens on several. Clients use the first. */
-  readonly ports?: readonly [string, ...string[]];
+  /**
+   * Names of the ports of a node, if it listens on several. Clients use the first. With `network: 'namespaces'` they
+   * may have fixed numbers: `{ client: 2379, peer: 2380 }`.
+   */
+  readonly ports?: readonly [string, ...string[]] | { readonly [name: string]: number };
   /**
    * Use `'namespaces'` if nodes use UDP or find each other's addresses by themselves, so that proxies cannot link them.
    * Commands then need no `--network`; `trial()` and the service refuse the system. Default: `'proxies'`.
@@ -216,7 +219,7 @@ export interface Role<O extends OptionDefaults = OptionDefaults>
    * Names of each node's ports; `[]` if it listens on none. A node without a port is ready once it has called another,
    * or after 2 s. Default: the system's.
    */
-  readonly ports?: readonly string[];
+  readonly ports?: readonly string[] | { readonly [name: string]: number };
 }
 
 /** A fault such as an upgrade or a shard move. `injected` is what `inject` returned. */

@@ -4,14 +4,14 @@ import path from 'node:path';
 import type { Reason } from '../../history/reasons/reason.ts';
 import type { HostedStatus } from '../hosted-node.ts';
 import type { Evidence, NodeId } from '../world.ts';
-import { type PortsByName, portNamesOf } from './network/control.ts';
+import { type DeclaredPorts, type PortsByName, portNamesOf } from './network/control.ts';
 import type { ProcessEnd, ProgramLaunch } from './supervisor/node-process.ts';
 import type { Testbed } from './testbed.ts';
 
 /** How the nodes of a system run. An exception from any of these functions ends the trial as broken. */
 export interface NodeCommands {
-  /** Names of the ports that each node listens on. Clients use the first; it may serve other nodes, too. */
-  readonly ports?: readonly [string, ...string[]];
+  /** The ports that each node listens on. Clients use the first; it may serve other nodes, too. */
+  readonly ports?: DeclaredPorts;
   /**
    * Returns the programs of one node; called at every start. Most nodes have one program; Redis also has a Sentinel.
    */

@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Clock, NodeId, WorldObserver } from '../world.ts';
-import type { Addresses, NetworkConfig } from './network/control.ts';
+import { type Addresses, type DeclaredPorts, listPortNames, type NetworkConfig } from './network/control.ts';
 import { NetworkProcess } from './network/network-process.ts';
 import { RestartPolicy, type RestartRules } from './supervisor/restart-policy.ts';
 import { createTrialClock } from './trial-clock.ts';
@@ -37,16 +37,12 @@ export interface Testbed extends TestbedPlan, NetworkConfig {
 }
 
 /** Nodes with `ports` get links that carry bytes; nodes without any get links that carry messages. */
-export async function openTestbed(
-  plan: TestbedPlan,
-  ports: readonly string[],
-  observer: WorldObserver,
-): Promise<Testbed> {
+export async function openTestbed(plan: TestbedPlan, ports: DeclaredPorts, observer: WorldObserver): Promise<Testbed> {
   const { nodes, seed, portsOf } = plan;
   requireValidNodeNames(nodes);
   const home = plan.home ?? path.resolve(plan.directory, 'nodes');
   if (plan.home === undefined) makeDirectory(home);
-  const links = ports.length === 0 ? 'messages' : hasPrivateNetwork() ? 'namespaces' : 'proxies';
+  const links = listPortNames(ports).length === 0 ? 'messages' : hasPrivateNetwork() ? 'namespaces' : 'proxies';
   const token = randomBytes(12).toString('hex');
   const config: NetworkConfig = {
     nodes,

@@ -37,6 +37,7 @@ export async function startSimulated(
     {
       ...planMachines(system, plan),
       system: createServerSystemProxy(() => agent, system, source.is === 'file'),
+      networkMode: plan.network,
       project: project?.shown,
       hasLinks: hasLinks(system),
       environment: plan.environment,
@@ -69,6 +70,7 @@ export async function startSimulated(
       plan: {
         seed,
         world: plan.world,
+        network: plan.network,
         workload,
         founders: initialMembers,
         nodes,

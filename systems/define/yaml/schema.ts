@@ -186,7 +186,7 @@ export const descriptionSchema = z
       .describe('What `--set` can change. Each option has a default, or a list of values with the default first.'),
     ...nodeFields,
     ports: systemFields.ports.describe(
-      'Names of the ports of a node, if it listens on several. Clients use the first.',
+      'Names of the ports of a node, if it listens on several. Clients use the first. With `network: namespaces` they may have fixed numbers: `{ client: 2379, peer: 2380 }`.',
     ),
     roles: z
       .record(z.string(), role)

@@ -3,6 +3,7 @@
  * names before a trial starts.
  */
 
+import { listPortNames } from '../../../world/processes/network/control.ts';
 import { buildRoleLayout } from '../roles.ts';
 import type { Node } from '../system.ts';
 import type { SystemDescription } from './schema.ts';
@@ -17,7 +18,7 @@ export function createStubNode(description: SystemDescription, roleName?: string
   const nodes =
     layout?.flatMap((role) => role.nodes) ?? Array.from({ length: NODES_MAX }, (_, index) => `n${index + 1}`);
   const roleOf = (node: string): string => layout?.find((role) => role.nodes.includes(node))?.name ?? '';
-  const portsOf = (node: string): readonly string[] => description.roles?.[roleOf(node)]?.ports ?? ports;
+  const portsOf = (node: string): readonly string[] => listPortNames(description.roles?.[roleOf(node)]?.ports ?? ports);
   const addressOf = (node: string, port?: string): string => {
     const names = layout === undefined ? 'n1, n2, …' : nodes.join(', ');
     if (!nodes.includes(node))

@@ -12,10 +12,10 @@ export interface NetworkConfig {
   readonly nodes: readonly NodeId[];
   /** Links carry whole messages, or bytes: through our proxies, or through network namespaces and a firewall. */
   readonly links: 'messages' | 'proxies' | 'namespaces';
-  /** Names of the ports that each node listens on, if links carry bytes. */
-  readonly ports: readonly string[];
+  /** The ports that each node listens on, if links carry bytes. */
+  readonly ports: DeclaredPorts;
   /** For the nodes that have other ports, or none. */
-  readonly portsOf?: { readonly [node: NodeId]: readonly string[] } | undefined;
+  readonly portsOf?: { readonly [node: NodeId]: DeclaredPorts } | undefined;
   /** Where the journal of messages is written. */
   readonly directory: string;
   readonly seed: number;
@@ -24,12 +24,23 @@ export interface NetworkConfig {
   readonly token: string;
 }
 
-export const portNamesOf = (
+export type PortsByName = { readonly [name: string]: number };
+
+/** Names, for which Ordeal chooses numbers, or names with their numbers. Only a host of its own can have the latter. */
+export type DeclaredPorts = readonly string[] | PortsByName;
+
+export const hasFixedNumbers = (ports: DeclaredPorts): ports is PortsByName => !Array.isArray(ports);
+
+export const listPortNames = (ports: DeclaredPorts): readonly string[] =>
+  hasFixedNumbers(ports) ? Object.keys(ports) : ports;
+
+export const declaredPortsOf = (
   { ports, portsOf }: Pick<NetworkConfig, 'ports' | 'portsOf'>,
   node: NodeId,
-): readonly string[] => portsOf?.[node] ?? ports;
+): DeclaredPorts => portsOf?.[node] ?? ports;
 
-export type PortsByName = { readonly [name: string]: number };
+export const portNamesOf = (config: Pick<NetworkConfig, 'ports' | 'portsOf'>, node: NodeId): readonly string[] =>
+  listPortNames(declaredPortsOf(config, node));
 
 /** The address and ports of one node. */
 export interface NodePorts {

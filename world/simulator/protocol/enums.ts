@@ -57,6 +57,7 @@ export const SOCKET_EVENTS = [
   'timed-out',
   'datagram',
   'port-unreachable',
+  'host-assigned',
 ] as const;
 
 /** What a program tried to use in the socket call 'unsimulated'. */

@@ -5,7 +5,9 @@
 
 import type { HostRequirement } from '../../capabilities.ts';
 import type { NodeEnvironment } from '../../environment.ts';
+import type { NetworkMode } from '../../hosts.ts';
 import type { TimeAnswer } from '../../lifecycle/clock-evidence.ts';
+import type { DeclaredPorts } from '../../processes/network/control.ts';
 import type { ProgramLaunch } from '../../processes/supervisor/node-process.ts';
 import type { TestbedPlan } from '../../processes/testbed.ts';
 import type { NodeId, NodeState } from '../../world.ts';
@@ -39,8 +41,9 @@ export interface ServerSystem {
 /** `directory` gets the nodes' files and logs, unless it is "". */
 export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly system: ServerSystem;
-  /** The names of each node's ports, unless `portsOf` has others. */
-  readonly ports: readonly string[];
+  /** Each node's ports, unless `portsOf` has others. */
+  readonly ports: DeclaredPorts;
+  readonly networkMode?: NetworkMode | undefined;
   /** The real folder that programs see as the project. */
   readonly project?: string | undefined;
   /** Whether the nemesis can put faults on the links between nodes. */

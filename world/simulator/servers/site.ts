@@ -14,6 +14,7 @@ import type { Stepper } from '../programs/stepper.ts';
 import { Tracer } from '../programs/tracer.ts';
 import { IoRecorder } from './io/recorder.ts';
 import { buildLayout, portsOfNode } from './layout.ts';
+import { createSeparateHosts, ONE_HOST } from './network/address-space.ts';
 import { ServerNetwork } from './network/network.ts';
 import { isUnreachable } from './network/unsimulated.ts';
 import type { ServerPlan } from './plan.ts';
@@ -47,13 +48,20 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
   if (cause !== null) throw new ReasonError(because('simulator-unavailable', { cause }));
   const { nodes, seed, simulation } = plan;
   const clock = new ServerTimeline(plan.trace);
-  const layout = buildLayout(plan, VIRTUAL_PATHS.nodes);
-  const owners = new Map(nodes.flatMap((node) => portsOfNode(layout, node).map((port) => [port, node] as const)));
+  const layout = buildLayout(plan, VIRTUAL_PATHS.nodes, plan.networkMode);
+  const hosts = plan.networkMode === 'namespaces' ? nodes : undefined;
+  const addresses = hosts === undefined ? ONE_HOST : createSeparateHosts(hosts);
+  const owners = new Map(
+    nodes.flatMap((node) =>
+      portsOfNode(layout, node).map((port) => [addresses.identifyPort(node, port), node] as const),
+    ),
+  );
   const network = new ServerNetwork({
     clock,
     seed,
     nodes,
     latencies: simulation?.network,
+    addresses,
     ownerOfPort: (port) => owners.get(port),
     onFatalUnsimulatedCall: ({ node, name, how }) =>
       observer.failure(because('program-unfit', { node: node ?? 'client', name, how }), null),
@@ -67,7 +75,7 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
   const tracer = await Tracer.spawn();
   try {
     if (plan.gdbStop !== undefined) tracer.stopForGdb(plan.gdbStop);
-    const files = new MachineView({ ...plan, folder: tracer.folder });
+    const files = new MachineView({ ...plan, hosts, folder: tracer.folder });
     return { ...plan, layout, clock, tracer, slots: [], files, network, refusals, io, restarts, observer, diskTimes };
   } catch (error) {
     tracer.close();

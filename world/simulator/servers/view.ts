@@ -9,6 +9,7 @@ import { homedir } from 'node:os';
 import path from 'node:path';
 import { copyNodeFiles } from '../../../history/store/node-files.ts';
 import { type EnvVariables, inheritedServerVariables, type NodeEnvironment } from '../../environment.ts';
+import type { NodeId } from '../../world.ts';
 import { type LoadedFile, readLoadedFiles, startLoadedFilesLog } from '../programs/loaded-files.ts';
 import type { StepRecord } from '../programs/records.ts';
 import { buildProgramEnvironment } from '../programs/site.ts';
@@ -26,6 +27,8 @@ export interface ViewPlan {
   readonly project?: string | undefined;
   readonly environment?: NodeEnvironment | undefined;
   readonly listsFiles?: boolean | undefined;
+  /** The nodes, if each is a host of its own. */
+  readonly hosts?: readonly NodeId[] | undefined;
 }
 
 const TEMPORARY_FOLDERS = ['/tmp', '/var/tmp', '/dev/shm'];
@@ -47,7 +50,7 @@ export class MachineView {
   readonly #variables: EnvVariables;
   readonly #records: readonly StepRecord[];
 
-  constructor({ folder, project, environment = { added: {} }, listsFiles = false }: ViewPlan) {
+  constructor({ folder, project, environment = { added: {} }, listsFiles = false, hosts }: ViewPlan) {
     this.#folder = fs.realpathSync(folder);
     const trialMounts: VirtualMount[] = [VIRTUAL_PATHS.root, ...TEMPORARY_FOLDERS].map((virtual) => ({
       virtual,
@@ -70,7 +73,7 @@ export class MachineView {
     ];
     this.#records = [
       ...hostFolders.map(({ virtual, real }) => encodeViewRecord('host-folder', virtual, real)),
-      ...[...this.#mounts, ...writeMachineFiles(this.#folder)].map(({ virtual, real }) =>
+      ...[...this.#mounts, ...writeMachineFiles(this.#folder, hosts)].map(({ virtual, real }) =>
         encodeViewRecord('mount', virtual, real),
       ),
       ...listSearchFolders().map(({ prefix, folder }) => encodeViewRecord('user-path', prefix, folder)),

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { MS, SECOND } from '../../../../history/time-units.ts';
+import { ONE_HOST } from '../../../../world/simulator/servers/network/address-space.ts';
 import {
   type Datagram,
   DatagramNetwork,
@@ -16,6 +17,7 @@ it('some duplicates of datagrams arrive at once, and others up to two seconds la
     seed: 1,
     clock: { now: () => 0, after: (delayNs: number) => delaysNs.push(delayNs) },
     routes: { links: [link], latencies: { latencyNs: { min: MS, max: MS } } },
+    addresses: ONE_HOST,
     findAlias: () => undefined,
   } as unknown as DatagramPlan);
   const destination = withPort(0, 7000);

@@ -2,6 +2,7 @@
 
 import type { EmittedRecord, StepRecord } from '../../../../world/simulator/programs/records.ts';
 import type { StepResult, Tracer, TracerLaunch } from '../../../../world/simulator/programs/tracer.ts';
+import { ONE_HOST } from '../../../../world/simulator/servers/network/address-space.ts';
 import { type NetworkPlan, ServerNetwork } from '../../../../world/simulator/servers/network/network.ts';
 import type { UnsimulatedCall } from '../../../../world/simulator/servers/network/unsimulated.ts';
 import type { RunningProgram } from '../../../../world/simulator/servers/running-program.ts';
@@ -30,6 +31,7 @@ export class ServerBench implements Clock {
       clock: this,
       seed,
       nodes: NODES,
+      addresses: ONE_HOST,
       ownerOfPort: () => null,
       onFatalUnsimulatedCall: unfit,
       ...plan,

@@ -11,11 +11,11 @@ import type { Clock, DatagramCounts, LinkCounts, RuledLink } from '../../../worl
 import { SimulatedLink } from '../../network.ts';
 import { FAULT_FREE_NETWORK, type NetworkOptions } from '../../options.ts';
 import type { RunningProgram } from '../running-program.ts';
+import { type AddressSpace, INADDR_ANY, type PortId } from './address-space.ts';
 import {
   type DatagramContent,
   encodeSocketEvent,
   formatAddress,
-  hostOf,
   portOf,
   type SocketAddress,
   withPort,
@@ -26,8 +26,9 @@ export interface DatagramPlan {
   readonly clock: Clock;
   readonly seed: number;
   readonly routes: Pick<TcpRoutes, 'latencies' | 'links' | 'withoutPower'>;
+  readonly addresses: AddressSpace;
   /** The machine that was given a port, or has listened there for TCP. */
-  readonly ownerOfPort: (port: number) => MachineId | undefined;
+  readonly ownerOfPort: (port: PortId) => MachineId | undefined;
   readonly findAlias: (port: number) => PortAlias | undefined;
 }
 
@@ -45,8 +46,6 @@ export interface UdpSocket {
   readonly aliasPorts: Map<number, number>;
 }
 
-const INADDR_ANY = 0;
-const LOOPBACK_NET = 127;
 const NAMED_ADDRESSES_MAX = 3;
 /** Each duplicate draws one of these limits for its extra delay. Only a late copy can undo a newer update. */
 const COPY_DELAY_LIMITS_MS = [0, 20, 200, 2000];
@@ -60,8 +59,8 @@ export class DatagramNetwork {
   #copies = 0;
   #sockets: UdpSocket[] = [];
   /** Who has bound each port most recently. */
-  readonly #owners = new Map<number, MachineId>();
-  readonly #droppedByAddress = new Map<SocketAddress, number>();
+  readonly #owners = new Map<PortId, MachineId>();
+  readonly #droppedByAddress = new Map<SocketAddress, { readonly port: PortId; readonly count: number }>();
   readonly #sentToPeers = new Map<MachineId, number>();
   #hasNodeListened = false;
 
@@ -80,7 +79,7 @@ export class DatagramNetwork {
     this.#sockets = this.#sockets.filter((socket) => socket !== old);
     if (portOf(address) === 0) return;
     this.#sockets.push({ program, id, address, peer, aliasPorts: old?.aliasPorts ?? new Map() });
-    this.#owners.set(portOf(address), program.node);
+    this.#owners.set(this.#plan.addresses.identifyPort(program.node, address), program.node);
     this.#hasNodeListened ||= program.node !== null && peer === 0;
   }
 
@@ -88,28 +87,27 @@ export class DatagramNetwork {
     return this.#sockets.find((socket) => socket.program === program && socket.id === id);
   }
 
-  /** Undefined for an address that is no part of the trial. */
-  ownerOf(address: SocketAddress): MachineId | undefined {
-    if (hostOf(address) >>> 24 !== LOOPBACK_NET) return undefined;
-    const port = portOf(address);
+  /** Undefined for a port that is no part of the trial. */
+  ownerOf(port: PortId): MachineId | undefined {
     return this.#owners.has(port) ? this.#owners.get(port) : this.#plan.ownerOfPort(port);
   }
 
   /** Returns the machine that the datagram is for. If there is none, it does nothing. */
   send(sender: UdpSocket, asSent: Datagram, atNs: number): MachineId | undefined {
-    const { clock, findAlias } = this.#plan;
+    const { clock, addresses, findAlias } = this.#plan;
     const alias = findAlias(portOf(asSent.destination));
     if (alias !== undefined) sender.aliasPorts.set(alias.port, portOf(asSent.destination));
     const datagram = alias ? { ...asSent, destination: withPort(asSent.destination, alias.port) } : asSent;
-    const receiver = this.#findReceiver(datagram);
     const from = sender.program.node;
-    const to = receiver === undefined ? this.ownerOf(datagram.destination) : receiver.program.node;
+    const port = addresses.identifyPort(from, datagram.destination);
+    const receiver = this.#findReceiver(datagram, port);
+    const to = receiver === undefined ? this.ownerOf(port) : receiver.program.node;
     if (to === undefined) return undefined;
     if (from !== null && to !== null && from !== to) addOne(this.#sentToPeers, from);
     const replyAlias = receiver && findAlias(portOf(sourceSeenBy(receiver, datagram)));
     const link = this.#findLink(alias?.via ?? from, replyAlias?.via ?? to);
     const deliver = (): void => {
-      const socket = this.#findReceiver(datagram);
+      const socket = this.#findReceiver(datagram, port);
       if (socket?.program.node === to) {
         const source = sourceSeenBy(socket, datagram);
         socket.program.sendRecord(encodeSocketEvent({ ...datagram, kind: 'datagram', id: socket.id, source }));
@@ -121,8 +119,9 @@ export class DatagramNetwork {
     return to;
   }
 
-  countDropped(address: SocketAddress): void {
-    addOne(this.#droppedByAddress, address);
+  countDropped(sender: MachineId, address: SocketAddress): void {
+    const count = (this.#droppedByAddress.get(address)?.count ?? 0) + 1;
+    this.#droppedByAddress.set(address, { port: this.#plan.addresses.identifyPort(sender, address), count });
   }
 
   hasSentToPeer(node: MachineId): boolean {
@@ -145,7 +144,9 @@ export class DatagramNetwork {
   /** Undefined if the trial had nothing to do with UDP. */
   counts(): DatagramCounts | undefined {
     // A datagram was only early if a program of the trial has bound its port since.
-    const dropped = [...this.#droppedByAddress].filter(([address]) => this.ownerOf(address) === undefined);
+    const dropped = [...this.#droppedByAddress]
+      .filter(([, { port }]) => this.ownerOf(port) === undefined)
+      .map(([address, { count }]) => [address, count] as const);
     if (!this.#hasNodeListened && this.#sentToPeers.size + dropped.length === 0) return undefined;
     return {
       betweenNodes: sumCounts([...this.#sentToPeers]),
@@ -163,10 +164,11 @@ export class DatagramNetwork {
   }
 
   /** The most specific socket gets it. Among equals, as with SO_REUSEPORT, each source keeps to one. */
-  #findReceiver(datagram: Datagram): UdpSocket | undefined {
+  #findReceiver(datagram: Datagram, port: PortId): UdpSocket | undefined {
     const { source, destination } = datagram;
     const matching = this.#sockets
       .filter(({ address }) => address === destination || address === withPort(INADDR_ANY, portOf(destination)))
+      .filter(({ program, address }) => this.#plan.addresses.identifyPort(program.node, address) === port)
       .filter((socket) => socket.peer === 0 || socket.peer === sourceSeenBy(socket, datagram));
     const rankOf = ({ address, peer }: UdpSocket): number => Number(address === destination) + Number(peer !== 0);
     const bestRank = Math.max(...matching.map(rankOf));

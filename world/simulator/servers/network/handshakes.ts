@@ -6,9 +6,10 @@
 import { MS, SECOND } from '../../../../history/time-units.ts';
 import { pick } from '../../../../seed/draw.ts';
 import type { Clock, NodeId } from '../../../world.ts';
+import { type AddressSpace, INADDR_ANY, type PortId } from './address-space.ts';
 import { Alarm } from './alarm.ts';
 import type { SimulatedSocket } from './endpoint.ts';
-import { encodeSocketEvent, hostOf, portOf, type SocketAddress } from './records.ts';
+import { encodeSocketEvent, hostOf, type SocketAddress } from './records.ts';
 import type { MachineId, TcpRoute, TcpRoutes } from './routes.ts';
 
 export interface TcpListener extends SimulatedSocket {
@@ -26,7 +27,8 @@ export interface PendingConnect extends SimulatedSocket {
 export interface HandshakePlan {
   readonly clock: Clock;
   readonly routes: TcpRoutes;
-  readonly ownerOfPort: (port: number) => NodeId | null | undefined;
+  readonly addresses: AddressSpace;
+  readonly ownerOfPort: (port: PortId) => NodeId | null | undefined;
   readonly connect: (pending: PendingConnect, listener: TcpListener, outbound: TcpRoute, inbound: TcpRoute) => void;
 }
 
@@ -40,7 +42,6 @@ interface Attempt {
 
 /** As in trials on real processes, a refusal between nodes is delayed, so that reconnecting in a loop costs little. */
 const REFUSAL_DELAY_NS = 50 * MS;
-const INADDR_ANY = 0;
 const RETRY_NS = SECOND;
 const BACKOFF_MAX_NS = 120 * SECOND;
 
@@ -49,26 +50,26 @@ export class Handshakes {
   readonly #plan: HandshakePlan;
   readonly #attempts = new Map<PendingConnect, Attempt>();
   /** Who has listened on each port most recently. */
-  readonly #owners = new Map<number, MachineId>();
+  readonly #owners = new Map<PortId, MachineId>();
 
   constructor(plan: HandshakePlan) {
     this.#plan = plan;
   }
 
   /** Undefined for a port that is no part of the trial. */
-  ownerOf(port: number): MachineId | undefined {
+  ownerOf(port: PortId): MachineId | undefined {
     return this.#owners.has(port) ? this.#owners.get(port) : (this.#plan.ownerOfPort(port) ?? undefined);
   }
 
   listen(listener: TcpListener): void {
     this.listeners.add(listener);
-    this.#owners.set(portOf(listener.address), listener.program.node);
+    this.#owners.set(this.#identifyPort(listener, listener.address), listener.program.node);
   }
 
   begin(pending: PendingConnect, atNs: number): void {
     const { clock, routes } = this.#plan;
     const attempt: Attempt = {
-      key: routes.drawConnectionKey(pending.program.node, portOf(pending.to)),
+      key: routes.drawConnectionKey(pending.program.node, this.#identifyPort(pending, pending.to)),
       givesUpAt: atNs + computeConnectTimeoutNs(pending),
       alarm: new Alarm(clock, () => this.#onAlarm(pending, attempt)),
       state: 'sent',
@@ -88,20 +89,26 @@ export class Handshakes {
       if (attempt.state === 'unanswered') this.#sendSyn(pending, attempt, this.#plan.clock.now());
   }
 
+  #identifyPort({ program }: SimulatedSocket, address: SocketAddress): PortId {
+    return this.#plan.addresses.identifyPort(program.node, address);
+  }
+
   #sendSyn(pending: PendingConnect, attempt: Attempt, atNs: number): void {
     attempt.state = 'sent';
     attempt.alarm.set(this.#findTarget(pending, attempt).outbound.drawArrival(atNs, 0));
   }
 
   /** A listener on the very address comes before one on all addresses. Several share a port by SO_REUSEPORT. */
-  #findTarget({ program, to, via }: PendingConnect, { key }: Attempt) {
-    const onPort = [...this.listeners].filter(({ address }) => portOf(address) === portOf(to));
+  #findTarget(pending: PendingConnect, { key }: Attempt) {
+    const { program, to, via } = pending;
+    const { routes, addresses } = this.#plan;
+    const port = this.#identifyPort(pending, to);
+    const onPort = [...this.listeners].filter((listener) => this.#identifyPort(listener, listener.address) === port);
     const exact = onPort.filter(({ address }) => address === to);
     const matching = exact.length > 0 ? exact : onPort.filter(({ address }) => hostOf(address) === INADDR_ANY);
     const listener = matching.length === 0 ? null : pick(key, matching);
-    const owner = listener === null ? this.ownerOf(portOf(to)) : listener.program.node;
-    const callee = owner === undefined ? program.node : owner;
-    const { routes } = this.#plan;
+    const candidates = [listener?.program.node, addresses.findMachine(port), this.ownerOf(port)];
+    const [callee = program.node] = candidates.filter((machine) => machine !== undefined);
     return {
       listener,
       outbound: routes.createRoute(program.node, callee, routes.link(via, callee), key),

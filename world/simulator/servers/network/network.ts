@@ -9,6 +9,7 @@ import { type Clock, isSameLinkRule, type Links, type NodeId, type RuledLink } f
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { EPHEMERAL_PORTS, FIRST_EPHEMERAL_PORT } from '../../protocol/constants.ts';
 import type { RunningProgram } from '../running-program.ts';
+import type { AddressSpace, PortId } from './address-space.ts';
 import { DatagramNetwork } from './datagrams.ts';
 import { type SimulatedSocket, TcpEndpoint } from './endpoint.ts';
 import { Handshakes, type PendingConnect, type TcpListener } from './handshakes.ts';
@@ -29,8 +30,9 @@ export interface NetworkPlan {
   readonly seed: number;
   readonly nodes: readonly NodeId[];
   readonly latencies?: Latencies | undefined;
+  readonly addresses: AddressSpace;
   /** The node to which a port was given, whether it listens there or not. */
-  readonly ownerOfPort: (port: number) => NodeId | null | undefined;
+  readonly ownerOfPort: (port: PortId) => NodeId | null | undefined;
   /** Called when a program needs a feature that the simulator lacks, so that the trial cannot go on. */
   readonly onFatalUnsimulatedCall: (what: UnsimulatedCall) => void;
 }
@@ -72,19 +74,20 @@ export class ServerNetwork {
   readonly #booted = new Set<MachineId>();
   readonly #haveListened = new Set<MachineId>();
   readonly #haveConnected = new Set<MachineId>();
-  readonly #unsimulatedCalls = new Map<string, { readonly what: UnsimulatedCall; readonly address: SocketAddress }>();
+  readonly #unsimulatedCalls = new Map<string, { readonly what: UnsimulatedCall; readonly port: PortId }>();
   #connectionCount = 0;
 
   constructor(plan: NetworkPlan) {
-    const { clock, seed, nodes, ownerOfPort } = plan;
+    const { clock, seed, nodes, addresses, ownerOfPort } = plan;
     const routes = new TcpRoutes(seed, nodes, plan.latencies);
     this.#plan = plan;
     this.#routes = routes;
-    this.#handshakes = new Handshakes({ clock, routes, ownerOfPort, connect: this.#establish.bind(this) });
+    this.#handshakes = new Handshakes({ clock, routes, addresses, ownerOfPort, connect: this.#establish.bind(this) });
     this.#datagrams = new DatagramNetwork({
       clock,
       seed,
       routes,
+      addresses,
       ownerOfPort: (port) => this.#handshakes.ownerOf(port),
       findAlias: (port) => this.#aliases[port - FIRST_ALIAS_PORT],
     });
@@ -100,9 +103,10 @@ export class ServerNetwork {
   }
 
   launchRecords(node: MachineId): StepRecord[] {
-    if (this.#booted.has(node)) return [];
+    const events = this.#plan.addresses.describeHost(node);
+    if (!this.#booted.has(node)) events.push({ kind: 'booted', hasClients: node === null });
     this.#booted.add(node);
-    return [encodeSocketEvent({ kind: 'booted', hasClients: node === null })];
+    return events.map(encodeSocketEvent);
   }
 
   onRecord(program: RunningProgram, record: EmittedRecord): void {
@@ -219,15 +223,15 @@ export class ServerNetwork {
 
   /** What has failed only because it is not simulated, and may explain why a program does not work. */
   listUnsimulatedCalls(): UnsimulatedCall[] {
-    const isRelevant = ({ name, node }: UnsimulatedCall, address: SocketAddress): boolean => {
+    const isRelevant = ({ name, node }: UnsimulatedCall, port: PortId): boolean => {
       // Most runtimes try IPv6 first.
       if (name === 'ipv6') return !this.#haveListened.has(node) && !this.#haveConnected.has(node);
-      if (name === 'udp') return this.#datagrams.ownerOf(address) === undefined;
+      if (name === 'udp') return this.#datagrams.ownerOf(port) === undefined;
       // A connect to an unknown port was harmless if a program of the trial has listened there since.
-      return name !== 'port' || this.#handshakes.ownerOf(portOf(address)) === undefined;
+      return name !== 'port' || this.#handshakes.ownerOf(port) === undefined;
     };
     return [...this.#unsimulatedCalls.values()]
-      .filter(({ what, address }) => isRelevant(what, address))
+      .filter(({ what, port }) => isRelevant(what, port))
       .map(({ what }) => what);
   }
 
@@ -257,8 +261,10 @@ export class ServerNetwork {
     const { via = socket.program.node, port = portOf(to) } = this.#aliases[portOf(to) - FIRST_ALIAS_PORT] ?? {};
     const pending = { ...socket, via, to: withPort(to, port) };
     this.#add(pending);
-    this.#haveConnected.add(pending.program.node);
-    if (this.#handshakes.ownerOf(port) === undefined) this.#noteUnsimulated(pending.program.node, 'port', pending.to);
+    const { node } = socket.program;
+    this.#haveConnected.add(node);
+    const owner = this.#handshakes.ownerOf(this.#plan.addresses.identifyPort(node, pending.to));
+    if (owner === undefined) this.#noteUnsimulated(node, 'port', pending.to);
     this.#handshakes.begin(pending, atNs);
   }
 
@@ -303,7 +309,7 @@ export class ServerNetwork {
   }
 
   #dropDatagram({ node }: RunningProgram, address: SocketAddress): void {
-    this.#datagrams.countDropped(address);
+    this.#datagrams.countDropped(node, address);
     this.#noteUnsimulated(node, 'udp', address);
   }
 
@@ -347,7 +353,7 @@ export class ServerNetwork {
     const key = `${node} ${what.how}`;
     const isNew = !this.#unsimulatedCalls.has(key);
     if (!isNew || this.#unsimulatedCalls.size < UNSIMULATED_CALLS_MAX)
-      this.#unsimulatedCalls.set(key, { what, address });
+      this.#unsimulatedCalls.set(key, { what, port: this.#plan.addresses.identifyPort(node, address) });
     if (isNew && isFatal(what)) this.#plan.onFatalUnsimulatedCall(what);
   }
 }

@@ -14,6 +14,7 @@ export type SocketAddress = number;
 
 export const portOf = (address: SocketAddress): number => address % 2 ** 16;
 export const hostOf = (address: SocketAddress): number => Math.floor(address / 2 ** 16);
+export const toSocketAddress = (host: number, port: number): SocketAddress => host * 2 ** 16 + port;
 export const withPort = (address: SocketAddress, port: number): SocketAddress => address - portOf(address) + port;
 export const formatAddress = (address: SocketAddress): string =>
   `${[24, 16, 8, 0].map((shift) => (hostOf(address) >>> shift) & 255).join('.')}:${portOf(address)}`;
@@ -70,6 +71,8 @@ export type SocketCall = { readonly id: number } & (
 export type SocketEvent =
   /** The machine has just booted, and so has no ports in TIME_WAIT. */
   | { readonly kind: 'booted'; readonly hasClients: boolean }
+  /** The program's machine is a host of its own. */
+  | { readonly kind: 'host-assigned'; readonly name: string; readonly address: number; readonly prefixLength: number }
   /** A connection has joined the accept queue of the listener `id`. */
   | {
       readonly kind: 'incoming';
@@ -127,6 +130,8 @@ export function encodeSocketEvent(event: SocketEvent): StepRecord {
   switch (event.kind) {
     case 'booted':
       return { subject, kind, values: [0, Number(event.hasClients)] };
+    case 'host-assigned':
+      return { subject, kind, values: [0, event.address, event.prefixLength], data: Buffer.from(event.name) };
     case 'incoming':
       return { subject, kind, values: [event.id, event.newId, event.address, event.peer] };
     case 'established':

@@ -5,6 +5,8 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { listHostEntries } from '../../../hosts.ts';
+import type { NodeId } from '../../../world.ts';
 import {
   BACKLOG_MAX,
   FREE_MEMORY_BYTES,
@@ -66,14 +68,20 @@ const PROC_FILES = {
   '/proc/sys/vm/overcommit_memory': ['1'],
 };
 
-/** Returns the mounts for the files in /etc. The tracer mounts /proc and /sys itself. */
-export function writeMachineFiles(folder: string): VirtualMount[] {
+/**
+ * Returns the mounts for the files in /etc. The tracer mounts /proc and /sys itself. `hosts` are the nodes, if each is
+ * a host of its own.
+ */
+export function writeMachineFiles(folder: string, hosts?: readonly NodeId[]): VirtualMount[] {
   const toRealPath = (virtual: string): string => path.join(folder, MACHINE_FOLDER, virtual);
-  for (const [virtual, lines] of Object.entries({ ...ETC_FILES, ...PROC_FILES })) {
+  const hostFiles = hosts && { '/etc/hosts': listHostEntries(hosts), '/etc/hostname': [] };
+  for (const [virtual, lines] of Object.entries({ ...ETC_FILES, ...PROC_FILES, ...hostFiles })) {
     fs.mkdirSync(path.dirname(toRealPath(virtual)), { recursive: true });
     if (lines.length > 0) fs.writeFileSync(toRealPath(virtual), `${lines.join('\n')}\n`);
   }
   // The C library would look for a missing one whenever it formats a time.
   fs.symlinkSync('/usr/share/zoneinfo/Etc/UTC', toRealPath('/etc/localtime'));
+  // The tracer shows each host its own name there.
+  if (hosts !== undefined) fs.symlinkSync('/proc/sys/kernel/hostname', toRealPath('/etc/hostname'));
   return Object.keys(ETC_FILES).map((virtual) => ({ virtual, real: toRealPath(virtual) }));
 }

@@ -107,6 +107,11 @@ static void write_uuid(FILE *file, const struct task *task) {
     fputc(*pattern == 'x' ? "0123456789abcdef"[draw(DRAW_DATA, program->data_draws++, 0) % 16] : *pattern, file);
 }
 
+static void write_host_name(FILE *file, const struct task *task) {
+  (void)task;
+  fprintf(file, "%s\n", program->host.name);
+}
+
 #define MOUNTS "/dev/root / ext4 rw 0 0\nproc /proc proc rw 0 0\ntmpfs /dev/shm tmpfs rw 0 0\n"
 
 static const struct proc_file TASK_FILES[] = {
@@ -136,6 +141,12 @@ static const struct proc_file BOOT_FILES[] = {
     {0},
 };
 
+/* Likewise for a machine that is a host of its own. */
+static const struct proc_file HOST_FILES[] = {
+    {"/sys/kernel/hostname", write_host_name, NULL},
+    {0},
+};
+
 /* The kernel's own files are the same in every run, once the targets of links are translated. */
 static const char *const NATIVE_FILES[] = {"/exe", "/cwd", "/root", "/fd", "/cmdline", "/environ", "/comm", "/auxv"};
 
@@ -154,12 +165,13 @@ static void write_proc_file(const struct proc_file *entry, const char *real_path
 }
 
 static void write_kernel_file(const char *path, char real_path[PATH_MAX]) {
-  const struct proc_file *boot_file = has_own_boot() ? find_proc_file(BOOT_FILES, path) : NULL;
-  if (boot_file == NULL) return write_proc_file(find_proc_file(KERNEL_FILES, path), real_path, NULL);
+  const struct proc_file *own_file = has_own_boot() ? find_proc_file(BOOT_FILES, path) : NULL;
+  if (own_file == NULL && has_own_host()) own_file = find_proc_file(HOST_FILES, path);
+  if (own_file == NULL) return write_proc_file(find_proc_file(KERNEL_FILES, path), real_path, NULL);
   // Each machine needs its own copy, because others may run between its open and its read.
   char suffix[16];
   sprintf(suffix, ".%d", program->machine);
-  if (concat_path(real_path, real_path, suffix)) write_proc_file(boot_file, real_path, NULL);
+  if (concat_path(real_path, real_path, suffix)) write_proc_file(own_file, real_path, NULL);
 }
 
 static bool find_task(const struct thread *caller, int id, struct task *task) {

@@ -116,5 +116,6 @@ void on_uname(struct thread *thread) {
   struct utsname real, reported = {"Linux", HOST_NAME, KERNEL_RELEASE, "#1", "", "(none)"};
   uname(&real);
   strcpy(reported.machine, real.machine);
+  if (has_own_host()) strcpy(reported.nodename, program->host.name);
   answer_with_data(thread, 0, &reported, sizeof reported);
 }

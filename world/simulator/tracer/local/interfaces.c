@@ -1,6 +1,6 @@
 /*
- * Emulates the ioctls and netlink requests by which a server lists network interfaces. There is only loopback, with
- * 127.0.0.1, and it never changes. A netlink socket is really a Unix datagram socket, to which the tracer sends the
+ * Emulates the ioctls and netlink requests by which a server lists network interfaces. There is loopback, and eth0 on a
+ * host of its own. They never change. A netlink socket is really a Unix datagram socket, to which the tracer sends the
  * replies.
  */
 
@@ -14,47 +14,101 @@
 
 #include <linux/rtnetlink.h>
 
-#define NAME "lo"
-#define INDEX 1
-#define FLAGS (IFF_UP | IFF_LOOPBACK | IFF_RUNNING)
 /* IFF_LOWER_UP, which only netlink tells. */
 #define HAS_CARRIER 0x10000
-#define MTU 65536
 #define QUEUE_LENGTH 1000
-#define PREFIX_BITS 8
+
+struct interface {
+  char name[IFNAMSIZ];
+  int index, type, flags, mtu, scope, prefix_length;
+  uint32_t address, broadcast;
+  unsigned char hardware_address[IFHWADDRLEN], hardware_broadcast[IFHWADDRLEN];
+};
+
+static const struct interface LOOPBACK = {.name = "lo",
+                                          .index = LOOPBACK_INDEX,
+                                          .type = ARPHRD_LOOPBACK,
+                                          .flags = IFF_UP | IFF_LOOPBACK | IFF_RUNNING,
+                                          .mtu = 65536,
+                                          .scope = RT_SCOPE_HOST,
+                                          .prefix_length = 8,
+                                          .address = INADDR_LOOPBACK};
+
+/* Some stores take their id from the hardware address, so it holds the host's address. */
+static struct interface describe_ethernet(struct host host) {
+  uint32_t address = host.address;
+  return (struct interface){.name = "eth0",
+                            .index = ETHERNET_INDEX,
+                            .type = ARPHRD_ETHER,
+                            .flags = IFF_UP | IFF_BROADCAST | IFF_RUNNING | IFF_MULTICAST,
+                            .mtu = 1500,
+                            .scope = RT_SCOPE_UNIVERSE,
+                            .prefix_length = host.prefix_length,
+                            .address = address,
+                            .broadcast = address | ~netmask_of(host.prefix_length),
+                            .hardware_address = {2, 0, address >> 24, address >> 16, address >> 8, address},
+                            .hardware_broadcast = {255, 255, 255, 255, 255, 255}};
+}
+
+/* They are numbered from 1. Returns false after the last. */
+static bool get_interface(int index, struct interface *interface) {
+  if (index == LOOPBACK_INDEX) *interface = LOOPBACK;
+  else if (index == ETHERNET_INDEX && has_own_host()) *interface = describe_ethernet(program->host);
+  else return false;
+  return true;
+}
+
+static bool find_interface(const char *name, struct interface *interface) {
+  for (int index = 1; get_interface(index, interface); index++)
+    if (strncmp(interface->name, name, IFNAMSIZ) == 0) return true;
+  return false;
+}
 
 static void set_address(struct ifreq *request, uint32_t address) {
   struct sockaddr_in value = {.sin_family = AF_INET, .sin_addr = {htonl(address)}};
   memcpy(&request->ifr_addr, &value, sizeof value);
 }
 
+/* Without a buffer, the program asks how large one must be. */
 static void list_interfaces(struct thread *thread) {
   struct ifconf list;
-  struct ifreq entry = {.ifr_name = NAME, .ifr_map = {0}};
-  set_address(&entry, INADDR_LOOPBACK);
+  struct interface interface;
   read_memory(thread, argument(thread, 2), &list, sizeof list);
-  list.ifc_len = list.ifc_buf == NULL || list.ifc_len >= (int)sizeof entry ? sizeof entry : 0;
-  write_memory(thread, (uint64_t)list.ifc_buf, &entry, list.ifc_len);
+  int capacity = list.ifc_len;
+  list.ifc_len = 0;
+  for (int index = 1; get_interface(index, &interface); index++) {
+    struct ifreq entry = {.ifr_map = {0}};
+    if (list.ifc_buf != NULL && list.ifc_len + (int)sizeof entry > capacity) break;
+    strcpy(entry.ifr_name, interface.name);
+    set_address(&entry, interface.address);
+    if (list.ifc_buf != NULL) write_memory(thread, (uint64_t)list.ifc_buf + list.ifc_len, &entry, sizeof entry);
+    list.ifc_len += sizeof entry;
+  }
   answer_with_data(thread, 2, &list, sizeof list);
 }
 
 static void answer_interface_query(struct thread *thread, unsigned command) {
   struct ifreq request;
+  struct interface interface;
   if (!read_memory(thread, argument(thread, 2), &request, sizeof request)) return answer_call(thread, -EFAULT);
-  if (command == SIOCGIFNAME ? request.ifr_ifindex != INDEX : strcmp(request.ifr_name, NAME) != 0)
-    return answer_call(thread, -ENODEV);
+  bool exists = command == SIOCGIFNAME ? get_interface(request.ifr_ifindex, &interface)
+                                       : find_interface(request.ifr_name, &interface);
+  if (!exists) return answer_call(thread, -ENODEV);
   switch (command) {
-  case SIOCGIFNAME: strcpy(request.ifr_name, NAME); break;
-  case SIOCGIFINDEX: request.ifr_ifindex = INDEX; break;
-  case SIOCGIFFLAGS: request.ifr_flags = FLAGS; break;
-  case SIOCGIFMTU: request.ifr_mtu = MTU; break;
+  case SIOCGIFNAME: strcpy(request.ifr_name, interface.name); break;
+  case SIOCGIFINDEX: request.ifr_ifindex = interface.index; break;
+  case SIOCGIFFLAGS: request.ifr_flags = interface.flags; break;
+  case SIOCGIFMTU: request.ifr_mtu = interface.mtu; break;
   case SIOCGIFMETRIC: request.ifr_metric = 0; break;
   case SIOCGIFTXQLEN: request.ifr_qlen = QUEUE_LENGTH; break;
-  case SIOCGIFHWADDR: request.ifr_hwaddr = (struct sockaddr){.sa_family = ARPHRD_LOOPBACK}; break;
+  case SIOCGIFHWADDR:
+    request.ifr_hwaddr = (struct sockaddr){.sa_family = interface.type};
+    memcpy(request.ifr_hwaddr.sa_data, interface.hardware_address, IFHWADDRLEN);
+    break;
   case SIOCGIFADDR:
-  case SIOCGIFDSTADDR: set_address(&request, INADDR_LOOPBACK); break;
-  case SIOCGIFBRDADDR: set_address(&request, INADDR_ANY); break;
-  case SIOCGIFNETMASK: set_address(&request, ~0u << (32 - PREFIX_BITS)); break;
+  case SIOCGIFDSTADDR: set_address(&request, interface.address); break;
+  case SIOCGIFBRDADDR: set_address(&request, interface.broadcast); break;
+  case SIOCGIFNETMASK: set_address(&request, netmask_of(interface.prefix_length)); break;
   default: return refuse_call(thread, EOPNOTSUPP, "on a network interface");
   }
   answer_with_data(thread, 2, &request, sizeof request);
@@ -109,24 +163,25 @@ static void add_attribute(struct message *message, int type, const void *data, s
   append_bytes(message, data, length);
 }
 
-static struct message build_link_message(void) {
-  static const char HARDWARE_ADDRESS[IFHWADDRLEN];
-  struct ifinfomsg link = {.ifi_type = ARPHRD_LOOPBACK, .ifi_index = INDEX, .ifi_flags = FLAGS | HAS_CARRIER};
+static struct message build_link_message(const struct interface *interface) {
+  struct ifinfomsg link = {
+      .ifi_type = interface->type, .ifi_index = interface->index, .ifi_flags = interface->flags | HAS_CARRIER};
   struct message message = create_message(RTM_NEWLINK, &link, sizeof link);
-  add_attribute(&message, IFLA_IFNAME, NAME, sizeof NAME);
-  add_attribute(&message, IFLA_MTU, &(int){MTU}, sizeof(int));
-  add_attribute(&message, IFLA_ADDRESS, HARDWARE_ADDRESS, sizeof HARDWARE_ADDRESS);
-  add_attribute(&message, IFLA_BROADCAST, HARDWARE_ADDRESS, sizeof HARDWARE_ADDRESS);
+  add_attribute(&message, IFLA_IFNAME, interface->name, strlen(interface->name) + 1);
+  add_attribute(&message, IFLA_MTU, &interface->mtu, sizeof interface->mtu);
+  add_attribute(&message, IFLA_ADDRESS, interface->hardware_address, IFHWADDRLEN);
+  add_attribute(&message, IFLA_BROADCAST, interface->hardware_broadcast, IFHWADDRLEN);
   return message;
 }
 
-static struct message build_address_message(void) {
-  struct ifaddrmsg header = {AF_INET, PREFIX_BITS, IFA_F_PERMANENT, RT_SCOPE_HOST, INDEX};
+static struct message build_address_message(const struct interface *interface) {
+  struct ifaddrmsg header = {AF_INET, interface->prefix_length, IFA_F_PERMANENT, interface->scope, interface->index};
   struct message message = create_message(RTM_NEWADDR, &header, sizeof header);
-  uint32_t address = htonl(INADDR_LOOPBACK);
+  uint32_t address = htonl(interface->address), broadcast = htonl(interface->broadcast);
   add_attribute(&message, IFA_ADDRESS, &address, sizeof address);
   add_attribute(&message, IFA_LOCAL, &address, sizeof address);
-  add_attribute(&message, IFA_LABEL, NAME, sizeof NAME);
+  if (broadcast != 0) add_attribute(&message, IFA_BROADCAST, &broadcast, sizeof broadcast);
+  add_attribute(&message, IFA_LABEL, interface->name, strlen(interface->name) + 1);
   return message;
 }
 
@@ -147,8 +202,11 @@ static void on_request(struct thread *thread, int socket) {
   // Message types come in groups of four: NEW, DEL, GET and SET.
   bool is_dump_request = type % 4 == RTM_GETLINK % 4 && (request.header.nlmsg_flags & NLM_F_DUMP);
   if (!is_dump_request) return end_program_with(OUTCOME_LACKS_FEATURE, FEATURE_NETLINK);
-  if (type == RTM_GETLINK) send_reply(socket, &request, build_link_message());
-  if (type == RTM_GETADDR && family != AF_INET6) send_reply(socket, &request, build_address_message());
+  struct interface interface;
+  for (int index = 1; get_interface(index, &interface); index++) {
+    if (type == RTM_GETLINK) send_reply(socket, &request, build_link_message(&interface));
+    if (type == RTM_GETADDR && family != AF_INET6) send_reply(socket, &request, build_address_message(&interface));
+  }
   send_reply(socket, &request, create_message(NLMSG_DONE, &(int){0}, sizeof(int)));
   answer_call(thread, rest.length);
 }

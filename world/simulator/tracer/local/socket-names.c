@@ -68,12 +68,12 @@ static bool is_open(int number) {
   return is_bound;
 }
 
-/* Each type of socket has abstract names of its own. */
+/* Each host, and each type of socket, has abstract names of its own. */
 static int find_abstract(int socket, struct local_address virtual_address) {
   for (int i = name_count - 1, type = get_int_option(socket, SO_TYPE); i >= 0; i--) {
     bool is_same = names[i].virtual_address.length == virtual_address.length &&
                    memcmp(&names[i].virtual_address, &virtual_address, virtual_address.length) == 0;
-    if (is_same && names[i].type == type) return is_open(i) ? i : -ECONNREFUSED;
+    if (is_same && names[i].type == type && is_on_same_host(names[i].owner)) return is_open(i) ? i : -ECONNREFUSED;
   }
   return -ECONNREFUSED;
 }

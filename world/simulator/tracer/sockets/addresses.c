@@ -1,11 +1,32 @@
 /*
- * Copies the IPv4 addresses of emulated sockets from and to a tracee's memory, with the errors that Linux gives, and
- * answers getsockname and getpeername.
+ * The IPv4 addresses of emulated sockets: which ones a program can use, and how they are copied from and to a tracee's
+ * memory, with the errors that Linux gives. It also answers getsockname and getpeername.
  */
 
 #include "sockets.h"
 
-bool is_local(struct address address) { return address.host == INADDR_ANY || address.host >> 24 == IN_LOOPBACKNET; }
+bool is_loopback(uint32_t host) { return host >> 24 == IN_LOOPBACKNET; }
+
+/* Whether it means the program's own host. */
+bool is_local(struct address address) {
+  return address.host == INADDR_ANY || is_loopback(address.host) || address.host == program->host.address;
+}
+
+bool is_in_trial(struct address address) {
+  const struct host *host = &program->host;
+  return is_local(address) || (has_own_host() && ((address.host ^ host->address) & netmask_of(host->prefix_length)) == 0);
+}
+
+/* A packet from a loopback address cannot leave its host. */
+bool has_route(const struct socket *socket, struct address destination) {
+  return !has_own_host() || !is_loopback(socket->local.host) || is_local(destination);
+}
+
+uint32_t choose_source(const struct socket *socket, struct address destination) {
+  if (socket->local.host != INADDR_ANY) return socket->local.host;
+  bool uses_loopback = !has_own_host() || destination.host == INADDR_ANY || is_loopback(destination.host);
+  return uses_loopback ? INADDR_LOOPBACK : program->host.address;
+}
 
 /* Returns the family, which is AF_INET or AF_UNSPEC, or an error. */
 int read_address(const struct thread *thread, uint64_t pointer, int length, struct address *address) {

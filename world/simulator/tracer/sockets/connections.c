@@ -58,10 +58,11 @@ static void await_connection(struct thread *thread, struct socket *socket, long 
 }
 
 static void begin_connection(struct thread *thread, struct socket *socket, struct address peer) {
-  if (!is_local(peer)) {
+  if (!is_in_trial(peer)) {
     report_call(SOCKET_CALL_UNSIMULATED, socket, UNSIMULATED_ADDRESS, pack_address(peer), 0);
     return answer_call(thread, -ENETUNREACH);
   }
+  if (!has_route(socket, peer)) return answer_call(thread, -EINVAL);
   if (socket->notifier.is_connected) return replace_socket(thread, socket);
   if (!set_peer(socket, peer)) return answer_call(thread, -EADDRNOTAVAIL);
   socket->state = CONNECTING;

@@ -16,6 +16,12 @@ static void on_booted(const struct record *record) {
   clear_time_waits();
 }
 
+/* The values are the address and the length of its prefix. The data are the name. */
+static void on_host_assigned(const struct record *record, const char *name) {
+  program->host = (struct host){.address = record->values[1], .prefix_length = record->values[2]};
+  memcpy(program->host.name, name, MIN(record->length, sizeof program->host.name - 1));
+}
+
 static void on_port_unreachable(struct socket *socket) {
   socket->error = ECONNREFUSED;
   notify_readable(socket);
@@ -69,6 +75,7 @@ static int error_of_reset(const struct socket *socket) {
 
 void on_socket_event(const struct record *record, const char *data) {
   if (record->kind == SOCKET_EVENT_BOOTED) return on_booted(record);
+  if (record->kind == SOCKET_EVENT_HOST_ASSIGNED) return on_host_assigned(record, data);
   struct socket *socket = sockets;
   while (socket != NULL && (socket->owner != program || socket->id != record->values[0])) socket = socket->next;
   if (socket == NULL || (socket->state == UNCONNECTED && !socket->is_udp) || socket->state == BROKEN) return;

@@ -1,6 +1,6 @@
 /*
- * Emulates bind and the allocation of ports, including SO_REUSEADDR, SO_REUSEPORT and TIME_WAIT. All programs share one
- * port space, as they do when a trial runs on real processes.
+ * Emulates bind and the allocation of ports, including SO_REUSEADDR, SO_REUSEPORT and TIME_WAIT. Each host has its own
+ * ports. Unless the machines are hosts of their own, all programs share them, as they do on real processes.
  */
 
 #include "sockets.h"
@@ -10,6 +10,8 @@
 struct binding {
   struct address address;
   bool reuses_address, reuses_port;
+  /* The address of the host that has the port, as in `struct host`. */
+  uint32_t host_address;
 };
 
 /* The side that ends a connection first keeps its port for a while: TIME_WAIT. */
@@ -23,12 +25,13 @@ static struct time_wait {
 static struct binding binding_of(const struct socket *socket) {
   const struct options *options = &socket->options;
   // SO_REUSEADDR never allows sharing a port with a listener.
-  return (struct binding){socket->local, options->reuses_address && socket->state != LISTENING, options->reuses_port};
+  bool reuses_address = options->reuses_address && socket->state != LISTENING;
+  return (struct binding){socket->local, reuses_address, options->reuses_port, socket->owner->host.address};
 }
 
 static bool is_conflict(struct binding binding, struct binding other) {
   uint32_t host = binding.address.host, other_host = other.address.host;
-  if (binding.address.port != other.address.port) return false;
+  if (binding.address.port != other.address.port || binding.host_address != other.host_address) return false;
   if (host != other_host && host != INADDR_ANY && other_host != INADDR_ANY) return false;
   return !(binding.reuses_address && other.reuses_address) && !(binding.reuses_port && other.reuses_port);
 }
@@ -50,7 +53,9 @@ static bool has_conflict(const struct socket *socket, struct binding binding) {
 }
 
 bool is_in_use(const struct socket *socket, struct address address) {
-  return has_conflict(socket, (struct binding){address, socket->options.reuses_address, socket->options.reuses_port});
+  const struct options *options = &socket->options;
+  struct binding binding = {address, options->reuses_address, options->reuses_port, program->host.address};
+  return has_conflict(socket, binding);
 }
 
 /* Gives the socket a port if it has none. Returns false if none is free. */
@@ -59,20 +64,21 @@ bool choose_port(struct socket *socket) {
   uint32_t first = draw(DRAW_PORT, 0, 0) % EPHEMERAL_PORTS + creation_index_of(socket);
   for (int tries = 0; socket->local.port == 0 && tries < EPHEMERAL_PORTS; tries++) {
     uint16_t port = FIRST_EPHEMERAL_PORT + (first + tries) % EPHEMERAL_PORTS;
-    if (!has_conflict(socket, (struct binding){.address.port = port})) socket->local.port = port;
+    struct binding binding = {.address.port = port, .host_address = program->host.address};
+    if (!has_conflict(socket, binding)) socket->local.port = port;
   }
   return socket->local.port != 0;
 }
 
 /* Completes both addresses. Returns false if no port is free. */
 bool set_peer(struct socket *socket, struct address peer) {
-  if (socket->local.host == INADDR_ANY) socket->local.host = INADDR_LOOPBACK;
+  socket->local.host = choose_source(socket, peer);
   socket->peer = (struct address){peer.host == INADDR_ANY ? socket->local.host : peer.host, peer.port};
   return choose_port(socket);
 }
 
 static bool is_same_binding(struct binding binding, struct binding other) {
-  return pack_address(binding.address) == pack_address(other.address) &&
+  return pack_address(binding.address) == pack_address(other.address) && binding.host_address == other.host_address &&
          binding.reuses_address == other.reuses_address && binding.reuses_port == other.reuses_port;
 }
 

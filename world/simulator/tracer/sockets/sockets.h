@@ -126,7 +126,11 @@ bool is_closed_by_program(const struct socket *);
 /* addresses.c */
 int read_address(const struct thread *, uint64_t pointer, int length, struct address *);
 int write_address(const struct thread *, uint64_t pointer, uint64_t length_pointer, struct address);
+bool is_loopback(uint32_t host);
 bool is_local(struct address);
+bool is_in_trial(struct address);
+bool has_route(const struct socket *, struct address destination);
+uint32_t choose_source(const struct socket *, struct address destination);
 bool has_peer(const struct socket *);
 socket_handler on_getsockname, on_getpeername;
 

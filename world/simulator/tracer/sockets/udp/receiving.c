@@ -4,7 +4,6 @@
 
 /* Roughly what Linux charges to the receive buffer for a datagram, besides its bytes. */
 #define OVERHEAD_BYTES 768
-#define LOOPBACK_INDEX 1
 #define TIME_TO_LIVE 64
 
 /* A full buffer drops the datagram. */
@@ -31,11 +30,12 @@ void remove_first_datagram(struct socket *socket) {
 /* Writes the control messages that the socket's options ask for, and updates `message`. */
 static void write_control_messages(const struct thread *thread, struct socket *socket, struct msghdr *message) {
   struct in_addr host = {htonl(socket->datagrams->destination.host)};
+  int interface = is_loopback(socket->datagrams->destination.host) ? LOOPBACK_INDEX : ETHERNET_INDEX;
   const struct {
     int option, type;
     const void *data;
     size_t length;
-  } parts[] = {{IP_PKTINFO, IP_PKTINFO, &(struct in_pktinfo){LOOPBACK_INDEX, host, host}, sizeof(struct in_pktinfo)},
+  } parts[] = {{IP_PKTINFO, IP_PKTINFO, &(struct in_pktinfo){interface, host, host}, sizeof(struct in_pktinfo)},
                {IP_RECVTTL, IP_TTL, &(int){TIME_TO_LIVE}, sizeof(int)},
                {IP_RECVTOS, IP_TOS, &(char){0}, 1}};
   size_t used = 0;

@@ -41,10 +41,11 @@ static int load_datagram(const struct thread *thread, const struct socket *socke
   struct buffers buffers;
   struct msghdr message;
   read_memory(thread, find_msghdr(thread), &message, sizeof message);
-  datagram->source.host = socket->local.host == INADDR_ANY ? INADDR_LOOPBACK : socket->local.host;
   datagram->destination = socket->peer;
   int error = load_message_buffers(thread, &buffers);
   if (error == 0) error = read_destination(thread, &message, &datagram->destination);
+  if (error == 0 && !has_route(socket, datagram->destination)) error = -EINVAL;
+  datagram->source.host = choose_source(socket, datagram->destination);
   if (error == 0) error = read_control_messages(thread, &message, &datagram->source);
   if (error != 0) return error;
   if (buffers.length > DATAGRAM_BYTES_MAX) return -EMSGSIZE;
@@ -66,8 +67,10 @@ static int refuse_dns_query(const struct socket *socket, const struct datagram *
 /* The node that has this address, as crash points number it. The sender's own number stands for nobody. */
 static int find_receiving_node(struct address address) {
   EACH(other, sockets) {
-    bool has_host = other->local.host == address.host || other->local.host == INADDR_ANY;
-    if (other->is_udp && has_host && other->local.port == address.port) return node_number_of(other->owner);
+    bool is_on_host = is_local(address) ? is_on_same_host(other->owner) : other->owner->host.address == address.host;
+    bool has_address = other->local.host == address.host || other->local.host == INADDR_ANY;
+    if (other->is_udp && is_on_host && has_address && other->local.port == address.port)
+      return node_number_of(other->owner);
   }
   return program->machine;
 }
@@ -98,7 +101,7 @@ static long send_datagram(struct thread *thread, struct socket *socket) {
     report_udp_binding(socket);
   }
   datagram->source.port = socket->local.port;
-  if (is_local(datagram->destination)) emit_datagram(thread, socket, datagram);
+  if (is_in_trial(datagram->destination)) emit_datagram(thread, socket, datagram);
   else report_call(SOCKET_CALL_UNSIMULATED, socket, UNSIMULATED_ADDRESS, pack_address(datagram->destination), 0);
   return datagram->length;
 }

@@ -19,6 +19,7 @@ void connect_udp(struct thread *thread, struct socket *socket) {
   struct address peer;
   int family = read_address(thread, argument(thread, 1), argument(thread, 2), &peer);
   if (family < 0) return answer_call(thread, family);
+  if (family != AF_UNSPEC && !has_route(socket, peer)) return answer_call(thread, -EINVAL);
   if (family == AF_UNSPEC) {
     socket->local = socket->bound;
     socket->peer = (struct address){0};
