@@ -37,7 +37,7 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
     ],
   ],
   ['diagnosis', ['world/traits.ts', 'history', 'checker', 'workload', 'nemesis', 'runtime']],
-  ['reports', ['diagnosis', 'nemesis', 'world/traits.ts', 'history', 'checker', 'seed', 'runtime']],
+  ['reports', ['diagnosis', 'nemesis', 'world/traits.ts', 'world/hosts.ts', 'history', 'checker', 'seed', 'runtime']],
   [
     'trial',
     ['history', 'checker', 'world', 'systems', 'workload', 'nemesis', 'reports', 'diagnosis', 'seed', 'runtime'],

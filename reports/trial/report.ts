@@ -16,6 +16,7 @@ import { renderExplanation, renderOtherAnomalies } from './explanation.ts';
 import { renderHeader } from './first-screen/header.ts';
 import { renderNonViolation } from './first-screen/non-violation.ts';
 import { renderProofSection } from './first-screen/proof.ts';
+import { withHostNames } from './host-names.ts';
 import { renderLogSection } from './log/section.ts';
 import { selectLogs } from './log/selection.ts';
 import { renderMessageDiagram } from './messages/diagram.ts';
@@ -49,7 +50,8 @@ const DENSITY_OPERATIONS_MIN = 10_000;
 const PACKED_CHARACTERS_MAX = 1_600_000;
 
 /** Renders the whole page. The result does not depend on the clock, random numbers or the environment. */
-export function renderReport(data: TrialData): string {
+export function renderReport(recorded: TrialData): string {
+  const data = withHostNames(recorded);
   const context = createReportContext(data);
   const series = computeChartSeries(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
   const diagram = renderMessageDiagram(context);
