@@ -102,6 +102,7 @@ const targetSchema = z.object({
   model: optionalName,
   expect: optionalName,
   options: specSchema.shape.options,
+  network: specSchema.shape.network,
 });
 
 /**
@@ -119,10 +120,11 @@ export function resolveRequest(
   const offer = offers.find((candidate) => keepsName('system', candidate, requested ?? {})) ?? offers[0];
   if (requested === undefined || offer === undefined) return { spec: input, notes: [] };
   const isConfiguredSystem = keepsName('system', offer, requested);
+  const network = isConfiguredSystem ? offer.network : undefined;
   // Merge the two layers of settings; the request overrides the project. `set` holds the system's options, as in
   // `--set`.
   const { target, notes } = resolveLayers(
-    { source: 'the project', target: { ...offer, set: offer.options, definitions } },
+    { source: 'the project', target: { ...offer, set: offer.options, network, definitions } },
     {
       source: 'the request',
       target: { ...requested, set: requested.options },

@@ -21,7 +21,7 @@ export async function startSystem(
   watchOptions: WatchOptions = WATCH_ALL,
   inherited?: EnvVariables,
 ): Promise<SystemRun> {
-  const { seed, world, workload, startMs } = spec;
+  const { seed, world, network, workload, startMs } = spec;
   const nodes = nodesOf(spec);
   const initialMembers = nodes.slice(0, spec.nodes);
   const system = systemOf(spec);
@@ -35,6 +35,7 @@ export async function startSystem(
     {
       seed,
       world,
+      network,
       workload,
       founders: initialMembers,
       nodes,

@@ -63,12 +63,17 @@ export function parseSpecForJudging(trial: TrialRow & WithDefinitions): Complete
   return { ...parseStoredSpec({ ...trial, spec }), byHand: true };
 }
 
+/** The fields of a trial's spec. Earlier versions recorded the network only in the provenance. */
+export function storedFieldsOf({ spec, provenance }: Pick<TrialRow, 'spec' | 'provenance'>): object {
+  return { ...(provenance.network === 'namespaces' && { network: 'namespaces' }), ...(spec as object) };
+}
+
 /** The complete spec of a recorded trial. Throws InputError if it is missing or this version cannot run it. */
 export function parseStoredSpec(trial: TrialRow & WithDefinitions): CompleteSpec {
   if (trial.spec === null || historySourceOf(trial) !== null)
     throw new InputError(`trial ${trial.id} is a history without a spec: it can be judged, not run again`);
   try {
-    return parseSpec({ ...(trial.spec as object), definitions: trial.definitions });
+    return parseSpec({ ...storedFieldsOf(trial), definitions: trial.definitions });
   } catch (error) {
     if (error instanceof InputError) throw new InputError(`trial ${trial.id} can't be run again: ${error.message}`);
     throw error;

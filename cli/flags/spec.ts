@@ -9,12 +9,15 @@ import { FIELD_NAMES, FIELDS, type FieldName, type FlagDefinition, type SpecFiel
 
 /** Adds a flag for each key of `fields`. The value is its help text, or `true` for the field's default help. */
 export function addSpecFlags(command: Command, fields: { readonly [name in FieldName]?: true | string }): Command {
-  for (const [name, help] of Object.entries(fields)) {
-    const field: FlagDefinition = FIELDS[name as FieldName];
-    const option = new Option(field.flag, help === true ? field.help : help);
-    command.addOption(field.parse === undefined ? option : option.argParser(field.parse));
-  }
+  for (const [name, help] of Object.entries(fields)) command.addOption(createSpecOption(name as FieldName, help));
   return command;
+}
+
+function createSpecOption(name: FieldName, help: true | string): Option {
+  const field: FlagDefinition = FIELDS[name];
+  const option = new Option(field.flag, help === true ? field.help : help);
+  if (field.choices !== undefined) return option.choices(field.choices);
+  return field.parse === undefined ? option : option.argParser(field.parse);
 }
 
 /** The fields that these flags set. */
@@ -28,5 +31,4 @@ export function readSpecFlags(flags: TestTarget): SpecFields {
   return withoutUndefined({ ...Object.fromEntries(fields), ...specFieldsOf(flags) });
 }
 
-export const createNetworkOption = (help: string): Option =>
-  new Option('--network <kind>', help).choices(['proxies', 'namespaces']);
+export const createNetworkOption = (help: string): Option => createSpecOption('network', help);

@@ -176,7 +176,10 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
   const bugsPerHunt = listBugsPerHunt(flags);
   const seeds = findFirstSeeds(flags, bugsPerHunt);
   requireValidLimits(flags, Math.max(...seeds));
-  const exitCode = await reexecInPrivateNetwork(flags.network, flags.queue);
+  const exitCode = await reexecInPrivateNetwork(
+    readSpecFlags(flags).world !== 'simulator' && flags.network,
+    flags.queue,
+  );
   if (exitCode !== null) return exitCode;
   if (flags.learn === true) printProblem('--learn has no effect any more: it did not find violations sooner');
   const onPreflightError = (error: string): void => printPreflightError(error, flags);

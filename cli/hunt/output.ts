@@ -244,11 +244,9 @@ function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, fl
 function formatSeedCommand(
   { seed }: Pick<TrialSummary, 'seed'>,
   hunt: Hunt,
-  { config, network, store, seed: firstSeed }: HuntFlags,
+  { config, store, seed: firstSeed }: HuntFlags,
 ): string {
-  const extraArgs = Object.entries({ '--config': config, '--network': network }).flatMap(([flag, value]) =>
-    value ? [flag, value] : [],
-  );
+  const extraArgs = config ? ['--config', config] : [];
   return formatSeedRerun(hunt, firstSeed, seed, ...extraArgs, ...buildStoreArgs(store));
 }
 

@@ -21,11 +21,11 @@ import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { chooseNetworkMode } from '../../trial/project/network.ts';
 import { chooseNightlyNetwork, loadTarget, openProject, targetsOf } from '../../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
+import { needsPrivateNetwork } from '../../trial/spec/network.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
@@ -174,7 +174,7 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
       );
     }
     if (flags.debug) requireDebuggable(input.spec);
-    const exitCode = await reexecInPrivateNetwork(chooseNetworkMode([input.spec], input.network));
+    const exitCode = await reexecInPrivateNetwork(needsPrivateNetwork(input.spec) && input.spec.network);
     if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
     const line = createTimedStatusLine(process.stderr, flags);

@@ -10,15 +10,15 @@ import { runSeries } from '../../series/series.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { whyNoFailFast, withFailFast } from '../../trial/live/live-judge.ts';
-import { chooseNetworkMode, requireSupportedNetwork } from '../../trial/project/network.ts';
 import { FIELD_NAMES } from '../../trial/spec/fields.ts';
+import { needsPrivateNetwork } from '../../trial/spec/network.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 import { buildStore } from '../build.ts';
 import { addOutputFlags, type OutputFlags } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
-import { addSpecFlags, createNetworkOption } from '../flags/spec.ts';
+import { addSpecFlags } from '../flags/spec.ts';
 import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
@@ -71,12 +71,6 @@ export async function createRunCommand(
     .description('run one trial: start a cluster, run clients, inject faults, check the history, write a report')
     .addOption(createConfigOption());
   addSpecFlags(command, Object.fromEntries(FIELD_NAMES.map((name) => [name, name === 'bugs' ? BUGS_HELP : true])))
-    .addOption(
-      createNetworkOption(
-        'how to inject network faults between nodes that run as commands: proxies (the default), or Linux namespaces and a ' +
-          'firewall, for nodes whose peer addresses cannot be configured',
-      ),
-    )
     .option('--fail-fast', 'end the trial at its first violation')
     .option('--spec <file>', 'a spec as JSON; flags override its fields')
     .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override');
@@ -90,11 +84,10 @@ export async function createRunCommand(
 
 async function runFromFlags(flags: RunFlags, typedArgs: readonly string[]): Promise<number> {
   await buildStore(flags);
-  const { spec, network } = await buildRunSpec(flags);
+  const spec = await buildRunSpec(flags);
   const failFastWarning = flags.failFast ? whyNoFailFast(spec) : null;
   if (failFastWarning !== null) printProblem(failFastWarning);
-  requireSupportedNetwork(spec, network);
-  const exitCode = await reexecInPrivateNetwork(chooseNetworkMode([spec], network));
+  const exitCode = await reexecInPrivateNetwork(needsPrivateNetwork(spec) && spec.network);
   if (exitCode !== null) return exitCode;
   // A hunt takes no spec, and an option may hold a secret that must not reach a log.
   const canSuggestHunt = (flags.spec ?? flags.specOf ?? flags.set) === undefined;

@@ -10,14 +10,15 @@ import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { isSameName } from '../../trial/project/names.ts';
-import type { NetworkMode } from '../../trial/project/network.ts';
+import { requireSupportedNetwork } from '../../trial/project/network.ts';
 import { applyProject, type ProjectFlags, specFieldsOf } from '../../trial/project/project.ts';
-import { loadTrial, resolveSpec } from '../../trial/project/recorded.ts';
+import { loadSpec, loadTrial } from '../../trial/project/recorded.ts';
 import { type FieldName, flagOf, type SpecFields } from '../../trial/spec/fields.ts';
 import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
 import { listOptionChoices } from '../../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { freshSeed, parseSpec } from '../../trial/spec/spec.ts';
+import { storedFieldsOf } from '../../trial/stored.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
 import { readSpecFlags } from '../flags/spec.ts';
 import { printProblem } from '../output/print.ts';
@@ -30,14 +31,11 @@ export interface SpecFlags extends ProjectFlags, OutputFlags {
 /** A spec in which the flags have already settled what is tested. Its other fields are not validated yet. */
 interface BaseSpec {
   readonly fields: SpecFields;
-  readonly network: NetworkMode | undefined;
   readonly isOtherSystem?: boolean;
 }
 
 /** Loads the files that the spec names. Throws InputError. */
-export async function buildRunSpec(
-  flags: SpecFlags,
-): Promise<{ spec: CompleteSpec; network: NetworkMode | undefined }> {
+export async function buildRunSpec(flags: SpecFlags): Promise<CompleteSpec> {
   const base = await loadBaseSpec(flags);
   const flagFields = readSpecFlags(flags);
   // The base already reflects the flags that choose what is tested.
@@ -51,7 +49,8 @@ export async function buildRunSpec(
   const nameOf = (field: string): string => (field in flagFields ? flagOf(field as FieldName) : field);
   const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);
   requireHoldTimeUsed({ ...spec, holdMs: flagFields.holdMs });
-  return { spec, network: base.network };
+  requireSupportedNetwork(spec, flags.network);
+  return spec;
 }
 
 /** Lists the overridden fields that the fault schedule depends on. If there are any, it must be drawn again. */
@@ -70,12 +69,8 @@ async function loadBaseSpec(flags: SpecFlags): Promise<BaseSpec> {
     const recorded = await loadRecordedSpec(flags.specOf, flags);
     return { ...recorded, fields: { ...fileFields, ...recorded.fields } };
   }
-  if (fileFields !== undefined) {
-    const { spec, network } = await resolveSpec(fileFields, flags);
-    return { fields: spec as SpecFields, network };
-  }
-  const target = await applyProject(flags);
-  return { fields: specFieldsOf(target), network: target.network };
+  if (fileFields !== undefined) return { fields: (await loadSpec(fileFields, flags)) as SpecFields };
+  return { fields: specFieldsOf(await applyProject(flags)) };
 }
 
 async function loadRecordedSpec(reference: string, flags: SpecFlags): Promise<BaseSpec> {
@@ -84,13 +79,13 @@ async function loadRecordedSpec(reference: string, flags: SpecFlags): Promise<Ba
     const recorded = database.getTrial(reference);
     const { trial, changes } = await loadTrial(database, recorded, flags);
     for (const { text } of changes) printProblem(text);
-    const fields: SpecFields = { ...(trial.spec as SpecFields), definitions: trial.definitions };
+    const fields: SpecFields = { ...storedFieldsOf(trial), definitions: trial.definitions };
     if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
-      return { fields: dropUnknownOptions(fields, flags), network: flags.network, isOtherSystem: true };
+      return { fields: dropUnknownOptions(fields, flags), isOtherSystem: true };
     const { world = trial.world } = readSpecFlags(flags);
     // In the same world, the faults should hit the nodes that they hit in the recorded trial.
     if (fields.schedule && world === trial.world) fields.schedule = buildRerunSpec(database, trial).schedule;
-    return { fields, network: flags.network ?? (trial.provenance.network === 'namespaces' ? 'namespaces' : undefined) };
+    return { fields };
   } finally {
     database.close();
   }

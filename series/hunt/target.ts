@@ -8,6 +8,7 @@ export type HuntTarget = Pick<
   SpecInput,
   | 'system'
   | 'options'
+  | 'network'
   | 'workload'
   | 'deletes'
   | 'largeValues'

@@ -57,6 +57,7 @@ export const huntWorkSchema = z.object({
       expect: nameSchema,
       holdMs: countSchema,
       options: specSchema.shape.options,
+      network: specSchema.shape.network,
       nodes: countSchema,
       deletes: z.boolean(),
       largeValues: z.boolean(),

@@ -32,7 +32,6 @@ import { buildRerunSpec, withRecordedFaults } from './rerun-spec.ts';
 
 /** Why a failure of processes cannot be tried in the simulator, as far as its record tells; null if it can. */
 export function whyNotSimulatable(trial: TrialRow): string | null {
-  if (trial.provenance.network === 'namespaces') return 'the simulator has no network namespaces';
   const spec = parseStoredSpec(trial);
   return spec.script
     ? 'a script needs no search: use `run --spec-of` with `--world simulator`'

@@ -4,9 +4,8 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isBundle } from '../../history/bundle/bundle.ts';
 import { withSlashes } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
-import type { NetworkMode } from '../../trial/project/network.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { resolveSpec } from '../../trial/project/recorded.ts';
+import { loadSpec } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
@@ -24,7 +23,6 @@ export type ResolvedInput =
       readonly oracle: Oracle | null;
       /** What else a corpus entry knows of its failure. */
       readonly failure?: Omit<RecordedFailure, 'spec' | 'oracle'> | undefined;
-      readonly network: NetworkMode | undefined;
     }
   | { readonly kind: 'history'; readonly file: string };
 
@@ -75,13 +73,11 @@ async function readSpecFile(file: string, flags: ProjectFlags): Promise<Resolved
   if (parsed === null) return null;
   try {
     const entry = 'spec' in parsed && 'oracle' in parsed ? parsed : { spec: parsed, oracle: null };
-    const { spec, network } = await resolveSpec(entry.spec, flags);
     return {
       kind: 'spec',
-      spec: parseSpec(spec),
+      spec: parseSpec(await loadSpec(entry.spec, flags)),
       oracle: entry.oracle as Oracle | null,
       failure: entrySchema.safeParse(parsed).data,
-      network,
     };
   } catch (error) {
     if (error instanceof InputError) throw new InputError(`${file}: ${error.message}`);

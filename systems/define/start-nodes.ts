@@ -53,7 +53,7 @@ export async function startNodes<World extends Machines>(
 ): Promise<StartedNodes<World>> {
   if ((system.command ?? system.roles) === undefined)
     throw new Error(`the system "${system.name}" has neither "command" nor "urls"`);
-  if (system.network === 'namespaces' && !hasPrivateNetwork())
+  if (plan.world === 'processes' && plan.network === 'namespaces' && !hasPrivateNetwork())
     throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
   const { ports, ...machines } = planMachines(system, plan);
   const { nodes, equipment: hostRequirements } = machines;
@@ -93,7 +93,7 @@ export async function startNodes<World extends Machines>(
   };
   // Nodes may be independent (independent-nodes.ts) until one looks up a peer's address. With network namespaces they
   // are never treated so, because clients cannot use the nodes' links.
-  let mayBeIndependent = nodes.length > 1 && !hasPrivateNetwork() && !mayFormCluster(system);
+  let mayBeIndependent = nodes.length > 1 && plan.network !== 'namespaces' && !mayFormCluster(system);
   const buildWatchedNode = (location: NodeLocation): Node =>
     watchAddressAccess(buildNode(location), () => {
       mayBeIndependent = false;

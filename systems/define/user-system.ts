@@ -1,6 +1,5 @@
 /** Adapts a user-written system (system.ts) so that a trial can start and use it. */
 
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { MACHINE_CAPABILITIES, startMachineWorld } from '../../world/processes/machine/world.ts';
 import { BYTE_LINK_ABILITIES } from '../../world/processes/world.ts';
@@ -118,9 +117,8 @@ function addSimulatedCapabilities(onProcesses: ReadonlySet<Capability>): Readonl
   return capabilities.has('links') ? capabilities.add('messages') : capabilities;
 }
 
-function whyNoSimulator({ urls, network }: AnySystem, source: SystemSource | undefined): string | undefined {
+function whyNoSimulator({ urls }: AnySystem, source: SystemSource | undefined): string | undefined {
   if (urls !== undefined) return 'an existing cluster cannot be simulated';
-  if (network === 'namespaces' || hasPrivateNetwork()) return 'the simulator has no network namespaces';
   if (source !== undefined) return undefined;
   return 'the simulator loads a system in another process, so give the path of its file instead of an object';
 }

@@ -53,8 +53,9 @@ async function planNightlyItems(flags: TestTarget = {}) {
 }
 
 function essence(fields: object | undefined) {
-  const { system, options, workload, model, expect } = parseSpec({ seed: 1, ...fields, faults: [], schedule: null });
-  return { system: path.basename(system), options, workload, model: model && path.basename(model), expect };
+  const spec = parseSpec({ seed: 1, ...fields, faults: [], schedule: null });
+  const { system, options, network, workload, model, expect } = spec;
+  return { system: path.basename(system), options, network, workload, model: model && path.basename(model), expect };
 }
 
 const CHOICES: fc.Arbitrary<TestTarget> = fc
@@ -88,14 +89,14 @@ it('stating a default, or moving a setting between the project, a spec and flags
   const property = fc.asyncProperty(CHOICES, PLACEMENTS, async (chosen, placements) => {
     write('ordeal.yaml', chosen);
     const plain = await run({});
-    const wanted = essence({ ...specFieldsOf(chosen), definitions: plain.spec.definitions });
+    const wanted = essence({ ...specFieldsOf(chosen), definitions: plain.definitions });
 
-    const stated: TestTarget = { system: 'raft', workload: 'register', ...chosen, set: plain.spec.options };
+    const stated: TestTarget = { system: 'raft', workload: 'register', ...chosen, set: plain.options };
     const layers: Record<(typeof PLACES)[number], TestTarget> = { project: {}, spec: {}, flags: {} };
     for (const { name, places, folder } of placements) {
-      // A spec has no network, and may not be alone in naming a file.
+      // A spec may not be alone in naming a file.
       const isFile = String(stated[name]).startsWith('./');
-      const isMissing = places.every((place) => place === 'spec' && (isFile || name === 'network'));
+      const isMissing = places.every((place) => place === 'spec' && isFile);
       const spelled = isFile ? String(stated[name]).replace('./', folder.replace('ROOT', root)) : stated[name];
       for (const place of isMissing && name in chosen ? (['project', ...places] as const) : places)
         Object.assign(layers[place], { [name]: place === 'project' ? stated[name] : spelled });
@@ -114,8 +115,8 @@ it('stating a default, or moving a setting between the project, a spec and flags
     const offer = { system: hunt.system ?? 'raft', ...specFieldsOf(layers.project) };
     const request = resolveRequest(asSpec({ ...flags, model: flags.model && hunt.model }), [offer]);
     const found = {
-      run: direct.spec,
-      'run --spec': fromSpec.spec,
+      run: direct,
+      'run --spec': fromSpec,
       repro: subject.spec,
       hunt: specFieldsOf(hunt),
       compare: compared.tested.map(specFieldsOf)[0],
@@ -124,7 +125,6 @@ it('stating a default, or moving a setting between the project, a spec and flags
       serve: acceptSpec(request.spec, [offer], hunt.definitions),
     };
     for (const [way, fields] of Object.entries(found)) expect(essence(fields), way).toEqual(wanted);
-    for (const { network } of [direct, fromSpec, subject, hunt, compared]) expect(network).toBe(chosen.network);
     expect({ told: printed, notes: request.notes }).toEqual({ told: '', notes: [] });
   });
   await fc.assert(property, { numRuns: seriesLength({ suite: 15, nightly: 40 }) });
@@ -161,7 +161,7 @@ it('each model, consistency model and option of the project either holds or is n
 
 it('another workload sets the model aside, and says so', async () => {
   write('ordeal.yaml', { model: './model.mjs' });
-  expect((await run({ workload: 'kv' })).spec.model).toBeUndefined();
+  expect((await run({ workload: 'kv' })).model).toBeUndefined();
   expect(printed).toContain('names the workload kv, which sets aside the model ./model.mjs of ordeal.yaml');
 });
 
@@ -174,19 +174,19 @@ describe('a spec', () => {
   it('keeps its options when --node repeats its program', async () => {
     const node = 'python3 ./node.py';
     write('spec.json', { system: 'maelstrom', workload: 'echo', options: { node, latency: 7 } });
-    expect((await run({ spec: 'spec.json', node })).spec.options).toMatchObject({ node, latency: 7 });
+    expect((await run({ spec: 'spec.json', node })).options).toMatchObject({ node, latency: 7 });
   });
 
   it('keeps its schedule when flags repeat its values', async () => {
-    const { spec } = await run({ seed: 1, faults: ['kill'] });
+    const spec = await run({ seed: 1, faults: ['kill'] });
     const schedule = spec.schedule.slice(0, 1);
     write('spec.json', { ...spec, schedule });
-    expect((await run({ spec: 'spec.json', seed: 1, nodes: 5 })).spec.schedule).toEqual(schedule);
-    expect((await run({ spec: 'spec.json', seed: 2 })).spec.schedule).not.toEqual(schedule);
+    expect((await run({ spec: 'spec.json', seed: 1, nodes: 5 })).schedule).toEqual(schedule);
+    expect((await run({ spec: 'spec.json', seed: 2 })).schedule).not.toEqual(schedule);
   });
 
   it('that was recorded does not get the weaker consistency model that the project has now', async () => {
-    const { spec } = await run({});
+    const spec = await run({});
     write('ordeal.yaml', { expect: 'sequential' });
     write('corpus/one.json', entryWith(spec));
     expect((await loadCorpus('corpus', {})).entries.map((one) => one.spec.expect)).toEqual([undefined]);

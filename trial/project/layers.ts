@@ -33,8 +33,8 @@ export interface SettingsLayer {
   readonly target: TestTarget;
   /**
    * Changes what the layer inherits from earlier ones:
-   * - 'entry' (a matrix or a canary in ordeal.yaml) inherits nothing if it names another system.
-   * - 'record' (a stored spec) is complete, and inherits only the network, which no spec holds.
+   * - 'entry' (a matrix or a canary in ordeal.yaml) inherits only `network: namespaces` if it names another system.
+   * - 'record' (a stored spec) is complete, and inherits nothing.
    * - 'amendment' (the flags of a rerun) is merged field by field into the layer before it. So a recorded system keeps
    *   its options when `--system` gives its file's new path.
    */
@@ -99,8 +99,8 @@ function selectInherited(below: TestTarget, { target: above, kind }: SettingsLay
   const isSameWorkload = keepsName('workload', below, above);
   // Settings that were written without a system apply to whichever system a later layer names.
   const fitsSystem = isSameSystem || system === undefined;
-  if (kind === 'record') return { definitions, ...(fitsSystem && { network }) };
-  if (kind === 'entry' && !isSameSystem) return { definitions };
+  if (kind === 'record') return { definitions };
+  if (kind === 'entry' && !isSameSystem) return { definitions, ...(network === 'namespaces' && { network }) };
   const fitsWorkload =
     isSameWorkload || (workload === undefined && canCheckExpectation(mergeTargets({ definitions }, above), expect));
   return {

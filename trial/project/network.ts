@@ -3,11 +3,12 @@
  * configuration and the systems under test.
  */
 
+import type { NetworkMode } from '../../world/hosts.ts';
 import { InputError } from '../input-error.ts';
 import { BUILT_IN_DEFINITIONS, type SpecNames, systemOf } from '../spec/definitions.ts';
 import { configName } from './root.ts';
 
-export type NetworkMode = 'proxies' | 'namespaces';
+export type { NetworkMode };
 
 /** Whether the system's file asks for namespaces. Options can make it an existing cluster, which needs none. */
 export function needsNamespaces({ system = '', options = {}, definitions = BUILT_IN_DEFINITIONS }: SpecNames): boolean {

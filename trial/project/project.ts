@@ -145,9 +145,9 @@ export function chooseNightlyNetwork(config: Config): NetworkMode | undefined {
 }
 
 /** A target as fields of a spec. */
-export function specFieldsOf({ system, node, set, workload, model, expect, definitions }: TestTarget) {
+export function specFieldsOf({ system, node, set, network, workload, model, expect, definitions }: TestTarget) {
   const options: OptionOverrides | undefined = node === undefined ? set : { ...set, node };
-  return withoutUndefined({ system, options, workload, model, expect, definitions });
+  return withoutUndefined({ system, options, network, workload, model, expect, definitions });
 }
 
 export function withoutUndefined<T extends object>(fields: T): { [name in keyof T]?: Exclude<T[name], undefined> } {

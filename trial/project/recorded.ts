@@ -11,6 +11,7 @@ import { z } from 'zod';
 import type { Json } from '../../history/operation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
+import { NETWORK_MODES } from '../../world/hosts.ts';
 import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import { FILE_ROLES, type FileRole, filesOf, modelOf, type WithDefinitions } from '../spec/definitions.ts';
@@ -20,7 +21,6 @@ import { isPresent, isUserFile, resolveUserFile, withFile } from '../spec/user-f
 import type { TrialToJudge } from '../verdict/stored-judging.ts';
 import type { SettingsLayer } from './layers.ts';
 import { isSameName } from './names.ts';
-import type { NetworkMode } from './network.ts';
 import {
   loadFlagLayer,
   loadTarget,
@@ -38,6 +38,7 @@ const namesSchema = z.looseObject({
   system: z.string().optional(),
   workload: z.string().optional(),
   model: z.string().optional(),
+  network: z.enum(NETWORK_MODES).optional(),
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
 });
 type NamedSpec = z.output<typeof namesSchema> & WithDefinitions;
@@ -70,7 +71,7 @@ export async function loadTrial(
   const files = filesSchema.safeParse(trial.provenance.files).data ?? [];
   // Inside a configured project, never fall back to the code of another copy.
   const roots = [project.root, ...(project.file === null ? [findProjectRoot(path.dirname(database.directory))] : [])];
-  const { spec: loadedSpec } = await resolveAndLoad(
+  const loadedSpec = await resolveAndLoad(
     recorded,
     { source: 'the recorded trial', kind: 'record' },
     project,
@@ -117,27 +118,28 @@ export async function loadTrial(
 const STORED_FIELDS = ['version', 'system', 'workload', 'operationsPerKey', 'operations', 'check'];
 
 /** Like `loadTrial`, for an unparsed spec from a file. The project supplies what a handwritten spec leaves open. */
-export async function resolveSpec(
-  input: unknown,
-  flags: ProjectFlags = {},
-  flagOf?: FlagForRole,
-): Promise<{ spec: unknown; network: NetworkMode | undefined }> {
+export async function loadSpec(input: unknown, flags: ProjectFlags = {}, flagOf?: FlagForRole): Promise<unknown> {
   const written = namesSchema.safeParse(input).data;
-  if (written === undefined) return { spec: input, network: flags.network };
+  if (written === undefined) return input;
   const layer: Omit<SettingsLayer, 'target'> = STORED_FIELDS.every((name) => name in written)
     ? { source: 'the recorded spec', kind: 'record' }
     : { source: 'the spec' };
-  return resolveAndLoad(written, layer, openProject(flags.config), flags, () => undefined, flagOf);
+  const project = openProject(flags.config);
+  const spec = await resolveAndLoad(written, layer, project, flags, () => undefined, flagOf);
+  // Earlier versions stored no network in a spec, and ran it on processes with the project's.
+  const { config } = project;
+  const takesProjectNetwork =
+    spec.network === undefined &&
+    spec.world !== 'simulator' &&
+    config.network === 'namespaces' &&
+    (config.system === undefined || targetsOf(config).some(({ system }) => isSameName('system', system, spec.system)));
+  return takesProjectNetwork ? { ...spec, network: config.network } : spec;
 }
 
-export async function loadSpec(input: unknown, flags?: ProjectFlags, flagOf?: FlagForRole): Promise<unknown> {
-  return (await resolveSpec(input, flags, flagOf)).spec;
-}
-
-function targetOf({ system, options, workload, model, expect }: NamedSpec, isMaelstrom: boolean): TestTarget {
+function targetOf({ system, options, network, workload, model, expect }: NamedSpec, isMaelstrom: boolean): TestTarget {
   const { node, ...others } = options ?? {};
   const program = isMaelstrom && typeof node === 'string' ? { system: 'maelstrom', node, set: others } : {};
-  return { system, set: options, workload, model, ...(typeof expect === 'string' && { expect }), ...program };
+  return { system, set: options, network, workload, model, ...(typeof expect === 'string' && { expect }), ...program };
 }
 
 /** Resolves the project, the spec and the flags, and loads the files of the result as far as they may run. */
@@ -148,7 +150,7 @@ async function resolveAndLoad(
   flags: TestTarget,
   findRecordedFile: (role: FileRole) => string | undefined,
   flagOf: FlagForRole = (role) => `--${role}`,
-): Promise<{ spec: NamedSpec; network: NetworkMode | undefined }> {
+): Promise<NamedSpec> {
   const flagSettings = await loadFlagLayer(flags);
   const isMaelstrom = (written.system ?? flagSettings.target.system ?? project.config.system) === 'maelstrom';
   const target = resolveProjectTarget(
@@ -173,7 +175,7 @@ async function resolveAndLoad(
   }
   if (target.node !== undefined && findRecordedFile('node') === undefined)
     requireTrustedOptions(layer.source, findUntrustedVariables, spec, project, flags);
-  return { spec: { ...spec, definitions }, network: target.network };
+  return { ...spec, definitions };
 }
 
 /** An option that takes any text may name a program, so a bundle cannot set it on its own. */

@@ -5,6 +5,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { NETWORK_MODES } from '../../world/hosts.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { type OptionOverrides, withoutUndefined } from '../project/project.ts';
 import { deletesByDefault } from './deletes.ts';
@@ -24,6 +25,7 @@ export interface FlagDefinition {
   /** As commander declares it. */
   readonly flag: string;
   readonly help: string;
+  readonly choices?: readonly string[];
   /** `before` is the value so far, if the flag is repeated. */
   parse?(text: string, before?: unknown): unknown;
   /** Turns the flag's value into the field's. */
@@ -82,6 +84,11 @@ export const FIELDS = {
   },
   seed: { flag: '--seed <n>', help: 'random seed (default: a new one, which is printed)', ...integer },
   world: { flag: '--world <kind>', help: `where it runs: ${WORLD_KINDS.join(' or ')} (default: processes)` },
+  network: {
+    flag: '--network <kind>',
+    help: "proxies: the nodes share a host, and Ordeal's proxies link them; namespaces: each node has its own address and host name (default: the system's, or proxies)",
+    choices: NETWORK_MODES,
+  },
   clients: { flag: '--clients <n>', help: 'concurrent clients (default: 15)', ...integer },
   readers: {
     flag: '--no-readers',

@@ -12,6 +12,7 @@ import { holdTimeSchema } from '../../systems/define/schema.ts';
 import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { scriptCallSchema } from '../../workload/script/script.ts';
+import { NETWORK_MODES } from '../../world/hosts.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
 import { environmentSchema } from '../environment/schema.ts';
 import type { Definitions, WithDefinitions } from './definitions.ts';
@@ -37,6 +38,11 @@ export const specSchema = z.strictObject({
   system: z.string().default(DEFAULT_SYSTEM),
   /** The system's options, from `--set`. */
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
+  /**
+   * With `namespaces`, each node has its own address, host name and loopback. Default: the system's, or `proxies`. A
+   * simulated spec with a `version` never takes the system's.
+   */
+  network: z.enum(NETWORK_MODES).optional(),
   /** What simulated programs inherited. Ordeal writes it; to set a variable, use the option `env.NAME`. */
   environment: environmentSchema.optional(),
   /** Size of the cluster: at most 9, or 24 with roles. Default: the system's; 5 for the built-in cluster. */

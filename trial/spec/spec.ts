@@ -27,6 +27,7 @@ import { deletesByDefault } from './deletes.ts';
 import { requireCheckableExpectation } from './expect.ts';
 import { requireHoldTime } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
+import { resolveNetwork } from './network.ts';
 import { capabilitiesOf, chooseDefaultFaults, expandAllFaults, requireSupportedFaults } from './possible-faults.ts';
 import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema } from './schema.ts';
 import { computeScriptDefaults, requireValidScript } from './script.ts';
@@ -83,7 +84,10 @@ function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
   if (data === undefined || problems.length > 0)
     throw new InputError(`the trial's spec is not valid: ${problems.join('; ')}`);
   const options = parseSystemOptions(data, definitions.systems.get(data.system) as TrialSystem);
-  return { ...data, ...(Object.keys(options).length > 0 && { options }), definitions };
+  const parsed = { ...data, ...(Object.keys(options).length > 0 && { options }), definitions };
+  const { network: _, ...others } = parsed;
+  const network = resolveNetwork(parsed, fields.version !== undefined);
+  return { ...others, ...(network && { network }) };
 }
 
 function findUnknownNames(

@@ -87,6 +87,7 @@ const general = {
   recoveryMs: between(100, 60_000),
   startMs: between(100, 60_000),
   operationTimeoutMs: between(10, 5000),
+  network: sometimes(fc.constant('namespaces')),
   check: sometimes(fc.record({ invariants: fc.boolean() })),
 } satisfies Record<Exclude<FieldName, 'system' | 'node' | 'options' | 'world' | 'reads' | 'bugs'>, unknown>;
 

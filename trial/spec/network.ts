@@ -1,0 +1,29 @@
+/** Decides a trial's network: proxies between nodes on one host, or a host for each node (world/hosts.ts). */
+
+import type { NetworkMode } from '../../world/hosts.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { InputError } from '../input-error.ts';
+import { type SpecNames, systemOf } from './definitions.ts';
+import type { Spec } from './schema.ts';
+
+type SpecWithNetwork = SpecNames & Pick<Spec, 'world' | 'network'>;
+
+/**
+ * The value of a parsed spec's `network`. It is undefined for a system with a network of its own, and for proxies that
+ * are the default anyway. Throws InputError.
+ */
+export function resolveNetwork(spec: SpecWithNetwork, isStored: boolean): NetworkMode | undefined {
+  const { usesNetworkMode, needsNamespaces } = systemOf(spec);
+  if (!usesNetworkMode) return undefined;
+  if (!needsNamespaces) return spec.network === 'namespaces' ? 'namespaces' : undefined;
+  if (spec.network === 'proxies' && !isStored)
+    throw new InputError(
+      `the system ${spec.system} needs namespaces: leave out --network proxies, and "network: proxies" in the configuration`,
+    );
+  // Other addresses would change the trace of a stored simulation.
+  return spec.network ?? (isStored && traitsOf(spec).isDeterministic ? undefined : 'namespaces');
+}
+
+/** Whether the trial needs Linux namespaces. The simulator only models them. */
+export const needsPrivateNetwork = (spec: Pick<Spec, 'world' | 'network'>): boolean =>
+  spec.network === 'namespaces' && !traitsOf(spec).isSelfContained;
