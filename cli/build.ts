@@ -10,7 +10,6 @@ import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { IS_WINDOWS } from '../runtime/platform.ts';
-import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { knowsSecrets, maskSecrets } from '../runtime/secrets/mask.ts';
 import { messageOf } from '../runtime/user-code/user-results.ts';
 import { openProject } from '../trial/project/project.ts';
@@ -39,8 +38,7 @@ export async function buildStore(flags: BuildFlags, findFallback?: () => string 
   const { root, config } = openProject(flags.config);
   const command = (flags.build ?? config.build ?? findFallback?.())?.trim();
   if (command === undefined) return false;
-  // The process outside a private network has already built the store.
-  if (command === '' || hasPrivateNetwork()) return true;
+  if (command === '') return true;
   if (!flags.quiet) printStderr(`building: ${escapeToOneLine(maskSecrets(command))}\n`);
   // Without `set -e`, only the last of several lines could fail the build.
   const script = command.includes('\n') && !IS_WINDOWS ? `set -e\n${command}` : command;

@@ -33,7 +33,6 @@ import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { formatTableLines, print, printJson, printProblem, printStderr } from './output/print.ts';
 import { createProgressListener, createStatusLine } from './output/progress.ts';
 import { formatResult, type Result } from './output/result.ts';
-import { reexecInPrivateNetwork } from './private-network.ts';
 
 type CompareFlags = ProjectFlags & OutputFlags;
 
@@ -81,9 +80,7 @@ export function createCompareCommand(setExitCode: (exitCode: number) => void): C
 async function runCompare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
   await buildStore(flags);
-  const { tested: targets, network } = await applyProjectToAll(names.map(parseComparedSystem), flags);
-  const exitCode = await reexecInPrivateNetwork(network);
-  if (exitCode !== null) return exitCode;
+  const targets = await applyProjectToAll(names.map(parseComparedSystem), flags);
   const fields = { seed: freshSeed(), ...readSpecFlags(flags), workload: targets[0]?.workload ?? 'set' };
   const specs = buildComparisonSpecs(targets.map(specFieldsOf), { timeMs: DEFAULT_TIME_MS, ...fields });
   for (const spec of specs) requireHostSupport(spec);

@@ -29,11 +29,11 @@ import { whyRegressionTooLong } from '../series/nightly/plan.ts';
 import type { FailureRate } from '../series/repro/certainty.ts';
 import { resolveInput } from '../series/repro/resolve-input.ts';
 import { InputError } from '../trial/input-error.ts';
-import { chooseNetworkMode } from '../trial/project/network.ts';
 import { loadTarget, normalizeFileNames, openProject, type TestTarget } from '../trial/project/project.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import { parseSettingFlag } from '../trial/spec/flag-values.ts';
+import { requireNetworkSupport } from '../trial/spec/network.ts';
 import { describeOracle } from '../trial/verdict/oracle.ts';
 import { buildStore } from './build.ts';
 import { type AllowFlags, allowFlagOf, createAllowOption, groupAllowedByRole } from './flags/allow.ts';
@@ -50,7 +50,6 @@ import { linkToTrial } from './output/failures.ts';
 import { print, printJson, printProblem, printStderr } from './output/print.ts';
 import { createStatusLine } from './output/progress.ts';
 import { formatResult, type Result } from './output/result.ts';
-import { reexecInPrivateNetwork } from './private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from './trial-argument.ts';
 
 interface CorpusFlags {
@@ -144,10 +143,7 @@ async function addEntry(reference: string, flags: AddFlags): Promise<number> {
     // `repro` and bisecting go by the same rate.
     const labels = { other: 0, at: Date.now(), commit: null, oracle: describeOracle(entry.oracle) };
     const saveRate = (rate: FailureRate) => saveReproCount(database.directory, trial.id, { ...rate, ...labels });
-    return (
-      (await reexecInPrivateNetwork(flags.tries === undefined && trial.provenance.network)) ??
-      (await measureAndSave(entry, flags, saveRate))
-    );
+    return await measureAndSave(entry, flags, saveRate);
   } finally {
     database.close();
   }
@@ -200,9 +196,7 @@ async function runCorpus(flags: RunFlags): Promise<number> {
   const selection = { config: flags.config, system: flags.only, set: flags.set, definitions };
   const { entries, unloadable, notes } = await loadCorpus(directory, selection, allowFlagOf);
   if (unloadable[0] !== undefined) throw new InputError(unloadable[0].problem);
-  const specs = entries.map(({ spec }) => spec);
-  const exitCode = await reexecInPrivateNetwork(chooseNetworkMode(specs, project.config.network));
-  if (exitCode !== null) return exitCode;
+  for (const { spec } of entries) requireNetworkSupport(spec);
   for (const note of notes) printProblem(note);
   if (entries.length === 0) {
     (flags.json ? printStderr : print)(

@@ -53,7 +53,7 @@ export function createInitCommand(setExitCode: (exitCode: number) => void): Comm
     .option('--set <name=value>', "set one of the system's options; repeatable", parseSettingFlag)
     .option('--workload <name>', 'what clients do: a name or a file')
     .option('--model <name>', 'model to check against: a name or a file')
-    .addOption(createNetworkOption('how to inject network faults, as for run'));
+    .addOption(createNetworkOption());
   const outOption = new Option('--out <dir>', "the project's root; file names are relative to it").default('.');
   return addRenamedOption(command, outOption, '--directory')
     .option('--force', 'overwrite existing files')

@@ -34,7 +34,6 @@ import { formatExamples, type HelpExample } from './output/help-text.ts';
 import { formatTableLines, print, printJson } from './output/print.ts';
 import { createStatusLine } from './output/progress.ts';
 import { formatResult, labelRows, type Result } from './output/result.ts';
-import { reexecInPrivateNetwork } from './private-network.ts';
 
 interface IsolationFlags extends ProjectFlags, OutputFlags {
   readonly tries: number;
@@ -82,13 +81,8 @@ async function surveyIsolation(names: readonly string[], flags: IsolationFlags):
   const page = join(flags.out, 'index.html');
   requireReplaceablePage(page);
   await buildStore(flags);
-  const { tested, network } = await applyProjectToAll(
-    names.length === 0 ? [{}] : names.map((system) => ({ system })),
-    flags,
-  );
+  const tested = await applyProjectToAll(names.length === 0 ? [{}] : names.map((system) => ({ system })), flags);
   if (tested[0]?.system === undefined) throw new InputError('name the systems to test, or one in ordeal.yaml');
-  const exitCode = await reexecInPrivateNetwork(network);
-  if (exitCode !== null) return exitCode;
   const fields = readSpecFlags(flags);
   const { seed = 1, timeMs = 5000 } = fields;
   const specsPerSystem = tested.map((target) => buildLevelSpecs({ ...specFieldsOf(target), seed, timeMs }));

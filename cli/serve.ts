@@ -8,7 +8,6 @@ import { DEFAULT_SERVICE_LIMITS } from '../service/options.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
 import { InputError } from '../trial/input-error.ts';
 import { judgeNamesOf } from '../trial/project/judges.ts';
-import { needsNamespaces } from '../trial/project/network.ts';
 import {
   loadTarget,
   normalizeFileNames,
@@ -141,14 +140,6 @@ async function loadOffers(flags: ServeFlags) {
   let definitions = await loadTarget(...targets, project);
   for (const role of ['system', 'workload', 'model'] as const)
     for (const name of files[role] ?? []) definitions = await withFile(definitions, role, name);
-  const isUnsupported = (target: TestTarget): boolean =>
-    (config.network === 'namespaces' && configured.includes(target)) ||
-    needsNamespaces(specFieldsOf({ ...target, definitions }));
-  const unsupported = targets.find(isUnsupported);
-  if (unsupported !== undefined)
-    printProblem(
-      `${unsupported.system} needs namespaces, in which the service cannot start trials: use \`ordeal run\``,
-    );
   const offers = targets.map((target): SystemOffer => ({ system: DEFAULT_SYSTEM, ...specFieldsOf(target) }));
   return { offers, definitions, project };
 }

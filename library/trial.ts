@@ -9,7 +9,6 @@ import { appendTestedSystem, describeTestedSystem } from '../reports/tested-syst
 import { describePowerLoss } from '../reports/trial/sentence/power-loss.ts';
 import { describeTrialVerdict } from '../reports/trial/sentence/verdict.ts';
 import { printIfKilled } from '../runtime/process/print-if-killed.ts';
-import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { createSingleTrialOptions, withRunner } from '../series/runner.ts';
 import type { TrialEvent } from '../series/summary.ts';
 import type { AnySystem } from '../systems/define/system.ts';
@@ -27,6 +26,7 @@ import {
 import { parseDuration } from '../trial/spec/duration.ts';
 import { fileStem, isFileName } from '../trial/spec/file-name.ts';
 import { requireHoldTimeUsed } from '../trial/spec/hold-time.ts';
+import { needsPrivateNetwork } from '../trial/spec/network.ts';
 import { requireHostSupport } from '../trial/spec/possible-faults.ts';
 import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import { setMountRoot } from '../trial/spec/system-faults.ts';
@@ -132,12 +132,17 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     ...(rate !== undefined && { ratePerSecond: rate }),
   });
   requireHoldTimeUsed(spec);
+  const objectRoles = (['system', 'workload', 'model'] as const).filter((role) => typeof options[role] === 'object');
+  if (objectRoles.length > 0 && needsPrivateNetwork(spec))
+    throw new InputError(
+      `a trial in network namespaces runs in another process, so give the ${objectRoles[0]} as the path of its file instead of an object`,
+    );
   requireHostSupport(spec);
   const failFastWarning = failFast ? whyNoFailFast(spec) : null;
   if (failFastWarning !== null) console.warn(`ordeal: ${failFastWarning}`);
   const database = openResultsDatabase(directory, 'write');
   // A user's files normally run in a child process. But objects cannot be sent there, and a debugger would not follow.
-  const hasObjects = [options.system, options.workload, options.model].some((option) => typeof option === 'object');
+  const hasObjects = objectRoles.length > 0;
   // True in the simulator, where a trial needs no ports and leaves nothing behind.
   const { isSelfContained } = traitsOf(spec);
   const inProcess = hasObjects || filesOf(spec).length === 0 || isSelfContained || debuggerUrl() !== undefined;
@@ -199,8 +204,6 @@ async function resolveTarget({ system, node, workload, model, options: systemOpt
     { ...names, node, set: systemOptions, expect, definitions },
     'trial()',
   );
-  if (target.network === 'namespaces' && !hasPrivateNetwork())
-    throw new InputError(`${target.system} runs in network namespaces, which trial() cannot enter: use \`ordeal run\``);
   return specFieldsOf(target);
 }
 

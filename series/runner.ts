@@ -14,6 +14,7 @@ import { because, ReasonError } from '../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { ReplDriver } from '../trial/repl/driver.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
+import { needsPrivateNetwork } from '../trial/spec/network.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { trialTimeLimitMs } from '../trial/spec/time-limit.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
@@ -34,7 +35,7 @@ export interface RunnerOptions {
   readonly max?: number | undefined;
   /**
    * Runs recorded trials in this process, so a client that loops or crashes takes it down. Systems and models that are
-   * given as objects need this, because they cannot be sent to a child.
+   * given as objects need this, because they cannot be sent to a child. A trial in namespaces still runs in a child.
    */
   readonly inProcess?: boolean;
   /** Shows what users' code prints in child processes. */
@@ -141,7 +142,7 @@ export class Runner {
     if (!isSelfContained) onComparing?.();
     const options = { purpose: 'rerun', tally, signal, examines, failFast: true, report: false } as const;
     let trial: TrialSummary | null;
-    if (!this.#inProcess) trial = await this.#runWithOverloadRetry(spec, options);
+    if (!this.#runsInProcess(spec)) trial = await this.#runWithOverloadRetry(spec, options);
     else if (isSelfContained) trial = await simulateUnrecorded(spec, options);
     else
       trial = await withScratchDatabase((database) =>
@@ -227,14 +228,15 @@ export class Runner {
     const { store: database } = options;
     const onEvent = (event: TrialEvent): void =>
       'preflightError' in event ? this.notePreflightError(event.preflightError) : options.onEvent?.(event);
+    const awaitsVerdict = this.#inProcess && database !== undefined;
     const run = async (signal: AbortSignal) => {
       const startedAt = performance.now();
       const overloadedMsBefore = this.#overloadedMs;
       const startedBefore = this.#startedCount;
       const runningAtStart = this.#running;
-      const trial = await (this.#inProcess && database !== undefined
+      const trial = await (this.#runsInProcess(spec) && database !== undefined
         ? runStored(spec, { ...options, store: database }, onEvent)
-        : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal, onEvent }));
+        : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal, onEvent, awaitsVerdict }));
       if (options.onlyStart) this.startMs = performance.now() - startedAt;
       const wasStopped = signal.aborted || this.#isClosed;
       if (wasStopped && database === undefined && !hasFailed(trial)) return null;
@@ -253,6 +255,10 @@ export class Runner {
       // The caller first gets the chance to stop other trials, or to ask for a more urgent one.
       setImmediate(() => this.#admitNext());
     }
+  }
+
+  #runsInProcess(spec: CompleteSpec): boolean {
+    return this.#inProcess && !needsPrivateNetwork(spec);
   }
 
   #admitNext(): void {

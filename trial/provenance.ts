@@ -3,9 +3,10 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
-import { arch, cpus, hostname, platform, release } from 'node:os';
+import { arch, cpus, platform, release } from 'node:os';
 import { dirname, join } from 'node:path';
 import { compiledPath, ordealDirectory, ordealVersion } from '../runtime/compiled.ts';
+import { readMachineName } from '../runtime/process/private-network.ts';
 import { projectRoot } from './project/root.ts';
 
 export interface RunProvenance {
@@ -28,7 +29,7 @@ export function collectProvenance(): RunProvenance {
     commit: getOrdealCommit(),
     code: getTrialCodeDigest(),
     node: process.version,
-    host: hostname(),
+    host: readMachineName(),
     os: `${platform()} ${release()} ${arch()}`,
     cpu: processors[0]?.model ?? 'unknown',
     cores: processors.length,

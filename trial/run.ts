@@ -11,7 +11,6 @@ import { nodeFilesOf } from '../history/store/node-files.ts';
 import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { createDiskFullError, isDiskFullError } from '../history/store/store-error.ts';
-import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { maskSecrets } from '../runtime/secrets/mask.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import { flushOutputFiles } from '../world/processes/supervisor/output-file.ts';
@@ -127,7 +126,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
       storeKey: storeKeyOf(spec),
       ...(files.length > 0 && { files, projectCommit: projectCommit() }),
       ...(isFileName(spec.system) && { systemName: name }),
-      ...(hasPrivateNetwork() && { network: 'namespaces' }),
+      ...(spec.network === 'namespaces' && { network: spec.network }),
       ...(roles && { roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])) }),
       ...(hasClientProgram && { client: 'program' }),
       ...(syncsWithFsync && { syncs: 'with fsync' }),

@@ -6,7 +6,7 @@ import type { EnvVariables } from '../world/environment.ts';
 import { getSpecVariables } from './environment/spec-variables.ts';
 import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
-import { capabilitiesOf, requireHostSupport } from './spec/possible-faults.ts';
+import { capabilitiesOf, listHostRequirements } from './spec/possible-faults.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
 import { trialTraits } from './spec/traits.ts';
@@ -28,7 +28,7 @@ export async function startSystem(
   const directories = typeof location === 'string' ? { directory: location } : location;
   const { roles, failoverMs = 0 } = system;
   const restartRules = roles && { roles, failoverMs, recoveryMs: spec.recoveryMs };
-  const hostRequirements = requireHostSupport(spec);
+  const hostRequirements = listHostRequirements(spec);
   const inheritsEnvironment = system.runsPrograms || trialTraits(spec).simulatesServers;
   const environment = inheritsEnvironment ? { added: getSpecVariables(spec), inherited } : undefined;
   const run = await system.start(

@@ -58,7 +58,9 @@ export function saveVerdictAndFinish(
 
 /** Like `parseStoredSpec`, but also accepts a REPL session, which can be judged but not rerun. */
 export function parseSpecForJudging(trial: TrialRow & WithDefinitions): CompleteSpec {
-  if (!isReplTrial(trial)) return parseStoredSpec(trial);
+  // The system's file may have asked for namespaces only since the trial ran.
+  if (!isReplTrial(trial))
+    return parseStoredSpec({ ...trial, spec: trial.spec && { network: 'proxies', ...storedFieldsOf(trial) } });
   const { byHand: _, electionTimeoutMs: _timeout, ...spec } = trial.spec as { readonly [field: string]: Json };
   return { ...parseStoredSpec({ ...trial, spec }), byHand: true };
 }

@@ -31,4 +31,4 @@ export function readSpecFlags(flags: TestTarget): SpecFields {
   return withoutUndefined({ ...Object.fromEntries(fields), ...specFieldsOf(flags) });
 }
 
-export const createNetworkOption = (help: string): Option => createSpecOption('network', help);
+export const createNetworkOption = (): Option => createSpecOption('network', true);

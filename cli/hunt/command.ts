@@ -36,13 +36,12 @@ import { addRenamedOption } from '../flags/deprecated.ts';
 import { groupOptions } from '../flags/groups.ts';
 import { addOutputFlags, parseThreadsFlag } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
-import { addSpecFlags, createNetworkOption, readSpecFlags } from '../flags/spec.ts';
+import { addSpecFlags, readSpecFlags } from '../flags/spec.ts';
 import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { createStatusLine, describeRerun, printPreflightError } from '../output/progress.ts';
-import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findFirstSeeds, isRepeatedOnResume, saveNextSeed } from './continue.ts';
 import {
   buildHuntJson,
@@ -144,8 +143,8 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
     holdMs: true,
     bugs: 'switch planted bugs on; "all": one hunt per bug',
     check: true,
+    network: true,
   })
-    .addOption(createNetworkOption('how to inject network faults, as for run'))
     .option('--keep-going', 'do not stop at the first violation')
     .addOption(new Option('--learn').hideHelp())
     .option(
@@ -176,11 +175,6 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
   const bugsPerHunt = listBugsPerHunt(flags);
   const seeds = findFirstSeeds(flags, bugsPerHunt);
   requireValidLimits(flags, Math.max(...seeds));
-  const exitCode = await reexecInPrivateNetwork(
-    readSpecFlags(flags).world !== 'simulator' && flags.network,
-    flags.queue,
-  );
-  if (exitCode !== null) return exitCode;
   if (flags.learn === true) printProblem('--learn has no effect any more: it did not find violations sooner');
   const onPreflightError = (error: string): void => printPreflightError(error, flags);
   return withInterruptibleRunner({ max: flags.threads, onPreflightError }, async (runner, signal) => {

@@ -25,7 +25,6 @@ import { createVerboseOption, DEFAULT_RESULTS_FOLDER } from '../flags/parsers.ts
 import { createConfigOption } from '../flags/project.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
-import { reexecInPrivateNetwork } from '../private-network.ts';
 import { onShutdownRequest } from '../shutdown.ts';
 import { describePlan, printNightlyRun, withErrorSummary } from './output.ts';
 import { createNightlyProgress } from './progress.ts';
@@ -111,8 +110,6 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   await buildStore(flags);
   const startedAt = performance.now();
   const { file, config, regressions, notes } = await loadNightlyInputs(flags);
-  const exitCode = await reexecInPrivateNetwork(config.network, flags.queue);
-  if (exitCode !== null) return exitCode;
   for (const note of notes) printProblem(note);
   const date = flags.seedOf ?? readUtcDate();
   const fullPlan = planNightlyRun(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });

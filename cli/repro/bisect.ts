@@ -22,7 +22,6 @@ import type { OutputFlags } from '../flags/parsers.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { print, printJson } from '../output/print.ts';
 import { createTimedStatusLine } from '../output/progress.ts';
-import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 
 export interface BisectFlags extends ProjectFlags, OutputFlags {
@@ -66,8 +65,6 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
     } catch (error) {
       return printVerdict(skipUnusableCommit(error));
     }
-    const exitCode = await reexecInPrivateNetwork(trial.provenance.network);
-    if (exitCode !== null) return exitCode;
     const { tries, threads } = flags;
     const line = createTimedStatusLine(process.stderr, flags);
     const onProgress = (text: string, stage: string): void => line.show(() => text, flags.verbose ? text : stage);

@@ -21,11 +21,9 @@ import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { chooseNightlyNetwork, loadTarget, openProject, targetsOf } from '../../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
-import { needsPrivateNetwork } from '../../trial/spec/network.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
@@ -41,7 +39,6 @@ import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { createTimedStatusLine } from '../output/progress.ts';
-import { reexecInPrivateNetwork } from '../private-network.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
 import { debugTrial } from './debug.ts';
@@ -146,10 +143,6 @@ async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
   const bundles = listViolationBundles(reference);
   if (bundles === null) return reproduceInput(reference, flags);
   if (flags.debug) throw new InputError(`--debug: name one bundle in ${reference}`);
-  const { config } = openProject(flags.config);
-  const definitions = await loadTarget(...targetsOf(config));
-  const exitCode = await reexecInPrivateNetwork(chooseNightlyNetwork({ ...config, definitions }));
-  if (exitCode !== null) return exitCode;
   const codes: number[] = [];
   for (const bundle of bundles) if (!codes.includes(EXIT_INTERRUPTED)) codes.push(await reproduceInput(bundle, flags));
   const worstFirst = WORST_FIRST.map(exitCodeOf);
@@ -164,8 +157,6 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
   try {
     if (input.kind !== 'spec') {
       const { trial, changes } = await loadTrial(database, findOrImportTrial(database, input), flags);
-      const exitCode = await reexecInPrivateNetwork(trial.provenance.network);
-      if (exitCode !== null) return exitCode;
       for (const { text } of changes) printProblem(text);
       return await reproduceRecord(
         database,
@@ -174,8 +165,6 @@ async function reproduceInput(reference: string, flags: ReproFlags): Promise<num
       );
     }
     if (flags.debug) requireDebuggable(input.spec);
-    const exitCode = await reexecInPrivateNetwork(needsPrivateNetwork(input.spec) && input.spec.network);
-    if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
     const line = createTimedStatusLine(process.stderr, flags);
     line.show(() => 'a spec has no record: running it once as the baseline');

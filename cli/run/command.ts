@@ -11,7 +11,6 @@ import type { RecordedTrial } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { whyNoFailFast, withFailFast } from '../../trial/live/live-judge.ts';
 import { FIELD_NAMES } from '../../trial/spec/fields.ts';
-import { needsPrivateNetwork } from '../../trial/spec/network.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
@@ -24,7 +23,6 @@ import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { printProblem, printStderr } from '../output/print.ts';
 import { createProgressListener, createStatusLine, describeRerun, printPreflightError } from '../output/progress.ts';
-import { reexecInPrivateNetwork } from '../private-network.ts';
 import { addRunHelp } from './help.ts';
 import { describeTrialStart, formatEarlyWarning, printTrial } from './output.ts';
 import { writeTrialNote } from './parent-process.ts';
@@ -87,8 +85,6 @@ async function runFromFlags(flags: RunFlags, typedArgs: readonly string[]): Prom
   const spec = await buildRunSpec(flags);
   const failFastWarning = flags.failFast ? whyNoFailFast(spec) : null;
   if (failFastWarning !== null) printProblem(failFastWarning);
-  const exitCode = await reexecInPrivateNetwork(needsPrivateNetwork(spec) && spec.network);
-  if (exitCode !== null) return exitCode;
   // A hunt takes no spec, and an option may hold a secret that must not reach a log.
   const canSuggestHunt = (flags.spec ?? flags.specOf ?? flags.set) === undefined;
   return runAndPrint([flags.failFast ? withFailFast(spec) : spec], {
@@ -110,7 +106,7 @@ export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): 
   for (const spec of specs) requireHostSupport(spec);
   const database = openResultsDatabase(flags.store, 'write');
   const onPreflightError = (error: string): void => printPreflightError(error, flags);
-  return withInterruptibleRunner({ inProcess: true, onPreflightError }, async (runner, signal) => {
+  return withInterruptibleRunner({ inProcess: true, showsOutput: true, onPreflightError }, async (runner, signal) => {
     const executor = {
       capacity: () => 1,
       run: async (spec: CompleteSpec) => [await runAndPrintTrial(spec, flags, runner, { store: database, signal })],

@@ -22,10 +22,7 @@ import type { StartedTrialNote } from './crash.ts';
 
 const WATCHED_COMMANDS = ['run', 'maelstrom'];
 const ACKNOWLEDGE_TIMEOUT_MS = 6000;
-/**
- * Names the file in which the child tells the parent which trial it began. An IPC channel would not reach a child that
- * re-executes itself in a private network.
- */
+/** Names the file in which the child tells the parent which trial it began. */
 const NOTE_FILE_ENV = 'ORDEAL_SUPERVISOR_NOTE';
 /** These signals ask a process to end. Any other is a crash. */
 const SHUTDOWN_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGPIPE'];
@@ -84,7 +81,7 @@ export async function runInWatchedChild([command = '']: readonly string[]): Prom
     }, ACKNOWLEDGE_TIMEOUT_MS).unref();
   });
   const [code, killedBy] = await once(child, 'exit');
-  // The process that enters a private network passes a signal on as an exit code, as a shell does.
+  // An exit code can stand for a signal, as in a shell.
   const signal = killedBy ?? Object.entries(constants.signals).find(([, number]) => code === 128 + number)?.[0];
   if (signal === 'SIGTERM' || (isShutdownRequested && !hasAcknowledged && !isChildIn('exited')))
     return EXIT_INTERRUPTED;

@@ -4,7 +4,7 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { hostname } from 'node:os';
+import { readMachineName } from '../../runtime/process/private-network.ts';
 
 export interface WriterIdentity {
   readonly host: string;
@@ -17,12 +17,12 @@ export interface WriterIdentity {
 const HEARTBEAT_TIMEOUT_MS = 30_000;
 
 export function identifyThisProcess(): WriterIdentity {
-  return { host: hostname(), pid: process.pid, born: readProcessStartTime(process.pid) };
+  return { host: readMachineName(), pid: process.pid, born: readProcessStartTime(process.pid) };
 }
 
 /** Whether the writer of a trial may still be running. `heartbeatAt` and `now` are milliseconds since 1970. */
 export function mayBeAlive(writer: WriterIdentity, heartbeatAt: number, now: number): boolean {
-  if (writer.host !== hostname()) return now - heartbeatAt < HEARTBEAT_TIMEOUT_MS;
+  if (writer.host !== readMachineName()) return now - heartbeatAt < HEARTBEAT_TIMEOUT_MS;
   if (!processExists(writer.pid)) return false;
   const startTime = readProcessStartTime(writer.pid);
   if (startTime !== null && writer.born !== null) return startTime === writer.born;

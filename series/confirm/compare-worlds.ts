@@ -92,7 +92,8 @@ export class WorldComparison {
       realChanges: runsServers ? {} : { recoveryMs: Math.min(spec.recoveryMs, RECOVERY_MAX_MS) },
       furtherSeeds: failed.doubt === undefined ? 'never' : 'last',
     };
-    const check = cached && whyNotOnProcesses(plan.simulated) === null ? cached : await crossCheck(spec, plan, run);
+    const check =
+      cached && whyNotOnProcesses(spec, plan.simulated) === null ? cached : await crossCheck(spec, plan, run);
     if (check.real !== null) this.#checksByKind.set(kind, check);
     return judgeWithoutFaults(failed, check);
   }
@@ -107,7 +108,12 @@ export class WorldComparison {
     const furtherSeeds = isRoutine ? 'first' : needsConfirmation(failed) ? 'never' : 'last';
     const plan: CrossCheckPlan = { simulated: [failed], changes, realChanges: { operations: null }, furtherSeeds };
     const calls = failed.reasons.map(({ code, data }) => [code, data.name]);
-    const kind = JSON.stringify([identifyKind(spec, failed), failed.symptoms, calls, whyNotOnProcesses([failed])]);
+    const kind = JSON.stringify([
+      identifyKind(spec, failed),
+      failed.symptoms,
+      calls,
+      whyNotOnProcesses(spec, [failed]),
+    ]);
     const check = this.#checksByKind.get(kind) ?? (await crossCheck(spec, plan, run));
     const worlds = judgeWithFaults(failed, check, leftOut);
     // Another seed's faults may yet show a real bug on processes, so a withdrawal holds only for this trial.
@@ -117,8 +123,10 @@ export class WorldComparison {
   }
 }
 
-const identifyKind = ({ system, options, workload, model, expect }: CompleteSpec, failed: TrialSummary): string =>
-  JSON.stringify([system, options, workload, model, expect, failed.oracle, failed.doubt]);
+const identifyKind = (
+  { system, options, network, workload, model, expect }: CompleteSpec,
+  failed: TrialSummary,
+): string => JSON.stringify([system, options, network, workload, model, expect, failed.oracle, failed.doubt]);
 
 /** Leaves out the faults that processes cannot have on this machine. Only the simulator has crash points. */
 function selectRealFaults(spec: CompleteSpec) {

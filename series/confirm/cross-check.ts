@@ -6,6 +6,7 @@
 
 import { SEED_MAX } from '../../seed/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
+import { requireNetworkSupport } from '../../trial/spec/network.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { whyInconclusive } from '../evidence.ts';
@@ -45,11 +46,12 @@ export async function crossCheck(
   plan: CrossCheckPlan,
   run: RunAuxiliaryTrial,
 ): Promise<CrossCheck> {
-  const obstacle = whyNotOnProcesses(plan.simulated);
+  const obstacle = whyNotOnProcesses(spec, plan.simulated);
   if (obstacle !== null) return { real: null, why: obstacle };
   let realSpec: CompleteSpec;
   try {
     realSpec = buildAuxiliarySpec(spec, { ...plan.changes, ...plan.realChanges, world: 'processes' });
+    requireNetworkSupport(realSpec);
   } catch (error) {
     if (error instanceof InputError) return { real: null, why: error.message };
     throw error;

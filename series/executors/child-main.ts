@@ -17,6 +17,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
+import { setUpHostNames } from '../../world/processes/network/host-names.ts';
 import { keepNetworkProcesses } from '../../world/processes/network/network-process.ts';
 import { watchUserCode } from '../fatal-end.ts';
 import { summarizeWithoutVerdict, type TrialEvent, type TrialSummary } from '../summary.ts';
@@ -32,6 +33,8 @@ export interface ChildTask {
   readonly isScratch: boolean;
   /** Only start the system, to learn which operations its client has. */
   readonly onlyStart: boolean;
+  /** The nodes, if this process was started in a private network for them. */
+  readonly hosts?: readonly string[];
 }
 
 /** `refusal` is the message of an InputError. */
@@ -91,6 +94,7 @@ serveTasks<ChildTask, TrialEvent, ChildResult>(
     let trial: TrialSummary | undefined;
     try {
       if (isScratch) mkdirSync(directory);
+      if (task.hosts !== undefined) setUpHostNames(task.hosts);
       const spec = { ...task.spec, definitions: await loadDefinitions(task.files) };
       trial = await (task.onlyStart ? listMethods(spec, directory) : runTask(spec, task, signal, emit));
       return trial;

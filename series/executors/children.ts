@@ -1,7 +1,7 @@
 /**
  * The runner's pool of child processes, each of which runs one trial at a time (see child-main.ts). Trials need this
  * isolation because a user's system file may keep state, hang or leave errors unhandled, and one trial's checker must
- * not stall another's clients.
+ * not stall another's clients. A trial with `network: namespaces` gets a new child, in namespaces of its own.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -12,12 +12,14 @@ import { packBundle } from '../../history/bundle/bundle.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { nodeFilesOf } from '../../history/store/node-files.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
+import { planPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { TaskProcess } from '../../runtime/process/task-process.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
+import { needsPrivateNetwork, requireNetworkSupport } from '../../trial/spec/network.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { nodesOf } from '../../trial/spec/spec.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { endAsBroken, explainProcessExit } from '../fatal-end.ts';
 import { dropFilesOf, holdFiles, warnOfLostFiles } from '../held-files.ts';
@@ -31,6 +33,8 @@ export interface ChildRunOptions extends StoredRunSettings {
   /** Only starts the system, to learn which methods its client has. */
   readonly onlyStart?: boolean;
   readonly signal?: AbortSignal | undefined;
+  /** Lets a stopped trial take as long for its verdict as it would in this process. */
+  readonly awaitsVerdict?: boolean;
   readonly onEvent?: (event: TrialEvent) => void;
 }
 
@@ -52,9 +56,11 @@ export class TrialProcessPool {
   }
 
   /**
-   * A trial whose process crashes or hangs is broken. Throws InputError if a trial that is to be recorded cannot begin.
+   * A trial whose process crashes or hangs is broken. Throws InputError if a trial that is to be recorded cannot begin,
+   * or this machine cannot make its network.
    */
   async run(spec: CompleteSpec, limitMs: number, options: ChildRunOptions): Promise<TrialSummary> {
+    requireNetworkSupport(spec);
     if (options.store !== undefined) return this.#runInDirectory(options.store.directory, spec, limitMs, options);
     const scratch = join(tmpdir(), `ordeal-trial-${randomBytes(6).toString('hex')}`);
     let id = '';
@@ -95,7 +101,8 @@ export class TrialProcessPool {
       earlier,
     } = options;
     this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
-    const child = this.#idle.pop() ?? this.#spawnChild();
+    const isPrivate = needsPrivateNetwork(spec);
+    const child = (isPrivate ? undefined : this.#idle.pop()) ?? this.#spawnChild(isPrivate);
     const settings = {
       failFast,
       warnsEarly,
@@ -103,8 +110,16 @@ export class TrialProcessPool {
       ...(origin && { origin }),
       ...(earlier && { earlier: { traceHash: earlier.traceHash, answersDigest: earlier.answersDigest } }),
     };
-    const task = { spec, files: filesOf(spec), settings, directory, isScratch: database === undefined, onlyStart };
-    const stop = (): void => child.stop();
+    const task = {
+      spec,
+      files: filesOf(spec),
+      settings,
+      directory,
+      isScratch: database === undefined,
+      onlyStart,
+      ...(isPrivate && { hosts: nodesOf(spec) }),
+    };
+    const stop = (): void => child.stop(options.awaitsVerdict ? REPORT_MS_MAX : undefined);
     // The child has yet to write the report, and must not be killed for that.
     const stopStacks = (): void => child.stop(REPORT_MS_MAX);
     let id: string | undefined;
@@ -114,7 +129,8 @@ export class TrialProcessPool {
         stacksSignal?.addEventListener('abort', stopStacks);
         if (stacksSignal?.aborted) stopStacks();
       }
-      onEvent(event);
+      // The child's end does not end this process, and the result tells the same.
+      if (!('fatal' in event)) onEvent(event);
     });
     signal?.addEventListener('abort', stop);
     if (signal?.aborted) stop();
@@ -126,7 +142,7 @@ export class TrialProcessPool {
     this.#trialCounts.set(child, trials);
     // After a recorded trial on real processes, the child is replaced, so that the next trial starts as clean as a
     // separate command would.
-    const isReusable = traitsOf(spec).isSelfContained || (database === undefined && !hasPrivateNetwork());
+    const isReusable = traitsOf(spec).isSelfContained || (database === undefined && !isPrivate);
     const endedCleanly = end.result !== undefined && 'outcome' in end.result && end.result.outcome !== 'broken';
     if (isReusable && endedCleanly && trials < TRIALS_PER_PROCESS_MAX) this.#idle.push(child);
     else await child.close().then(() => this.#trialCounts.delete(child));
@@ -152,11 +168,11 @@ export class TrialProcessPool {
     dropFilesOf(this);
   }
 
-  #spawnChild(): TrialChild {
+  #spawnChild(isPrivate: boolean): TrialChild {
+    const { prefix, env } = isPrivate ? planPrivateNetwork() : { prefix: [], env: process.env };
     const child: TrialChild = new TaskProcess('trial-child.mjs', {
-      // Trials in namespaces all use the same addresses, so each needs a network of its own.
-      prefix: hasPrivateNetwork() ? ['unshare', '-nm', '--'] : [],
-      env: { ...process.env, ORDEAL_PROJECT: projectRoot() },
+      prefix,
+      env: { ...env, ORDEAL_PROJECT: projectRoot() },
       showsOutput: this.#showsOutput,
     });
     this.#trialCounts.set(child, 0);

@@ -11,9 +11,10 @@
  */
 
 import { InputError } from '../../trial/input-error.ts';
-import { namedSystem } from '../../trial/spec/definitions.ts';
+import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { faultsOf, isRuledOutByFirewall } from '../../trial/spec/system-faults.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { CalibrationOptions } from '../confirm/calibration.ts';
 import type { Runner } from '../runner.ts';
@@ -55,9 +56,9 @@ export const HOSTED_TRIAL_MS = 5000;
 /** May run a few trials. Throws InputError. */
 export async function planHuntParts(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
   const { world, bugs, timeMs = null } = options;
-  const planOnProcesses = async (): Promise<Hunt & { readonly kind: 'processes' }> => {
-    const plan = await planHunt(target, runner, options);
-    return { kind: 'processes', world: 'processes', target, bugs, plan };
+  const planOnProcesses = async (realTarget = target): Promise<Hunt & { readonly kind: 'processes' }> => {
+    const plan = await planHunt(realTarget, runner, options);
+    return { kind: 'processes', world: 'processes', target: realTarget, bugs, plan };
   };
   const { runsPrograms = false, runsServers = false } = namedSystem(target);
   const usesBothWorlds = world === undefined && (runsPrograms || (runsServers && options.maySimulateServers === true));
@@ -65,7 +66,10 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
     return { main: await planOnProcesses() };
   const limitMs = computeCheckLimitMs(options.budgetMs ?? Infinity, usesBothWorlds);
   if (runsServers && usesBothWorlds)
-    return addSimulatedServers(await planOnProcesses(), runner, { ...options, limitMs });
+    return addSimulatedServers(target, await planOnProcesses(withoutSimulatorFaults(target)), runner, {
+      ...options,
+      limitMs,
+    });
   if (runsServers) {
     const { plan, refusal } = await planServerHunt(target, runner, { ...options, limitMs });
     requireSimulator(refusal, options);
@@ -94,13 +98,24 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
   return processHunt === undefined ? { main } : { main, onProcesses: processHunt };
 }
 
+/** For the part on processes of a hunt in both worlds: leaves out the named faults that namespaces rule out there. */
+export function withoutSimulatorFaults(target: HuntTarget): HuntTarget {
+  if (target.faults === undefined) return target;
+  const system = systemOf({ ...target, options: namedSystem(target).options.safeParse(target.options ?? {}).data });
+  const ruledOut = [...faultsOf(system, 'processes').values()].filter((fault) =>
+    isRuledOutByFirewall(fault, system, 'processes'),
+  );
+  return { ...target, faults: target.faults.filter((name) => !ruledOut.some((fault) => fault.name === name)) };
+}
+
 /** Puts a hunt in the simulator before the one on processes, if the servers run there. */
 async function addSimulatedServers(
+  target: HuntTarget,
   onProcesses: Hunt & { readonly kind: 'processes' },
   runner: Runner,
   options: CalibrationOptions,
 ): Promise<HuntParts> {
-  const { target, bugs } = onProcesses;
+  const { bugs } = onProcesses;
   const possible = listPossibleFaults({ ...target, world: 'simulator' }, target.faults);
   const simulatedTarget = {
     ...target,

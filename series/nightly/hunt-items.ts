@@ -49,7 +49,7 @@ export function buildHuntItems(config: Config, day: number, bugs: readonly strin
 function groupBySettings(config: Config): ReadonlyMap<string, Matrix[]> {
   const hashSettings = (matrix: Matrix): string => {
     const { target, nodes } = resolveHuntSettings(config, matrix);
-    return hashOf([specFieldsOf({ ...target, definitions: undefined }), nodes]);
+    return hashOf([specFieldsOf({ ...target, network: undefined, definitions: undefined }), nodes]);
   };
   const matrices = listMainMatrices(config);
   const withoutWorkloads = matrices.filter(({ workloads }) => workloads === undefined).map(hashSettings);
@@ -102,20 +102,17 @@ function buildHunt(
     ...specFieldsOf(target),
     ...withoutUndefined({ nodes, faults: config.hunt.faults, largeValues: config.hunt.largeValues }),
   };
-  const spec = parseConfiguredSpec('the hunt', {
-    ...fields,
-    workload,
-    world,
-    timeMs: time ?? undefined,
-    seed: 0,
-    bugs: [...given.bugs],
-  });
-  const { runsPrograms, runsServers, worlds, failoverMs = 0 } = systemOf(spec);
+  const input = { ...fields, workload, world, timeMs: time ?? undefined, seed: 0, bugs: [...given.bugs] };
+  const faultFree = parseConfiguredSpec('the hunt', { ...input, faults: [] });
+  const { runsPrograms, runsServers, worlds, failoverMs = 0 } = systemOf(faultFree);
   const maySimulateServers =
     runsServers && worlds.simulator !== undefined && given.share * config.budget >= BOTH_WORLDS_MIN_MS;
   const mayUseBothWorlds = config.hunt.world === undefined && (runsPrograms || maySimulateServers);
+  // With namespaces, some faults are possible only in the simulated part of the hunt.
+  const faultWorld = mayUseBothWorlds && faultFree.network === 'namespaces' ? 'simulator' : world;
+  const spec = parseConfiguredSpec('the hunt', { ...input, world: faultWorld });
   const { planningMs, trialMs, failovers } = SHORTEST_HUNT;
-  const choosesWorkloads = runsSlowly(spec) || chooseHostedWorkloads(fields).length > 1;
+  const choosesWorkloads = runsSlowly(faultFree) || chooseHostedWorkloads(fields).length > 1;
   const testedFields = {
     ...(matrixFaults !== null && {
       faults: listPossibleFaults(spec, matrixFaults).filter(
@@ -131,12 +128,12 @@ function buildHunt(
     system: spec.system,
     world,
     ...(mayUseBothWorlds && { mayUseBothWorlds }),
-    check: hashOf(['hunt', world, testedFields]),
+    check: hashOf(['hunt', world, { ...testedFields, network: undefined }]),
     hunted: testedFields,
     timeMs: time,
     finds,
     asked: config.hunt.faults && spec.faults,
-    leastMs: runsSlowly(spec) ? planningMs + (time ?? trialMs) + failovers * failoverMs : QUICK_HUNT_MS,
+    leastMs: runsSlowly(faultFree) ? planningMs + (time ?? trialMs) + failovers * failoverMs : QUICK_HUNT_MS,
     estimateMs: 0,
     limitMs: Number.MAX_SAFE_INTEGER,
   };

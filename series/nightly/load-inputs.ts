@@ -8,9 +8,7 @@ import path from 'node:path';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { keepsName } from '../../trial/project/layers.ts';
-import { chooseNetworkMode } from '../../trial/project/network.ts';
 import {
-  chooseNightlyNetwork,
   loadFlagLayer,
   loadTarget,
   openProject,
@@ -73,13 +71,9 @@ export async function loadNightlyInputs(
     notes = [],
     definitions = loaded,
   } = hasCorpus ? await loadCorpus(directory, { config: flags.config, system: systemFilter, definitions: loaded }) : {};
-  const network = chooseNetworkMode(
-    entries.map(({ spec }) => spec),
-    chooseNightlyNetwork({ ...config, definitions }),
-  );
   return {
     file,
-    config: { ...config, definitions, network },
+    config: { ...config, definitions },
     regressions: [...entries, ...unloadable].map((entry) => ({ directory, entry })),
     notes: [
       ...overriddenMatrices.map(({ name }) => `--workload replaces the workloads of the matrix "${name}"`),

@@ -5,7 +5,6 @@
 
 import path from 'node:path';
 import { because } from '../../history/reasons/reason.ts';
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { learnSecrets } from '../../runtime/secrets/mask.ts';
 import { withSlashes } from '../../runtime/slashes.ts';
 import { prefixErrorLocation } from '../../runtime/user-code/user-file.ts';
@@ -53,8 +52,6 @@ export async function startNodes<World extends Machines>(
 ): Promise<StartedNodes<World>> {
   if ((system.command ?? system.roles) === undefined)
     throw new Error(`the system "${system.name}" has neither "command" nor "urls"`);
-  if (plan.world === 'processes' && plan.network === 'namespaces' && !hasPrivateNetwork())
-    throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
   const { ports, ...machines } = planMachines(system, plan);
   const { nodes, equipment: hostRequirements } = machines;
   const roleLayout = buildRoleLayout(system);
@@ -144,6 +141,7 @@ export async function startNodes<World extends Machines>(
   };
   const world = await startWorld({
     ...machines,
+    networkMode: plan.network,
     timeOf,
     system: {
       ports,

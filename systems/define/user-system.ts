@@ -2,7 +2,7 @@
 
 import type { Capability } from '../../world/capabilities.ts';
 import { MACHINE_CAPABILITIES, startMachineWorld } from '../../world/processes/machine/world.ts';
-import { BYTE_LINK_ABILITIES } from '../../world/processes/world.ts';
+import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { remoteCapabilities } from '../../world/remote/world.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { World } from '../../world/world.ts';
@@ -107,7 +107,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
 function capabilitiesOf(system: AnySystem): ReadonlySet<Capability> {
   const adminAbilities = listAdminAbilities(system);
   if (system.urls !== undefined) return new Set([...remoteCapabilities(system), ...adminAbilities]);
-  const links: Capability[] = hasLinks(system) ? ['links', ...BYTE_LINK_ABILITIES] : [];
+  const links: Capability[] = hasLinks(system) ? ['links', ...ONLY_WITH_PROXIES] : [];
   return new Set([...links, ...MACHINE_CAPABILITIES, 'clients', ...adminAbilities]);
 }
 

@@ -119,7 +119,7 @@ it('stating a default, or moving a setting between the project, a spec and flags
       'run --spec': fromSpec,
       repro: subject.spec,
       hunt: specFieldsOf(hunt),
-      compare: compared.tested.map(specFieldsOf)[0],
+      compare: compared.map(specFieldsOf)[0],
       'a trial of a night': items.find((item) => item.kind === 'trial')?.spec,
       'the hunt of a night': items.find((item) => item.kind === 'hunt')?.hunted,
       serve: acceptSpec(request.spec, [offer], hunt.definitions),
@@ -167,7 +167,7 @@ it('another workload sets the model aside, and says so', async () => {
 
 it('compare does not judge its own workload by the model of the project', async () => {
   write('ordeal.yaml', { model: './model.mjs' });
-  expect((await applyProjectToAll([{ system: 'etcd' }], {})).tested).toMatchObject([{ workload: 'register' }]);
+  expect(await applyProjectToAll([{ system: 'etcd' }], {})).toMatchObject([{ workload: 'register' }]);
 });
 
 describe('a spec', () => {

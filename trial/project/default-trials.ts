@@ -53,12 +53,10 @@ export function listExtraMatrices({ system = DEFAULT_SYSTEM, workload, model, ex
 }
 
 /** The usual sets of faults, without those that the system does not support or does not claim to survive. */
-export function listDefaultFaultSets(spec: CompleteSpec, isAllowed = (_fault: string) => true): string[][] {
+export function listDefaultFaultSets(spec: CompleteSpec): string[][] {
   const tolerated = systemOf(spec).faults?.(spec.workload);
   const unlisted = tolerated?.filter((name) => !HUNT_FAULTS.includes(name));
-  const possible = listPossibleFaults(spec, unlisted).filter(
-    (name) => isAllowed(name) && (tolerated?.includes(name) ?? true),
-  );
+  const possible = listPossibleFaults(spec, unlisted).filter((name) => tolerated?.includes(name) ?? true);
   // A power cut tests nothing in a store that keeps no files.
   const powerCuts = systemOf(spec).syncsWithFsync ? possible.filter(dropsUnsynced) : [];
   const sets = [...DEFAULT_FAULT_SETS, powerCuts, tolerated ?? []].map((set) =>

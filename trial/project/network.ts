@@ -1,7 +1,4 @@
-/**
- * Chooses how network faults are injected, through proxies or Linux network namespaces, from the flag, the
- * configuration and the systems under test.
- */
+/** Checks a project's choice of network against the systems under test. trial/spec/network.ts decides a trial's. */
 
 import type { NetworkMode } from '../../world/hosts.ts';
 import { InputError } from '../input-error.ts';
@@ -11,17 +8,14 @@ import { configName } from './root.ts';
 export type { NetworkMode };
 
 /** Whether the system's file asks for namespaces. Options can make it an existing cluster, which needs none. */
-export function needsNamespaces({ system = '', options = {}, definitions = BUILT_IN_DEFINITIONS }: SpecNames): boolean {
+function needsNamespaces({ system = '', options = {}, definitions = BUILT_IN_DEFINITIONS }: SpecNames): boolean {
   const named = definitions.systems.get(system);
   if (!named?.needsNamespaces) return false;
   const { data } = named.options.safeParse(options);
   return data !== undefined && systemOf({ system, options: data, definitions }).needsNamespaces === true;
 }
 
-/**
- * One command has one network, so it is namespaces if any of its systems needs them. Throws InputError if `chosen`
- * rules that out.
- */
+/** `namespaces` if any of the systems needs them, and otherwise `chosen`. Throws InputError if the two conflict. */
 export function chooseNetworkMode(tested: readonly SpecNames[], chosen?: NetworkMode): NetworkMode | undefined {
   const needing = tested.find(needsNamespaces);
   if (needing === undefined) return chosen;

@@ -4,15 +4,12 @@
  */
 
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { projectRoot } from './root.ts';
 
 /** Each note is printed once, although a command that runs many trials resolves the same settings for each. */
 const printedNotes = new Set<string>();
 
 export function printNotes(notes: readonly string[]): void {
-  // The command printed them before it re-executed itself in a network namespace.
-  if (hasPrivateNetwork()) return;
   for (const note of notes) {
     const key = `${projectRoot()}\n${note}`;
     if (!printedNotes.has(key)) process.stderr.write(`ordeal: ${escapeToOneLine(note)}\n`);

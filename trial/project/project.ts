@@ -108,8 +108,7 @@ function describeIgnoredSettings({ root, file }: Project, { system }: TestTarget
 export async function applyProject<Flags extends ProjectFlags>(flags: Flags, source?: string): Promise<Flags> {
   const target = resolveProjectTarget(openProject(flags.config), await loadFlagLayer(flags, source));
   const definitions = await loadTarget(target);
-  const network = chooseNetworkMode([specFieldsOf({ ...target, definitions })], target.network);
-  return { ...flags, ...withoutUndefined({ ...target, definitions, network }) };
+  return { ...flags, ...withoutUndefined({ ...target, definitions }) };
 }
 
 /** Loads the files of targets whose names are relative to the project. */
@@ -138,7 +137,7 @@ export function targetsOf(config: Config): TestTarget[] {
   return [config, ...config.matrices, ...workloads, ...(config.canaries ?? [])];
 }
 
-/** The network mode of a nightly run with this configuration, whose files are loaded. Throws InputError. */
+/** `namespaces` if any trial of this configuration, whose files are loaded, has them. Throws InputError. */
 export function chooseNightlyNetwork(config: Config): NetworkMode | undefined {
   const tested = targetsOf(config).map((entry) => specFieldsOf(resolveEntry(config, entry).target));
   return chooseNetworkMode(tested, config.network);
@@ -154,7 +153,7 @@ export function withoutUndefined<T extends object>(fields: T): { [name in keyof 
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as object;
 }
 
-/** Like `applyProject`, for a command that tests several targets. They need namespaces if one of them does. */
+/** Like `applyProject`, for a command that tests several targets. */
 export async function applyProjectToAll(targets: readonly TestTarget[], flags: ProjectFlags) {
   const { config } = openProject(flags.config);
   // The project's `model` and `expect` belong to its workload, whichever workload the command would take by default.
@@ -163,5 +162,5 @@ export async function applyProjectToAll(targets: readonly TestTarget[], flags: P
   const tested: ProjectFlags[] = [];
   for (const target of targets)
     tested.push(await applyProject({ ...flags, workload, ...target, definitions: tested.at(-1)?.definitions }));
-  return { tested, network: tested.find(({ network }) => network === 'namespaces')?.network };
+  return tested;
 }

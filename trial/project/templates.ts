@@ -4,16 +4,15 @@ import { parseDocument, stringify } from 'yaml';
 import { MACHINE_FAULTS } from '../../nemesis/lists.ts';
 import { blocksLinks, crashesOnly, findBuiltInFault } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import { selfTestOf } from '../spec/choices.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { chooseDefaultFaults, explainExcludedFaults } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { parseSpec } from '../spec/spec.ts';
-import { faultsOf, listRoleFaultNames } from '../spec/system-faults.ts';
+import { listRoleFaultNames } from '../spec/system-faults.ts';
 import { listDefaultFaultSets, listDefaultWorkloads, listExtraMatrices } from './default-trials.ts';
-import { chooseNetworkMode, type NetworkMode, requireSupportedNetwork } from './network.ts';
+import { type NetworkMode, requireSupportedNetwork } from './network.ts';
 import { specFieldsOf, type TestTarget, withoutUndefined } from './project.ts';
 
 export const SCHEMA_FILE = 'ordeal.schema.json';
@@ -22,10 +21,9 @@ export const WORKFLOW_FILE = '.github/workflows/ordeal.yml';
 /** Spells out the defaults for a target whose files are loaded. Throws InputError if it cannot run. */
 export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkMode, build?: string): string {
   const [workload] = listDefaultWorkloads(target);
-  const spec = parseSpec({ seed: 0, ...specFieldsOf({ ...target, workload }) });
+  const spec = parseSpec({ seed: 0, ...specFieldsOf({ ...target, workload, network }) });
   requireSupportedNetwork(spec, network);
-  const faultSets =
-    chooseNetworkMode([spec], network) === 'namespaces' ? listNamespaceFaultSets(spec) : listDefaultFaultSets(spec);
+  const faultSets = listDefaultFaultSets(spec);
   const targetFields = withoutUndefined({
     ...target,
     definitions: undefined,
@@ -90,13 +88,6 @@ export function addBuildKey(text: string, build: string): string {
   const document = parseDocument(text);
   document.set('build', build);
   return document.toString({ lineWidth: 0 });
-}
-
-/** `init` itself runs outside the namespaces, where more faults are possible. */
-function listNamespaceFaultSets(spec: CompleteSpec): string[][] {
-  const faults = faultsOf(systemOf(spec), spec.world);
-  const needsProxies = (name: string) => faults.get(name)?.needs.some((need) => ONLY_WITH_PROXIES.includes(need));
-  return listDefaultFaultSets(spec, (name) => !needsProxies(name));
 }
 
 /** Lines for the faults of a program's machine and the system's own, with a comment for each that is not possible. */

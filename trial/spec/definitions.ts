@@ -20,6 +20,8 @@ import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { type KnownWorkload, resolveUserWorkload, WORKLOADS } from '../../workload/registry.ts';
 import type { Workload } from '../../workload/workload.ts';
+import type { NetworkMode } from '../../world/hosts.ts';
+import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { wrapSystem } from './checked-system.ts';
 import { wrapWorkload } from './checked-workload.ts';
@@ -68,6 +70,7 @@ export interface WithDefinitions {
 export interface SpecNames extends WithDefinitions {
   readonly system?: string | undefined;
   readonly options?: SystemSettings['options'] | undefined;
+  readonly network?: NetworkMode | undefined;
   readonly workload?: string | undefined;
   readonly model?: string | undefined;
 }
@@ -77,10 +80,14 @@ export function namedSystem({ system = DEFAULT_SYSTEM, definitions = BUILT_IN_DE
   return lookUp('system', system, definitions.systems);
 }
 
-/** The same, configured with the spec's parsed options. */
+/** The same, configured with the spec's parsed options and its network. */
 export function systemOf(spec: SpecNames): TrialSystem {
   const named = namedSystem(spec);
-  return named.withOptions?.(spec.options ?? {}) ?? named;
+  const system = named.withOptions?.(spec.options ?? {}) ?? named;
+  const hasNamespaces = spec.network === undefined ? system.needsNamespaces : spec.network === 'namespaces';
+  if (!system.usesNetworkMode || !hasNamespaces) return system;
+  const processes = new Set([...(system.worlds.processes ?? [])].filter((need) => !ONLY_WITH_PROXIES.includes(need)));
+  return { ...system, worlds: { ...system.worlds, processes } };
 }
 
 export function workloadOf({ workload = 'register', definitions = BUILT_IN_DEFINITIONS }: SpecNames): KnownWorkload {

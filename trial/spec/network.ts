@@ -1,18 +1,19 @@
 /** Decides a trial's network: proxies between nodes on one host, or a host for each node (world/hosts.ts). */
 
+import { whyNoPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { NetworkMode } from '../../world/hosts.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { InputError } from '../input-error.ts';
 import { type SpecNames, systemOf } from './definitions.ts';
 import type { Spec } from './schema.ts';
 
-type SpecWithNetwork = SpecNames & Pick<Spec, 'world' | 'network'>;
+type SpecInWorld = SpecNames & Pick<Spec, 'world'>;
 
 /**
  * The value of a parsed spec's `network`. It is undefined for a system with a network of its own, and for proxies that
  * are the default anyway. Throws InputError.
  */
-export function resolveNetwork(spec: SpecWithNetwork, isStored: boolean): NetworkMode | undefined {
+export function resolveNetwork(spec: SpecInWorld, isStored: boolean): NetworkMode | undefined {
   const { usesNetworkMode, needsNamespaces } = systemOf(spec);
   if (!usesNetworkMode) return undefined;
   if (!needsNamespaces) return spec.network === 'namespaces' ? 'namespaces' : undefined;
@@ -25,5 +26,16 @@ export function resolveNetwork(spec: SpecWithNetwork, isStored: boolean): Networ
 }
 
 /** Whether the trial needs Linux namespaces. The simulator only models them. */
-export const needsPrivateNetwork = (spec: Pick<Spec, 'world' | 'network'>): boolean =>
+export const needsPrivateNetwork = (spec: SpecInWorld): boolean =>
   spec.network === 'namespaces' && !traitsOf(spec).isSelfContained;
+
+/** Asking takes several processes, so a success is remembered. */
+let hasMadeNamespaces = false;
+
+/** Throws InputError if the trial needs namespaces, and this machine cannot make them. */
+export function requireNetworkSupport(spec: SpecInWorld): void {
+  if (hasMadeNamespaces || !needsPrivateNetwork(spec)) return;
+  const reason = whyNoPrivateNetwork();
+  if (reason !== null) throw new InputError(`--network namespaces: ${reason}`);
+  hasMadeNamespaces = true;
+}

@@ -10,6 +10,7 @@ import type { Capability, HostRequirement } from '../../world/capabilities.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { type SpecNames, systemOf } from './definitions.ts';
+import { requireNetworkSupport } from './network.ts';
 import type { CompleteSpec, Spec } from './schema.ts';
 import { faultsOf, whyNotOnMachine, whyNotOnSystem, whyOptIn } from './system-faults.ts';
 
@@ -118,10 +119,16 @@ export function requireSupportedFaults(spec: SpecWithFaults, capabilities?: Read
 }
 
 /**
- * Returns what the spec's faults need from this machine, and throws InputError if any of it is missing. Parsing does
- * not check that, so a stored trial can be judged anywhere.
+ * Throws InputError if this machine lacks what the spec's network or faults need. Parsing does not check that, so a
+ * stored trial can be judged anywhere.
  */
-export function requireHostSupport(spec: SpecWithFaults): HostRequirement[] {
+export function requireHostSupport(spec: SpecWithFaults): void {
+  requireNetworkSupport(spec);
+  listHostRequirements(spec);
+}
+
+/** What the spec's faults need from this machine. Throws InputError if any of it is missing. */
+export function listHostRequirements(spec: SpecWithFaults): HostRequirement[] {
   return listRequestedFaults(spec).flatMap((fault) => {
     const refusal = whyNotOnMachine(fault, systemOf(spec), spec.world);
     if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);

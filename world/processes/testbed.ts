@@ -6,7 +6,7 @@
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
+import type { NetworkMode } from '../hosts.ts';
 import type { Clock, NodeId, WorldObserver } from '../world.ts';
 import type { Addresses, NetworkConfig } from './network/control.ts';
 import { NetworkProcess } from './network/network-process.ts';
@@ -17,6 +17,8 @@ export interface TestbedPlan extends Pick<NetworkConfig, 'portsOf'> {
   /** All nodes that will run, in the order of `World.nodes`. */
   readonly nodes: readonly NodeId[];
   readonly seed: number;
+  /** Default: `proxies`. For `namespaces`, this process must have called `setUpHostNames`. */
+  readonly networkMode?: NetworkMode | undefined;
   /** The directory for the nodes' files and output, created if missing. It must not contain another cluster's files. */
   readonly directory: string;
   /** Another place for the nodes' directories, where they may find their files of an earlier run. */
@@ -46,7 +48,7 @@ export async function openTestbed(
   requireValidNodeNames(nodes);
   const home = plan.home ?? path.resolve(plan.directory, 'nodes');
   if (plan.home === undefined) makeDirectory(home);
-  const links = ports.length === 0 ? 'messages' : hasPrivateNetwork() ? 'namespaces' : 'proxies';
+  const links = ports.length === 0 ? 'messages' : (plan.networkMode ?? 'proxies');
   const token = randomBytes(12).toString('hex');
   const config: NetworkConfig = {
     nodes,

@@ -5,7 +5,6 @@
  */
 
 import { ReasonError, reasonFor } from '../../history/reasons/reason.ts';
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Capability } from '../capabilities.ts';
 import {
   type Clock,
@@ -26,14 +25,14 @@ import { killStrays } from './supervisor/process-tree.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
 import type { Testbed } from './testbed.ts';
 
-/** The firewall between namespaces can neither close connections nor delay packets. */
-export const ONLY_WITH_PROXIES: readonly Capability[] = ['close', 'delay'];
-
-/** What the links between arbitrary programs can do. */
-export const BYTE_LINK_ABILITIES: readonly LinkAbility[] = hasPrivateNetwork() ? [] : ['close', 'delay'];
+/** What proxies can do apart from dropping. The firewall between namespaces can do neither. */
+export const ONLY_WITH_PROXIES: readonly Capability[] & readonly LinkAbility[] = ['close', 'delay'];
 
 /** The links that run through the testbed's network process. */
-export function createTestbedLinks({ network, restarts }: Testbed, abilities = BYTE_LINK_ABILITIES): Links {
+export function createTestbedLinks(
+  { network, restarts, links }: Testbed,
+  abilities: readonly LinkAbility[] = links === 'namespaces' ? [] : ONLY_WITH_PROXIES,
+): Links {
   const set: Links['set'] = (rules, done) => {
     restarts.noteLinks(rules);
     network.setLinks(rules, done);

@@ -7,7 +7,6 @@
 import { z } from 'zod';
 import { HUNT_FAULTS } from '../../../nemesis/lists.ts';
 import { blocksLinks, delaysMessages, filtersMessages, freezesNodes, isConfined } from '../../../nemesis/lookup.ts';
-import { hasPrivateNetwork } from '../../../runtime/process/private-network.ts';
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS, type SpecNames, systemOf } from '../../../trial/spec/definitions.ts';
 import { parseExpectations } from '../../../trial/spec/expect.ts';
@@ -15,7 +14,7 @@ import { explainExcludedFaults, listPossibleFaults, requireHostSupport } from '.
 import { type CompleteSpec, specSchema } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { listSupportedWorkloads } from '../../../trial/spec/supported.ts';
-import { faultsOf } from '../../../trial/spec/system-faults.ts';
+import { faultsOf, isRuledOutByFirewall } from '../../../trial/spec/system-faults.ts';
 import type { WorldKind } from '../../../world/traits.ts';
 import { classifyResult } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
@@ -95,10 +94,11 @@ function isWorkloadFixed({ workload }: HuntTarget, baseSpec: CompleteSpec): bool
 function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>): string[] {
   const system = systemOf(spec);
   for (const [name, why] of explainExcludedFaults(spec)) {
-    const isUnsupported = faultsOf(system, spec.world)
-      .get(name)
-      ?.needs.some((need) => !system.worlds[spec.world]?.has(need));
-    leftOut[name] = isUnsupported && spec.nodes > 1 && !hasPrivateNetwork() ? 'not supported by this system' : why;
+    const fault = faultsOf(system, spec.world).get(name);
+    const isUnsupported =
+      fault?.needs.some((need) => !system.worlds[spec.world]?.has(need)) &&
+      !isRuledOutByFirewall(fault, system, spec.world);
+    leftOut[name] = isUnsupported && spec.nodes > 1 ? 'not supported by this system' : why;
   }
   // If the system declares which faults it survives, use those.
   const declared = system.faults?.(spec.workload);

@@ -25,6 +25,7 @@ import {
   type HuntParts,
   huntPartOf,
   planHuntParts,
+  withoutSimulatorFaults,
 } from '../../hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -54,9 +55,11 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
   const cutoff = abortAfter(budgetMs + HUNG_AFTER_MS);
   const shrinkingEnds = abortAfter(context.limitMs, signal);
-  const planned = await planHuntParts(item.hunted, runner, {
+  const maySimulateServers = budgetMs >= BOTH_WORLDS_MIN_MS;
+  const target = item.mayUseBothWorlds && !maySimulateServers ? withoutSimulatorFaults(item.hunted) : item.hunted;
+  const planned = await planHuntParts(target, runner, {
     world: item.mayUseBothWorlds ? undefined : item.world,
-    maySimulateServers: budgetMs >= BOTH_WORLDS_MIN_MS,
+    maySimulateServers,
     bugs: item.bugs,
     timeMs: item.timeMs,
     budgetMs,

@@ -4,6 +4,7 @@
  */
 
 import type { Reason } from '../../../history/reasons/reason.ts';
+import type { HostNamespaces } from '../../../runtime/process/private-network.ts';
 import type { FilterCounts, FirstMatch, MessageFilter } from '../../message-filters.ts';
 import type { LinkCounts, NodeId, RuledLink } from '../../world.ts';
 import type { ClockOrigin } from '../trial-clock.ts';
@@ -34,8 +35,8 @@ export type PortsByName = { readonly [name: string]: number };
 /** The address and ports of one node. */
 export interface NodePorts {
   readonly host: string;
-  /** The path of the node's network namespace, if it has one. */
-  readonly namespace?: string;
+  /** Present if the node is a host of its own. */
+  readonly namespaces?: HostNamespaces;
   /** The ports reserved for the node to listen on. */
   readonly own: PortsByName;
   /** Proxy ports that all other nodes may use; the proxy identifies the caller. */

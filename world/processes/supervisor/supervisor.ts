@@ -199,15 +199,16 @@ export class Supervisor {
   #spawnProgram(incarnation: ProcessIncarnation, program: NodeCommand): void {
     const { clock, network, observer, addresses } = this.#testbed;
     const { id, directory } = this.location;
-    const namespace = addresses.nodes[id]?.namespace;
+    const namespaces = addresses.nodes[id]?.namespaces;
     if (program.command.length === 0) throw new Error('its command is empty');
     // A program with `talk` uses stdout for messages. One with an IPC `channel` is Ordeal's own.
     const logsToStdout = program.talk === undefined && program.channel === undefined;
     const sanitizers = new SanitizerReader(id, clock, observer);
     const child: NodeProcess = new NodeProcess({
       ...program,
-      command: [...(namespace === undefined ? [] : buildNsenterPrefix(namespace)), ...program.command],
+      command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
       environment: {
+        ...(namespaces && { HOSTNAME: id }),
         ...(logsToStdout ? buildUnbufferedEnv(program.environment) : program.environment),
         [MARKER_VARIABLE]: incarnation.processes.marker,
       },

@@ -1,25 +1,21 @@
 /**
- * Puts each node in its own network namespace, on a bridge shared with the trial and filtered by nftables. For programs
- * whose peer addresses can't be configured. This code itself runs in a network namespace
- * (runtime/process/private-network.ts), so the setup is invisible outside and disappears when the last process exits.
+ * Gives each node its own network namespace and host name, on a bridge shared with the trial and filtered by nftables.
+ * This code itself runs in the trial's namespaces (runtime/process/private-network.ts), so the setup is invisible
+ * outside and disappears when the last process exits.
  */
 
 import { execFile, spawn } from 'node:child_process';
 import { openSync } from 'node:fs';
+import { hostname } from 'node:os';
+import type { HostNamespaces } from '../../../../runtime/process/private-network.ts';
 import { CLIENTS_HOST, layOutHost, PREFIX_LENGTH } from '../../../hosts.ts';
 import { allLinks, type DirectedLink, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import type { Addresses, NetworkConfig, NodePorts } from '../control.ts';
-
-/**
- * The group of our interfaces. A trial that is run again finds those of its first run, and the firewall, and removes
- * them.
- */
-const INTERFACE_GROUP = 77;
+import { buildSetHostNameCommand } from '../host-names.ts';
 
 const BRIDGE_SCRIPT = `
-  ip link delete group ${INTERFACE_GROUP} 2>/dev/null || true
   ip link set lo up
-  ip link add name ordeal group ${INTERFACE_GROUP} type bridge mcast_snooping 0
+  ip link add name ordeal type bridge mcast_snooping 0
   ip link set ordeal up
   ip addr add ${CLIENTS_HOST.address}/${PREFIX_LENGTH} dev ordeal`;
 
@@ -29,8 +25,6 @@ const BRIDGE_SCRIPT = `
  * fail in both directions.
  */
 const FIREWALL_RULES = `
-  add table bridge ordeal
-  delete table bridge ordeal
   table bridge ordeal {
     set links { type ifname . ifname; counter; }
     set cut { type ifname . ifname; counter; }
@@ -66,11 +60,13 @@ export class Namespaces {
 
   async listen(): Promise<Addresses> {
     const { nodes } = this.#config;
+    // Root could otherwise add the bridge to the machine's own network.
+    if (hostname() !== CLIENTS_HOST.name) throw new Error('the trial was not started in namespaces of its own');
     await run('sh', ['-ec', BRIDGE_SCRIPT]);
     await nft([FIREWALL_RULES, ...buildSetCommands('add', 'links', this.#links)]);
     const entries = nodes.map(async (node, index): Promise<[NodeId, NodePorts]> => {
       const ports = layOutHost(this.#config, node);
-      return [node, { ...ports, namespace: await addNamespace(index + 1, ports.host) }];
+      return [node, { ...ports, namespaces: await addHost(index + 1, node, ports.host) }];
     });
     return { relayPort: 0, nodes: Object.fromEntries(await Promise.all(entries)) };
   }
@@ -103,13 +99,13 @@ export class Namespaces {
 }
 
 /**
- * Creates the namespace of the node with this number, plugs it into the bridge, and returns its path. An open
- * descriptor keeps it alive: `ip netns` would need to write under /run, and a mount over /run would hide the programs
- * that some systems keep there.
+ * Creates the namespaces of the node with this number, and plugs it into the bridge. Open descriptors keep them alive:
+ * `ip netns` would need to write under /run, and a mount over /run would hide the programs that some systems keep
+ * there.
  */
-async function addNamespace(number: number, address: string): Promise<string> {
+async function addHost(number: number, name: NodeId, address: string): Promise<HostNamespaces> {
   // The route is for multicast and for broadcasts to 255.255.255.255. The IPv6 address is usable at once, if the kernel
-  // has IPv6.
+  // has IPv6. As in a container, any user may listen on the ports below 1024.
   const script = `
     ip link add name eth0 type veth peer name port${number} netns ${process.pid}
     ip addr add ${address}/${PREFIX_LENGTH} broadcast + dev eth0
@@ -117,19 +113,22 @@ async function addNamespace(number: number, address: string): Promise<string> {
     ip link set lo up
     ip link set eth0 up
     ip route add 224.0.0.0/3 dev eth0
+    { echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start; } 2>/dev/null || true
+    ${buildSetHostNameCommand(name)}
     echo ready
     read -r nothing`;
-  const shell = spawn('unshare', ['--net', 'sh', '-ec', script]);
+  const shell = spawn('unshare', ['--net', '--uts', 'sh', '-ec', script]);
   await new Promise((resolve, reject) => {
     let stderr = '';
     shell.stderr.on('data', (bytes) => (stderr += bytes));
     shell.stdout.on('data', resolve);
     shell.on('error', reject).on('close', () => reject(buildCommandError('unshare', stderr)));
   });
-  const descriptor = openSync(`/proc/${shell.pid}/ns/net`, 'r');
+  const hold = (kind: string): string => `/proc/${process.pid}/fd/${openSync(`/proc/${shell.pid}/ns/${kind}`, 'r')}`;
+  const namespaces = { net: hold('net'), uts: hold('uts') };
   shell.stdin.end();
-  await run('ip', ['link', 'set', `port${number}`, 'group', `${INTERFACE_GROUP}`, 'master', 'ordeal', 'up']);
-  return `/proc/${process.pid}/fd/${descriptor}`;
+  await run('ip', ['link', 'set', `port${number}`, 'master', 'ordeal', 'up']);
+  return namespaces;
 }
 
 /** The command that changes a set. There is none for no links, because nft rejects an empty list. */

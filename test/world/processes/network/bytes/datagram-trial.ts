@@ -1,11 +1,11 @@
 /**
- * Re-executes itself in a private network, with the nodes that its arguments name after the directory. If there are
+ * Runs in a private network, with the nodes that its arguments name after the directory. If there are
  * several, n1 sends by every route while its link to n2 is cut, and again after healing. Prints what each node knows,
  * and the traffic counts.
  */
 
 import { fileURLToPath } from 'node:url';
-import { enterPrivateNetwork } from '../../../../../runtime/process/private-network.ts';
+import { setUpHostNames } from '../../../../../world/processes/network/host-names.ts';
 import type { NodeCommands } from '../../../../../world/processes/node-commands.ts';
 import { openTestbed } from '../../../../../world/processes/testbed.ts';
 import { createTestbedLinks, ProcessesWorld } from '../../../../../world/processes/world.ts';
@@ -18,10 +18,8 @@ const program = fileURLToPath(new URL('datagram-node.mjs', import.meta.url));
 const system: NodeCommands = { start: ({ host, port }) => [{ command: [process.execPath, program, host, `${port}`] }] };
 
 async function trial([directory = '', ...nodes]: string[]): Promise<number> {
-  const open = () => openTestbed({ nodes, seed: 1, directory }, ['main'], SILENT_OBSERVER);
-  // A trial that is run again comes second in its private network.
-  await (await open()).network.end();
-  const site = await open();
+  setUpHostNames(nodes);
+  const site = await openTestbed({ nodes, seed: 1, directory, networkMode: 'namespaces' }, ['main'], SILENT_OBSERVER);
   const world = await new ProcessesWorld(site, system, createTestbedLinks(site)).start();
   const ask = async (node: string, method = 'GET', text = '') => {
     const { host, port } = world.place(node);
@@ -54,4 +52,4 @@ async function trial([directory = '', ...nodes]: string[]): Promise<number> {
   return 0;
 }
 
-process.exitCode = (await enterPrivateNetwork()) ?? (await trial(process.argv.slice(2)));
+process.exitCode = await trial(process.argv.slice(2));
