@@ -177,7 +177,11 @@ async function checkOptionalFeatures(): Promise<CheckResult[]> {
     ),
     fuse: checkHostRequirement('mount', 'a FUSE mount works', '"power" and "disk"'),
     faketime: checkHostRequirement('faketime', 'a shifted clock works', '"clock"'),
-    namespaces: buildFeatureStatus(whyNoPrivateNetwork(), '--network namespaces works', 'only --network proxies works'),
+    namespaces: buildFeatureStatus(
+      whyNoPrivateNetwork(),
+      '--network namespaces works',
+      '--network namespaces works only in the simulator',
+    ),
     simulator: await checkSimulator(),
   };
   return Object.entries(lines).map(([name, line]) => ({ ok: true, name, ...line }));

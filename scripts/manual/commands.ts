@@ -29,7 +29,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--op-timeout <duration>': 'how long a client waits for an answer',
   '--rate <n>': 'operations per second, of all clients together',
   '--world <kind>': 'where trials run: `processes` or `simulator`',
-  '--network <kind>': 'how network faults are injected: `proxies` or `namespaces`',
+  '--network <kind>': 'how the nodes are linked: by `proxies` on one host, or as hosts of their own in `namespaces`',
   '--seed <n>': 'the seed of the trial, or of the first one',
   '--time <duration>': 'how long clients and faults run in one trial',
   '--start-time <duration>': 'how long a node may take to become ready',

@@ -65,7 +65,7 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly ports?: readonly [string, ...string[]];
   /**
    * Use `'namespaces'` if nodes use UDP or find each other's addresses by themselves, so that proxies cannot link them.
-   * Commands then need no `--network`; `trial()` and the service refuse the system. Default: `'proxies'`.
+   * Each node then has its own address and host name. `trial()` needs the system as a file. Default: `'proxies'`.
    */
   readonly network?: 'proxies' | 'namespaces';
   /**

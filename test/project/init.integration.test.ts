@@ -6,14 +6,13 @@ import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { formatRebuildCommand } from '../../history/store/sqlite.ts';
-import { trial } from '../../library/trial.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
-import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { ignoreOutput } from '../../trial/project/gitignore.ts';
 import { planProjectFiles } from '../../trial/project/init.ts';
 import { guessBuildCommand } from '../../trial/project/install-steps.ts';
 import type { NetworkMode } from '../../trial/project/network.ts';
-import { applyProject, type ProjectFlags, type TestTarget } from '../../trial/project/project.ts';
+import { applyProject, type ProjectFlags, specFieldsOf, type TestTarget } from '../../trial/project/project.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
 import { lacks } from '../needs.ts';
 import { inProcessShellIn, projectWith, read, shellIn } from './projects.ts';
 
@@ -114,21 +113,20 @@ describe('namespaces', () => {
     const fields = "network: 'namespaces', options: { url: '' }, urlsGiven: ({ url }) => (url ? [url] : undefined),";
     const root = projectWith({ 'store.js': systemFile(fields), 'ordeal.yaml': 'system: ./store.js' });
     vi.stubEnv('ORDEAL_PROJECT', root);
-    const networkWith = async (flags: ProjectFlags) => (await applyProject(flags)).network;
+    const networkWith = async (flags: ProjectFlags) =>
+      parseSpec({ seed: 1, ...specFieldsOf(await applyProject(flags)) }).network;
     expect(await networkWith({})).toBe('namespaces');
     expect(await networkWith({ system: 'etcd' })).toBeUndefined();
     expect(await networkWith({ set: { url: 'http://127.0.0.1:1' } })).toBeUndefined();
     await expect(networkWith({ network: 'proxies' })).rejects.toThrow('needs namespaces');
-    await expect(trial()).rejects.toThrow('trial() cannot enter');
   });
 
-  it('are chosen for a night if one of its matrices needs them', async () => {
+  it('are installed for a night if one of its matrices needs them', async () => {
     const root = projectWith({ ...NEEDING, 'ordeal.yaml': 'matrices: [{ system: ./store.js }]' });
-    expect((await loadNightlyInputs({ config: path.join(root, 'ordeal.yaml') })).config.network).toBe('namespaces');
     expect((await init(root)).script).toMatch(RUNNER);
   });
 
-  it.skipIf(lacks('namespaces'))('are entered by the night that init has configured', async () => {
+  it('suit the night that init has configured', async () => {
     const root = projectWith(NEEDING);
     await inProcessShellIn(root)('init', 0);
     expect(read(root, '.gitignore')).toContain('ordeal-data/\n');

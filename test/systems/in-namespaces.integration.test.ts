@@ -5,7 +5,6 @@ import { createTemporaryFolder } from './maelstrom/simulator/simulation.ts';
 
 const folder = createTemporaryFolder();
 
-// A night runs all its systems in namespaces if one of them needs it.
 for (const [system, server] of [
   ['redis', 'redis-server'],
   ['postgres', 'postgres'],

@@ -184,9 +184,7 @@ export const configSchema = z.strictObject({
   network: z
     .enum(['proxies', 'namespaces'])
     .optional()
-    .describe(
-      'How network faults are injected, as with `--network`. Default: `proxies`, unless the system needs namespaces.',
-    ),
+    .describe('How the nodes are linked, as with `--network`. Default: `proxies`, unless the system needs namespaces.'),
   budget: duration
     .prefault('30m')
     .describe('Wall time of the whole nightly run. With shards, it is the total across all of them.'),

@@ -5,6 +5,7 @@ import { Calibration, CannotSimulateError } from '../../../series/confirm/calibr
 import { WorldComparison } from '../../../series/confirm/compare-worlds.ts';
 import { FURTHER_SEEDS } from '../../../series/confirm/cross-check.ts';
 import { applyWorldComparison } from '../../../series/confirm/revise.ts';
+import { whyNotOnProcesses } from '../../../series/confirm/udp-limits.ts';
 import type { RunnerTrialOptions } from '../../../series/runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -129,6 +130,11 @@ it.each([
     return ended(one, faultFree);
   });
   expect(worlds).toEqual({ agree: null, withdrawn, text: expect.stringMatching(text) });
+});
+
+it('datagrams do not keep a failure in namespaces from processes', () => {
+  const failed = { ...ended(spec, 'loss'), peerDatagrams: 1, droppedDatagrams: 1 };
+  expect(whyNotOnProcesses({ ...spec, network: 'namespaces' }, [failed])).toBeNull();
 });
 
 it.each([

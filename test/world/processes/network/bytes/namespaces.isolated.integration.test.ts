@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { whyNoPrivateNetwork } from '../../../../../runtime/process/private-network.ts';
+import { planPrivateNetwork, whyNoPrivateNetwork } from '../../../../../runtime/process/private-network.ts';
 import { lacks } from '../../../../needs.ts';
 
 let directory: string;
@@ -16,10 +16,22 @@ afterEach(() => {
   fs.rmSync(directory, { recursive: true, force: true });
 });
 
-function datagramTrial(nodes: string[], prefix: string[] = []) {
+function datagramTrial(nodes: string[], asUser: string[] = []) {
+  // The prefix depends on the user who will run it.
+  if (asUser.length > 0) vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValueOnce(1234);
+  const { prefix, env } = planPrivateNetwork();
   const program = fileURLToPath(new URL('datagram-trial.ts', import.meta.url));
-  const [file = '', ...rest] = [...prefix, process.execPath, '--import', 'tsx', program, directory, ...nodes];
-  return spawnSync(file, rest, { encoding: 'utf8', timeout: 50_000 });
+  const [file = '', ...rest] = [
+    ...asUser,
+    ...prefix,
+    process.execPath,
+    '--import',
+    'tsx',
+    program,
+    directory,
+    ...nodes,
+  ];
+  return spawnSync(file, rest, { encoding: 'utf8', timeout: 50_000, env });
 }
 
 function fakeProgram(name: string, script: string): void {
@@ -60,23 +72,6 @@ describe.skipIf(lacks('namespaces'))('in network namespaces', () => {
 });
 
 describe('nodes in network namespaces', () => {
-  it.skipIf(lacks('namespaces'))('are partitioned in one direction and healed', () => {
-    const program = fileURLToPath(new URL('private-trial.ts', import.meta.url));
-    const { stdout, status } = spawnSync(process.execPath, ['--import', 'tsx', program, directory], {
-      encoding: 'utf8',
-      // An ordinary user's PATH, which lacks nft.
-      env: { ...process.env, PATH: '/usr/bin:/bin' },
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
-    expect(JSON.parse(stdout)).toEqual({
-      host: '10.77.0.1',
-      answer: 'not on 2',
-      seen: ['alone', 'before', 'before'],
-      dropped: ['n1>n2', 'n1>n3'],
-    });
-    expect(status).toBe(0);
-  });
-
   it('are rejected with a message that names the missing prerequisite', () => {
     vi.stubEnv('PATH', directory);
     expect(whyNoPrivateNetwork()).toMatch(/Linux only|need unshare and nsenter.*: on Debian, apt-get/);
