@@ -9,6 +9,7 @@ import { withoutSimulatorFaults } from '../../series/hunt/worlds.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { planNightlyRun } from '../../series/nightly/plan.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
+import { buildOriginalSpec, withOriginal } from '../../trial/spec/original.ts';
 import { parseSpecForJudging, parseStoredSpec } from '../../trial/stored.ts';
 import { saveProcessState } from '../process-state.ts';
 import { projectWith } from './projects.ts';
@@ -59,6 +60,11 @@ describe('a stored spec without a network', () => {
     write('spec.json', { ...(await run({ system: PLAIN, world })), system });
     write('ordeal.yaml', { system, ...(asks === 'configuration' && { network: 'namespaces' }) });
     expect((await run({ spec: 'spec.json', ...(asks === 'flag' && { network }) })).network).toBe(network);
+  });
+
+  it('passes the network that it gets on to the trial that it was shrunk from', async () => {
+    const spec = await run({ system: PLAIN });
+    expect(buildOriginalSpec({ ...withOriginal(spec, spec), network: 'namespaces' })?.network).toBe('namespaces');
   });
 
   it("takes that of its trial's provenance", async () => {

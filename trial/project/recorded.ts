@@ -12,6 +12,7 @@ import type { Json } from '../../history/operation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { NETWORK_MODES } from '../../world/hosts.ts';
+import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import { FILE_ROLES, type FileRole, filesOf, modelOf, type WithDefinitions } from '../spec/definitions.ts';
@@ -128,9 +129,10 @@ export async function loadSpec(input: unknown, flags: ProjectFlags = {}, flagOf?
   const spec = await resolveAndLoad(written, layer, project, flags, () => undefined, flagOf);
   // Earlier versions stored no network in a spec, and ran it on processes with the project's.
   const { config } = project;
+  const { data: world = 'processes' } = z.enum(WORLD_KINDS).safeParse(written.world);
   const takesProjectNetwork =
     spec.network === undefined &&
-    spec.world !== 'simulator' &&
+    !traitsOf({ world }).isDeterministic &&
     config.network === 'namespaces' &&
     (config.system === undefined || targetsOf(config).some(({ system }) => isSameName('system', system, spec.system)));
   return takesProjectNetwork ? { ...spec, network: config.network } : spec;

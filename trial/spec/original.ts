@@ -13,6 +13,7 @@ import { parseSpec } from './spec.ts';
 const SHARED_FIELDS: readonly string[] = [
   'system',
   'options',
+  'network',
   'environment',
   'bugs',
   'workload',
