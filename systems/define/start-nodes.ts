@@ -39,7 +39,8 @@ export function planMachines(system: AnySystem, plan: StartPlan) {
   );
   const portsOf = portEntries && Object.fromEntries(portEntries);
   const diskless = roles?.flatMap((role) => (role.keepsData ? [] : role.nodes)) ?? [];
-  return { nodes, directory, seed, startMs, restartRules, equipment: hostRequirements, ports, portsOf, diskless };
+  const network = { networkMode: plan.network, ports, portsOf };
+  return { nodes, directory, seed, startMs, restartRules, equipment: hostRequirements, ...network, diskless };
 }
 
 export async function startNodes<World extends Machines>(
@@ -141,7 +142,6 @@ export async function startNodes<World extends Machines>(
   };
   const world = await startWorld({
     ...machines,
-    networkMode: plan.network,
     timeOf,
     system: {
       ports,

@@ -2,6 +2,7 @@
 
 import type { Capability } from '../../world/capabilities.ts';
 import { MACHINE_CAPABILITIES, startMachineWorld } from '../../world/processes/machine/world.ts';
+import { hasFixedNumbers } from '../../world/processes/network/control.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { remoteCapabilities } from '../../world/remote/world.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -93,6 +94,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
     runsServers: system.urls === undefined,
     usesNetworkMode: system.urls === undefined,
     needsNamespaces: system.urls === undefined && system.network === 'namespaces',
+    hasFixedPorts: systemAndRoles.some(({ ports }) => ports !== undefined && hasFixedNumbers(ports)),
     replicates: system.raft === true || capabilities.has('membership'),
     async start(requestedPlan, settings, observer, watchOptions) {
       const plan = { ...requestedPlan, startMs: requestedPlan.startMs ?? system.startMs };

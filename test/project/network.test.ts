@@ -36,6 +36,12 @@ it('a spec with proxies has no field for its network', async () => {
   expect(await run({ system: PLAIN, network: 'proxies' })).not.toHaveProperty('network');
 });
 
+it('ports with numbers need namespaces, and the refusal gives the line to add', async () => {
+  writeFileSync('fixed.mjs', formatSystemFile('ports: { client: 2379 },'));
+  await expect(run({ system: './fixed.mjs' })).rejects.toThrow("add network: 'namespaces'");
+  expect(await run({ system: './fixed.mjs', network: 'namespaces' })).toMatchObject({ network: 'namespaces' });
+});
+
 it('the printed command carries the network', async () => {
   expect(formatRunCommand(await run({ system: PLAIN, network: 'namespaces' }))).toContain('--network namespaces');
 });

@@ -14,13 +14,18 @@ type SpecInWorld = SpecNames & Pick<Spec, 'world'>;
  * are the default anyway. Throws InputError.
  */
 export function resolveNetwork(spec: SpecInWorld, isStored: boolean): NetworkMode | undefined {
-  const { usesNetworkMode, needsNamespaces } = systemOf(spec);
+  const { usesNetworkMode, needsNamespaces, hasFixedPorts } = systemOf(spec);
   if (!usesNetworkMode) return undefined;
+  if (hasFixedPorts && !needsNamespaces && spec.network !== 'namespaces')
+    throw new InputError(
+      `the system ${spec.system} gives its ports numbers, so each node needs a host of its own: add network: 'namespaces' to it`,
+    );
   if (!needsNamespaces) return spec.network === 'namespaces' ? 'namespaces' : undefined;
   if (spec.network === 'proxies' && !isStored)
     throw new InputError(
       `the system ${spec.system} needs namespaces: leave out --network proxies, and "network: proxies" in the configuration`,
     );
+  if (hasFixedPorts) return 'namespaces';
   // Other addresses would change the trace of a stored simulation.
   return spec.network ?? (isStored && traitsOf(spec).isDeterministic ? undefined : 'namespaces');
 }

@@ -17,7 +17,7 @@ export interface TestbedPlan extends Pick<NetworkConfig, 'portsOf'> {
   /** All nodes that will run, in the order of `World.nodes`. */
   readonly nodes: readonly NodeId[];
   readonly seed: number;
-  /** Default: `proxies`. For `namespaces`, this process must have called `setUpHostNames`. */
+  /** Default: `proxies`. For `namespaces` on processes, this process must have called `setUpHostNames`. */
   readonly networkMode?: NetworkMode | undefined;
   /** The directory for the nodes' files and output, created if missing. It must not contain another cluster's files. */
   readonly directory: string;

@@ -37,7 +37,6 @@ export async function startSimulated(
     {
       ...planMachines(system, plan),
       system: createServerSystemProxy(() => agent, system, source.is === 'file'),
-      networkMode: plan.network,
       project: project?.shown,
       hasLinks: hasLinks(system),
       environment: plan.environment,

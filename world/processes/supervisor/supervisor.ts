@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
+import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
 import { LogLimit } from '../../log-limit.ts';
@@ -22,6 +23,7 @@ import { outputFileOf } from './output-file.ts';
 import { hasEnded, MARKER_VARIABLE, processState } from './process-tree.ts';
 import { createOutgoingTrafficCheck, waitUntilReady } from './readiness.ts';
 import { findForeignPort } from './sockets.ts';
+import { listListeners } from './tcp-table.ts';
 import { buildUnbufferedEnv } from './unbuffered.ts';
 
 /** How long a signal may take to show in the state of a process. */
@@ -192,8 +194,17 @@ export class Supervisor {
     const outputs = incarnation.processes.programs.map(({ output }) => output);
     incarnation.stopWaiting = waitUntilReady(location, { ...(ready && { ready }) }, this.#testbed.startMs, {
       ready: () => void this.#onReady(incarnation),
-      late: (why) => this.lifecycle.onStartTimeout(incarnation, why, outputs, customCheck !== undefined),
+      late: (why) =>
+        this.lifecycle.onStartTimeout(incarnation, why + this.#describeListeners(), outputs, customCheck !== undefined),
     });
+  }
+
+  /** Only on a host of its own are all listeners the node's. */
+  #describeListeners(): string {
+    const [pid] = this.pids;
+    if (this.#testbed.links !== 'namespaces' || pid === undefined) return '';
+    const listeners = listListeners(pid).map(({ port, isLoopback }) => ({ port, isHidden: isLoopback }));
+    return describeMisplacedListeners(listeners, Object.values(this.location.ports));
   }
 
   #spawnProgram(incarnation: ProcessIncarnation, program: NodeCommand): void {

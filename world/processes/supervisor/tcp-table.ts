@@ -24,6 +24,9 @@ export interface TcpSocket extends SocketPorts {
 const OPEN_ROW = /:(\w{4}) \w+:(\w{4}) \w\w (?:\S+ +){5}([1-9]\d*) /g;
 /** A row whose state is not 0A, which is TCP_LISTEN. */
 const NOT_LISTENING = /:\w{4} \w+:\w{4} (?!0A)\w\w /;
+const LISTENING_ROW = /: (\w+):(\w{4}) \w+:0000 0A /g;
+/** 127.0.0.0/8, also as IPv6, or ::1. Each group of four bytes is written in little-endian order. */
+const LOOPBACK_ADDRESS = /^((0{16}FFFF0000)?\w{6}7F|0{24}01000000)$/;
 /** About one row. The kernel stops once it has written as much as was asked for. */
 const SMALL_READ_BYTES = 150;
 
@@ -47,6 +50,15 @@ export function hasListener(port: number, pid: number, isWanted: (inode: string)
     }
     return false;
   });
+}
+
+/** Each listening socket in the network namespace of the process `pid`. */
+export function listListeners(pid: number): { readonly port: number; readonly isLoopback: boolean }[] {
+  const rows = listTablePaths(pid).flatMap((table) => readOrEmpty(() => [readFileSync(table, 'latin1')]));
+  return Array.from(rows.join().matchAll(LISTENING_ROW), ([, address = '', port = '']) => ({
+    port: Number.parseInt(port, 16),
+    isLoopback: LOOPBACK_ADDRESS.test(address),
+  }));
 }
 
 function listTablePaths(pid: number | 'self'): string[] {

@@ -5,7 +5,6 @@
 
 import type { HostRequirement } from '../../capabilities.ts';
 import type { NodeEnvironment } from '../../environment.ts';
-import type { NetworkMode } from '../../hosts.ts';
 import type { TimeAnswer } from '../../lifecycle/clock-evidence.ts';
 import type { DeclaredPorts } from '../../processes/network/control.ts';
 import type { ProgramLaunch } from '../../processes/supervisor/node-process.ts';
@@ -43,7 +42,6 @@ export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly system: ServerSystem;
   /** Each node's ports, unless `portsOf` has others. */
   readonly ports: DeclaredPorts;
-  readonly networkMode?: NetworkMode | undefined;
   /** The real folder that programs see as the project. */
   readonly project?: string | undefined;
   /** Whether the nemesis can put faults on the links between nodes. */

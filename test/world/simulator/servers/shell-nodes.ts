@@ -66,7 +66,10 @@ export async function simulatedShells(scripts: Scripts, plan: Partial<ServerPlan
   };
 }
 
-export async function realShells(scripts: Scripts, plan: Pick<ServerPlan, 'directory' | 'restartRules'>) {
+export async function realShells(
+  scripts: Scripts,
+  plan: Pick<ServerPlan, 'directory' | 'restartRules' | 'networkMode'>,
+) {
   const seen = new Seen();
   const world = await startMachineWorld(
     {

@@ -20,6 +20,17 @@ const BRIDGE_SCRIPT = `
   ip addr add ${CLIENTS_HOST.address}/${PREFIX_LENGTH} dev ordeal`;
 
 /**
+ * Programs learn their own address from the default route, or by connecting a UDP socket to a public address. The route
+ * leads nowhere, so the rules make TCP and DNS fail at once. A kernel without such rules gets no default route.
+ */
+const DEFAULT_ROUTE_SCRIPT = [
+  'ip rule add priority 1 lookup main suppress_prefixlength 0',
+  'ip rule add priority 2 ipproto tcp unreachable',
+  'ip rule add priority 3 dport 53 unreachable',
+  'ip route add default dev eth0',
+].join(' && ');
+
+/**
  * A link is a pair of bridge ports, so a cut holds for every protocol and destination. What kernels send to find their
  * neighbours and to join groups passes uncounted: it is no evidence that nodes talk, and without it a one-way cut would
  * fail in both directions.
@@ -113,6 +124,7 @@ async function addHost(number: number, name: NodeId, address: string): Promise<H
     ip link set lo up
     ip link set eth0 up
     ip route add 224.0.0.0/3 dev eth0
+    { ${DEFAULT_ROUTE_SCRIPT}; } 2>/dev/null || true
     { echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start; } 2>/dev/null || true
     ${buildSetHostNameCommand(name)}
     echo ready

@@ -23,8 +23,8 @@ export interface AddressSpace {
 export const INADDR_ANY = 0;
 const LOOPBACK_NET = 127;
 
-const isLocal = (address: SocketAddress): boolean =>
-  hostOf(address) === INADDR_ANY || hostOf(address) >>> 24 === LOOPBACK_NET;
+export const isLoopback = (address: SocketAddress): boolean => hostOf(address) >>> 24 === LOOPBACK_NET;
+const isLocal = (address: SocketAddress): boolean => hostOf(address) === INADDR_ANY || isLoopback(address);
 
 export const ONE_HOST: AddressSpace = {
   identifyPort: (_, address) => (isLocal(address) ? portOf(address) : address),

@@ -201,12 +201,12 @@ export class ServerNetwork {
   }
 
   isListening(node: NodeId, port: number): boolean {
-    return this.portsOf(node).includes(port);
+    return this.listenersOf(node).map(portOf).includes(port);
   }
 
   /** Whether the node listens, but only on these ports, and has never opened a connection or sent to a peer. */
   onlyAccepts(node: NodeId, ports: readonly number[]): boolean {
-    const listeningPorts = this.portsOf(node);
+    const listeningPorts = this.listenersOf(node).map(portOf);
     return (
       listeningPorts.length > 0 &&
       listeningPorts.every((port) => ports.includes(port)) &&
@@ -235,10 +235,8 @@ export class ServerNetwork {
       .map(({ what }) => what);
   }
 
-  portsOf(node: NodeId): number[] {
-    return [...this.#handshakes.listeners].flatMap(({ program, address }) =>
-      program.node === node ? portOf(address) : [],
-    );
+  listenersOf(node: NodeId): SocketAddress[] {
+    return [...this.#handshakes.listeners].flatMap(({ program, address }) => (program.node === node ? address : []));
   }
 
   #socketsOf(program: RunningProgram): ProgramSockets {

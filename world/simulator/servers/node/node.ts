@@ -5,12 +5,15 @@
 
 import type { Reason } from '../../../../history/reasons/reason.ts';
 import { DiskFaultHistory } from '../../../lifecycle/disk-fault-history.ts';
+import { describeMisplacedListeners } from '../../../lifecycle/listeners.ts';
 import { type Incarnation, ProgramNodeLifecycle } from '../../../lifecycle/node-lifecycle.ts';
 import { ProgramOutput } from '../../../lifecycle/program-output.ts';
 import type { DiskCounts, Done, Evidence, FileDamage, FileSystemFault, NodeId, TearSeed } from '../../../world.ts';
 import { explainEnding, parseWaitStatus } from '../../programs/ending.ts';
 import type { StepResult } from '../../programs/tracer.ts';
 import { EVENT } from '../../trace.ts';
+import { isLoopback } from '../network/address-space.ts';
+import { portOf } from '../network/records.ts';
 import type { ServerCommand } from '../plan.ts';
 import type { ServerSite } from '../site.ts';
 import { NodeLog } from './log.ts';
@@ -140,7 +143,7 @@ export class ServerNode {
   }
 
   #awaitReady(incarnation: ServerIncarnation): () => void {
-    const { system } = this.#site;
+    const { system, network, networkMode } = this.#site;
     const hasCheck = system.hasReady(this.#id);
     const ready = (): void => {
       if (incarnation !== this.lifecycle.current) return;
@@ -150,8 +153,10 @@ export class ServerNode {
       this.lifecycle.onReady(incarnation);
     };
     const late = (why: string): void => {
-      const unexpectedPorts = this.#site.network.portsOf(this.#id).filter((port) => !this.machine.ports.includes(port));
-      const hint = unexpectedPorts.length === 0 ? '' : `; it listens on port ${unexpectedPorts.join(' and ')}`;
+      const listeners = network
+        .listenersOf(this.#id)
+        .map((address) => ({ port: portOf(address), isHidden: networkMode === 'namespaces' && isLoopback(address) }));
+      const hint = describeMisplacedListeners(listeners, this.machine.ports);
       if (incarnation === this.lifecycle.current)
         this.lifecycle.onStartTimeout(incarnation, why + hint, incarnation.outputs, hasCheck);
     };

@@ -2,6 +2,7 @@
 
 import errno
 import fcntl
+import os
 import socket
 import struct
 import threading
@@ -73,7 +74,7 @@ abstract.bind("\0store")
 
 # The first node only answers.
 if name == "n2":
-    show("names", lambda: [name, address, socket.getfqdn(), socket.gethostbyaddr(socket.gethostbyname("n1"))[0]])
+    show("names", lambda: [name, os.getenv("HOSTNAME"), address, socket.getfqdn(), socket.gethostbyaddr(socket.gethostbyname("n1"))[0]])
     show("files", lambda: [open(file).read() for file in ("/etc/hostname", "/proc/sys/kernel/hostname")])
     show("unknown name", lambda: socket.gethostbyname("n9"))
     show("interfaces", lambda: [label for _, label in socket.if_nameindex() if label in ("lo", "eth0")])
