@@ -11,11 +11,11 @@ import type { AnySystem, OptionDefaults, System } from './system.ts';
 export const millisecondsSchema = z.number().int().min(0).max(600_000);
 export const holdTimeSchema = z.number().int().min(0).max(86_400_000);
 const names = z.array(z.string());
-const PORTS_FORM = 'must be a list of names, as in [client, peer], or names with numbers, as in { client: 2379 }';
-const portNumber = z.number().int().min(1).max(65_535);
+const PORTS_FORM = 'write ports as names, [client, peer], or as names with numbers, { client: 2379, peer: 2380 }';
+const portNumber = z.number(PORTS_FORM).int().min(1).max(65_535);
 // An object lists keys that look like numbers first, whatever order they were written in.
-const fixedPorts = z.record(z.string().regex(/\D/), portNumber);
-const ports = z.union([names, fixedPorts], PORTS_FORM);
+const fixedPorts = z.record(z.string().regex(/\D/), portNumber, PORTS_FORM);
+const ports = z.union([z.array(z.string(PORTS_FORM)), fixedPorts], PORTS_FORM);
 const callback = functionSchema.optional();
 /** Any value is turned into text. */
 const environment = z.record(z.string(), z.custom<string | number | undefined>()).optional();
