@@ -10,7 +10,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { constants, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EXIT_INTERRUPTED } from '../../history/outcome.ts';
 import { IS_WINDOWS } from '../../runtime/platform.ts';
@@ -80,18 +80,15 @@ export async function runInWatchedChild([command = '']: readonly string[]): Prom
       process.exit(EXIT_INTERRUPTED);
     }, ACKNOWLEDGE_TIMEOUT_MS).unref();
   });
-  const [code, killedBy] = await once(child, 'exit');
-  // An exit code can stand for a signal, as in a shell.
-  const signal = killedBy ?? Object.entries(constants.signals).find(([, number]) => code === 128 + number)?.[0];
+  const [code, signal] = await once(child, 'exit');
   if (signal === 'SIGTERM' || (isShutdownRequested && !hasAcknowledged && !isChildIn('exited')))
     return EXIT_INTERRUPTED;
   // A process that Windows has killed exits with 1, which must not be taken for a violation.
-  const hasCrashed =
-    signal === undefined ? isChildIn('running') || isChildIn('ending') : !SHUTDOWN_SIGNALS.includes(signal);
+  const hasCrashed = signal === null ? isChildIn('running') || isChildIn('ending') : !SHUTDOWN_SIGNALS.includes(signal);
   if (!hasCrashed) return code ?? EXIT_INTERRUPTED;
   try {
     const { reportCrash } = await import('./crash.ts');
-    const exitReason = signal === undefined ? `exit code ${code}` : `signal ${signal}`;
+    const exitReason = signal === null ? `exit code ${code}` : `signal ${signal}`;
     return reportCrash(exitReason, existsSync(noteFile) ? JSON.parse(readFileSync(noteFile, 'utf8')) : null);
   } catch (error) {
     return reportFatalError(error);
