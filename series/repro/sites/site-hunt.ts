@@ -16,6 +16,7 @@ import { aimScenario, generateLongScenarios, generateScenarios } from './scenari
 import {
   classifySite,
   hasRunCodeOf,
+  isCheckpointSite,
   listMaintenanceSites,
   listSeen,
   listSuccessors,
@@ -61,7 +62,7 @@ export class SiteHunt {
       !hasCrashedNearCheckpoint(this.#recorded) &&
       (reached?.endedInCheckpoint ?? namesCheckpoint(symptoms?.[0] ?? ''));
     const isUnaimed = this.#hasNodeEnded
-      ? !hasCrashedInOccasionalCode(this.#recorded)
+      ? !hasCrashedInCheckpoint(this.#recorded)
       : !spec.schedule.some(crashesNodes);
     this.#passedSites = seen && isUnaimed ? listMaintenanceSites(seen) : [];
     this.#clean = cleanReruns.flatMap((run) => run.reached ?? []);
@@ -82,14 +83,15 @@ export class SiteHunt {
 
   /** Makes up for each site that too few tries had. Resolves to the first site that is out of reach, or null. */
   async findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
+    // The visits have no crashes, so a checkpoint that only they take must remain a goal.
+    const goals = this.#listGoals();
     await this.#visitPassedSites(Math.max(1, Math.min(tries, VISITS_MAX)), run);
     const unvisited = this.#passedSites.find((site) => this.#countVisits(site) === 0);
     if (unvisited !== undefined) return unvisited;
     if (this.#endedInCheckpoint && this.mayHaveMissedCheckpoint && !this.#hasTakenOtherCheckpoint())
       return CHECKPOINT_START;
-    const goals = this.#listGoals();
     // Changed code hardly ever repeats dozens of crashes in one run, so they share the tries.
-    const needed = Math.max(1, Math.floor(tries / goals.length));
+    const needed = Math.max(1, Math.floor(tries / Math.max(1, this.#recorded.crashes.length)));
     for (const crash of goals) {
       const count = this.#count(crash);
       if (count < needed && !(await this.#makeUpFor(crash, Math.min(needed, count + REPEATS_MAX), run)))
@@ -98,12 +100,11 @@ export class SiteHunt {
     return null;
   }
 
-  /** A plain crash may have failed only because a checkpoint came before it, so the reruns need one too. */
+  /** A crash outside a checkpoint may have failed only because one came before it, so the reruns need one too. */
   #listGoals(): SiteCrash[] {
     const { crashes, seen } = this.#recorded;
     const { kind } = this.#spec.schedule.find(crashesNodes) ?? {};
-    if (seen === undefined || kind === undefined) return crashes;
-    if (crashes.some(({ site }) => classifySite(site, seen) === 'occasional')) return crashes;
+    if (seen === undefined || kind === undefined || hasCrashedInCheckpoint(this.#recorded)) return crashes;
     const checkpoints = seen.other.filter((site) => isRewritingSite(site) && classifySite(site, seen) === 'occasional');
     const site = checkpoints.findLast((one) => this.#countVisits(one) === 0);
     return site === undefined ? crashes : [...crashes, { kind, site, when: 'after' }];
@@ -196,15 +197,15 @@ export class SiteHunt {
   }
 }
 
-/** A kill in ordinary code or in recovery says nothing about a checkpoint. */
-const hasCrashedInOccasionalCode = ({ crashes, seen }: Reached): boolean =>
-  crashes.some(({ site }) => seen === undefined || classifySite(site, seen) === 'occasional');
+/** A kill in ordinary code, in recovery or in an unrelated timer says nothing about a checkpoint. */
+const hasCrashedInCheckpoint = ({ crashes, seen }: Reached): boolean =>
+  crashes.some(({ site }) => seen === undefined || isCheckpointSite(site, seen));
 
 /** If so, the sites at which it crashed, or which it passed, stand for the checkpoint. */
 function hasCrashedNearCheckpoint(reached: Reached): boolean {
   const { crashes, seen } = reached;
   const hasPassedOne = seen !== undefined && listMaintenanceSites(seen).some(namesCheckpoint);
-  return hasCrashedInOccasionalCode(reached) || (crashes.length > 0 && hasPassedOne);
+  return hasCrashedInCheckpoint(reached) || (crashes.length > 0 && hasPassedOne);
 }
 
 /** The site itself, or else those with its call. */

@@ -11,6 +11,7 @@ import {
   isSendSite,
   withoutRecovery,
 } from '../../../history/crash-sites.ts';
+import { namesCheckpoint } from '../../../history/crashes/digest.ts';
 import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
 import { ANY_FILE } from './reached.ts';
 
@@ -54,10 +55,14 @@ export const listMaintenanceSites = (seen: SeenSites): string[] =>
 const listRoutineFiles = ({ routine }: SeenSites) => routine.filter((site) => !isSendSite(site)).map(fileOfSite);
 
 /** A checkpoint empties, replaces or removes a file of ordinary operations. */
-export function showsCheckpoint(seen: SeenSites): boolean {
-  const files = listRoutineFiles(seen);
-  return seen.other.some((site) => isRewritingSite(site) && !isRecoverySite(site) && files.includes(fileOfSite(site)));
-}
+const rewritesRoutineFile = (site: string, seen: SeenSites): boolean =>
+  isRewritingSite(site) && !isRecoverySite(site) && listRoutineFiles(seen).includes(fileOfSite(site));
+
+export const showsCheckpoint = (seen: SeenSites): boolean => seen.other.some((site) => rewritesRoutineFile(site, seen));
+
+/** False if the site may as well lie in other occasional code, such as a timer that writes statistics. */
+export const isCheckpointSite = (site: string, seen: SeenSites): boolean =>
+  classifySite(site, seen) === 'occasional' && (namesCheckpoint(site) || rewritesRoutineFile(site, seen));
 
 export const mayHaveCheckpoint = (seen: SeenSites): boolean =>
   listRoutineFiles(seen).length === 0 || showsCheckpoint(seen);
