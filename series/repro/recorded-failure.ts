@@ -16,6 +16,7 @@ import type { TimedScenario } from './neighbours.ts';
 import { findNightlyFailureRate, listOtherFailureIds } from './nightly-output.ts';
 import type { RerunResult } from './rerun.ts';
 import { buildRerunSpec } from './rerun-spec.ts';
+import { isLateCrash } from './sites/late-crash.ts';
 import { type Reached, readReached } from './sites/reached.ts';
 
 export interface RecordedFailure extends FailureSignature, EvidenceRule, TimedScenario {
@@ -49,9 +50,12 @@ export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, 
     ? Infinity
     : proof.reduce((latest, { completedAt }) => Math.max(latest, completedAt ?? Infinity), 0);
   const faults = data.faults.filter(({ startedAt }) => startedAt <= shownAtNs);
+  const endedLate = anomalies.some((anomaly) => isLateCrash(anomaly, data));
   return {
     spec,
-    ...(trialTraits(spec).simulatesServers && { reached: readReached(spec, faults, data.verdict) }),
+    ...(trialTraits(spec).simulatesServers && {
+      reached: { ...readReached(spec, faults, data.verdict), ...(endedLate && { endedLate }) },
+    }),
     oracle: oracleOfAnomaly(anomalies[0]),
     symptoms: listSymptoms(identified),
     methods: [...new Set(proof.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f))].sort(),

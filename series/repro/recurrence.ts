@@ -12,6 +12,7 @@
  */
 
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
 import { buildOriginalSpec } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
@@ -26,7 +27,7 @@ import { buildNeighbourSpec, fitSpecToFailover, measureTimeScale } from './neigh
 import { type ProgressListener, reportTries } from './progress.ts';
 import type { RecordedFailure } from './recorded-failure.ts';
 import { type RerunOptions, type RerunResult, rerun, storeDecisiveRun } from './rerun.ts';
-import { explainUnreachableSite, SiteHunt } from './sites/site-hunt.ts';
+import { SiteHunt } from './sites/site-hunt.ts';
 
 const SITE_HUNT = 'a hunt over the present crash sites';
 
@@ -74,11 +75,11 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
   const tally = new Tally({ parent, isExcused, isConclusive: (run) => whyInconclusive(run, failure) === null });
   const reruns = await runStages(failure, { ...options, parent: tally });
   const { stages, recorded } = reruns;
-  const { cleanTries, unreachableSite, mayHaveMissedCheckpoint } = await requireCrashSites(failure, reruns, {
+  const { cleanTries, untestedCode, mayHaveMissedCheckpoint } = await requireCrashSites(failure, reruns, {
     ...options,
     parent: tally,
   });
-  const isEnough = reruns.isEnough && unreachableSite === null;
+  const isEnough = reruns.isEnough && untestedCode === null;
   tally.interrupted = options.signal?.aborted ?? false;
   const runs = [...stages.values()].flatMap(({ trials }) => trials);
   const violations = withoutIgnored(tally.finds.keys(), failure);
@@ -109,15 +110,15 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
     const why = [
       certainty,
       failure.spec.original && 'the original trial no longer fails either',
-      mayHaveMissedCheckpoint && NO_CHECKPOINT,
+      mayHaveMissedCheckpoint && systemOf(failure.spec).hasCheckpoints !== false && NO_CHECKPOINT,
     ];
     return { ...details, answer: 'gone', outcome: 'pass', why: why.filter(Boolean).join('; ') };
   }
   const undecided = { ...details, answer: 'undecided' } as const;
   if (failed?.outcome === 'violation')
     return { ...undecided, outcome: 'violation', why: `another failure may hide it: ${describeFailure(failed)}` };
-  if (unreachableSite !== null && failed === undefined && !tally.interrupted)
-    return { ...undecided, decisiveRun: undefined, outcome: 'vacuous', why: explainUnreachableSite(unreachableSite) };
+  if (untestedCode !== null && failed === undefined && !tally.interrupted)
+    return { ...undecided, decisiveRun: undefined, outcome: 'vacuous', why: untestedCode };
   if (tally.interrupted || run === undefined) return { ...undecided, outcome: 'unknown', why: NO_TIME };
   return { ...undecided, outcome: failed?.outcome ?? 'vacuous', why: whyInconclusive(run, failure) ?? run.summary };
 }
@@ -211,10 +212,11 @@ async function requireCrashSites(
   options: RecurrenceOptions & { readonly parent: Tally },
 ): Promise<{
   readonly cleanTries: number;
-  readonly unreachableSite: string | null;
+  /** Says which of the failure's code no run has reached. */
+  readonly untestedCode: string | null;
   readonly mayHaveMissedCheckpoint?: boolean;
 }> {
-  if (!trialTraits(failure.spec).simulatesServers) return { cleanTries, unreachableSite: null };
+  if (!trialTraits(failure.spec).simulatesServers) return { cleanTries, untestedCode: null };
   const { parent: tally, signal } = options;
   const isConclusive = (run: TrialSummary): boolean =>
     whyInconclusive(run, { ...failure, mayFaultsDiffer: true }) === null;
@@ -222,9 +224,9 @@ async function requireCrashSites(
     signal?.aborted || tally.brokenOrUnknown.length > 0 || withoutIgnored(tally.finds.keys(), failure).length > 0;
   const hunt = new SiteHunt(failure, [...stages.values()].flatMap(({ trials }) => trials).filter(isConclusive));
   const reachingTries = Math.min(cleanTries, hunt.fewestVisits);
-  if (!isEnough || isOver()) return { cleanTries: reachingTries, unreachableSite: null };
+  if (!isEnough || isOver()) return { cleanTries: reachingTries, untestedCode: null };
   const trials: TrialSummary[] = [];
-  const unreachableSite = await hunt.findUnreachableSite(cleanTries, async (spec) => {
+  const untestedCode = await hunt.findUntestedCode(cleanTries, async (spec) => {
     if (isOver()) return null;
     stages.set(SITE_HUNT, { trials });
     options.onProgress?.(`${SITE_HUNT}: run ${trials.length + 1}`, SITE_HUNT);
@@ -232,5 +234,5 @@ async function requireCrashSites(
     trials.push(...result.trials);
     return isOver() ? null : (result.trials.find(isConclusive) ?? null);
   });
-  return { cleanTries: reachingTries, unreachableSite, mayHaveMissedCheckpoint: hunt.mayHaveMissedCheckpoint };
+  return { cleanTries: reachingTries, untestedCode, mayHaveMissedCheckpoint: hunt.mayHaveMissedCheckpoint };
 }

@@ -88,6 +88,7 @@ export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySyst
     failoverMs: z.union([millisecondsSchema, functionSchema], 'must be a number of milliseconds').optional(),
     recoveryMs: millisecondsSchema.min(100).optional(),
     syncsWithFsync: z.boolean().optional(),
+    hasCheckpoints: z.boolean().optional(),
     afterHealing: callback,
     admin: z
       .object({

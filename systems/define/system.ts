@@ -127,6 +127,11 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    * power cut.
    */
   readonly syncsWithFsync?: boolean;
+  /**
+   * False if the store never takes a checkpoint or a snapshot, and never compacts. Reruns then need none to show that a
+   * crash is fixed.
+   */
+  readonly hasCheckpoints?: boolean;
   /** What an operator would do once all faults are healed, such as bootstrapping a cluster that has lost its quorum. */
   afterHealing?(cluster: Cluster<O>): unknown;
 

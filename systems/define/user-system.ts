@@ -70,6 +70,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
     unsupportedFaults: system.unsupportedFaults,
     holdMs: (options) => resolveHoldMs(system, options),
     syncsWithFsync: system.syncsWithFsync,
+    hasCheckpoints: system.hasCheckpoints,
     recoveryMs: system.recoveryMs,
     startMs: system.startMs,
     withOptions: (options) => {

@@ -22,6 +22,8 @@ export const reachedSchema = z.strictObject({
   seen: seenSitesSchema.optional(),
   /** A node ended by itself, and its native stack names a checkpoint. */
   endedInCheckpoint: z.boolean().optional(),
+  /** A node ended by itself, late enough for a threshold or a timer to be the cause (late-crash.ts). */
+  endedLate: z.boolean().optional(),
 });
 
 export type SiteCrash = z.output<typeof crashSchema>;

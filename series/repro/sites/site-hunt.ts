@@ -7,6 +7,7 @@ import { callOfSite, fileOfSite, isRewritingSite } from '../../../history/crash-
 import { namesCheckpoint } from '../../../history/crashes/digest.ts';
 import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
+import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { RecordedFailure } from '../recorded-failure.ts';
@@ -38,6 +39,10 @@ const MISSES_MAX = 2;
 const CRASHED_SHARE_MIN = 0.75;
 const RUNS_MAX = 100;
 const CHECKPOINT_START = 'the start of a checkpoint';
+const LATE_CRASH =
+  'the node may have crashed at the start of a checkpoint, and neither the reruns nor a short hunt showed one: ' +
+  "lower the store's thresholds or intervals until one runs; if it has no checkpoints, say `hasCheckpoints: false` " +
+  'in its system file';
 
 export class SiteHunt {
   readonly #spec: CompleteSpec;
@@ -61,9 +66,7 @@ export class SiteHunt {
       this.#hasNodeEnded &&
       !hasCrashedNearCheckpoint(this.#recorded) &&
       (reached?.endedInCheckpoint ?? namesCheckpoint(symptoms?.[0] ?? ''));
-    const isUnaimed = this.#hasNodeEnded
-      ? !hasCrashedInCheckpoint(this.#recorded)
-      : !spec.schedule.some(crashesNodes);
+    const isUnaimed = this.#hasNodeEnded ? !hasCrashedInCheckpoint(this.#recorded) : !spec.schedule.some(crashesNodes);
     this.#passedSites = seen && isUnaimed ? listMaintenanceSites(seen) : [];
     this.#clean = cleanReruns.flatMap((run) => run.reached ?? []);
   }
@@ -81,8 +84,21 @@ export class SiteHunt {
     return this.#hasNodeEnded && !this.#clean.some(({ seen }) => seen && showsCheckpoint(seen));
   }
 
-  /** Makes up for each site that too few tries had. Resolves to the first site that is out of reach, or null. */
-  async findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
+  /** Makes up for each site that too few tries had. Resolves to a sentence on what is out of reach, or null. */
+  async findUntestedCode(tries: number, run: RunCleanly): Promise<string | null> {
+    const site = await this.#findUnreachableSite(tries, run);
+    if (site !== null) return explainUnreachableSite(site);
+    return this.#lacksCheckpointAfterLateCrash() ? LATE_CRASH : null;
+  }
+
+  /** Nothing in the runs tells a store without checkpoints from one whose threshold is out of reach. */
+  #lacksCheckpointAfterLateCrash(): boolean {
+    if (!this.#recorded.endedLate || systemOf(this.#spec).hasCheckpoints === false) return false;
+    const hasNamedOne = this.#clean.some(({ seen }) => seen && listMaintenanceSites(seen).some(namesCheckpoint));
+    return this.mayHaveMissedCheckpoint && !hasNamedOne && !this.#hasTakenOtherCheckpoint();
+  }
+
+  async #findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
     // The visits have no crashes, so a checkpoint that only they take must remain a goal.
     const goals = this.#listGoals();
     await this.#visitPassedSites(Math.max(1, Math.min(tries, VISITS_MAX)), run);
@@ -212,6 +228,6 @@ function hasCrashedNearCheckpoint(reached: Reached): boolean {
 const selectClosest = (site: string, sites: readonly string[]): string[] =>
   sites.includes(site) ? [site] : sites.filter((other) => callOfSite(other) === callOfSite(site));
 
-export const explainUnreachableSite = (site: string): string =>
+const explainUnreachableSite = (site: string): string =>
   `the failure came to the crash site "${site}", but neither its reruns nor a short hunt could test that code: ` +
   "lower the store's thresholds or intervals until it runs; if the fix has removed it, rely on a new hunt instead";

@@ -217,6 +217,9 @@ export const descriptionSchema = z
     syncsWithFsync: systemFields.syncsWithFsync.describe(
       'True if only `fsync`, `fdatasync` or `O_SYNC` make its data durable.',
     ),
+    hasCheckpoints: systemFields.hasCheckpoints.describe(
+      'False if it never takes a checkpoint or a snapshot, and never compacts.',
+    ),
     recoveryMs: systemFields.recoveryMs.describe(
       'How long the store may take to serve while no fault is active. Default: 30 s, or three failovers.',
     ),

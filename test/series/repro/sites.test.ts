@@ -8,7 +8,6 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { createScriptedRunner } from '../scripted-results.ts';
 
-const oracle = { violation: 'linearizability', invariant: null } as const;
 const LOG = ['write log after sync', 'sync log after write', 'answer after sync'];
 const STATISTICS = ['truncate stats', 'write stats after truncate'];
 const listCheckpointSites = (file: string) => [`create ${file}`, `sync ${file} after write`, `rename ${file}`];
@@ -24,8 +23,14 @@ const crashedAt = (site: string, seen = RECORDED): Reached => ({
   seen,
 });
 
-/** Asks about a store that comes to the given sites, and loses data if it crashes at `flawedSite`. */
-async function decide(reached: Reached | undefined, sitesOf: (spec: CompleteSpec) => SeenSites, flawedSite?: string) {
+/** Asks about a store that comes to the given sites, and fails if it crashes at `flawedSite`. */
+async function decide(
+  reached: Reached | undefined,
+  sitesOf: (spec: CompleteSpec) => SeenSites,
+  flawedSite?: string,
+  violation: 'linearizability' | 'crash' = 'linearizability',
+) {
+  const oracle = { violation, invariant: null };
   const point = { sites: [reached?.crashes[0]?.site ?? SITE], when: 'before' };
   const schedule = [{ kind: 'kill', at: 0, durationNs: 1, asked: { target: 'all', order: ['n1'], point } }];
   const spec = parseSpec({ system: 'etcd', world: 'simulator', nodes: 1, seed: 1, schedule });
@@ -130,6 +135,28 @@ it.each([
   expect(await decideIfRerunsSee(RENAMED)).toBe('gone');
 });
 
+describe.each([
+  ['a loss after a checkpoint', 'linearizability', [...STATISTICS, ...RENAMED.other], false],
+  ['a crash halfway through a checkpoint', 'crash', [...STATISTICS, 'create image'], false],
+  ['a crash whose stack names a checkpoint', 'crash', STATISTICS, true],
+] as const)('after a kill in a timer, %s', (_, violation, other, endedInCheckpoint) => {
+  const reached = { ...crashedAt('truncate stats', { routine: LOG, other: [...other] }), endedInCheckpoint };
+  const withCheckpoint = { routine: LOG, other: [...STATISTICS, ...RENAMED.other] };
+
+  it.each([
+    ['undecided if the reruns take none', NO_CHECKPOINT, 'undecided'],
+    ['gone if they take one', withCheckpoint, 'gone'],
+  ])('is %s', async (_, seen, answer) => {
+    expect((await decide(reached, () => seen, undefined, violation)).answer).toBe(answer);
+  });
+});
+
+it('a crash in the recovery from a checkpoint needs a kill in a run that takes one', async () => {
+  const reached = crashedAt('sync log after write', RENAMED);
+  const sitesOf = ({ valueBytes }: CompleteSpec) => (valueBytes ? RENAMED : NO_CHECKPOINT);
+  expect((await decide(reached, sitesOf, 'truncate log', 'crash')).answer).toBe('recurs');
+});
+
 it('a site that no crash can meet does not keep a fix undecided', async () => {
   const present = { ...RENAMED, other: [...RENAMED.other, LEFTOVER] };
   expect((await decide(crashedAt(SITE), () => present)).answer).toBe('gone');
@@ -152,8 +179,8 @@ describe.each([
     { routine: LOG, other: [...STATISTICS, 'create snapshot'] },
     'undecided',
   ],
-  // Nothing tells this from an abort in a store without checkpoints.
-  ["an abort before a checkpoint's first call", 'crash', NO_CHECKPOINT, 'gone'],
+  ["a late abort, perhaps before a checkpoint's first call", 'crash', NO_CHECKPOINT, 'undecided'],
+  ['an early abort', 'crash', NO_CHECKPOINT, 'gone'],
   ['the same with a stack that names the checkpoint', 'crash', NO_CHECKPOINT, 'undecided'],
 ] as const)('without faults, %s', (name, violation, recorded, ifOutOfReach) => {
   function decideWithoutFaults(takesCheckpoint: (spec: CompleteSpec) => boolean, sites: SeenSites, isFixed: boolean) {
@@ -161,7 +188,12 @@ describe.each([
     const failure = {
       spec,
       oracle: { violation, invariant: null },
-      reached: { crashes: [], seen: recorded as SeenSites, endedInCheckpoint: name.includes('stack') },
+      reached: {
+        crashes: [],
+        seen: recorded as SeenSites,
+        endedInCheckpoint: name.includes('stack'),
+        endedLate: name.includes('late'),
+      },
     };
     const runner = createScriptedRunner((run) => {
       expect(run.schedule).toEqual([]);
