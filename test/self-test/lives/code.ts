@@ -23,7 +23,9 @@ export interface Code {
   readonly isRenamed: boolean;
 }
 
-export interface StoreSettings extends Code, Pick<Life, 'workload' | 'flaw' | 'trigger'> {
+export interface StoreSettings
+  extends Code,
+    Pick<Life, 'workload' | 'flaw' | 'trigger' | 'unrelatedKill' | 'isStripped'> {
   /** The `seedTag` of the trial that found the first flaw. */
   readonly foundSeedTag: number;
 }

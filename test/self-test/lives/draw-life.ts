@@ -26,7 +26,7 @@ const WEIGHTED_STEPS: readonly (readonly [weight: number, Step])[] = [
   [2, { do: 'botch-fix', obstacle: 'stray-error' }],
   [2, { do: 'botch-fix', obstacle: 'broken-build' }],
   [6, { do: 'move-site', to: 'later' }],
-  [3, { do: 'move-site', to: 'out of reach' }],
+  [6, { do: 'move-site', to: 'out of reach' }],
   [6, { do: 'rename-site' }],
   [1, { do: 'add-flaw', kind: 'invents', shows: 'soon' }],
   [2, { do: 'add-flaw', kind: 'invents', shows: 'late' }],
@@ -60,8 +60,12 @@ const subjects = fc.constantFrom<Pick<Life, 'workload' | 'flaw'>>(
   { workload: 'register', flaw: 'reads-stale' },
   { workload: 'register', flaw: 'overflows' },
   { workload: 'register', flaw: 'checkpoint-loses' },
+  { workload: 'register', flaw: 'checkpoint-omits' },
   { workload: 'register', flaw: 'checkpoint-forgets' },
   { workload: 'register', flaw: 'checkpoint-aborts' },
+  { workload: 'register', flaw: 'checkpoint-aborts-at-once' },
+  { workload: 'register', flaw: 'server-aborts-soon' },
+  { workload: 'register', flaw: 'server-aborts-late' },
   { workload: 'list-append', flaw: 'loses-writes' },
   { workload: 'list-append', flaw: 'invents' },
 );
@@ -69,6 +73,8 @@ const subjects = fc.constantFrom<Pick<Life, 'workload' | 'flaw'>>(
 const circumstances = fc.record({
   trigger: fc.constantFrom('time', 'requests'),
   build: fc.constantFrom('by hand', 'flag', 'key'),
+  unrelatedKill: fc.constantFrom(undefined, 'in ordinary code', 'in a timer'),
+  isStripped: fc.boolean(),
 });
 
 /** Each question costs a second or more, so this leaves out the steps that would test little. */

@@ -14,9 +14,15 @@ const flawKind = z.enum([
   'asserts',
   // The flaws of the server in server/. All others are those of store.ts.
   'checkpoint-loses',
-  // These two need no fault.
+  // This one shows at any restart after a checkpoint.
+  'checkpoint-omits',
+  // These need no fault.
   'checkpoint-forgets',
   'checkpoint-aborts',
+  'checkpoint-aborts-at-once',
+  // With these, the server has no checkpoints.
+  'server-aborts-soon',
+  'server-aborts-late',
 ]);
 export type FlawKind = z.output<typeof flawKind>;
 
@@ -66,8 +72,13 @@ export const lifeSchema = z.strictObject({
   trigger: z.enum(['time', 'requests']),
   /** Where the user states the build command: nowhere, in `--build`, or in ordeal.yaml. */
   build: z.enum(['by hand', 'flag', 'key']),
+  /** For the server: where the first trial kills it, although that has nothing to do with the flaw. */
+  unrelatedKill: z.enum(['in ordinary code', 'in a timer']).optional(),
+  /** For the server: it has no symbols, and no file's name suggests a checkpoint. */
+  isStripped: z.boolean().optional(),
   steps: z.array(stepSchema).readonly(),
 });
 export type Life = z.output<typeof lifeSchema>;
 
-export const hasServer = ({ flaw }: Pick<Life, 'flaw'>): boolean => flaw.startsWith('checkpoint-');
+export const hasCheckpoints = ({ flaw }: Pick<Life, 'flaw'>): boolean => flaw.startsWith('checkpoint-');
+export const hasServer = (life: Pick<Life, 'flaw'>): boolean => hasCheckpoints(life) || life.flaw.startsWith('server-');

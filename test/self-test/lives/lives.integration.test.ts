@@ -104,13 +104,52 @@ const SHORT_SERVER_LIVES: Lives = {
   'a crash site is renamed': { flaw: 'checkpoint-loses', steps: [FIND, { do: 'rename-site' }, BISECT] },
 };
 const RARER_THEN_FIXED: Step[] = [FIND, { do: 'move-site', to: 'later' }, BISECT, { do: 'rename-site' }, FIX, BISECT];
+const OUT_OF_REACH: Step[] = [FIND, { do: 'move-site', to: 'out of reach' }, BISECT];
 const LONG_SERVER_LIVES: Lives = {
+  'a stripped checkpoint that aborts at once moves out of reach': {
+    flaw: 'checkpoint-aborts-at-once',
+    trigger: 'requests',
+    isStripped: true,
+    steps: OUT_OF_REACH,
+  },
+  'a checkpoint aborts at once after a kill in a timer': {
+    flaw: 'checkpoint-aborts-at-once',
+    unrelatedKill: 'in a timer',
+    steps: OUT_OF_REACH,
+  },
+  'a checkpoint aborts at once after a kill in ordinary code': {
+    flaw: 'checkpoint-aborts-at-once',
+    unrelatedKill: 'in ordinary code',
+    steps: OUT_OF_REACH,
+  },
+  'a checkpoint aborts halfway after a kill in ordinary code': {
+    flaw: 'checkpoint-aborts',
+    unrelatedKill: 'in ordinary code',
+    isStripped: true,
+    steps: OUT_OF_REACH,
+  },
+  'a kill in a timer shows what a checkpoint has left out': {
+    flaw: 'checkpoint-omits',
+    unrelatedKill: 'in a timer',
+    isStripped: true,
+    steps: OUT_OF_REACH,
+  },
+  'an early crash is fixed in a store without checkpoints': {
+    flaw: 'server-aborts-soon',
+    isStripped: true,
+    steps: [FIND, FIX, BISECT],
+  },
+  'a late crash is fixed in a store that says it has no checkpoints': {
+    flaw: 'server-aborts-late',
+    isStripped: true,
+    steps: [FIND, FIX, BISECT],
+  },
   'a checkpoint that forgets becomes rarer': { flaw: 'checkpoint-forgets', steps: RARER_THEN_FIXED },
   'a checkpoint that aborts becomes rarer': { flaw: 'checkpoint-aborts', trigger: 'requests', steps: RARER_THEN_FIXED },
   'a checkpoint that aborts in a preflight moves out of reach': {
     flaw: 'checkpoint-aborts',
     trigger: 'requests',
-    steps: [FIND, { do: 'move-site', to: 'out of reach' }, BISECT],
+    steps: OUT_OF_REACH,
   },
   'a crash site is renamed, and its flaw is then fixed': {
     flaw: 'checkpoint-loses',

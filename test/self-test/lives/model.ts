@@ -1,7 +1,7 @@
 /** What is known about a project without asking Ordeal: which steps are possible, and what they do to its code. */
 
 import type { Code, Flaw } from './code.ts';
-import { hasServer, type Life, type Step } from './life.ts';
+import { hasCheckpoints, hasServer, type Life, type Step } from './life.ts';
 
 /**
  * In requests, of which a usual trial has 200. `delayed` lies beyond the end of a shrunk trial. Before `late`, more
@@ -33,10 +33,13 @@ export const isEdit = (step: Step): boolean =>
   editsSite(step) || ['refactor', 'delay-flaw', 'fix-partly', 'fix', 'botch-fix', 'add-flaw'].includes(step.do);
 
 function suitsStore({ life }: Model, step: Step): boolean {
-  if (step.do === 'find') return step.by !== (hasServer(life) ? 'nightly' : 'hunt');
-  if (!hasServer(life)) return !editsSite(step);
+  if (editsSite(step)) return hasCheckpoints(life);
+  if (!hasServer(life)) return step.do !== 'find' || step.by !== 'hunt';
+  // A hunt chooses its own kills and values.
+  if (step.do === 'find')
+    return step.by === 'run' || (step.by === 'hunt' && hasCheckpoints(life) && !life.unrelatedKill);
   if (step.do === 'nightly') return !step.hunts && step.matrices.join() === 'plain';
-  return !isEdit(step) || editsSite(step) || step.do === 'fix';
+  return !isEdit(step) || step.do === 'fix';
 }
 
 export function isPossible(model: Model, step: Step): boolean {

@@ -45,7 +45,7 @@ export class Project {
   readonly #hasServer: boolean;
 
   /** `ordeal` is the path of the command. */
-  constructor(ordeal: string, folder: string, { workload, flaw, build }: Pick<Life, 'workload' | 'flaw' | 'build'>) {
+  constructor(ordeal: string, folder: string, { workload, flaw, build, isStripped }: Omit<Life, 'steps'>) {
     this.#ordeal = ordeal;
     this.#folder = folder;
     this.#config = { system: `./${BUILT_FILE}`, workload, ...(build === 'key' && { build: BUILD_COMMAND }) };
@@ -53,7 +53,8 @@ export class Project {
     this.writeJson('package.json', {});
     this.configure({});
     this.#hasServer = hasServer({ flaw });
-    if (this.#hasServer) execFileSync('cc', [SERVER_SOURCE, '-o', join(folder, 'server')]);
+    if (this.#hasServer)
+      execFileSync('cc', [SERVER_SOURCE, ...(isStripped ? ['-s'] : []), '-o', join(folder, 'server')]);
   }
 
   readJson<T>(name: string): T {

@@ -8,22 +8,12 @@ import { hasDone, type Model } from './model.ts';
 import { describePlan, type NightlyResult, runNightly, SLOW_TRY_MS, TRIAL } from './nightly.ts';
 import { BUILD_COMMAND, CommandError, type CommandRun, Project, parseOutput } from './project.ts';
 import type { Answer, Claim, Observation } from './properties.ts';
+import { buildFirstTrial } from './server/first-trial.ts';
 
 /** A flaw in half of the seeds escapes this many tries once in a million times. */
 const TRIES = '21';
 /** The server's flaw shows at nearly every crash at its site. */
 const SERVER_TRIES = '2';
-const CHECKPOINT_POINT = { sites: ['sync snapshot.draft after write'], when: 'before', limitNs: 5e9 };
-const CRASH_IN_CHECKPOINT = {
-  world: 'simulator',
-  timeMs: 2000,
-  clients: 3,
-  bursts: true,
-  schedule: [
-    { kind: 'kill', at: 5e8, durationNs: 1e8, asked: { target: 'all', order: ['n1'], point: CHECKPOINT_POINT } },
-  ],
-};
-const FAULT_FREE = { world: 'simulator', timeMs: 4000, clients: 3, ratePerSecond: 60, faults: [] };
 const REGRESSION = 'flaw';
 const BUNDLE = 'flaw.ordeal';
 
@@ -57,8 +47,7 @@ export class User {
   }
 
   get #settings(): StoreSettings {
-    const { workload, flaw, trigger } = this.#model.life;
-    return { workload, flaw, trigger, ...this.#model.code, foundSeedTag: this.#foundSeedTag };
+    return { ...this.#model.life, ...this.#model.code, foundSeedTag: this.#foundSeedTag };
   }
 
   get #tries(): string {
@@ -111,10 +100,7 @@ export class User {
   }
 
   async #findInServer(by: StepOf<'find'>['by']): Promise<void> {
-    this.#project.writeJson(
-      'spec.json',
-      this.#model.life.flaw === 'checkpoint-loses' ? CRASH_IN_CHECKPOINT : FAULT_FREE,
-    );
+    this.#project.writeJson('spec.json', buildFirstTrial(this.#model.life));
     const hunt = ['hunt', '--world=simulator', '--faults=kill,power', '--seeds=10', '--threads=1', '--no-shrink'];
     const run = await this.#project.run(
       ...(by === 'hunt' ? hunt : ['run', '--spec=spec.json']),

@@ -1,7 +1,8 @@
 /*
- * A server with registers, a synced log and checkpoints: server PORT SNAPSHOT SECONDS BYTES FLAW. It takes a
- * checkpoint after that time or that much log. A flawed checkpoint empties the log before the snapshot is safe, aborts
- * before its first sync, or forgets the records in memory.
+ * A server with registers, a synced log and checkpoints: server PORT SNAPSHOT SECONDS BYTES FLAW statistics|quiet. It
+ * takes a checkpoint after that time or that much log, and may write statistics every second. A flawed checkpoint
+ * empties the log before the snapshot is safe, leaves the records out, forgets those in memory, or aborts before its
+ * first call or its first sync. Other flaws abort at a certain request.
  *
  * Each connection carries one line: "KEY" to read, or "KEY VALUE" to write.
  */
@@ -17,10 +18,15 @@
 #include <unistd.h>
 
 #define KEYS_MAX 10000
+#define SOON_REQUEST 8
+#define LATE_REQUEST 100
 
 /* The latest record of each key. */
 static char *records[KEYS_MAX];
-static int log_fd, folder_fd;
+static int log_fd, folder_fd, requests;
+static const char *flaw;
+
+static int has_flaw(const char *name) { return strcmp(flaw, name) == 0; }
 
 static void require(int condition) {
   if (!condition) abort();
@@ -52,23 +58,36 @@ static off_t replay(const char *path) {
 
 static void truncate_log(off_t bytes) { require(ftruncate(log_fd, bytes) == 0 && fsync(log_fd) == 0); }
 
-static void take_checkpoint(const char *snapshot, const char *flaw) {
-  int truncates_first = strcmp(flaw, "checkpoint-loses") == 0;
+static void take_checkpoint(const char *snapshot) {
+  require(!has_flaw("checkpoint-aborts-at-once"));
+  int truncates_first = has_flaw("checkpoint-loses");
   char draft[100];
   snprintf(draft, sizeof draft, "%s.draft", snapshot);
   if (truncates_first) truncate_log(0);
   int fd = creat(draft, 0600);
-  require(strcmp(flaw, "checkpoint-aborts") != 0);
-  for (char **record = records; *record; record++) require(put(fd, *record));
+  require(!has_flaw("checkpoint-aborts"));
+  for (char **record = records; *record && !has_flaw("checkpoint-omits"); record++) require(put(fd, *record));
   require(fsync(fd) == 0 && close(fd) == 0 && rename(draft, snapshot) == 0 && fsync(folder_fd) == 0);
   if (!truncates_first) truncate_log(0);
-  if (strcmp(flaw, "checkpoint-forgets") == 0) memset(records, 0, sizeof records);
+  if (has_flaw("checkpoint-forgets")) memset(records, 0, sizeof records);
+}
+
+static void write_statistics(void) {
+  static time_t last;
+  if (last != 0 && last != time(NULL)) {
+    int fd = creat("statistics.draft", 0600);
+    require(dprintf(fd, "%d\n", requests) > 0 && close(fd) == 0 && rename("statistics.draft", "statistics") == 0);
+  }
+  last = time(NULL);
 }
 
 static void serve(int fd) {
   FILE *connection = fdopen(fd, "r");
   char *line = read_line(connection);
   if (line) {
+    requests++;
+    require(!has_flaw("server-aborts-soon") || requests != SOON_REQUEST);
+    require(!has_flaw("server-aborts-late") || requests != LATE_REQUEST);
     char **record = find_record(line);
     int is_write = strchr(line, ' ') != NULL;
     if (is_write) require(put(log_fd, *record = line) && fsync(log_fd) == 0);
@@ -78,7 +97,8 @@ static void serve(int fd) {
 }
 
 int main(int count, char **args) {
-  require(count == 6);
+  require(count == 7);
+  flaw = args[5];
   signal(SIGPIPE, SIG_IGN);
   log_fd = open("log", O_WRONLY | O_CREAT | O_APPEND, 0600);
   folder_fd = open(".", O_RDONLY);
@@ -93,8 +113,9 @@ int main(int count, char **args) {
   require(bind(listener.fd, (struct sockaddr *)&address, sizeof address) == 0 && listen(listener.fd, 100) == 0);
   for (time_t last = time(NULL);;) {
     if (poll(&listener, 1, 1000) > 0) serve(accept(listener.fd, NULL, NULL));
+    if (strcmp(args[6], "statistics") == 0) write_statistics();
     if (time(NULL) - last < atol(args[3]) && lseek(log_fd, 0, SEEK_END) < atol(args[4])) continue;
-    take_checkpoint(args[2], args[5]);
+    take_checkpoint(args[2]);
     last = time(NULL);
   }
 }

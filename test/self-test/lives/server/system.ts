@@ -10,20 +10,24 @@ declare const SETTINGS: StoreSettings;
 
 /** Only a hunt gets as far as 'later', by waiting or with large values. */
 const SECONDS = { soon: 3, later: 50, 'out of reach': 1e9 };
-const BYTES = { soon: 200, later: 1e6, 'out of reach': 1e9 };
+const BYTES = { soon: SETTINGS.unrelatedKill === 'in a timer' ? 1000 : 200, later: 1e6, 'out of reach': 1e9 };
 
-const { checkpoint, isRenamed, trigger, first } = SETTINGS;
+const { flaw, isRenamed, isStripped, trigger, unrelatedKill, first } = SETTINGS;
+const checkpoint = flaw.startsWith('checkpoint-') ? SETTINGS.checkpoint : 'out of reach';
 const args = [
-  isRenamed ? 'image' : 'snapshot',
+  isRenamed ? 'image' : isStripped ? 'table' : 'snapshot',
   SECONDS[trigger === 'time' ? checkpoint : 'out of reach'],
   BYTES[trigger === 'requests' ? checkpoint : 'out of reach'],
   first?.kind ?? 'none',
+  unrelatedKill === 'in a timer' ? 'statistics' : 'quiet',
 ];
 
 export default defineSystem({
   name: 'checkpoints',
   nodes: 1,
   failoverMs: 0,
+  // An early crash must be confirmed as fixed even without this.
+  ...(flaw === 'server-aborts-late' && { hasCheckpoints: false }),
   command: ({ port }) => ['./server', port, ...args],
   client({ host, port }) {
     const call = async (line: string) => JSON.parse(await text(connect(port, host).end(`${line}\n`)));
