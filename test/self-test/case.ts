@@ -232,6 +232,8 @@ export interface Case {
   readonly seed: number;
   /** The seeds of a hunt, or the tries of a rerun. */
   readonly trials: number;
+  /** No calls overlap, so a clean trial is vacuous, as it may be by chance on a busy machine. */
+  readonly hasOneClient: boolean;
   readonly switches: readonly Switch[];
   readonly spelling: Spelling;
   /** If there is one, the command runs a second time in this spelling. */
@@ -268,6 +270,7 @@ export const PLAIN: Case = {
   faults: [],
   seed: 1,
   trials: 1,
+  hasOneClient: false,
   switches: [],
   spelling: PLAIN_SPELLING,
   otherSpelling: null,

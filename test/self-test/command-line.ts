@@ -132,7 +132,7 @@ function commandOf(attempt: Attempt): string[] {
   const trial = { seed, nodes, faults, time: `${timeMsOf(attempt)}ms` };
   const recoveryMs = recoveryMsOf(attempt);
   const recovery = { 'recovery-time': recoveryMs && `${recoveryMs}ms` };
-  const load = { clients: LOAD.clients, rate: rateOf(attempt) };
+  const load = { clients: attempt.hasOneClient ? 1 : LOAD.clients, rate: rateOf(attempt) };
   switch (command) {
     case 'run':
       return ['run', ...flags({ ...trial, world, ...recovery, ...load, 'op-timeout': `${LOAD.operationTimeoutMs}ms` })];

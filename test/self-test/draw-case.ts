@@ -88,6 +88,7 @@ export const cases: fc.Arbitrary<Case> = fc
     habits: sometimes(70, oneOrTwoOf(HABITS), []),
     whenSimulated: sometimes(25, oneOf(WHEN_SIMULATED), null),
     dataFile: sometimes(70, oneOf(DATA_FILES), null),
+    hasOneClient: fc.boolean(),
   })
   .map(fitted);
 
@@ -206,10 +207,13 @@ function fitProgram(drawn: Case): Case {
   const { description, mistake, flaws, command, inBothWorlds } = drawn;
   if (description !== 'maelstrom' || mistake !== null) {
     const isTwice = inBothWorlds && simulatesServers(drawn) && drawn.otherSpelling === null && command !== 'compare';
-    return { ...drawn, habits: [], whenSimulated: null, inBothWorlds: isTwice };
+    return { ...drawn, habits: [], whenSimulated: null, hasOneClient: false, inBothWorlds: isTwice };
   }
   const isCorrect = flaws.length === 0 && !repeatsFailure(drawn);
-  const one = { ...drawn, whenSimulated: isCorrect ? drawn.whenSimulated : null };
+  const whenSimulated = isCorrect ? drawn.whenSimulated : null;
+  // Only a run that cannot pass anyway can do without overlap.
+  const cannotPass = whenSimulated === 'exits' && command === 'run' && drawn.world === 'simulator' && !inBothWorlds;
+  const one = { ...drawn, whenSimulated, hasOneClient: drawn.hasOneClient && cannotPass };
   return inBothWorlds ? { ...one, world: 'simulator', otherSpelling: null } : one;
 }
 

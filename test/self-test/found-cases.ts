@@ -184,6 +184,18 @@ export const SIMULATED_PROGRAMS: FoundCases = {
     outcome: 'pass',
     says: /not simulated/,
   },
+  'a program that exits only when simulated, and whose sequential calls never overlap on processes': {
+    fields: {
+      ...SIMULATED,
+      description: 'maelstrom',
+      expect: 'sequential',
+      whenSimulated: 'exits',
+      hasOneClient: true,
+    },
+    patience: 2,
+    outcome: 'unknown',
+    says: /The worlds disagree/,
+  },
   'a simulated server that writes to a new file elsewhere in each run': {
     fields: {
       description: 'javascript',

@@ -41,6 +41,7 @@ const FIELDS: Record<keyof Case, z.ZodType> = {
   habits: z.enum(HABITS).array(),
   whenSimulated: z.enum(WHEN_SIMULATED).nullable(),
   inBothWorlds: z.boolean(),
+  hasOneClient: z.boolean(),
   description: z.enum(DESCRIPTIONS),
   cluster: z.enum(CLUSTERS).nullable(),
   workload: z.enum(WORKLOADS),
