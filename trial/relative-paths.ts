@@ -24,14 +24,14 @@ export class RelativePaths {
   readonly #pattern: RegExp;
 
   /** The user's files become relative to the project's root, and the nodes' files to the folder `nodeFiles`. */
-  constructor(spec: SpecNames, nodeFiles: string, root = projectRoot()) {
+  constructor(spec: SpecNames, nodeFiles: string | null, root = projectRoot()) {
     const files = filesOf(spec).flatMap((file) => (file.role === 'node' ? splitCommand(file.path) : file.path));
     this.#add(homedir(), '~/');
     this.#add(ordealDirectory(), 'ordeal/');
     for (const folder of files.filter(path.isAbsolute).map(path.dirname))
       if (!isInside(root, folder)) this.#add(folder, `…/${path.basename(folder)}/`);
     this.#add(root, './');
-    this.#add(nodeFiles, '');
+    if (nodeFiles !== null) this.#add(nodeFiles, '');
     const folders = [...this.#replacements.keys()].sort((a, b) => b.length - a.length).map(escapeRegExp);
     this.#pattern = new RegExp(String.raw`${PATH_START}(${folders.join('|')})${SEPARATOR}([^\s/"'\`:,;()<>[\]]*)`, 'g');
   }

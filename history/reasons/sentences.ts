@@ -277,7 +277,7 @@ export const SENTENCES = {
 
   // Series of trials
   'extra-run-failed': ({ failure }: StringFields<'failure'>) =>
-    `the store failed in a run that Ordeal added, with faults or deadlines of its own: ${failure}`,
+    `the store failed in a run that Ordeal added, such as a preflight or a rerun: ${failure}`,
   'machine-overloaded': ({ why }: StringFields<'why'>) => why,
   'budget-ended': ({ seconds, command }: NumberFields<'seconds'> & StringFields<'command'>) =>
     `the budget ended when the trial had waited ${seconds} s for the store to start or to recover; to run it to its end: ${command}`,

@@ -142,7 +142,7 @@ function prepareLargeValueStore(compilerFlags: string) {
     vi.unstubAllEnvs();
     rmSync(folder, { recursive: true, force: true });
   });
-  const system = join(folder, 'large-values.mjs');
+  const system = join(folder, 'system.mjs');
   const settings = { system, world: 'simulator', faults: [], seed: 1, valueBytes: 500, keys: 1, clients: 1 };
   return async (times: object) => parseSpec(await loadSpec({ ...settings, ...times }, { system }));
 }
@@ -154,6 +154,7 @@ it.skipIf(cannotReplay || lacks('cc'))(
     const long = await simulateUnrecorded(await buildSpec({ timeMs: 400, ratePerSecond: 100 }), { examines: true });
     const symptoms = [{ id: long.fingerprints?.[0]?.id, identifiedBy: 'stack' }];
     expect(long).toMatchObject({ fingerprints: symptoms, displaced: [{ fingerprints: symptoms }] });
+    expect(long.displaced?.[0]?.summary).toContain('(./store: signal SIGSEGV)');
 
     const short = await buildSpec({ timeMs: 100, ratePerSecond: 10 });
     expect(await simulateUnrecorded(short, { examines: true })).toMatchObject({

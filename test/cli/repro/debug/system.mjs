@@ -1,6 +1,6 @@
-// Describes store.c, compiled as ./store. Its keys are numbers.
+// Describes store.c and the stores in test/series/stacks/store/, compiled as ./store. Their keys are numbers.
 import net from 'node:net';
-import { defineSystem } from 'ordeal';
+import { defineSystem, NotDone } from 'ordeal';
 
 const keys = [];
 const numberOf = (key) => keys.indexOf(key) + 1 || keys.push(key);
@@ -13,11 +13,13 @@ export default defineSystem({
     const ask = (line) =>
       new Promise((resolve, reject) => {
         const socket = net.connect(port, host).on('error', reject);
-        socket.on('data', (bytes) => resolve(Number(bytes) || null)).write(`${line}\n`);
+        socket.on('data', (bytes) => resolve(JSON.parse(bytes) || null)).write(`${line}\n`);
       });
     return {
       read: (key) => ask(numberOf(key)),
-      write: async (key, value) => void (await ask(`${numberOf(key)} ${value}`)),
+      async write(key, value) {
+        if ((await ask(`${numberOf(key)} ${JSON.stringify(value)}`)) === 'too large') throw new NotDone('too large');
+      },
     };
   },
 });
