@@ -5,7 +5,6 @@
 
 import path from 'node:path';
 import { because } from '../../history/reasons/reason.ts';
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { learnSecrets } from '../../runtime/secrets/mask.ts';
 import { withSlashes } from '../../runtime/slashes.ts';
 import { prefixErrorLocation } from '../../runtime/user-code/user-file.ts';
@@ -40,7 +39,8 @@ export function planMachines(system: AnySystem, plan: StartPlan) {
   );
   const portsOf = portEntries && Object.fromEntries(portEntries);
   const diskless = roles?.flatMap((role) => (role.keepsData ? [] : role.nodes)) ?? [];
-  return { nodes, directory, seed, startMs, restartRules, equipment: hostRequirements, ports, portsOf, diskless };
+  const network = { networkMode: plan.network, ports, portsOf };
+  return { nodes, directory, seed, startMs, restartRules, equipment: hostRequirements, ...network, diskless };
 }
 
 export async function startNodes<World extends Machines>(
@@ -53,8 +53,6 @@ export async function startNodes<World extends Machines>(
 ): Promise<StartedNodes<World>> {
   if ((system.command ?? system.roles) === undefined)
     throw new Error(`the system "${system.name}" has neither "command" nor "urls"`);
-  if (system.network === 'namespaces' && !hasPrivateNetwork())
-    throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
   const { ports, ...machines } = planMachines(system, plan);
   const { nodes, equipment: hostRequirements } = machines;
   const roleLayout = buildRoleLayout(system);
@@ -93,7 +91,7 @@ export async function startNodes<World extends Machines>(
   };
   // Nodes may be independent (independent-nodes.ts) until one looks up a peer's address. With network namespaces they
   // are never treated so, because clients cannot use the nodes' links.
-  let mayBeIndependent = nodes.length > 1 && !hasPrivateNetwork() && !mayFormCluster(system);
+  let mayBeIndependent = nodes.length > 1 && plan.network !== 'namespaces' && !mayFormCluster(system);
   const buildWatchedNode = (location: NodeLocation): Node =>
     watchAddressAccess(buildNode(location), () => {
       mayBeIndependent = false;

@@ -1,9 +1,9 @@
 /** Adapts a user-written system (system.ts) so that a trial can start and use it. */
 
-import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { MACHINE_CAPABILITIES, startMachineWorld } from '../../world/processes/machine/world.ts';
-import { BYTE_LINK_ABILITIES } from '../../world/processes/world.ts';
+import { hasFixedNumbers } from '../../world/processes/network/control.ts';
+import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { remoteCapabilities } from '../../world/remote/world.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { World } from '../../world/world.ts';
@@ -95,6 +95,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
     runsServers: system.urls === undefined,
     usesNetworkMode: system.urls === undefined,
     needsNamespaces: system.urls === undefined && system.network === 'namespaces',
+    hasFixedPorts: systemAndRoles.some(({ ports }) => ports !== undefined && hasFixedNumbers(ports)),
     replicates: system.raft === true || capabilities.has('membership'),
     async start(requestedPlan, settings, observer, watchOptions) {
       const plan = { ...requestedPlan, startMs: requestedPlan.startMs ?? system.startMs };
@@ -109,7 +110,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
 function capabilitiesOf(system: AnySystem): ReadonlySet<Capability> {
   const adminAbilities = listAdminAbilities(system);
   if (system.urls !== undefined) return new Set([...remoteCapabilities(system), ...adminAbilities]);
-  const links: Capability[] = hasLinks(system) ? ['links', ...BYTE_LINK_ABILITIES] : [];
+  const links: Capability[] = hasLinks(system) ? ['links', ...ONLY_WITH_PROXIES] : [];
   return new Set([...links, ...MACHINE_CAPABILITIES, 'clients', ...adminAbilities]);
 }
 
@@ -119,9 +120,8 @@ function addSimulatedCapabilities(onProcesses: ReadonlySet<Capability>): Readonl
   return capabilities.has('links') ? capabilities.add('messages') : capabilities;
 }
 
-function whyNoSimulator({ urls, network }: AnySystem, source: SystemSource | undefined): string | undefined {
+function whyNoSimulator({ urls }: AnySystem, source: SystemSource | undefined): string | undefined {
   if (urls !== undefined) return 'an existing cluster cannot be simulated';
-  if (network === 'namespaces' || hasPrivateNetwork()) return 'the simulator has no network namespaces';
   if (source !== undefined) return undefined;
   return 'the simulator loads a system in another process, so give the path of its file instead of an object';
 }

@@ -69,6 +69,7 @@ export async function startSimulated(
       plan: {
         seed,
         world: plan.world,
+        network: plan.network,
         workload,
         founders: initialMembers,
         nodes,

@@ -8,6 +8,7 @@ import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
+import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
 import { LogLimit } from '../../log-limit.ts';
@@ -22,6 +23,7 @@ import { outputFileOf } from './output-file.ts';
 import { hasEnded, MARKER_VARIABLE, processState } from './process-tree.ts';
 import { createOutgoingTrafficCheck, waitUntilReady } from './readiness.ts';
 import { findForeignPort } from './sockets.ts';
+import { listListeners } from './tcp-table.ts';
 import { buildUnbufferedEnv } from './unbuffered.ts';
 
 /** How long a signal may take to show in the state of a process. */
@@ -192,22 +194,32 @@ export class Supervisor {
     const outputs = incarnation.processes.programs.map(({ output }) => output);
     incarnation.stopWaiting = waitUntilReady(location, { ...(ready && { ready }) }, this.#testbed.startMs, {
       ready: () => void this.#onReady(incarnation),
-      late: (why) => this.lifecycle.onStartTimeout(incarnation, why, outputs, customCheck !== undefined),
+      late: (why) =>
+        this.lifecycle.onStartTimeout(incarnation, why + this.#describeListeners(), outputs, customCheck !== undefined),
     });
+  }
+
+  /** Only on a host of its own are all listeners the node's. */
+  #describeListeners(): string {
+    const [pid] = this.pids;
+    if (this.#testbed.links !== 'namespaces' || pid === undefined) return '';
+    const listeners = listListeners(pid).map(({ port, isLoopback }) => ({ port, isHidden: isLoopback }));
+    return describeMisplacedListeners(listeners, Object.values(this.location.ports));
   }
 
   #spawnProgram(incarnation: ProcessIncarnation, program: NodeCommand): void {
     const { clock, network, observer, addresses } = this.#testbed;
     const { id, directory } = this.location;
-    const namespace = addresses.nodes[id]?.namespace;
+    const namespaces = addresses.nodes[id]?.namespaces;
     if (program.command.length === 0) throw new Error('its command is empty');
     // A program with `talk` uses stdout for messages. One with an IPC `channel` is Ordeal's own.
     const logsToStdout = program.talk === undefined && program.channel === undefined;
     const sanitizers = new SanitizerReader(id, clock, observer);
     const child: NodeProcess = new NodeProcess({
       ...program,
-      command: [...(namespace === undefined ? [] : buildNsenterPrefix(namespace)), ...program.command],
+      command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
       environment: {
+        ...(namespaces && { HOSTNAME: id }),
         ...(logsToStdout ? buildUnbufferedEnv(program.environment) : program.environment),
         [MARKER_VARIABLE]: incarnation.processes.marker,
       },
