@@ -17,6 +17,8 @@ export function buildFirstTrial({ flaw, unrelatedKill, isStripped }: Omit<Life, 
     const kill = planKill(5e8, `sync ${isStripped ? 'table' : 'snapshot'}.draft after write`);
     return { world: 'simulator', timeMs: 2000, clients: 3, bursts: true, schedule: [kill] };
   }
+  // A restart would put this crash off, until it no longer counts as early.
+  if (flaw === 'server-aborts-soon') return FAULT_FREE;
   const needsRestart = flaw === 'checkpoint-omits';
   if (unrelatedKill === undefined && !needsRestart) return FAULT_FREE;
   const kill = planKill(needsRestart ? AFTER_CHECKPOINT_NS : 0, UNRELATED_SITES[unrelatedKill ?? 'in ordinary code']);
