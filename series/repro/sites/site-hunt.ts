@@ -7,6 +7,7 @@ import { callOfSite, fileOfSite, isRewritingSite } from '../../../history/crash-
 import { namesCheckpoint } from '../../../history/crashes/digest.ts';
 import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
+import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { RecordedFailure } from '../recorded-failure.ts';
@@ -16,6 +17,7 @@ import { aimScenario, generateLongScenarios, generateScenarios } from './scenari
 import {
   classifySite,
   hasRunCodeOf,
+  isCheckpointSite,
   listMaintenanceSites,
   listSeen,
   listSuccessors,
@@ -37,6 +39,10 @@ const MISSES_MAX = 2;
 const CRASHED_SHARE_MIN = 0.75;
 const RUNS_MAX = 100;
 const CHECKPOINT_START = 'the start of a checkpoint';
+const LATE_CRASH =
+  'the node may have crashed at the start of a checkpoint, and neither the reruns nor a short hunt showed one: ' +
+  "lower the store's thresholds or intervals until one runs; if it has no checkpoints, say `hasCheckpoints: false` " +
+  'in its system file';
 
 export class SiteHunt {
   readonly #spec: CompleteSpec;
@@ -60,9 +66,7 @@ export class SiteHunt {
       this.#hasNodeEnded &&
       !hasCrashedNearCheckpoint(this.#recorded) &&
       (reached?.endedInCheckpoint ?? namesCheckpoint(symptoms?.[0] ?? ''));
-    const isUnaimed = this.#hasNodeEnded
-      ? !hasCrashedInOccasionalCode(this.#recorded)
-      : !spec.schedule.some(crashesNodes);
+    const isUnaimed = this.#hasNodeEnded ? !hasCrashedInCheckpoint(this.#recorded) : !spec.schedule.some(crashesNodes);
     this.#passedSites = seen && isUnaimed ? listMaintenanceSites(seen) : [];
     this.#clean = cleanReruns.flatMap((run) => run.reached ?? []);
   }
@@ -80,16 +84,30 @@ export class SiteHunt {
     return this.#hasNodeEnded && !this.#clean.some(({ seen }) => seen && showsCheckpoint(seen));
   }
 
-  /** Makes up for each site that too few tries had. Resolves to the first site that is out of reach, or null. */
-  async findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
+  /** Makes up for each site that too few tries had. Resolves to a sentence on what is out of reach, or null. */
+  async findUntestedCode(tries: number, run: RunCleanly): Promise<string | null> {
+    const site = await this.#findUnreachableSite(tries, run);
+    if (site !== null) return explainUnreachableSite(site);
+    return this.#lacksCheckpointAfterLateCrash() ? LATE_CRASH : null;
+  }
+
+  /** Nothing in the runs tells a store without checkpoints from one whose threshold is out of reach. */
+  #lacksCheckpointAfterLateCrash(): boolean {
+    if (!this.#recorded.endedLate || systemOf(this.#spec).hasCheckpoints === false) return false;
+    const hasNamedOne = this.#clean.some(({ seen }) => seen && listMaintenanceSites(seen).some(namesCheckpoint));
+    return this.mayHaveMissedCheckpoint && !hasNamedOne && !this.#hasTakenOtherCheckpoint();
+  }
+
+  async #findUnreachableSite(tries: number, run: RunCleanly): Promise<string | null> {
+    // The visits have no crashes, so a checkpoint that only they take must remain a goal.
+    const goals = this.#listGoals();
     await this.#visitPassedSites(Math.max(1, Math.min(tries, VISITS_MAX)), run);
     const unvisited = this.#passedSites.find((site) => this.#countVisits(site) === 0);
     if (unvisited !== undefined) return unvisited;
     if (this.#endedInCheckpoint && this.mayHaveMissedCheckpoint && !this.#hasTakenOtherCheckpoint())
       return CHECKPOINT_START;
-    const goals = this.#listGoals();
     // Changed code hardly ever repeats dozens of crashes in one run, so they share the tries.
-    const needed = Math.max(1, Math.floor(tries / goals.length));
+    const needed = Math.max(1, Math.floor(tries / Math.max(1, this.#recorded.crashes.length)));
     for (const crash of goals) {
       const count = this.#count(crash);
       if (count < needed && !(await this.#makeUpFor(crash, Math.min(needed, count + REPEATS_MAX), run)))
@@ -98,12 +116,11 @@ export class SiteHunt {
     return null;
   }
 
-  /** A plain crash may have failed only because a checkpoint came before it, so the reruns need one too. */
+  /** A crash outside a checkpoint may have failed only because one came before it, so the reruns need one too. */
   #listGoals(): SiteCrash[] {
     const { crashes, seen } = this.#recorded;
     const { kind } = this.#spec.schedule.find(crashesNodes) ?? {};
-    if (seen === undefined || kind === undefined) return crashes;
-    if (crashes.some(({ site }) => classifySite(site, seen) === 'occasional')) return crashes;
+    if (seen === undefined || kind === undefined || hasCrashedInCheckpoint(this.#recorded)) return crashes;
     const checkpoints = seen.other.filter((site) => isRewritingSite(site) && classifySite(site, seen) === 'occasional');
     const site = checkpoints.findLast((one) => this.#countVisits(one) === 0);
     return site === undefined ? crashes : [...crashes, { kind, site, when: 'after' }];
@@ -196,21 +213,21 @@ export class SiteHunt {
   }
 }
 
-/** A kill in ordinary code or in recovery says nothing about a checkpoint. */
-const hasCrashedInOccasionalCode = ({ crashes, seen }: Reached): boolean =>
-  crashes.some(({ site }) => seen === undefined || classifySite(site, seen) === 'occasional');
+/** A kill in ordinary code, in recovery or in an unrelated timer says nothing about a checkpoint. */
+const hasCrashedInCheckpoint = ({ crashes, seen }: Reached): boolean =>
+  crashes.some(({ site }) => seen === undefined || isCheckpointSite(site, seen));
 
 /** If so, the sites at which it crashed, or which it passed, stand for the checkpoint. */
 function hasCrashedNearCheckpoint(reached: Reached): boolean {
   const { crashes, seen } = reached;
   const hasPassedOne = seen !== undefined && listMaintenanceSites(seen).some(namesCheckpoint);
-  return hasCrashedInOccasionalCode(reached) || (crashes.length > 0 && hasPassedOne);
+  return hasCrashedInCheckpoint(reached) || (crashes.length > 0 && hasPassedOne);
 }
 
 /** The site itself, or else those with its call. */
 const selectClosest = (site: string, sites: readonly string[]): string[] =>
   sites.includes(site) ? [site] : sites.filter((other) => callOfSite(other) === callOfSite(site));
 
-export const explainUnreachableSite = (site: string): string =>
+const explainUnreachableSite = (site: string): string =>
   `the failure came to the crash site "${site}", but neither its reruns nor a short hunt could test that code: ` +
   "lower the store's thresholds or intervals until it runs; if the fix has removed it, rely on a new hunt instead";
