@@ -105,6 +105,7 @@ export const MISTAKES = {
   'missing-program': ['javascript', 'yaml', 'maelstrom'],
   'wrong-port': ['javascript', 'yaml'],
   'peers-use-udp': ['javascript', 'yaml'],
+  'peers-learn-addresses': ['javascript', 'yaml'],
   'data-elsewhere': ['javascript', 'yaml'],
   'client-does-not-parse': WITH_CLIENT,
   'client-returns-nothing': WITH_CLIENT,

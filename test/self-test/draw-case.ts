@@ -128,6 +128,7 @@ function withRoomForMistake(drawn: Case): Case {
       workload: ['unique-ids', 'lease'].includes(one.workload) ? 'register' : one.workload,
     };
   if (mistake === 'peers-use-udp') return { ...one, quirks: ['independent'], faults: ['partition'] };
+  if (mistake === 'peers-learn-addresses') return { ...one, quirks: [], faults: ['partition'] };
   if (mistake === 'data-elsewhere') return { ...one, faults: ['power'] };
   if (mistake.startsWith('invariant-')) return { ...one, invariant: 'text' };
   if (mistake.startsWith('hooks-'))
@@ -168,8 +169,8 @@ function fitToDescription(drawn: Case): Case {
     ...drawn,
     faults,
     nodes: faults?.includes('partition') ? Math.max(2, drawn.nodes) : drawn.nodes,
-    // An existing cluster cannot be simulated, and UDP bypasses the links only on processes.
-    world: description === 'hooks' || drawn.mistake === 'peers-use-udp' ? null : drawn.world,
+    // An existing cluster cannot be simulated, and peers can bypass the links only on processes.
+    world: description === 'hooks' || drawn.mistake?.startsWith('peers-') ? null : drawn.world,
     quirks: drawn.quirks
       .filter((quirk) => quirk !== 'plain-text' || speaksHttp)
       .filter((quirk) => quirk !== 'changes-role' || reportsRoles),

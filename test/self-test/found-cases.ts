@@ -204,8 +204,13 @@ export const ON_PROCESSES: FoundCases = {
   },
   'servers that look independent, but talk over UDP': {
     fields: { description: 'javascript', mistake: 'peers-use-udp' },
-    outcome: 'vacuous',
-    says: /no peer connected/,
+    outcome: 'broken',
+    says: /over UDP.*network: namespaces/s,
+  },
+  'servers that also connect to their peers directly, for an instant': {
+    fields: { description: 'yaml', mistake: 'peers-learn-addresses' },
+    outcome: 'broken',
+    says: /at its own port.*network: namespaces/s,
   },
   'a restart hook that does nothing': {
     fields: { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },

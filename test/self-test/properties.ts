@@ -42,6 +42,7 @@ const MAY_PASS: readonly (Mistake | null)[] = [
   'hooks-hit-first-node',
   'hooks-never-heal',
   'peers-use-udp',
+  'peers-learn-addresses',
   'data-elsewhere',
   // It only rules out orders, so a pass is still right.
   'model-forgets-timeouts',
@@ -182,6 +183,14 @@ export const PROPERTIES = {
       .filter((fault) => !cutShort.includes(fault))
       .find((fault) => !wasFelt(truth, fault.kind, fault.kind === 'partition' ? undefined : claimedNodes(fault, run)));
     return claimed === undefined ? null : `${claimed.kind} of ${claimed.targets.join(', ')} was not felt`;
+  },
+
+  'a partition that the nodes went around is no evidence for a pass'({ attempt, stored }) {
+    if (attempt.mistake !== 'peers-learn-addresses') return null;
+    const claimed = stored
+      .flatMap(({ outcome, faults }) => (outcome === 'pass' ? faults : []))
+      .find(({ kind, tookEffect }) => kind === 'partition' && tookEffect);
+    return claimed === undefined ? null : `the partition of ${claimed.targets.join(', ')} is recorded with an effect`;
   },
 
   'power cuts that cannot reach the data get no clean pass'(run) {

@@ -6,6 +6,7 @@
 import { createSocket } from 'node:dgram';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type ClientRequest, createServer, request } from 'node:http';
+import { createConnection } from 'node:net';
 import { createInterface } from 'node:readline';
 import { serve } from '../store/http.ts';
 import { note } from '../store/journal.ts';
@@ -43,6 +44,19 @@ function overLink(to: string, text: string): void {
   if (!thisCase.quirks.includes('independent')) (streams.get(to) ?? connect(to)).write(text);
 }
 
+/** Beside each message, a node probes the peer at its own port, in a connection that is too short to be sampled. */
+function overLinkAndOwnPort(): (to: string, text: string) => void {
+  writeFileSync('port', String(port));
+  return (to, text) => {
+    const theirs = existsSync(`../${to}/port`) && Number(readFileSync(`../${to}/port`, 'utf8'));
+    if (theirs) {
+      const probe = createConnection(theirs, '127.0.0.1').on('error', () => {});
+      process.nextTick(() => probe.destroy());
+    }
+    overLink(to, text);
+  };
+}
+
 /** Puts a datagram among the stored I/O events. */
 function pingSelf(): void {
   const socket = createSocket('udp4');
@@ -51,7 +65,7 @@ function pingSelf(): void {
 }
 
 if (isSimulatedServer) pingSelf();
-const send = makes('peers-use-udp') ? overUdp() : overLink;
+const send = makes('peers-use-udp') ? overUdp() : makes('peers-learn-addresses') ? overLinkAndOwnPort() : overLink;
 note(`label ${label}`);
 if (thisCase.quirks.includes('detaches-worker')) detachWorker();
 exitIfLocked();
