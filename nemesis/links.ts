@@ -1,5 +1,6 @@
 /** Tracks each fault's rules for each link and applies their combination, so that two faults on one link add up. */
 
+import type { Json } from '../history/json.ts';
 import {
   CLEAR_LINK,
   type DirectedLink,
@@ -95,6 +96,17 @@ export function subtractCounts(after: LinkSums, before: LinkSums): LinkSums {
   return mapCounters([after], (counter) => (after[counter] ?? 0) - (before[counter] ?? 0));
 }
 
+/** A fault that the nodes went around has not taken effect, whatever it did to their other traffic. */
+export function discountIfBypassed({ bypassed = 0 }: LinkSums, effect: LinkFaultEffect): LinkFaultEffect {
+  if (bypassed === 0) return effect;
+  return { evidence: { ...effect.evidence, noEffect: "the nodes bypassed Ordeal's proxies" }, tookEffect: false };
+}
+
+interface LinkFaultEffect {
+  readonly evidence: { readonly [name: string]: Json };
+  readonly tookEffect: boolean;
+}
+
 function linkName(link: DirectedLink): string {
   return `${link.from}>${link.to}`;
 }
@@ -112,6 +124,7 @@ function mapCounters(inputs: readonly LinkSums[], compute: (counter: keyof LinkS
     duplicated: compute('duplicated'),
     reordered: compute('reordered'),
     ...(inputs.some(({ lost }) => lost !== undefined) && { lost: compute('lost') }),
+    ...(inputs.some(({ bypassed }) => bypassed !== undefined) && { bypassed: compute('bypassed') }),
   };
 }
 

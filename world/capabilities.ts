@@ -29,7 +29,7 @@ export type Capability =
   | 'clients';
 
 /** What must be set up before the nodes start. It slows them down, so a trial gets only what its faults use. */
-export type HostRequirement = 'mount' | 'faketime' | 'client-proxy';
+export type HostRequirement = 'mount' | 'faketime' | 'client-proxy' | 'connection-log';
 
 /**
  * The capabilities of nodes that do all their I/O through Ordeal's `Host` interface, as processes or in the simulator.

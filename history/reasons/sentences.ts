@@ -7,6 +7,8 @@
  * operating system said). A crash is identified by the `error` and `frame` that world/lifecycle/crash-cause.ts adds.
  */
 
+import { ADD_NAMESPACES, OR_SHARE_ADDRESSES } from './peers.ts';
+
 type StringFields<Field extends string> = { readonly [field in Field]: string };
 type NumberFields<Field extends string> = { readonly [field in Field]: number };
 
@@ -26,8 +28,9 @@ export const SENTENCES = {
     name,
     output,
     role,
-  }: StringFields<'node' | 'program' | 'name' | 'cause' | 'output'> & Partial<StringFields<'role'>>) =>
-    `node ${node} exited unexpectedly (${program}: ${name}); ${role ? `if it may exit without ${role}, name that role in its "after"; ` : ''}${output}`,
+    advice,
+  }: StringFields<'node' | 'program' | 'name' | 'cause' | 'output'> & Partial<StringFields<'role' | 'advice'>>) =>
+    `node ${node} exited unexpectedly (${program}: ${name}); ${role ? `if it may exit without ${role}, name that role in its "after"; ` : ''}${output}${advice ? `. ${advice}` : ''}`,
   'node-halted': ({ node, name, cause }: StringFields<'node' | 'name' | 'cause'>) =>
     `node ${node} halted (${name}): ${cause}`,
   'node-ended': ({ node, name, said }: StringFields<'node' | 'name' | 'said'>) =>
@@ -39,8 +42,13 @@ export const SENTENCES = {
   'start-denied': ({ node, name, output }: StringFields<'node' | 'name' | 'output'>) =>
     `node ${node} was denied access, probably by the AppArmor profile ${name}: allow the results folder (--store) in /etc/apparmor.d/local/${name}, ` +
     `and run apparmor_parser -r /etc/apparmor.d/${name}; ${output}`,
-  'node-not-ready': ({ node, why, output }: StringFields<'node' | 'why' | 'output'>) =>
-    `node ${node} ${why}; ${output}`,
+  'node-not-ready': ({
+    node,
+    why,
+    output,
+    advice,
+  }: StringFields<'node' | 'why' | 'output'> & Partial<StringFields<'advice'>>) =>
+    `node ${node} ${why}; ${output}${advice ? `. ${advice}` : ''}`,
   'node-escaped': ({ node, how }: StringFields<'node' | 'how'>) =>
     `node ${node} ${how}: the command must stay in the foreground, so that faults reach the server`,
   'node-out-of-reach': ({ node, pids }: StringFields<'node' | 'pids'>) =>
@@ -62,8 +70,8 @@ export const SENTENCES = {
   'also-broken': ({ why }: StringFields<'why'>) => `the trial was also broken: ${why}`,
   'also-vacuous': () => 'the trial was also vacuous',
   'link-bypassed': ({ node, to, how }: StringFields<'node' | 'to' | 'how'>) =>
-    `${node} stayed connected to ${to} while their link was cut: it reached it ${how}, bypassing Ordeal's network. ` +
-    'If nodes exchange addresses, each must advertise its shared address.',
+    `${node} bypassed a network fault: it reached ${to} ${how}, not through the proxy of their link. ` +
+    `To give the nodes a network that they cannot bypass, ${ADD_NAMESPACES}. ${OR_SHARE_ADDRESSES}`,
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',

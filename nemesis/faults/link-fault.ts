@@ -9,7 +9,7 @@ import type { Draw } from '../../seed/draw.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { allLinks, type DirectedLink, type LinkRule, type NodeId } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
-import type { LinkSums } from '../links.ts';
+import { discountIfBypassed, type LinkSums } from '../links.ts';
 import { drawTarget, resolveTargets, targetSchema } from '../targets/targets.ts';
 
 interface LinkFaultDefinition extends Pick<Fault, 'name' | 'summary' | 'traits'> {
@@ -37,6 +37,7 @@ export function defineLinkFault(definition: LinkFaultDefinition): Fault {
     summary: definition.summary,
     traits: definition.traits,
     needs: definition.needs ?? ['links'],
+    uses: 'connection-log',
     paramsSchema: schema,
     draw: (draw, occurrence, nodes) => ({
       target: drawTarget(draw, occurrence, nodes, ['one', 'minority', 'leader', 'all', 'all']),
@@ -66,7 +67,9 @@ export function defineLinkFault(definition: LinkFaultDefinition): Fault {
           evidence: { links: affectedLinks.length },
           heal: (onHealed) =>
             removeRule((traffic) =>
-              onHealed({ evidence: { ...traffic }, tookEffect: definition.showsEffect(traffic) }),
+              onHealed(
+                discountIfBypassed(traffic, { evidence: { ...traffic }, tookEffect: definition.showsEffect(traffic) }),
+              ),
             ),
         }),
       );

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import { allLinks, type DirectedLink, type NodeId } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
+import { discountIfBypassed } from '../links.ts';
 import { currentMembers, likelyLeader, narrowToGroup } from '../targets/targets.ts';
 import { formatNodeSet } from '../targets/voters.ts';
 import { NO_TRAITS } from '../traits.ts';
@@ -40,6 +41,7 @@ export const partition: Fault = {
     'one node, a minority or the leader is cut off; or the cluster is split into halves, a ring or a bridge; or links work in one direction only',
   traits: { ...NO_TRAITS, messages: 'blocked', targeting: 'one-node' },
   needs: ['links'],
+  uses: 'connection-log',
   hook: 'cut',
   paramsSchema: partitionSchema,
   hookRetryParams: { shape: 'one', mode: 'drop' },
@@ -95,9 +97,10 @@ export function blockLinks(
       evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
       heal: (onHealed) =>
         reopenLinks(changeRule, () =>
-          removeRule(({ dropped, delivered }) =>
-            onHealed({ evidence: { dropped, delivered }, tookEffect: dropped > 0 }),
-          ),
+          removeRule((traffic) => {
+            const { dropped, delivered } = traffic;
+            onHealed(discountIfBypassed(traffic, { evidence: { dropped, delivered }, tookEffect: dropped > 0 }));
+          }),
         ),
     }),
   );

@@ -5,7 +5,8 @@ import type { Operation } from '../../history/operation.ts';
 import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
-import { blocksLinks, crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
+import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
+import { joinWithAnd } from '../../runtime/text.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -20,6 +21,7 @@ import type { CompleteSpec } from '../spec/schema.ts';
 import { hasPickedOperations } from '../spec/script.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { selectMainPhase } from './figures.ts';
+import { isBetweenNodes } from './gaps.ts';
 import { didWritesSpread } from './write-spread.ts';
 
 const COUNTS_TIMEOUT_NS = 2e9;
@@ -36,6 +38,7 @@ export class CoverageCounter {
   #killLosesUnsynced = false;
   #peersConnected: boolean | null = null;
   #areIndependent = false;
+  #unwatchedNodes: readonly NodeId[] = [];
   #datagrams: DatagramCounts | undefined;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
   unconnected: readonly NodeId[] = [];
@@ -78,6 +81,7 @@ export class CoverageCounter {
     links.counts?.((counts) => {
       if (hasTimedOut) return;
       cancel();
+      this.#unwatchedNodes = links.listUnwatchedNodes?.() ?? [];
       this.unconnected = world.nodes.filter(
         (node) => !counts.some(({ from, to, sent }) => sent > 0 && [from, to].includes(node)),
       );
@@ -118,7 +122,7 @@ export class CoverageCounter {
     const userMethods = isFileName(spec.system) ? [...this.methods] : [];
     const uncalled = userMethods.filter((name) => !called.has(name) && (name !== 'delete' || noDeletes === null));
     const valueBytes = paddedBytesOf(spec);
-    const platformGaps = listPlatformGaps(spec, effective);
+    const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes);
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.mainBeganAt).length,
@@ -153,12 +157,20 @@ export class CoverageCounter {
   }
 }
 
-function listPlatformGaps(spec: CompleteSpec, effective: readonly FaultRecord[]): string[] {
+function listPlatformGaps(
+  spec: CompleteSpec,
+  effective: readonly FaultRecord[],
+  unwatched: readonly NodeId[],
+): string[] {
   if (traitsOf(spec).isSelfContained) return [];
-  const mayBypass = systemOf(spec).runsServers && spec.nodes > 1 && effective.some(blocksLinks);
+  const mayBypass = systemOf(spec).runsServers && effective.some(isBetweenNodes) && unwatched.length > 0;
+  const bypassGap =
+    whyNoSocketOwners() === null
+      ? `Ordeal could not watch every connection of ${joinWithAnd(unwatched)}, so one may have bypassed a network fault`
+      : 'the platform hides whether a node bypassed a partition';
   return [
     ...[...chooseDefaultFaults(spec).unavailableHere.keys()].map((name) => `the platform lacks the fault ${name}`),
-    ...(mayBypass && whyNoSocketOwners() !== null ? ['the platform hides whether a node bypassed a partition'] : []),
+    ...(mayBypass ? [bypassGap] : []),
   ];
 }
 

@@ -108,6 +108,10 @@ function findNodesOutsideCluster(spec: CompleteSpec, coverage: Coverage | undefi
     : [because('nodes-outside', { nodes: nodes.join(', '), named: hardCodedMembers.join(', ') })];
 }
 
+/** Whether a fault acts on the links between nodes, rather than on the nodes or on their clients. */
+export const isBetweenNodes = ({ kind, facts }: FaultRecord): boolean =>
+  disturbsLinks(kind) && !qualifyFaultKind(kind, facts).split(/[:-]/).includes(CLIENTS);
+
 /**
  * Marks network faults as without effect if no node used Ordeal's links to its peers. Such a fault has
  * at most hit clients, while the nodes may have talked directly.
@@ -117,8 +121,6 @@ export function markBypassedFaults(
   coverage: Coverage | undefined,
 ): readonly FaultRecord[] {
   if (coverage?.peersConnected !== false) return faults;
-  const isBetweenNodes = ({ kind, facts }: FaultRecord): boolean =>
-    disturbsLinks(kind) && !qualifyFaultKind(kind, facts).split(/[:-]/).includes(CLIENTS);
   return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, tookEffect: false } : fault));
 }
 

@@ -12,7 +12,7 @@ import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import type { HostedStatus } from '../hosted-node.ts';
 import { buildNodeEvent } from '../node-event.ts';
-import { portNamesOf } from '../processes/network/control.ts';
+import { type Addresses, portNamesOf } from '../processes/network/control.ts';
 import type { NodeCommand } from '../processes/node-commands.ts';
 import { findDenyingProfile } from '../processes/supervisor/apparmor.ts';
 import { formatCommandLine } from '../processes/supervisor/command-line.ts';
@@ -23,6 +23,7 @@ import type { Evidence, NodeId, NodeState } from '../world.ts';
 import { addCrashCause } from './crash-cause.ts';
 import type { PathTranslator } from './printed-stack.ts';
 import type { ProgramOutput } from './program-output.ts';
+import { adviseOwnHosts } from './shared-host.ts';
 
 const RESTART_DELAY_NS = 500_000_000;
 
@@ -44,6 +45,7 @@ export interface Incarnation {
 
 /** What differs between the worlds. */
 export interface NodeRunner<I extends Incarnation> {
+  readonly addresses: Addresses;
   restart(): void;
   /** Kills the remaining processes of a failed incarnation. */
   clear(incarnation: I): void;
@@ -149,7 +151,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     const mayLackPort = !hasCustomCheck && this.#id in (this.#context.portsOf ?? {}) && !this.#hasServed;
     const hint = mayLackPort ? '; if its role listens on no port, set "ports" to []' : '';
     const data = { node: this.#id, why: why + hint, output: output ?? 'it has written nothing' };
-    const reason = because('node-not-ready', data);
+    const reason = because('node-not-ready', { ...data, ...this.#adviseOnFirstStart(outputs) });
     incarnation.resolveStart({ served: false, reason: this.#recordFailure(reason) });
   }
 
@@ -223,7 +225,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     const appArmorProfile = this.#hasServed
       ? null
       : findDenyingProfile(program.command, [output.errorLine ?? '', ...end.output]);
-    const { reason, ...facts } = this.#explainExit(program, end, output.crash ?? quotedOutput);
+    const { reason, ...facts } = this.#explainExit(program, end, output, output.crash ?? quotedOutput);
     const { faultedDependency } = incarnation;
     const worldLimitation = this.#runner.findLimitCause?.(incarnation) ?? null;
     if (appArmorProfile !== null)
@@ -258,7 +260,12 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     this.#reportFailure(reason, null);
   }
 
-  #explainExit({ command, explain, mayExit }: NodeCommand, end: ProcessEnd, quotedOutput: string | null) {
+  #explainExit(
+    { command, explain, mayExit }: NodeCommand,
+    end: ProcessEnd,
+    output: ProgramOutput,
+    quotedOutput: string | null,
+  ) {
     const damaged = this.#damage !== null;
     if (explain !== undefined) return explain(end, damaged);
     const role = this.#hasServed ? this.#context.restarts.possibleDependency(this.#id) : undefined;
@@ -269,8 +276,18 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
       cause: end.output.length === 0 ? '' : formatLastLines(end.output, findExitCauseLine(end.output)),
       output: quotedOutput ?? 'it wrote nothing',
       ...(role !== undefined && { role }),
+      ...this.#adviseOnFirstStart([output]),
     });
     return { reason, expected: damaged || this.#mayExit || mayExit?.() === true };
+  }
+
+  #adviseOnFirstStart(outputs: readonly ProgramOutput[]): { readonly advice?: string } {
+    if (this.#hasServed) return {};
+    const advice = adviseOwnHosts(
+      this.#runner.addresses,
+      outputs.flatMap(({ keptLines }) => keptLines),
+    );
+    return advice === undefined ? {} : { advice };
   }
 
   #restartSoon(ended: I): void {

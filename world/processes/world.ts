@@ -4,6 +4,7 @@
  * by side.
  */
 
+import { rm } from 'node:fs/promises';
 import { ReasonError, reasonFor } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Capability } from '../capabilities.ts';
@@ -42,6 +43,7 @@ export function createTestbedLinks({ network, restarts }: Testbed, abilities = B
     abilities,
     set,
     counts: (done) => network.counts(done),
+    listUnwatchedNodes: () => network.unwatchedNodes,
     addFilter: (filter, onFirstMatch) => network.addFilter(filter, onFirstMatch),
   };
 }
@@ -122,6 +124,8 @@ export class ProcessesWorld implements World {
     await Promise.all([...this.#supervisors.values()].map((node) => node.shutDown()));
     killStrays(this.#testbed.token);
     await this.#testbed.network.end();
+    const { connectionLog } = this.#testbed.addresses;
+    if (connectionLog !== undefined) await rm(connectionLog, { force: true }).catch(() => {});
   }
 
   protected supervisor(id: NodeId): Supervisor {

@@ -20,7 +20,7 @@ import type { AdminOrder, NodeStatus } from '../../../world/operator.ts';
 import { allLinks, type NodeId, requireControl } from '../../../world/world.ts';
 import { askNode } from '../../admin.ts';
 import type { Fault, NemesisContext } from '../../fault.ts';
-import { subtractCounts } from '../../links.ts';
+import { discountIfBypassed, subtractCounts } from '../../links.ts';
 import { currentLeader, mapConcurrently } from '../../targets/targets.ts';
 import { changeVoters } from '../../targets/voters.ts';
 import { NO_TRAITS } from '../../traits.ts';
@@ -54,6 +54,7 @@ export const chase: Fault = {
   summary: 'the current leader is cut off, killed or paused at a critical moment; the previous leader recovers',
   traits: { ...NO_TRAITS, strikesRepeatedly: true, targeting: 'follows-cluster' },
   needs: ['links', 'kill', 'pause'],
+  uses: 'connection-log',
   paramsSchema: schema,
   hookRetryParams: {
     lookNs: 10 * MS,
@@ -80,13 +81,14 @@ export const chase: Fault = {
         heal: (onHealed) =>
           running.end((struck) =>
             context.links.counts(allLinks(context.world.nodes), (after) => {
-              const { dropped } = subtractCounts(after, before);
+              const traffic = subtractCounts(after, before);
+              const { dropped } = traffic;
               // The process state proves a kill or a pause; dropped messages prove a partition. Shrinking may leave
               // only requests.
               const tookEffect = hops.every(({ strike }) => strike === 'spare')
                 ? running.wasRequestAccepted
                 : struck.some(({ proved }) => proved ?? dropped > 0);
-              onHealed({ evidence: { struck, dropped }, tookEffect });
+              onHealed(discountIfBypassed(traffic, { evidence: { struck, dropped }, tookEffect }));
             }),
           ),
       });

@@ -28,6 +28,7 @@ export class NodeMachine {
   readonly #supervisor: Supervisor;
   readonly #testbed: Testbed;
   readonly #usesMount: boolean;
+  readonly #connectionLog: string | undefined;
   readonly #clock: FakeClock | null;
   readonly #queryTime: (() => unknown) | undefined;
   #disk: MountedDisk | null = null;
@@ -55,6 +56,7 @@ export class NodeMachine {
     this.#supervisor = supervisor;
     this.#testbed = testbed;
     this.#usesMount = requirements.includes('mount');
+    this.#connectionLog = requirements.includes('connection-log') ? testbed.addresses.connectionLog : undefined;
     this.#clock = requirements.includes('faketime')
       ? new FakeClock(`${supervisor.location.directory}.clock`, ensureClockLibrary())
       : null;
@@ -64,8 +66,10 @@ export class NodeMachine {
   /** Adapts one of the node's programs to this machine. */
   adaptCommand(program: NodeCommand): NodeCommand {
     const mayExit = this.#faultHistory.createMayExitCheck();
+    const log = this.#connectionLog;
     return {
       ...program,
+      ...(log !== undefined && { connectionWatch: { node: this.#supervisor.location.id, log } }),
       environment: { ...program.environment, ...this.#clock?.environment(program.environment) },
       mayExit: () => mayExit() || this.#disk?.hasFailed === true,
     };

@@ -49,6 +49,8 @@ export interface Addresses {
   readonly relayPort: number;
   /** Empty if links carry messages. */
   readonly nodes: { readonly [node: NodeId]: NodePorts };
+  /** The file in which proxies expect a log of the nodes' connections (bytes/connection-log.ts). */
+  readonly connectionLog?: string;
 }
 
 /** Implements the links between the nodes: the message relay, the TCP proxies, or network namespaces. */
@@ -56,6 +58,7 @@ export interface NetworkBackend {
   listen(): Promise<Addresses>;
   setRules(rules: readonly RuledLink[]): void | Promise<void>;
   counts(): readonly LinkCounts[] | Promise<readonly LinkCounts[]>;
+  listUnwatchedNodes?(): readonly NodeId[];
   setPort?(node: NodeId, port: number | null): void;
   addFilter?(filterId: number, filter: MessageFilter, onFirstMatch: (match: FirstMatch) => void): void;
   removeFilter?(filterId: number): FilterCounts | undefined;
@@ -83,8 +86,9 @@ export type FromNetwork =
       readonly type: 'ack';
       readonly id: number;
       readonly counts?: readonly LinkCounts[];
+      readonly unwatchedNodes?: readonly NodeId[] | undefined;
       readonly filtered?: FilterCounts | undefined;
     }
   | { readonly type: 'first-match'; readonly filterId: number; readonly match: FirstMatch }
-  /** Reports that two nodes are connected although their link is cut. Sent only once. */
+  /** Reports that a node has reached another past their link, while it had a fault. Sent only once. */
   | { readonly type: 'bypass'; readonly reason: Reason };

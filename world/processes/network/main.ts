@@ -65,8 +65,10 @@ process.on('message', async (message: ToNetwork) => {
     case 'remove-filter':
       sendToTrial({ type: 'ack', id: message.id, filtered: network.removeFilter?.(message.filterId) });
       break;
-    case 'counts':
-      sendToTrial({ type: 'ack', id: message.id, counts: await network.counts() });
+    case 'counts': {
+      const counts = await network.counts();
+      sendToTrial({ type: 'ack', id: message.id, counts, unwatchedNodes: network.listUnwatchedNodes?.() });
       break;
+    }
   }
 });

@@ -7,7 +7,7 @@ import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { compiledPath } from '../../../runtime/compiled.ts';
 import type { LogLevel } from '../../host.ts';
 import type { FilterCounts, FirstMatch, MessageFilter, RemoveFilter } from '../../message-filters.ts';
-import type { LinkCounts, RuledLink, WorldObserver } from '../../world.ts';
+import type { LinkCounts, NodeId, RuledLink, WorldObserver } from '../../world.ts';
 import { describeExit, findExitCauseLine } from '../supervisor/exit-output.ts';
 import { buildOrdealCommand, NodeProcess, type ProcessEnd } from '../supervisor/node-process.ts';
 import { withSockDiag } from '../supervisor/sock-diag.ts';
@@ -70,6 +70,8 @@ function acquireProcess(config: NetworkConfig, trial: Listener): PooledProcess {
 export class NetworkProcess {
   /** Resolves once the process listens, or rejects with an Error that says why it does not. */
   readonly listening: Promise<Addresses>;
+  /** As of the latest `counts`. */
+  unwatchedNodes: readonly NodeId[] = [];
   #pooled!: PooledProcess;
   readonly #waiting = new Map<number, (filtered?: FilterCounts) => void>();
   readonly #matchListeners = new Map<number, (match: FirstMatch) => void>();
@@ -91,8 +93,10 @@ export class NetworkProcess {
       this.#pooled = acquireProcess(config, {
         onMessage: (message) => {
           if (message.type === 'bypass') observer.failure(message.reason, null);
-          else if (message.type === 'ack') this.#onReply(message.id, message.counts, message.filtered);
-          else if (message.type === 'first-match') this.#matchListeners.get(message.filterId)?.(message.match);
+          else if (message.type === 'ack') {
+            this.unwatchedNodes = message.unwatchedNodes ?? this.unwatchedNodes;
+            this.#onReply(message.id, message.counts, message.filtered);
+          } else if (message.type === 'first-match') this.#matchListeners.get(message.filterId)?.(message.match);
           else {
             clearTimeout(timer);
             this.#state = 'listening';

@@ -13,7 +13,7 @@ import { ProgramOutput } from '../../lifecycle/program-output.ts';
 import { LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { OutputFile } from './output-file.ts';
 import { hasEnded } from './process-tree.ts';
-import { hasReaper, parseReaperReport, type ReaperReport, wrapInReaper } from './reaper.ts';
+import { type ConnectionWatch, hasReaper, parseReaperReport, type ReaperReport, wrapInReaper } from './reaper.ts';
 
 /** Limit on a program's unread input; beyond it, further lines are refused. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
@@ -30,6 +30,8 @@ export interface ProgramLaunch {
   readonly environment?: { readonly [name: string]: string | undefined };
   /** The working directory. */
   readonly directory?: string;
+  /** Has no effect on a program that runs without a reaper. */
+  readonly connectionWatch?: ConnectionWatch;
   /**
    * For a program that communicates over stdin and stdout. Receives `writeLine`, which returns false if the program
    * can't accept the line, and returns the handler for the program's output lines. Only stderr is then logged, and what
@@ -105,7 +107,7 @@ export class NodeProcess {
     });
     this.#hasReaper = options.adoptsOrphans === true && hasReaper();
     const direct = { command: options.command, env: { ...buildInheritedEnv(), ...options.environment } };
-    const { command, env } = this.#hasReaper ? wrapInReaper(direct) : direct;
+    const { command, env } = this.#hasReaper ? wrapInReaper(direct, options.connectionWatch) : direct;
     const [program = '', ...args] = command;
     if (isScriptOnWindows(program)) throw new Error(`${program}: ${ONLY_EXECUTABLES_HINT}`);
     const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);

@@ -30,6 +30,8 @@ $SIG{HUP} = $SIG{PIPE} = \&kill_all;
 syscall($PRCTL, $PR_SET_PDEATHSIG, $SIGHUP, 0, 0, 0);
 syscall($PRCTL, $PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) == 0 or die "cannot adopt orphans: $!\n";
 
+my $is_watched = exists $ENV{WATCH_LOG} && require($ENV{WATCH_SCRIPT}) && start_watch();
+
 # A successful exec closes this pipe.
 my $program = pipe(my $error_in, my $error_out) ? fork : undef;
 if (!defined $program) {
@@ -49,7 +51,7 @@ close $_ for $error_out, STDIN, STDOUT, STDERR;
 chdir '/';
 my $error = <$error_in>;
 report($error ? ('failed', $error) : ('started', $program));
-while ((my $pid = wait) > 0) {
+while ((my $pid = $is_watched ? wait_and_watch() : wait) > 0) {
   next if $error || $pid != $program;
   report('ended', $?);
   $program = 0;

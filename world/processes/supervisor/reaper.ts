@@ -5,11 +5,13 @@
  *
  * Node.js cannot be a subreaper, so reaper.pl is: Perl needs neither root nor a compiler, and most Linux systems have
  * it. The program itself is not made the subreaper, because it would not wait for the orphans.
+ *
+ * The reaper can also log where the program connects to (connection-watch.pl).
  */
 
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { constants } from 'node:os';
+import { constants, release } from 'node:os';
 import path from 'node:path';
 import { getSystemErrorName } from 'node:util';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
@@ -21,6 +23,30 @@ const SYSTEM_CALLS: { readonly [architecture: string]: readonly [prctl: number, 
   x64: [157, 112],
   arm64: [167, 157],
 };
+
+const WATCH_SCRIPT = 'world/processes/supervisor/connection-watch.pl';
+/** The numbers that WATCH_SCRIPT needs, on x64 and on arm64. `architecture` is the AUDIT_ARCH of seccomp(2). */
+const WATCH_NUMBERS = {
+  architecture: [0xc000003e, 0xc00000b7],
+  bind: [49, 200],
+  connect: [42, 203],
+  getxattr: [191, 8],
+  listen: [50, 201],
+  rt_sigprocmask: [14, 135],
+  seccomp: [317, 277],
+  sendmmsg: [307, 269],
+  sendmsg: [46, 211],
+  sendto: [44, 206],
+  signalfd4: [289, 74],
+} as const;
+/** Earlier kernels can hold a system call, but cannot let it go on. */
+const WATCH_KERNEL_MIN = '5.5';
+
+/** Asks for a log of the program's connections, in the file `log` and under the name `node`. */
+export interface ConnectionWatch {
+  readonly node: string;
+  readonly log: string;
+}
 
 export interface SpawnCommand {
   readonly command: readonly string[];
@@ -59,7 +85,7 @@ function tryReaper(): boolean {
  * The reaper reports on descriptor 3. It gets the program's arguments and environment in numbered variables, so that
  * LD_PRELOAD and PERL5OPT do not act on it, and a search for the program's command line does not find it.
  */
-export function wrapInReaper({ command, env }: SpawnCommand): SpawnCommand {
+export function wrapInReaper({ command, env }: SpawnCommand, watch?: ConnectionWatch): SpawnCommand {
   const script = path.join(ordealDirectory(), SCRIPT);
   const variables = Object.entries(env).flatMap(([name, value]) => (value === undefined ? [] : `${name}=${value}`));
   const toNumberedVariables = (prefix: string, items: readonly string[]) =>
@@ -68,9 +94,23 @@ export function wrapInReaper({ command, env }: SpawnCommand): SpawnCommand {
     command: ['perl', script, ...(SYSTEM_CALLS[process.arch] ?? []).map(String)],
     env: {
       PATH: process.env.PATH,
+      ...(watch && buildWatchEnv(watch)),
       ...toNumberedVariables('WORD_', command),
       ...toNumberedVariables('VARIABLE_', variables),
     },
+  };
+}
+
+function buildWatchEnv({ node, log }: ConnectionWatch): NodeJS.ProcessEnv {
+  if (release().localeCompare(WATCH_KERNEL_MIN, 'en', { numeric: true }) < 0) return {};
+  const column = process.arch === 'x64' ? 0 : 1;
+  return {
+    WATCH_SCRIPT: path.join(ordealDirectory(), WATCH_SCRIPT),
+    WATCH_NODE: node,
+    WATCH_LOG: log,
+    WATCH_CALLS: Object.entries(WATCH_NUMBERS)
+      .map(([name, numbers]) => `${name} ${numbers[column]}`)
+      .join(' '),
   };
 }
 

@@ -58,6 +58,7 @@ export class Supervisor {
       firstStart: { get: () => this.lifecycle.firstStart },
     });
     this.lifecycle = new ProgramNodeLifecycle(id, testbed, {
+      addresses: testbed.addresses,
       restart: () => void this.start(),
       clear: ({ processes }) => {
         this.#cleared = processes.kill();

@@ -141,7 +141,7 @@ describe('links between nodes', () => {
         await setLinks(AROUND_N1, { drop: true });
       });
     });
-    expect(await failed).toMatch(`n3 stayed connected to n1 while their link was cut: it reached it ${how}, bypassing`);
+    expect(await failed).toMatch(`n3 bypassed a network fault: it reached n1 ${how}`);
   });
 
   it.skipIf(lacks('linux', 'lsof'))('are detected equally by lsof and through /proc', async () => {

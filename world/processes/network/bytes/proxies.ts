@@ -1,36 +1,34 @@
 /**
  * Runs the TCP proxies that inject network faults between nodes, on loopback and without privileges. Each ordered pair
  * of nodes gets a proxy, so the port identifies the caller. Each node also gets a shared proxy that any other node may
- * use. Its callers are identified by a scan of the machine's sockets and their owners (shared-callers.ts). The same
- * scan detects nodes that bypass the proxies during a partition.
+ * use. Its callers are identified by a scan of the machine's sockets and their owners (shared-callers.ts).
+ *
+ * Nodes may also reach each other without a proxy (bypasses.ts). The log of their connections shows each one that they
+ * open during a fault, and the scan shows those that were open before.
  */
 
 import net from 'node:net';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
+import { MS } from '../../../../history/time-units.ts';
 import { ByteLink } from '../../../byte-link.ts';
 import { allLinks, CLEAR_LINK, isSameLinkRule, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
-import { type OwnedSocket, SocketOwners, whyNoSocketOwners } from '../../supervisor/sockets.ts';
+import { SocketOwners, whyNoSocketOwners } from '../../supervisor/sockets.ts';
 import { type Addresses, type NetworkConfig, type NodePorts, type PortsByName, portNamesOf } from '../control.ts';
+import { type Address, type Bypass, Bypasses } from './bypasses.ts';
+import { ConnectionLog } from './connection-log.ts';
 import { reservePort } from './ports.ts';
 import { type LinkPair, ProxiedConnection, rejectConnection } from './proxied-connection.ts';
 import { type LinkCondition, SharedCallers } from './shared-callers.ts';
 
 const HOST = '127.0.0.1';
-/** How often to check for connections that bypass the proxies while a link is cut. */
+/** How often to check for connections that bypass the proxies while a link has a fault. */
 const BYPASS_SCAN_INTERVAL_MS = 250;
 /**
  * After a scan, the next one waits this many times as long as it took, so that a flood of connections cannot take a
  * whole core.
  */
 const SCAN_PAUSE = { factor: 10, maxMs: 50 };
-
-/** A port that nodes may connect to. */
-interface Address {
-  readonly to: NodeId;
-  /** The node that this address was given to. Null marks a node's own port, which is meant for clients. */
-  readonly from: NodeId | null;
-}
 
 export class Proxies {
   readonly #config: NetworkConfig;
@@ -43,10 +41,14 @@ export class Proxies {
   readonly #connections = new Set<ProxiedConnection>();
   /** All ports but the shared ones. */
   readonly #addresses = new Map<number, Address>();
+  readonly #bypasses = new Bypasses(this.#addresses);
+  readonly #bypassCounts = new Map<ByteLink, number>();
+  readonly #log: ConnectionLog;
   readonly #owners: SocketOwners;
   readonly #callers = new SharedCallers(
     (from, to) => this.#findLinkPair(from, to),
     (node) => this.#linkConditionOf(node),
+    (node) => this.#longestDelayMsTo(node),
   );
   #isWatching = false;
   #isIdentifying = false;
@@ -63,6 +65,7 @@ export class Proxies {
     this.#config = config;
     this.#processes = processes;
     this.#owners = new SocketOwners(processes);
+    this.#log = new ConnectionLog(config.directory);
     this.#now = now;
     this.#onBypass = onBypass;
     const { nodes, seed } = config;
@@ -86,7 +89,7 @@ export class Proxies {
       for (const caller of nodes) if (caller !== to) from[caller] = await this.#listenFor(caller, to, own);
       portsByNode[to] = { host: HOST, own, shared, from };
     }
-    return { relayPort: 0, nodes: portsByNode };
+    return { relayPort: 0, nodes: portsByNode, connectionLog: this.#log.path };
   }
 
   /** Applies the rules. Afterwards, no byte that they forbid is in flight. */
@@ -94,6 +97,8 @@ export class Proxies {
     this.#rulesPending++;
     if (!this.#callers.isEmpty) await this.#scanSockets();
     this.#rulesPending--;
+    // What has been logged so far happened under the old rules.
+    this.#readLog();
     const changed = new Set<ByteLink>();
     for (const { from, to, rule } of rules) {
       const link = this.#links.get(`${from}>${to}`);
@@ -101,6 +106,7 @@ export class Proxies {
       link.setRule(rule);
       changed.add(link);
     }
+    this.#log.beginEpoch();
     for (const connection of [...this.#connections]) {
       const { links } = connection;
       if (links !== null && (changed.has(links.outbound) || changed.has(links.inbound))) connection.onRuleChanged();
@@ -112,14 +118,23 @@ export class Proxies {
   }
 
   counts(): readonly LinkCounts[] {
-    return [...this.#links.values()].map((link) => link.counts());
+    this.#readLog();
+    return [...this.#links.values()].map((link) => {
+      const bypassed = this.#bypassCounts.get(link);
+      return { ...link.counts(), ...(bypassed !== undefined && { bypassed }) };
+    });
+  }
+
+  listUnwatchedNodes(): readonly NodeId[] {
+    return this.#config.nodes.filter((node) => !this.#log.isComplete(node));
   }
 
   async close(): Promise<void> {
-    // Without blocked links and connections, the loops that look at sockets end.
+    // Without faults and connections, the loops that look at sockets end.
     for (const link of this.#links.values()) link.setRule(CLEAR_LINK);
     for (const server of this.#servers) server.close();
     for (const connection of this.#connections) connection.destroy();
+    this.#log.close();
     await nextTurn();
   }
 
@@ -151,11 +166,15 @@ export class Proxies {
   #linkConditionOf(node: NodeId): LinkCondition {
     const links = [...this.#links.values()].filter(({ from, to }) => from === node || to === node);
     if (this.#rulesPending > 0 || links.some(({ blocked }) => blocked)) return 'blocked';
-    return links.every(({ rule }) => isSameLinkRule(rule, CLEAR_LINK)) ? 'none' : 'slow';
+    return links.some(hasFault) ? 'slow' : 'none';
   }
 
-  #isAnyBlocked(): boolean {
-    return [...this.#links.values()].some(({ blocked }) => blocked);
+  #longestDelayMsTo(node: NodeId): number {
+    return Math.max(...[...this.#links.values()].map(({ to, rule }) => (to === node ? rule.delayNs : 0))) / MS;
+  }
+
+  #hasAnyFault(): boolean {
+    return [...this.#links.values()].some(hasFault);
   }
 
   #accept(caller: net.Socket, port: number, onClosed = (): void => {}): ProxiedConnection {
@@ -206,43 +225,49 @@ export class Proxies {
     this.#isIdentifying = false;
   }
 
-  /** Nodes that bypass their link are not partitioned from each other, regardless of the rules. */
+  /** Scans at once, so that even a short fault meets the connections that are open, and then for as long as it lasts. */
   async #watchForBypass(): Promise<void> {
+    if (this.#hasAnyFault()) await this.#scanSockets();
     if (this.#isWatching) return;
     this.#isWatching = true;
-    for (; this.#isAnyBlocked(); await sleep(BYPASS_SCAN_INTERVAL_MS)) await this.#scanSockets();
+    while (this.#hasAnyFault()) {
+      await sleep(BYPASS_SCAN_INTERVAL_MS);
+      this.#readLog();
+      if (this.#hasAnyFault()) await this.#scanSockets();
+    }
     this.#isWatching = false;
   }
 
   /** One list of sockets serves both to identify callers and to find a bypass. */
   #scanSockets(scope: 'all' | 'waiting' = 'all'): Promise<void> {
     return this.#callers.identify(async (isUnidentified, waiting) => {
-      const isBlocked = this.#isAnyBlocked();
+      const isFaulted = this.#hasAnyFault();
       const sockets = await this.#owners.find(
         (localPort, remotePort) =>
-          (isBlocked && this.#addresses.has(remotePort)) || isUnidentified({ localPort, remotePort }),
+          (isFaulted && this.#bypasses.isSuspect(remotePort)) || isUnidentified({ localPort, remotePort }),
         scope === 'waiting' ? waiting : undefined,
       );
-      for (const socket of sockets) this.#checkForBypass(socket);
+      for (const bypass of this.#bypasses.findInOpenSockets(sockets)) this.#countBypass(bypass);
       return sockets;
     });
   }
 
-  /**
-   * Reports, once, a node that is partitioned from another but connected to it through a port meant for someone else.
-   */
-  #checkForBypass({ node, remotePort }: OwnedSocket): void {
-    const address = this.#addresses.get(remotePort);
-    if (this.#isBypassed || node === null || address === undefined || address.from === node) return;
-    const { from, to } = address;
-    const pair = this.#findLinkPair(node, to);
-    const isPartitioned = pair?.outbound.blocked || pair?.inbound.blocked;
-    if (!isPartitioned) return;
+  #readLog(): void {
+    for (const bypass of this.#bypasses.findInContacts(this.#log.readContacts())) this.#countBypass(bypass);
+  }
+
+  /** Counts a bypass against the faults between its two nodes, and reports the first one that meets a fault. */
+  #countBypass(bypass: Bypass): void {
+    const pair = this.#findLinkPair(bypass.node, bypass.to);
+    const faulted = pair === null ? [] : [pair.outbound, pair.inbound].filter(hasFault);
+    for (const link of faulted) this.#bypassCounts.set(link, (this.#bypassCounts.get(link) ?? 0) + 1);
+    if (faulted.length === 0 || this.#isBypassed) return;
     this.#isBypassed = true;
-    const how = from === null ? 'at its own port' : `at the address that was given to ${from} alone`;
-    this.#onBypass(because('link-bypassed', { node, to, how }));
+    this.#onBypass(because('link-bypassed', bypass));
   }
 }
+
+const hasFault = ({ rule }: ByteLink): boolean => !isSameLinkRule(rule, CLEAR_LINK);
 
 function portOf(server: net.Server): number {
   return (server.address() as net.AddressInfo).port;

@@ -19,6 +19,8 @@ interface UnidentifiedConnection {
   isWaiting: boolean;
   scans: number;
   isClient: boolean;
+  /** Set while it waits out a delay in place of the link that it would have used. */
+  delay?: NodeJS.Timeout;
 }
 
 /** It takes this many scans to be sure that an open socket belongs to no node. */
@@ -28,13 +30,16 @@ export class SharedCallers {
   readonly #unidentified = new Map<string, UnidentifiedConnection>();
   readonly #findLinkPair: (from: NodeId, to: NodeId) => LinkPair | null;
   readonly #linkConditionOf: (node: NodeId) => LinkCondition;
+  readonly #longestDelayMsTo: (node: NodeId) => number;
 
   constructor(
     findLinkPair: (from: NodeId, to: NodeId) => LinkPair | null,
     linkConditionOf: (node: NodeId) => LinkCondition,
+    longestDelayMsTo: (node: NodeId) => number,
   ) {
     this.#findLinkPair = findLinkPair;
     this.#linkConditionOf = linkConditionOf;
+    this.#longestDelayMsTo = longestDelayMsTo;
   }
 
   get isEmpty(): boolean {
@@ -94,15 +99,19 @@ export class SharedCallers {
 
   /**
    * Lets a connection pass unidentified, if that is safe. A caller that closed its socket before the scan may have been
-   * any node, so its data waits until no link of its target is blocked.
+   * any node, so its data waits until no link of its target is blocked, and as long as on the slowest of them.
    */
-  #admit(entry: UnidentifiedConnection): void {
+  #admit(entry: UnidentifiedConnection, wasDelayed = false): void {
     const condition = this.#linkConditionOf(entry.to);
-    // Missing a delay is harmless, so one failed scan is enough there.
-    const mayPass = entry.isClient || condition === 'none' || (condition === 'slow' && entry.scans > 0);
-    if (!mayPass) return;
-    entry.isWaiting = false;
-    entry.connection.assignLinks(null);
+    if (entry.isClient || condition === 'none' || (condition === 'slow' && wasDelayed)) {
+      clearTimeout(entry.delay);
+      entry.isWaiting = false;
+      entry.connection.assignLinks(null);
+    } else if (condition === 'slow' && !needsScan(entry))
+      entry.delay ??= setTimeout(() => {
+        delete entry.delay;
+        if (this.#unidentified.get(keyOf(entry.ports)) === entry) this.#admit(entry, true);
+      }, this.#longestDelayMsTo(entry.to));
   }
 }
 

@@ -38,6 +38,7 @@ export class ServerNode {
     this.machine = new ServerMachine(id, site);
     this.log = new NodeLog(id, site);
     this.lifecycle = new ProgramNodeLifecycle(id, site, {
+      addresses: site.layout.addresses,
       restart: () => this.start(() => {}),
       clear: () => this.machine.killPrograms(),
       stateChanged: (state) => {

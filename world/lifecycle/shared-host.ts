@@ -1,0 +1,20 @@
+/** Recognises a start that failed because each node expects a host of its own, and says how to give it one. */
+
+import { ADD_NAMESPACES } from '../../history/reasons/peers.ts';
+import type { Addresses } from '../processes/network/control.ts';
+
+/** As the C libraries, Go, Java, Node and Erlang put it. */
+const PORT_IN_USE = /address (?:already )?in use|EADDRINUSE|AddrInUse/i;
+const UNKNOWN_HOST =
+  /name or service not known|failure in name resolution|name does not resolve|nodename nor servname|no such host|\blookup \S+ on \S+:53|UnknownHostException|UnresolvedAddressException|\bENOTFOUND\b|\bEAI_AGAIN\b|\bnxdomain\b|(?:could not|cannot|can't|failed to|unable to) (?:resolve|translate) (?:\w+ )?host/i;
+
+/** Undefined if the nodes already have their own hosts, or their output shows no such problem. */
+export function adviseOwnHosts({ nodes }: Addresses, output: readonly string[]): string | undefined {
+  const hosts = Object.values(nodes).map(({ host }) => host);
+  if (hosts.length < 2 || new Set(hosts).size > 1) return undefined;
+  if (output.some((line) => PORT_IN_USE.test(line)))
+    return `A port was in use. If all nodes need the same port, ${ADD_NAMESPACES}`;
+  if (output.some((line) => UNKNOWN_HOST.test(line)))
+    return `A host name did not resolve. If the nodes call each other by name, ${ADD_NAMESPACES}`;
+  return undefined;
+}

@@ -1,0 +1,174 @@
+# The part of reaper.pl that logs where a node connects to, and on which sockets it listens. The log's format is in
+# network/bytes/connection-log.ts.
+#
+# A seccomp filter holds a thread in each such system call until this process has read the arguments, and the call then
+# goes on unchanged (seccomp_unotify(2)). All descendants inherit the filter, and unlike LD_PRELOAD it also applies to
+# Go and to static programs. Reads and writes of connected sockets are not held, except those by sendmsg.
+
+my ($NODE, $LOG_PATH) = @ENV{qw(WATCH_NODE WATCH_LOG)};
+my %CALL = map { /^\d+$/ ? $_ + 0 : $_ } split / /, $ENV{WATCH_CALLS};
+my ($AF_INET, $AF_INET6, $SIGCHLD, $WNOHANG, $EPERM, $EACCES) = (2, 10, 17, 1, 1, 13);
+my ($NOTIF_RECV, $NOTIF_SEND, $NOTIF_SET_FLAGS) = (0xc0502100, 0xc0182101, 0x40082104);
+my ($EPOCH_BYTES, $MMSGHDR_BYTES, $MESSAGES_MAX) = (16, 64, 1024);
+
+my ($log, $notifications, $child_signals);
+# What has been logged in the current epoch.
+my ($epoch, %logged) = ('');
+
+sub write_log { syswrite $log, "$NODE @_\n" }
+
+# Returns a descriptor for the notifications, or -1.
+sub install_filter {
+  my ($LOAD, $JUMP_IF_EQUAL, $RETURN, $ALLOW, $NOTIFY) = (0x20, 0x15, 0x06, 0x7fff0000, 0x7fc00000);
+  my @held = @CALL{qw(connect bind listen sendmsg sendmmsg)};
+  # An instruction is a code, how many to skip if true and if false, and a value. Offsets are those of seccomp_data.
+  my @program = (
+    [$LOAD, 0, 0, 4], [$JUMP_IF_EQUAL, 0, @held + 4, $CALL{architecture}],
+    [$LOAD, 0, 0, 0], map({ [$JUMP_IF_EQUAL, @held + 3 - $_, 0, $held[$_]] } 0 .. $#held),
+    # sendto is held only if its sixth argument, the length of an address, is not 0.
+    [$JUMP_IF_EQUAL, 0, 2, $CALL{sendto}], [$LOAD, 0, 0, 56], [$JUMP_IF_EQUAL, 0, 1, 0],
+    [$RETURN, 0, 0, $ALLOW], [$RETURN, 0, 0, $NOTIFY],
+  );
+  my $instructions = join '', map { pack 'SCCL', @$_ } @program;
+  my $filter = pack 'S x6 P', scalar @program, $instructions;
+  my ($SET_MODE_FILTER, $SPEC_ALLOW, $NEW_LISTENER, $WAIT_KILLABLE_RECV) = (1, 4, 8, 32);
+  # Before Linux 5.19 the first flags are refused.
+  for my $flags ($WAIT_KILLABLE_RECV, 0) {
+    my $descriptor = syscall($CALL{seccomp}, $SET_MODE_FILTER, $SPEC_ALLOW | $NEW_LISTENER | $flags, $filter);
+    return $descriptor if $descriptor >= 0;
+  }
+  return -1;
+}
+
+# Call this before the program is forked. Returns whether it will be watched.
+sub start_watch {
+  open $log, '+>>', $LOG_PATH or return 0;
+  my $descriptor = install_filter();
+  # Without CAP_SYS_ADMIN, a filter needs no_new_privs.
+  my $PR_SET_NO_NEW_PRIVS = 38;
+  $descriptor = install_filter()
+    if $descriptor < 0 && $! == $EACCES && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
+  write_log($descriptor < 0 ? 'hidden' : 'watched');
+  return 0 if $descriptor < 0;
+  open $notifications, '<&=', $descriptor or die "cannot watch connections: $!\n";
+  # From Linux 6.6 on, this switches between a held thread and this process without a trip through the scheduler.
+  ioctl $notifications, $NOTIF_SET_FLAGS, 1;
+  return 1;
+}
+
+sub is_new {
+  my $current = read_at($log, 0, $EPOCH_BYTES);
+  ($epoch, %logged) = ($current) if $current ne $epoch;
+  return !$logged{$_[0]};
+}
+
+sub read_at {
+  my ($file, $position, $length) = @_;
+  my $bytes = '';
+  sysread $file, $bytes, $length if sysseek $file, $position, 0;
+  return $bytes;
+}
+
+# Any other error means that the thread has been killed, or that its call is about to fail.
+sub log_if_denied {
+  return unless ($! == $EACCES || $! == $EPERM) && is_new('hidden');
+  $logged{hidden} = write_log('hidden');
+}
+
+# "tcp", "udp", or nothing.
+sub protocol_of {
+  my ($path, $attribute, $name) = ($_[0], 'system.sockprotoname', "\0" x 32);
+  log_if_denied() if syscall($CALL{getxattr}, $path, $attribute, $name, length $name) < 0;
+  return $name =~ /^(?:MP)?(TCP|UDP)/ ? lc $1 : '';
+}
+
+# An IPv4 address is the same with or without the prefix that maps it to IPv6.
+sub unmap { $_[0] =~ s/^\0{10}\xff\xff(?=....\z)//sr }
+
+# The inodes of the sockets that receive what is sent to this address.
+sub find_listeners {
+  my ($thread, $protocol, $host, $port) = @_;
+  my @inodes;
+  for my $name (length $host == 4 ? ($protocol, "${protocol}6") : "${protocol}6") {
+    open my $table, '<', "/proc/$thread/net/$name" or next;
+    # Listening TCP sockets come first. Small reads keep the kernel from walking through all the others.
+    my $rows = '';
+    ROWS: while (sysread $table, $rows, 150, length $rows) {
+      while ($rows =~ s/^(.*)\n//) {
+        my (undef, $local, undef, $state, @rest) = split ' ', $1;
+        my ($words, $local_port) = $local =~ /^(\w+):(\w+)$/ or next;
+        last ROWS if $protocol eq 'tcp' && $state ne '0A';
+        next if hex $local_port != $port;
+        my $bound = unmap(pack 'L*', map { hex } unpack '(A8)*', $words);
+        push @inodes, $rest[5] if $bound eq $host || $bound !~ /[^\0]/;
+      }
+    }
+    last if @inodes;
+  }
+  return @inodes;
+}
+
+sub log_destination {
+  my ($thread, $socket, $address) = @_;
+  my ($family, $port) = unpack 'S n', $address;
+  return unless $family == $AF_INET || $family == $AF_INET6;
+  my $protocol = protocol_of($socket) or return;
+  my $host = unmap($family == $AF_INET ? substr $address, 4, 4 : substr $address, 8, 16);
+  # Linux takes the unspecified address for loopback.
+  $host = length $host == 4 ? "\x7f\0\0\1" : "\0" x 15 . "\1" if $host !~ /[^\0]/;
+  my $text = length $host == 4 ? join '.', unpack 'C4', $host : join ':', unpack '(H4)8', $host;
+  my $line = "$protocol $text $port";
+  return unless is_new($line);
+  my @inodes = find_listeners($thread, $protocol, $host, $port) or return;
+  $logged{$line} = write_log($line, @inodes);
+}
+
+sub inspect_call {
+  my ($thread, $call, $descriptor, @arguments) = @_;
+  my $socket = "/proc/$thread/fd/" . ($descriptor & 0xffffffff);
+  if ($call == $CALL{listen} || $call == $CALL{bind}) {
+    return if protocol_of($socket) ne ($call == $CALL{listen} ? 'tcp' : 'udp');
+    write_log('owns', $1) if readlink($socket) =~ /(\d+)/;
+    return;
+  }
+  open my $memory, '<', "/proc/$thread/mem" or return log_if_denied();
+  my $count = $call == $CALL{sendmmsg} ? $arguments[1] & 0xffffffff : 1;
+  $count = $MESSAGES_MAX if $count > $MESSAGES_MAX;
+  # The header of a message begins with a pointer to its address.
+  my @pointers =
+      $call == $CALL{connect} ? $arguments[0]
+    : $call == $CALL{sendto}  ? $arguments[3]
+    :   map { unpack 'Q', read_at($memory, $arguments[0] + $_ * $MMSGHDR_BYTES, 8) } 0 .. $count - 1;
+  log_destination($thread, $socket, read_at($memory, $_, 24)) for grep { $_ } @pointers;
+}
+
+sub answer_notification {
+  my $notification = "\0" x 80;
+  ioctl $notifications, $NOTIF_RECV, $notification or return;
+  my ($id, @call) = unpack 'Q L x4 l x12 Q6', $notification;
+  # Whatever happens here, the thread must go on.
+  eval { inspect_call(@call); 1 } or write_log('hidden');
+  my $FLAG_CONTINUE = 1;
+  my $response = pack 'Q q l L', $id, 0, 0, $FLAG_CONTINUE;
+  ioctl $notifications, $NOTIF_SEND, $response;
+}
+
+# Like `wait`, but answers the held calls meanwhile.
+sub wait_and_watch {
+  if (!$child_signals) {
+    my ($SIG_BLOCK, $mask) = (0, pack 'Q', 1 << $SIGCHLD - 1);
+    syscall($CALL{rt_sigprocmask}, $SIG_BLOCK, $mask, 0, 8);
+    open $child_signals, '<&=', syscall($CALL{signalfd4}, -1, $mask, 8, 0) or kill_all();
+  }
+  my $wanted = '';
+  vec($wanted, fileno $_, 1) = 1 for $notifications, $child_signals;
+  for (;;) {
+    my $pid = waitpid -1, $WNOHANG;
+    return $pid if $pid != 0;
+    select(my $ready = $wanted, undef, undef, undef) > 0 or next;
+    sysread $child_signals, my $signal, 128 if vec $ready, fileno $child_signals, 1;
+    answer_notification() if vec $ready, fileno $notifications, 1;
+  }
+}
+
+1;
