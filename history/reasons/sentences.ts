@@ -30,7 +30,7 @@ export const SENTENCES = {
     role,
     advice,
   }: StringFields<'node' | 'program' | 'name' | 'cause' | 'output'> & Partial<StringFields<'role' | 'advice'>>) =>
-    `node ${node} exited unexpectedly (${program}: ${name}); ${role ? `if it may exit without ${role}, name that role in its "after"; ` : ''}${output}${advice ? `. ${advice}` : ''}`,
+    `node ${node} exited unexpectedly (${program}: ${name}); ${role ? `if it may exit without ${role}, name that role in its "after"; ` : ''}${advice ? `${advice}; ` : ''}${output}`,
   'node-halted': ({ node, name, cause }: StringFields<'node' | 'name' | 'cause'>) =>
     `node ${node} halted (${name}): ${cause}`,
   'node-ended': ({ node, name, said }: StringFields<'node' | 'name' | 'said'>) =>
@@ -48,7 +48,7 @@ export const SENTENCES = {
     output,
     advice,
   }: StringFields<'node' | 'why' | 'output'> & Partial<StringFields<'advice'>>) =>
-    `node ${node} ${why}; ${output}${advice ? `. ${advice}` : ''}`,
+    `node ${node} ${why}; ${advice ? `${advice}; ` : ''}${output}`,
   'node-escaped': ({ node, how }: StringFields<'node' | 'how'>) =>
     `node ${node} ${how}: the command must stay in the foreground, so that faults reach the server`,
   'node-out-of-reach': ({ node, pids }: StringFields<'node' | 'pids'>) =>
@@ -70,8 +70,8 @@ export const SENTENCES = {
   'also-broken': ({ why }: StringFields<'why'>) => `the trial was also broken: ${why}`,
   'also-vacuous': () => 'the trial was also vacuous',
   'link-bypassed': ({ node, to, how }: StringFields<'node' | 'to' | 'how'>) =>
-    `${node} bypassed a network fault: it reached ${to} ${how}, not through the proxy of their link. ` +
-    `To give the nodes a network that they cannot bypass, ${ADD_NAMESPACES}. ${OR_SHARE_ADDRESSES}`,
+    `${node} bypassed a network fault: it reached ${to} ${how}, not through their proxy. ` +
+    `To fix this, ${ADD_NAMESPACES}. ${OR_SHARE_ADDRESSES}`,
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',

@@ -13,8 +13,8 @@ export function adviseOwnHosts({ nodes }: Addresses, output: readonly string[]):
   const hosts = Object.values(nodes).map(({ host }) => host);
   if (hosts.length < 2 || new Set(hosts).size > 1) return undefined;
   if (output.some((line) => PORT_IN_USE.test(line)))
-    return `A port was in use. If all nodes need the same port, ${ADD_NAMESPACES}`;
+    return `a port was in use: if all nodes need the same port, ${ADD_NAMESPACES}`;
   if (output.some((line) => UNKNOWN_HOST.test(line)))
-    return `A host name did not resolve. If the nodes call each other by name, ${ADD_NAMESPACES}`;
+    return `a host name did not resolve: if the nodes call each other by name, ${ADD_NAMESPACES}`;
   return undefined;
 }

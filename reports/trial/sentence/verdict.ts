@@ -69,10 +69,13 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
       return addHeading('Inconclusive', joinReasons(verdict.reasons, 'too little happened to test anything') + advice);
     }
     case 'broken': {
+      const hasAdvice = reasonsOf(verdict).some(
+        ({ code, data }) => code === 'program-unrepeatable' || 'advice' in data,
+      );
       const reasons = joinReasons(
         listDistinctReasons(verdict).map(({ text }) => text),
         'no reason was recorded',
-        hasReason(verdict, 'program-unrepeatable') ? WITH_ADVICE_CHARS_MAX : undefined,
+        hasAdvice ? WITH_ADVICE_CHARS_MAX : undefined,
       );
       return addHeading('Broken', `${explainBrokenOutcome(verdict)}: ${reasons}`);
     }

@@ -62,12 +62,12 @@ const bypassed = (how: string) => ({
   failures: [expect.stringMatching(`^n2 bypassed a network fault: it reached n1 ${how}.*network: namespaces`)],
 });
 
-describe.skipIf(lacks('linux', 'python3'))('a fault between two nodes', () => {
+describe.skipIf(lacks('linux', 'perl', 'python3'))('a fault between two nodes', () => {
   it.each([
     ['close', 'own', 'at its own port'],
     ['reset', 'own', 'at its own port'],
     ['child', 'own', 'at its own port'],
-    ['reset', 'tcp', 'at port \\d+, which is not one of its "ports"'],
+    ['reset', 'tcp', 'at port \\d+, which it opened itself'],
     ['sendto', 'udp', 'over UDP'],
     ['sendmsg', 'udp', 'over UDP'],
   ] as const)('does not count after one contact by %s to the %s port', async (way, port, how) => {

@@ -63,7 +63,7 @@ export class Bypasses {
     const address = this.#addresses.get(port);
     const to = address?.to ?? this.#ownerByUnlistedPort.get(port);
     if (to === undefined || to === node || address?.from === node) return [];
-    if (address === undefined) return [{ node, to, how: `at port ${port}, which is not one of its "ports"` }];
+    if (address === undefined) return [{ node, to, how: `at port ${port}, which it opened itself` }];
     const how = address.from === null ? 'at its own port' : `at the address that was given to ${address.from} alone`;
     return [{ node, to, how }];
   }
