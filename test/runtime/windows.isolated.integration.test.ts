@@ -1,7 +1,10 @@
 /** The branches for Windows that any platform can run. */
 
 import { once } from 'node:events';
+import fs from 'node:fs';
 import net from 'node:net';
+import os from 'node:os';
+import path from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
@@ -48,7 +51,9 @@ it('a .cmd file is refused with the way to start it', () => {
 
 it('a shared address works until a fault would have to know its caller', async () => {
   const reasons: Reason[] = [];
-  const config = { nodes: ['n1', 'n2'], seed: 1, ports: ['main'] } as unknown as NetworkConfig;
+  const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-windows-'));
+  onTestFinished(() => fs.rmSync(directory, { recursive: true }));
+  const config = { nodes: ['n1', 'n2'], seed: 1, ports: ['main'], directory, token: 'a' } as unknown as NetworkConfig;
   const proxies = new Proxies(
     config,
     new Map([[UNUSED_PID, 'n1']]),

@@ -16,6 +16,7 @@ import net from 'node:net';
 import { networkInterfaces } from 'node:os';
 import path from 'node:path';
 import type { NodeId } from '../../../world.ts';
+import type { NetworkConfig } from '../control.ts';
 
 /** The length of the first line. */
 const EPOCH_BYTES = 16;
@@ -39,9 +40,9 @@ export class ConnectionLog {
   #position = EPOCH_BYTES;
   #epoch = 0;
 
-  constructor(directory: string) {
+  constructor({ directory, token }: NetworkConfig) {
     fs.mkdirSync(directory, { recursive: true });
-    this.path = path.join(directory, 'connections.log');
+    this.path = path.join(directory, `connections-${token}.log`);
     this.#file = fs.openSync(this.path, 'w+');
     this.beginEpoch();
   }

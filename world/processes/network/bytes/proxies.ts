@@ -65,7 +65,7 @@ export class Proxies {
     this.#config = config;
     this.#processes = processes;
     this.#owners = new SocketOwners(processes);
-    this.#log = new ConnectionLog(config.directory);
+    this.#log = new ConnectionLog(config);
     this.#now = now;
     this.#onBypass = onBypass;
     const { nodes, seed } = config;
@@ -225,7 +225,7 @@ export class Proxies {
     this.#isIdentifying = false;
   }
 
-  /** Scans at once, so that even a short fault meets the connections that are open, and then for as long as it lasts. */
+  /** Scans at once, so that even a short fault meets the open connections, and then for as long as it lasts. */
   async #watchForBypass(): Promise<void> {
     if (this.#hasAnyFault()) await this.#scanSockets();
     if (this.#isWatching) return;
