@@ -37,7 +37,6 @@ export function defineLinkFault(definition: LinkFaultDefinition): Fault {
     summary: definition.summary,
     traits: definition.traits,
     needs: definition.needs ?? ['links'],
-    uses: 'connection-log',
     paramsSchema: schema,
     draw: (draw, occurrence, nodes) => ({
       target: drawTarget(draw, occurrence, nodes, ['one', 'minority', 'leader', 'all', 'all']),

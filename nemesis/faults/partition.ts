@@ -41,7 +41,6 @@ export const partition: Fault = {
     'one node, a minority or the leader is cut off; or the cluster is split into halves, a ring or a bridge; or links work in one direction only',
   traits: { ...NO_TRAITS, messages: 'blocked', targeting: 'one-node' },
   needs: ['links'],
-  uses: 'connection-log',
   hook: 'cut',
   paramsSchema: partitionSchema,
   hookRetryParams: { shape: 'one', mode: 'drop' },

@@ -125,6 +125,7 @@ export function requireHostSupport(spec: SpecWithFaults): HostRequirement[] {
   return listRequestedFaults(spec).flatMap((fault) => {
     const refusal = whyNotOnMachine(fault, systemOf(spec), spec.world);
     if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);
-    return fault.uses ?? [];
+    // Nodes may bypass the links, which only a log of their connections shows.
+    return fault.uses ?? (fault.needs.includes('links') ? 'connection-log' : []);
   });
 }

@@ -54,7 +54,6 @@ export const chase: Fault = {
   summary: 'the current leader is cut off, killed or paused at a critical moment; the previous leader recovers',
   traits: { ...NO_TRAITS, strikesRepeatedly: true, targeting: 'follows-cluster' },
   needs: ['links', 'kill', 'pause'],
-  uses: 'connection-log',
   paramsSchema: schema,
   hookRetryParams: {
     lookNs: 10 * MS,
