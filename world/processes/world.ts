@@ -4,6 +4,7 @@
  * by side.
  */
 
+import { rm } from 'node:fs/promises';
 import { ReasonError, reasonFor } from '../../history/reasons/reason.ts';
 import type { Capability } from '../capabilities.ts';
 import {
@@ -41,6 +42,7 @@ export function createTestbedLinks(
     abilities,
     set,
     counts: (done) => network.counts(done),
+    listUnwatchedNodes: () => network.unwatchedNodes,
     addFilter: (filter, onFirstMatch) => network.addFilter(filter, onFirstMatch),
   };
 }
@@ -121,6 +123,8 @@ export class ProcessesWorld implements World {
     await Promise.all([...this.#supervisors.values()].map((node) => node.shutDown()));
     killStrays(this.#testbed.token);
     await this.#testbed.network.end();
+    const { connectionLog } = this.#testbed.addresses;
+    if (connectionLog !== undefined) await rm(connectionLog, { force: true }).catch(() => {});
   }
 
   protected supervisor(id: NodeId): Supervisor {
