@@ -56,8 +56,8 @@ export default defineConfig({
     // Keeps the compiled sources between runs, which halves the time of a single file.
     experimental: { fsModuleCache: true },
     // The tests fill the machine, which would turn an expected violation into `unknown`. The tests of that rule supply
-    // their own load.
-    env: { ORDEAL_IGNORE_OVERLOAD: '1' },
+    // their own load. A simulated program reads the date, so its trace is certain only with a fixed one.
+    env: { ORDEAL_IGNORE_OVERLOAD: '1', ORDEAL_DATE: process.env.ORDEAL_DATE ?? 'legacy' },
     setupFiles: ['test/setup.ts'],
     projects: TIERS.flatMap((tier) => [defineProject(tier, true), defineProject(tier, false)]),
     // CI reads the counts of its closing line from the JSON record.

@@ -65,6 +65,8 @@ export interface TrialOptions {
   readonly time?: string | number;
   /** How long each fault lasts, written like `time`. Default: short and long ones. */
   readonly faultTime?: string | number;
+  /** The date that simulated servers and programs see, as with `--date`. Default: `now`, rounded up to a full hour. */
+  readonly date?: string;
   /** Ends the trial at its first violation. Default: `false`. */
   readonly failFast?: boolean;
   /** Size of the cluster. Default: the system's. */

@@ -4,6 +4,7 @@ import type { StartPlan, SystemObserver, SystemRun, WatchOptions } from '../syst
 import { findCapabilityMismatches } from '../world/capabilities.ts';
 import type { EnvVariables } from '../world/environment.ts';
 import { getSpecVariables } from './environment/spec-variables.ts';
+import { dateToMs } from './spec/date.ts';
 import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
 import { capabilitiesOf, requireHostSupport } from './spec/possible-faults.ts';
@@ -44,6 +45,7 @@ export async function startSystem(
       equipment: hostRequirements,
       environment,
       sharesBoot: spec.version === 1,
+      dateMs: dateToMs(spec.date),
     },
     { ...spec, options: spec.options ?? {} },
     observer,

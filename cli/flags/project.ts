@@ -21,5 +21,9 @@ export function addRerunFlags(command: Command): Command {
       'what clients do, or what judges a history: a name or a file (default: the recorded one)',
     )
     .option('--model <name>', 'model to check against: a name or a file (default: the recorded one)')
-    .option('--set <name=value>', "change one of the system's options; repeatable", parseSettingFlag);
+    .option('--set <name=value>', "change one of the system's options; repeatable", parseSettingFlag)
+    .option(
+      '--date <date>',
+      'the date that simulated servers and programs see, as for run (default: the recorded one)',
+    );
 }

@@ -66,7 +66,7 @@ const FLAG_GROUPS = {
   'Seeds and time:': 'budget seeds seed continue keep-going no-shrink',
   'What to test:':
     'system node set workload no-deletes no-large-values model expect hold-time no-invariants bug config',
-  'Each trial:': 'faults nodes time world start-time recovery-time network',
+  'Each trial:': 'faults nodes time world date start-time recovery-time network',
   'Where trials run:': 'threads queue',
   'Output:': 'store json verbose quiet help',
 };
@@ -102,8 +102,8 @@ const EXAMPLES: readonly HelpExample[] = [
 
 const HELP_NOTES = `
 Each seed picks a random scenario: cluster size, faults, latencies, timeouts, clients and trial length. In the simulator
-the same seed gives the same trial, event by event. In some seeds a fault has no effect; that is normal. The hunt is
-"vacuous" unless each fault that you name took effect in a seed that passed.
+the same seed and --date give the same trial, event by event. In some seeds a fault has no effect; that is normal. The
+hunt is "vacuous" unless each fault that you name took effect in a seed that passed.
 
 On processes, the standard scenarios run first: full speed, the leader cut off, a restart of all nodes, a power cut.
 
@@ -129,6 +129,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
     timeMs:
       'maximum time per trial (default: 5s; for a Raft program, 14 election timeouts; for servers, longer for failovers)',
     world: 'processes or simulator (default: processes for servers, both for a Maelstrom node, otherwise simulator)',
+    date: true,
     system: true,
     node: true,
     options: true,
@@ -284,7 +285,12 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
     if (error instanceof NotRepeatable) throw error;
     if (error !== null) printProblem(`SOME FAILURES COULD NOT BE STORED: ${error.message}`);
     isFinished = !tally.interrupted && error === null;
-    const resumeCommand = `the same command${flags.continue ? `, with --seed ${flags.seed} in place of --continue,` : ''}`;
+    const { date } = parts.main.target;
+    const changes = [
+      ...(flags.continue ? [`--seed ${flags.seed} in place of --continue`] : []),
+      ...(date === undefined || date === flags.date ? [] : [`--date ${date}`]),
+    ];
+    const resumeCommand = `the same command${changes.length > 0 ? `, with ${changes.join(' and ')},` : ''}`;
     if (senders.length > 0 && !isFinished)
       printProblem(`the results so far stay in Redis: ${resumeCommand} resumes this hunt`);
     return result;

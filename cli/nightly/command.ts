@@ -39,6 +39,7 @@ interface NightlyFlags {
   readonly out: string;
   readonly store: string;
   readonly seedOf?: string;
+  readonly date?: string;
   readonly queue?: string;
   readonly shard?: Shard;
   readonly bug?: string[];
@@ -83,6 +84,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     .option('--workload <name>', "what its clients do in place of the configuration's workloads: a name or a file")
     .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_RESULTS_FOLDER)
     .option('--seed-of <date>', 'use the plan of this date, such as 2026-11-20 (default: today, UTC)', parseDateFlag)
+    .option('--date <date>', 'the date that simulated servers and programs see, as for run; regressions keep their own')
     .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', parseShardFlag)
     .addOption(
       new Option(
@@ -115,7 +117,13 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   if (exitCode !== null) return exitCode;
   for (const note of notes) printProblem(note);
   const date = flags.seedOf ?? readUtcDate();
-  const fullPlan = planNightlyRun(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
+  const fullPlan = planNightlyRun(config, {
+    date,
+    simulatedDate: flags.date,
+    bugs: flags.bug ?? [],
+    regressions,
+    shards: flags.shard?.count,
+  });
   const shard = flags.shard ?? null;
   const plan = shard === null ? fullPlan : selectShard(fullPlan, shard);
   if (flags.dryRun) {
@@ -198,7 +206,7 @@ function pruneOldPasses(directory: string, config: Config, nightlyRuns: Paramete
   }
 }
 
-/** The only place where planning reads the clock: the plan depends on the date, not the time. */
+/** The plan's seeds depend on the date, not the time. */
 export function readUtcDate(): string {
   return new Date().toISOString().slice(0, 10);
 }

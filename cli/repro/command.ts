@@ -11,7 +11,7 @@ import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { describeStoredResult } from '../../series/describe-failure.ts';
 import { requireDebuggable } from '../../series/repro/debug/replay.ts';
-import { describeVersionChange } from '../../series/repro/differences.ts';
+import { describeVersionChange, suggestNewDate } from '../../series/repro/differences.ts';
 import { listViolationBundles } from '../../series/repro/nightly-output.ts';
 import { type RecordedFailure, readRecordedFailure, saveFailureRate } from '../../series/repro/recorded-failure.ts';
 import { reproduceTrial } from '../../series/repro/reproduce.ts';
@@ -297,6 +297,8 @@ async function reproduceRecord(
   };
   if (flags.json) printJson(buildReproJson(summary));
   else print(formatReproSummary(summary));
+  const dateHint = flags.date === undefined ? suggestNewDate(trial, recorded) : null;
+  if (dateHint !== null) printProblem(dateHint);
   if (mismatch !== null) printStderr(`ordeal: ${mismatch}\n`);
   return isCutShort ? EXIT_INTERRUPTED : exitCodeOf(outcome);
 }

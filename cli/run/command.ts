@@ -39,7 +39,7 @@ interface RunFlags extends SpecFlags {
 
 const FLAGS_SHARED_WITH_HUNT = [
   ...['config', 'system', 'node', 'workload', 'no-deletes', 'model', 'expect', 'hold-time', 'no-invariants', 'bug'],
-  ...['no-large-values', 'faults', 'nodes', 'world', 'start-time', 'recovery-time', 'network', 'store'],
+  ...['no-large-values', 'faults', 'nodes', 'world', 'date', 'start-time', 'recovery-time', 'network', 'store'],
 ];
 
 const BUGS_HELP = 'switch planted bugs on; `ordeal bugs` lists them';

@@ -25,7 +25,7 @@ const BUILT_IN_ONLY = `Only for the built-in cluster (${DEFAULT_SYSTEM}):`;
 const FLAG_GROUPS = {
   'Common options:': 'system node set workload faults time nodes seed world',
   'Clients:': 'clients rate keys ops-per-key op-timeout no-readers no-bursts no-deletes no-large-values',
-  'Nodes and faults:': 'spares start-time fault-time recovery-time network',
+  'Nodes and faults:': 'spares date start-time fault-time recovery-time network',
   'Judging:': 'expect hold-time model fail-fast no-invariants',
   'Where the settings come from:': 'config spec spec-of',
   [BUILT_IN_ONLY]: 'bug reads',

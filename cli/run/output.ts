@@ -30,6 +30,7 @@ import { formatPercent, pluralize } from '../../runtime/text.ts';
 import { describeStoredResult } from '../../series/describe-failure.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { faultsLackedTime } from '../../trial/remedy.ts';
+import { dateToMs } from '../../trial/spec/date.ts';
 import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
 import { chooseDefaultFaults, explainExcludedFaults, LEFT_OUT_OF_ALL } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -66,8 +67,9 @@ export function describeTrialStart(
   const consistencyModel = spec.expect === undefined ? '' : `, consistency model ${spec.expect}`;
   const judged = escapeToOneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${consistencyModel}`);
   const nodes = systemOf(spec).roles === undefined ? pluralize(spec.nodes, 'node') : nodesOf(spec).join(', ');
+  const date = dateToMs(spec.date) === undefined ? '' : `, date ${spec.date}`;
   return (
-    `seed ${spec.seed}: ${describeTestedSystem(spec)}, ${nodes} (${spec.world}), ` +
+    `seed ${spec.seed}: ${describeTestedSystem(spec)}, ${nodes} (${spec.world}${date}), ` +
     `${load} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}; ${judged}` +
     (verbose ? explained : []).map(([name, why]) => `\n  left out: ${name} ${escapeToOneLine(why)}`).join('')

@@ -13,6 +13,7 @@ import { isSameName } from '../../trial/project/names.ts';
 import type { NetworkMode } from '../../trial/project/network.ts';
 import { applyProject, type ProjectFlags, specFieldsOf } from '../../trial/project/project.ts';
 import { loadTrial, resolveSpec } from '../../trial/project/recorded.ts';
+import { chooseDate } from '../../trial/spec/date.ts';
 import { type FieldName, flagOf, type SpecFields } from '../../trial/spec/fields.ts';
 import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
 import { listOptionChoices } from '../../trial/spec/option-choices.ts';
@@ -48,6 +49,8 @@ export async function buildRunSpec(
     printProblem(`${changed.map(flagOf).join(', ')} replaces the schedule of --spec with a new one`);
   if (changed.length > 0) fields.schedule = null;
   if (changed.includes('timeMs')) delete fields.overtimeMs;
+  // In a stored spec, no date means the legacy one. But a trial in another world, or of another system, is a new one.
+  if (fields.world !== base.fields.world || base.isOtherSystem) fields.date ??= chooseDate();
   const nameOf = (field: string): string => (field in flagFields ? flagOf(field as FieldName) : field);
   const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);
   requireHoldTimeUsed({ ...spec, holdMs: flagFields.holdMs });

@@ -189,6 +189,8 @@ export const nightlyRunSchema = z.strictObject({
   id: z.string().max(40),
   /** The date from which all seeds are derived. */
   date: calendarDate,
+  /** The date that its simulated servers and programs saw, if it had any. */
+  simulatedDate: text.optional(),
   /** Which shard this record covers. Null if it covers the whole nightly run. */
   shard: z.strictObject({ index: z.number().int().min(1), count: z.number().int().min(1).max(1000) }).nullable(),
   /** A hash of the plan before it was sharded. Shards with the same hash belong together. */

@@ -75,6 +75,7 @@ export function buildItemReproCommand(folder: string, { again: reproCommand, bun
 /** Builds the command that starts the same run again. It gives the same plan unless the configuration has changed. */
 export function buildNightlyCommand({
   date,
+  simulatedDate,
   shard,
   budgetMs,
   bugs,
@@ -99,6 +100,7 @@ export function buildNightlyCommand({
     ...targetArgs,
     '--seed-of',
     date,
+    ...(simulatedDate === undefined ? [] : ['--date', simulatedDate]),
     ...budgetArgs,
     ...shardArgs,
     ...bugArgs,

@@ -31,6 +31,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--world <kind>': 'where trials run: `processes` or `simulator`',
   '--network <kind>': 'how network faults are injected: `proxies` or `namespaces`',
   '--seed <n>': 'the seed of the trial, or of the first one',
+  '--date <date>': 'the date that simulated servers and programs see',
   '--time <duration>': 'how long clients and faults run in one trial',
   '--start-time <duration>': 'how long a node may take to become ready',
   '--recovery-time <duration>': 'how long the system may take to serve while no fault is active',

@@ -17,5 +17,6 @@ export type HuntTarget = Pick<
   | 'expect'
   | 'holdMs'
   | 'check'
+  | 'date'
   | 'definitions'
 >;

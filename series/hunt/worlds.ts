@@ -11,6 +11,7 @@
  */
 
 import { InputError } from '../../trial/input-error.ts';
+import { chooseDate } from '../../trial/spec/date.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -53,7 +54,13 @@ export class NotRepeatable extends Error {
 export const HOSTED_TRIAL_MS = 5000;
 
 /** May run a few trials. Throws InputError. */
-export async function planHuntParts(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
+export async function planHuntParts(
+  { date, ...target }: HuntTarget,
+  runner: Runner,
+  options: HuntPartsOptions,
+): Promise<HuntParts> {
+  // All simulated seeds and their planning get one date, however long the hunt takes.
+  const dated = { ...target, date: chooseDate(date) };
   const { world, bugs, timeMs = null } = options;
   const planOnProcesses = async (): Promise<Hunt & { readonly kind: 'processes' }> => {
     const plan = await planHunt(target, runner, options);
@@ -65,11 +72,11 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
     return { main: await planOnProcesses() };
   const limitMs = computeCheckLimitMs(options.budgetMs ?? Infinity, usesBothWorlds);
   if (runsServers && usesBothWorlds)
-    return addSimulatedServers(await planOnProcesses(), runner, { ...options, limitMs });
+    return addSimulatedServers(await planOnProcesses(), dated, runner, { ...options, limitMs });
   if (runsServers) {
-    const { plan, refusal } = await planServerHunt(target, runner, { ...options, limitMs });
+    const { plan, refusal } = await planServerHunt(dated, runner, { ...options, limitMs });
     requireSimulator(refusal, options);
-    return { main: { kind: 'servers', world: 'simulator', target, bugs, plan } };
+    return { main: { kind: 'servers', world: 'simulator', target: dated, bugs, plan } };
   }
   if (!usesBothWorlds) {
     // Parsed only for validation: this throws if the system or its settings do not suit the simulator.
@@ -80,13 +87,13 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
   if (!runsPrograms) return { main: createHostedHunt(target, bugs, timeMs ?? HOSTED_TRIAL_MS) };
 
   const processHunt = usesBothWorlds ? await planOnProcesses() : undefined;
-  const { plan, refusal } = await planProgramHunt(target, runner, { ...options, limitMs });
+  const { plan, refusal } = await planProgramHunt(dated, runner, { ...options, limitMs });
   if (processHunt === undefined) requireSimulator(refusal, options);
   else if (refusal !== null) return { main: processHunt, unsimulated: refusal };
   const main: Hunt = {
     kind: 'programs',
     world: 'simulator',
-    target,
+    target: dated,
     bugs,
     plan,
     timeMs: timeMs ?? defaultProgramTimeMs(plan),
@@ -97,10 +104,11 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
 /** Puts a hunt in the simulator before the one on processes, if the servers run there. */
 async function addSimulatedServers(
   onProcesses: Hunt & { readonly kind: 'processes' },
+  target: HuntTarget,
   runner: Runner,
   options: CalibrationOptions,
 ): Promise<HuntParts> {
-  const { target, bugs } = onProcesses;
+  const { bugs } = onProcesses;
   const possible = listPossibleFaults({ ...target, world: 'simulator' }, target.faults);
   const simulatedTarget = {
     ...target,

@@ -1,14 +1,16 @@
 /**
  * Plans a nightly run: divides its time budget among regressions, canaries (known bugs that must be caught), the trials
- * of the test matrices, and a hunt (a random search). Planning uses no clock and no earlier results, so shards and
- * queue workers each compute the same plan, and compare its hash.
+ * of the test matrices, and a hunt (a random search). Planning uses no earlier results, and the clock only for the
+ * simulated date, so shards and queue workers each compute the same plan, and compare its hash.
  */
 
 import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
+import { chooseDate } from '../../trial/spec/date.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { sumEstimatesMs } from './budget.ts';
 import { buildCanaryItems, hashOf } from './build-items.ts';
 import { resolveHuntShare, resolveMatrices } from './defaults.ts';
@@ -29,12 +31,14 @@ export interface Shard {
 
 export interface NightlyPlan {
   readonly date: string;
+  /** The date that its simulated servers and programs see, if it has any. Regressions keep their own. */
+  readonly simulatedDate?: string | undefined;
   /** The budget of the whole nightly run, divided among its shards. */
   readonly budgetMs: number;
   readonly bugs: readonly string[];
   readonly items: readonly PlanItem[];
   readonly definitions: Definitions;
-  /** A hash of the fields above, as twelve hexadecimal digits. */
+  /** A hash of the fields above, as twelve hexadecimal digits. Shards that begin in different hours have the same. */
   readonly hash: string;
   /** The matrix cells and regressions for which the budget has no time on this date. */
   readonly unplanned: readonly string[];
@@ -46,6 +50,8 @@ export interface NightlyPlan {
 
 export interface NightlyPlanOptions {
   readonly date: string;
+  /** As `--date` gives it. */
+  readonly simulatedDate?: string | undefined;
   readonly bugs: readonly string[];
   readonly regressions?: readonly Regression[];
   /** How many shards will divide the plan. */
@@ -61,7 +67,7 @@ const SHARD_STRIDE = 100_000_000;
  */
 export function planNightlyRun(
   config: Config,
-  { date, bugs, regressions = [], shards = 1 }: NightlyPlanOptions,
+  { date, simulatedDate: givenDate, bugs, regressions = [], shards = 1 }: NightlyPlanOptions,
 ): NightlyPlan {
   const day = Number(date.replaceAll('-', ''));
   const budgetMs = config.budget;
@@ -73,7 +79,9 @@ export function planNightlyRun(
   const leftMs = budgetMs - shards * sumEstimatesMs(canaries) - sumEstimatesMs(corpus.items);
   const trials = buildTrialItems(cells, { day, budgetMs, shards, leftMs, huntMs: share * budgetMs });
   const hunts = buildHuntItems({ ...config, budget: budgetMs / shards }, day, bugs, share);
-  const items: PlanItem[] = [...corpus.items, ...canaries, ...trials.items, ...hunts];
+  const simulatedDate = chooseDate(givenDate);
+  const newItems = [...canaries, ...trials.items, ...hunts];
+  const items: PlanItem[] = [...corpus.items, ...newItems.map((item) => withDate(item, simulatedDate))];
   if (items.length > NIGHTLY_ITEMS_MAX)
     throw new InputError(
       `the plan has ${items.length} items, more than ${NIGHTLY_ITEMS_MAX}: give it a smaller budget`,
@@ -85,6 +93,7 @@ export function planNightlyRun(
   ];
   return {
     date,
+    ...(newItems.some(needsDate) && { simulatedDate }),
     budgetMs,
     bugs,
     items,
@@ -92,7 +101,7 @@ export function planNightlyRun(
     combinations: cells.length,
     systemsWithFaults: [...new Set(withFaults.map(({ system = DEFAULT_SYSTEM }) => system))],
     definitions: config.definitions ?? BUILT_IN_DEFINITIONS,
-    hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
+    hash: hashOf([date, budgetMs, bugs, items.map(toHashedItem)]),
   };
 }
 
@@ -167,8 +176,26 @@ export function createPendingItem(item: PlanItem, shard: Shard | null): NightlyI
   };
 }
 
-/** Drops paths, so that the hash does not depend on the repository's location. */
-function withoutPaths(item: PlanItem): object {
-  if (item.kind !== 'corpus') return item;
-  return { ...item, directory: undefined, regression: { ...item.regression, problem: undefined } };
+type NewItem = Exclude<PlanItem, { readonly kind: 'corpus' }>;
+
+/** Whether the item may run servers or programs in the simulator. */
+function needsDate(item: NewItem): boolean {
+  if (item.kind === 'trial') return trialTraits(item.spec).isTraced;
+  const world = item.kind === 'canary' ? item.canary.world : item.mayUseBothWorlds ? 'simulator' : item.world;
+  return trialTraits({ ...item.hunted, world }).isTraced;
+}
+
+function withDate(item: NewItem, date: string | undefined): NewItem {
+  if (!needsDate(item)) return item;
+  return item.kind === 'trial'
+    ? { ...item, spec: { ...item.spec, date } }
+    : { ...item, hunted: { ...item.hunted, date } };
+}
+
+/** Drops paths and simulated dates, so that the hash depends neither on the repository's location nor on the time. */
+function toHashedItem(item: PlanItem): object {
+  if (item.kind !== 'corpus') return withDate(item, undefined);
+  const { regression } = item;
+  const undated = 'spec' in regression && { spec: { ...regression.spec, date: undefined } };
+  return { ...item, directory: undefined, regression: { ...regression, ...undated, problem: undefined } };
 }

@@ -83,6 +83,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     format: 'ordeal-night 1',
     id: options.id,
     date: plan.date,
+    ...(plan.simulatedDate !== undefined && { simulatedDate: plan.simulatedDate }),
     shard,
     plan: plan.hash,
     version: ordealVersion(),

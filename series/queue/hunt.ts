@@ -57,6 +57,7 @@ export const huntWorkSchema = z.object({
       expect: nameSchema,
       holdMs: countSchema,
       options: specSchema.shape.options,
+      date: specSchema.shape.date,
       nodes: countSchema,
       deletes: z.boolean(),
       largeValues: z.boolean(),

@@ -13,9 +13,12 @@ import { type Software, type SoftwareKind, softwareSchema } from '../../trial/en
 import { getRecordedVariables } from '../../trial/environment/spec-variables.ts';
 import { isRuntimeSetting } from '../../trial/environment/variable-safety.ts';
 import { collectProvenance, isRecordedByThisCode } from '../../trial/provenance.ts';
+import { dateToMs, LEGACY_DATE } from '../../trial/spec/date.ts';
+import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { parseStoredVerdict } from '../../trial/stored.ts';
+import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
+import type { RerunResult } from './rerun.ts';
 
 export interface EnvironmentDifference {
   readonly of: SoftwareKind | 'variables' | 'simulator' | 'processor';
@@ -158,4 +161,20 @@ export function describeVersionChange({ provenance: recorded }: Pick<TrialRow, '
   return commit === recorded.commit
     ? `the trial was recorded by different code: both are based on ${formatCommit(commit)}, but uncommitted changes differ`
     : `the trial was recorded by different code: ${formatCommit(recorded.commit)}, this is ${formatCommit(commit)}`;
+}
+
+/** Programs that no longer serve, as they did in the record, may have met a certificate from after the trial's date. */
+export function suggestNewDate(
+  trial: TrialRow & WithDefinitions,
+  { trials }: Pick<RerunResult, 'trials'>,
+): string | null {
+  const { date } = parseStoredSpec(trial);
+  const hasStoppedWorking = trials.some(
+    ({ outcome, reasons }) =>
+      outcome !== trial.outcome &&
+      (outcome === 'broken' || outcome === 'vacuous') &&
+      reasons.every(({ code }) => code !== 'simulator-unavailable'),
+  );
+  if (date === undefined || !hasStoppedWorking || (dateToMs(date) ?? 0) > Date.now()) return null;
+  return `the simulated clocks begin at the recorded date (${date === LEGACY_DATE ? 'early 2025' : date}); if a certificate is newer, add --date now`;
 }

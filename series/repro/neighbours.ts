@@ -56,7 +56,7 @@ export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { ta
   const { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs } = spec;
   const tested = { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs };
   const runCalibration = async (seed: number, timeMs: number) => {
-    const seeded = { ...tested, seed, world: spec.world, environment: spec.environment };
+    const seeded = { ...tested, seed, world: spec.world, environment: spec.environment, date: spec.date };
     const trial = await runner.run(buildCalibrationSpec(seeded, timeMs), {
       purpose: 'probe',
       tally,

@@ -7,6 +7,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { mustReproduce } from '../../nemesis/rerun/differences.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
+import { chooseDate } from '../../trial/spec/date.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -60,15 +61,20 @@ export async function searchInSimulator(
   const original = { oracle, symptoms: readSymptoms(database, trial) };
   const faults = database.readFaults(trial.id);
   const operations = [...database.readOperations(trial.id)];
+  // A trial on processes has a date only if `--date` gave it one.
+  const date = chooseDate((trial.spec as Partial<CompleteSpec>).date);
   if (!systemOf(parseStoredSpec(trial)).runsServers) {
     const beganAtNs = operations.reduce(
       (first, entry) => Math.min(first, entry.invokedAt),
       operations[0]?.invokedAt ?? 0,
     );
-    const plan = planReplay(parseStoredSpec(trial), faults, oracle, { beganAtNs, shownAtNs: anomalies[0]?.at ?? null });
+    const plan = planReplay({ ...parseStoredSpec(trial), date }, faults, oracle, {
+      beganAtNs,
+      shownAtNs: anomalies[0]?.at ?? null,
+    });
     return searchReplay({ ...plan, ...original }, runner, options);
   }
-  const spec = buildRerunSpec(database, trial);
+  const spec = { ...buildRerunSpec(database, trial), date };
   const signal = abortAfter(budgetMs, options.signal);
   const check = new Calibration(runner, { tally, signal, limitMs: Infinity, timeMs: null });
   const problem = await whyServersNotSimulatable(spec, check);

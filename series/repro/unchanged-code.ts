@@ -19,7 +19,7 @@ export function isCodeUnchanged(
   if (commits === undefined && files.length === 0 && systemOf(parseStoredSpec(trial)).runsServers) return false;
   // Two builds of one commit may give different programs.
   const isNodeBuilt = files.some((file) => file.role === 'node' && isBuiltProgram(file));
-  if (changes.some(({ of }) => of !== 'node' || !isNodeBuilt)) return false;
+  if (changes.some(({ of }) => of !== 'date' && (of !== 'node' || !isNodeBuilt))) return false;
   if (hasUntrackedEditSince(trial.startedAt, files)) return false;
   // If the project had uncommitted changes both times, only the files' times can tell whether they are the same.
   return isCommit(failed) || (files.length > 0 && !hasTrackedEditSince(trial.startedAt));

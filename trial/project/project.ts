@@ -28,6 +28,8 @@ export type { OptionOverrides, TestTarget };
 
 export interface ProjectFlags extends TestTarget {
   readonly config?: string | undefined;
+  /** The value of `--date`. It replaces the date of a recorded trial. */
+  readonly date?: string | undefined;
 }
 
 export interface Project {

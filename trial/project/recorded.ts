@@ -13,6 +13,7 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
+import { chooseDate } from '../spec/date.ts';
 import { FILE_ROLES, type FileRole, filesOf, modelOf, type WithDefinitions } from '../spec/definitions.ts';
 import { parseExpectations } from '../spec/expect.ts';
 import { findUntrustedOptions, findUntrustedVariables } from '../spec/option-choices.ts';
@@ -53,8 +54,8 @@ export type FlagForRole = (role: FileRole) => string;
 export interface LoadedTrial {
   /** Its spec names the files that were loaded. */
   readonly trial: TrialToJudge;
-  /** Each file or option that differs from the record. */
-  readonly changes: readonly { readonly of: FileRole | 'option'; readonly text: string }[];
+  /** Each file, option or date that differs from the record. */
+  readonly changes: readonly { readonly of: FileRole | 'option' | 'date'; readonly text: string }[];
 }
 
 /** Loads the files that a stored trial needs. Flags replace the recorded names. Throws InputError. */
@@ -98,6 +99,8 @@ export async function loadTrial(
       .filter(([name, value]) => String(value) !== String(recorded.options?.[name]))
       .map(([name]) => ({ of: 'option' as const, text: `the option ${name} differs from the recorded one` })),
   ];
+  if (spec.date !== recorded.date)
+    changes.push({ of: 'date', text: `the date ${spec.date} replaces the recorded one` });
   const model = spec.model === 'auto' && spec.workload !== undefined ? undefined : spec.model;
   const replaced = {
     ...(changes.some(({ of }) => of === 'model' || of === 'workload') && { model: modelOf({ ...loadedSpec, model }) }),
@@ -145,7 +148,7 @@ async function resolveAndLoad(
   written: NamedSpec,
   layer: Omit<SettingsLayer, 'target'>,
   project: Project,
-  flags: TestTarget,
+  flags: ProjectFlags,
   findRecordedFile: (role: FileRole) => string | undefined,
   flagOf: FlagForRole = (role) => `--${role}`,
 ): Promise<{ spec: NamedSpec; network: NetworkMode | undefined }> {
@@ -156,7 +159,11 @@ async function resolveAndLoad(
     { ...layer, target: targetOf(written, isMaelstrom) },
     { ...flagSettings, kind: 'amendment' },
   );
-  const spec = { ...written, ...specFieldsOf(target) };
+  const spec = {
+    ...written,
+    ...specFieldsOf(target),
+    ...(flags.date !== undefined && { date: chooseDate(flags.date) }),
+  };
   let definitions = await loadTarget(flagSettings.target);
   for (const role of FILE_ROLES) {
     const name = target[role];

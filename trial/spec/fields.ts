@@ -82,6 +82,10 @@ export const FIELDS = {
   },
   seed: { flag: '--seed <n>', help: 'random seed (default: a new one, which is printed)', ...integer },
   world: { flag: '--world <kind>', help: `where it runs: ${WORLD_KINDS.join(' or ')} (default: processes)` },
+  date: {
+    flag: '--date <date>',
+    help: 'the date that simulated servers and programs see: 2027-01-31T14:00Z, now, or legacy for early 2025 (default: now, rounded up to a full hour)',
+  },
   clients: { flag: '--clients <n>', help: 'concurrent clients (default: 15)', ...integer },
   readers: {
     flag: '--no-readers',
@@ -188,6 +192,7 @@ const ALWAYS_PRINTED: readonly string[] = [
   'faults',
   'seed',
   'world',
+  'date',
 ];
 
 /**

@@ -36,8 +36,10 @@ export function withOriginal(shrunk: CompleteSpec, source: CompleteSpec): Comple
 /** Null if the spec was not shrunk, or by an earlier release. Throws InputError if it does not suit the system. */
 export function buildOriginalSpec(spec: CompleteSpec): CompleteSpec | null {
   if (spec.original === undefined) return null;
+  // Shrinking keeps the date, so it differs only if the user has replaced it.
+  const date = spec.date === undefined ? {} : { date: spec.date };
   try {
-    return parseSpec({ ...selectScenario(spec.original), ...selectShared(spec) } as SpecInput);
+    return parseSpec({ ...selectScenario(spec.original), ...selectShared(spec), ...date } as SpecInput);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     throw new InputError(`the trial that it was shrunk from ("original" in its spec) cannot run: ${error.message}`);

@@ -14,6 +14,7 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { scriptCallSchema } from '../../workload/script/script.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
 import { environmentSchema } from '../environment/schema.ts';
+import { DATE_ADVICE, isValidDate } from './date.ts';
 import type { Definitions, WithDefinitions } from './definitions.ts';
 import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.ts';
 
@@ -39,6 +40,12 @@ export const specSchema = z.strictObject({
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
   /** What simulated programs inherited. Ordeal writes it; to set a variable, use the option `env.NAME`. */
   environment: environmentSchema.optional(),
+  /**
+   * The wall clocks of simulated servers and Maelstrom programs begin within an hour after this time in UTC, such as
+   * `2027-01-31T14:00Z`. `now` means the next full hour, and `legacy` early 2025. Default: `now`, unless `version` is
+   * given, as in a stored spec; then `legacy`.
+   */
+  date: z.string().refine(isValidDate, DATE_ADVICE).optional(),
   /** Size of the cluster: at most 9, or 24 with roles. Default: the system's; 5 for the built-in cluster. */
   nodes: z.number().int().min(1).default(5),
   /** Extra running nodes that a membership change can add. Default: 1 if a fault can destroy a node, otherwise 0. */

@@ -14,6 +14,7 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import { describeUnknownName, findClosestName, InputError } from '../input-error.ts';
+import { chooseDate, LEGACY_DATE } from './date.ts';
 import {
   BUILT_IN_DEFINITIONS,
   type Definitions,
@@ -47,7 +48,7 @@ const CRASH_POINT_PPM = 600_000;
  * field. `nameOf` can replace that name with the flag that the user typed.
  */
 export function parseSpec(input: unknown, nameOf: NameOf = (field) => field): CompleteSpec {
-  const written = parseFields(input, nameOf);
+  const written = settleDate(parseFields(input, nameOf), input as SpecInput);
   const system = systemOf(written);
   requireSystemSupport(written, system);
   const spec = { ...written, ...computeDefaults(written, input as SpecInput, system) };
@@ -84,6 +85,12 @@ function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
     throw new InputError(`the trial's spec is not valid: ${problems.join('; ')}`);
   const options = parseSystemOptions(data, definitions.systems.get(data.system) as TrialSystem);
   return { ...data, ...(Object.keys(options).length > 0 && { options }), definitions };
+}
+
+/** Each trial under the tracer gets a date, and no other keeps one. */
+function settleDate({ date, ...spec }: ParsedFields, given: SpecInput): ParsedFields {
+  if (!trialTraits(spec).isTraced) return spec;
+  return { ...spec, date: chooseDate(date ?? (given.version === undefined ? undefined : LEGACY_DATE)) };
 }
 
 function findUnknownNames(

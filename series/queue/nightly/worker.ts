@@ -27,6 +27,7 @@ import type { Assignment } from '../worker.ts';
 export const nightlyWorkSchema = z.object({
   kind: z.literal('night'),
   date: z.iso.date(),
+  simulatedDate: z.string().optional(),
   budgetMs: z.number().positive(),
   bugs: z.array(z.string()),
   hash: z.string(),
@@ -44,13 +45,13 @@ const jobSchema = z.union([
 
 /** Throws if this worker's plan differs from the sender's, or if it misses a canary. */
 export async function acceptNightlyRun(
-  { date, bugs, budgetMs, hash }: z.output<typeof nightlyWorkSchema>,
+  { date, simulatedDate, bugs, budgetMs, hash }: z.output<typeof nightlyWorkSchema>,
   { config: file, system, node, workload, threads }: ProjectFlags & { readonly threads?: number },
   signal: AbortSignal,
 ): Promise<Assignment> {
   const buildPlan = async (target: ProjectFlags) => {
     const { config, regressions } = await loadNightlyInputs({ ...target, config: file, budget: budgetMs });
-    return planNightlyRun(config, { date, bugs, regressions });
+    return planNightlyRun(config, { date, simulatedDate, bugs, regressions });
   };
   // The worker's flags only permit files, and the sender may not have used them. So first try the plan of the
   // configuration alone.

@@ -55,7 +55,7 @@ function withLongWait(fault: ScheduledFault): ScheduledFault {
 /** One seed of a hunt for each way to wait for timers, compact or write large values. The last costs the most. */
 function listHuntScenarios(spec: CompleteSpec, crashKind: string): CompleteSpec[] {
   const { system, options, workload, model, expect, holdMs, check, nodes, deletes, largeValues, definitions } = spec;
-  const { startMs, recoveryMs, environment } = spec;
+  const { startMs, recoveryMs, environment, date } = spec;
   const faults = [crashKind, ...listPossibleFaults(spec).filter(compactsLogs)];
   const hunt: Hunt = {
     kind: 'servers',
@@ -72,6 +72,7 @@ function listHuntScenarios(spec: CompleteSpec, crashKind: string): CompleteSpec[
       nodes,
       deletes,
       largeValues,
+      date,
       definitions,
       faults,
     },

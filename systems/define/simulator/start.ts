@@ -41,6 +41,7 @@ export async function startSimulated(
       hasLinks: hasLinks(system),
       environment: plan.environment,
       sharesBoot: plan.sharesBoot,
+      dateMs: plan.dateMs,
       simulation,
       trace,
       listsFiles,

@@ -45,7 +45,7 @@ export async function startSimulated(
 ): Promise<SystemRun> {
   const { nodes, founders: initialMembers, seed, options, startMs = START_TIMEOUT_MS } = plan;
   const command = resolveInterpreter(plan.command, plan.environment?.added);
-  const site = await ProgramSite.open(plan.environment, listsFiles);
+  const site = await ProgramSite.open(plan.environment, listsFiles, plan.dateMs);
   const asksForState = options['raft-state'] === true;
   const { network, disk, process, clock } = simulation ?? FAULT_FREE_SIMULATION;
   const world: SimulatedWorld = new SimulatedWorld(

@@ -67,6 +67,7 @@ const tested = fc.oneof(
 /** `satisfies` makes a new row of the table a type error here. */
 const general = {
   seed: fc.nat(),
+  date: sometimes(fc.constantFrom('legacy', '2027-01-31T14:00Z')),
   workload: sometimes(fc.constantFrom('register', 'lin-kv')),
   model: sometimes(fc.constantFrom('register', 'cas-register')),
   holdMs: sometimes(fc.constantFrom(0, 200, 10_000)),

@@ -53,6 +53,7 @@ export class SimulatedProgram {
       tracer,
       slot: node.index,
       seed,
+      dateMs: site.dateMs,
       linesPerSecondMax: LINES_PER_SECOND_MAX,
       launch: () => ({ command, environment, directory: site.directoryOf(node.index, node.id), run }),
       steadyNow: () => this.#steadyNow(),

@@ -29,22 +29,28 @@ const JAVA_OPTION = '-XX:+PerfDisableSharedMem';
 export class ProgramSite {
   readonly tracer: Tracer;
   readonly environment: readonly string[];
+  readonly dateMs: number | undefined;
   readonly refusals = new RefusalLog();
   readonly #directories = new Map<number, string>();
   readonly #logLimits: LogLimit[] = [];
 
-  private constructor(tracer: Tracer, environment: NodeEnvironment) {
+  private constructor(tracer: Tracer, environment: NodeEnvironment, dateMs: number | undefined) {
+    this.dateMs = dateMs;
     this.environment = buildProgramEnvironment(environment);
     this.tracer = tracer;
   }
 
   /** Rejects with the reason why this machine cannot simulate programs. */
-  static async open(environment: NodeEnvironment = { added: {} }, listsFiles = false): Promise<ProgramSite> {
+  static async open(
+    environment: NodeEnvironment = { added: {} },
+    listsFiles = false,
+    dateMs?: number,
+  ): Promise<ProgramSite> {
     const cause = await whyNoSimulator();
     if (cause !== null) throw new ReasonError(because('simulator-unavailable', { cause }));
     const tracer = await Tracer.acquire();
     if (listsFiles) startLoadedFilesLog(tracer.folder);
-    return new ProgramSite(tracer, environment);
+    return new ProgramSite(tracer, environment, dateMs);
   }
 
   /** The node's directory, which starts empty and outlasts a kill. `slot` is the node's number in the tracer. */

@@ -5,7 +5,7 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import { SECOND } from '../../../history/time-units.ts';
-import { draws } from '../../../seed/draw.ts';
+import { below, draws } from '../../../seed/draw.ts';
 import type { DiskOptions } from '../options.ts';
 import type { StepRecord } from './records.ts';
 import { type StepResult, type Tracer, TracerError, type TracerLaunch } from './tracer.ts';
@@ -15,6 +15,8 @@ export interface ProgramHost {
   readonly tracer: Tracer;
   readonly slot: number;
   readonly seed: number;
+  /** The trial's date. The wall clock begins within an hour after it. Without it, in early 2025. */
+  readonly dateMs: number | undefined;
   /** A program that writes more lines of standard output in a virtual second ends with the outcome 'floods'. */
   readonly linesPerSecondMax: number;
   /** Asked just before the first step. */
@@ -32,8 +34,9 @@ export interface ProgramHost {
 
 /** Real time between checks for signals and progress. */
 export const SLICE_MS = 50;
-/** Each seed begins at another moment of the year 2025, for programs that take their random numbers from the time. */
-const WALL_ORIGIN_MS = Date.UTC(2025, 0, 1);
+const LEGACY_DATE_MS = Date.UTC(2025, 0, 1);
+/** Short enough for a certificate that is valid for one day. */
+const DATE_SPREAD_MS = 3_600_000;
 /** Runtimes write a wait without end as one of years, which is more nanoseconds than a number holds exactly. */
 const NEVER_NS = 1_000_000 * SECOND;
 const BYTES_PER_SECOND_MAX = 128 * 1024 * 1024;
@@ -56,7 +59,7 @@ export class Stepper {
 
   constructor(host: ProgramHost) {
     this.#host = host;
-    this.#wallOriginMs = WALL_ORIGIN_MS + draws(host.seed, 'simulator.date')();
+    this.#wallOriginMs = drawWallOriginMs(host);
     this.#setTimer();
   }
 
@@ -149,6 +152,12 @@ export class Stepper {
       return null;
     }
   }
+}
+
+/** Each seed begins at another moment, for programs that take their random numbers from the time. */
+function drawWallOriginMs({ seed, dateMs }: ProgramHost): number {
+  const drawn = draws(seed, 'simulator.date')();
+  return dateMs === undefined ? LEGACY_DATE_MS + drawn : dateMs + below(drawn, DATE_SPREAD_MS);
 }
 
 /** The JVM prints this notice only because the simulator sets that variable. */

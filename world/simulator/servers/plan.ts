@@ -51,6 +51,8 @@ export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly diskless?: readonly NodeId[] | undefined;
   /** Gives all machines one fixed boot, which outlasts power cuts. */
   readonly sharesBoot?: boolean | undefined;
+  /** The date at which the wall clocks begin. Default: early 2025. */
+  readonly dateMs?: number | undefined;
   readonly environment?: NodeEnvironment | undefined;
   readonly simulation?: Pick<SimulatorOptions, 'network' | 'disk'> | null | undefined;
   readonly trace?: ((event: TraceEvent) => void) | undefined;

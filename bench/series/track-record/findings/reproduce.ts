@@ -11,7 +11,9 @@ import { ensureStore, type Installation } from '../install.ts';
 import type { ByHandProgram, FindingHunt, FindingRow } from './rows.ts';
 
 /** With one thread, the first violation does not depend on the number of cores. */
-const HUNT_ARGS = 'hunt --system ./system.mjs --world simulator --threads 1 --budget 10m --no-shrink'.split(' ');
+/** A store may read the date, so the rows' seeds need the one with which they were found. */
+const HUNT_ARGS =
+  'hunt --system ./system.mjs --world simulator --date legacy --threads 1 --budget 10m --no-shrink'.split(' ');
 const BY_HAND_TIMEOUT_MS = 5 * 60_000;
 
 /** The result of a hunt or a by-hand program. `text` is its cell in the table. */
