@@ -88,7 +88,7 @@ export async function loadTrial(
   const { definitions, ...spec } = loadedSpec;
   const isSystemFromBundle = files.some((file) => file.role === 'system' && file.path === undefined);
   if (isSystemFromBundle) requireTrustedOptions('the bundle', findUntrustedOptions, loadedSpec, project, flags);
-  const changes = [
+  const changes: LoadedTrial['changes'][number][] = [
     ...filesOf(loadedSpec)
       .filter(({ role, sha256 }) => sha256 !== files.find((file) => file.role === role)?.sha256)
       .map(({ role, name }) => ({ of: role, text: `the ${role} ${name} has changed since the trial was recorded` })),
@@ -97,7 +97,7 @@ export async function loadTrial(
       .map((role) => ({ of: role, text: `the ${role} ${spec[role]} replaces the recorded one` })),
     ...Object.entries(flags.set ?? {})
       .filter(([name, value]) => String(value) !== String(recorded.options?.[name]))
-      .map(([name]) => ({ of: 'option' as const, text: `the option ${name} differs from the recorded one` })),
+      .map(([name]) => ({ of: 'option', text: `the option ${name} differs from the recorded one` })),
   ];
   if (spec.date !== recorded.date)
     changes.push({ of: 'date', text: `the date ${spec.date} replaces the recorded one` });
