@@ -4,10 +4,13 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
+import { discoverWorkloads } from '../../series/nightly/discover-workloads.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
@@ -18,11 +21,13 @@ import { executeNightlyRun } from '../../series/nightly/run.ts';
 import type { QueuedNightlyRun } from '../../series/queue/nightly/sender.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
+import { chooseDate } from '../../trial/spec/date.ts';
 import { parseDurationFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import { buildStore } from '../build.ts';
 import { createVerboseOption, DEFAULT_RESULTS_FOLDER } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
+import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { reexecInPrivateNetwork } from '../private-network.ts';
@@ -97,7 +102,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
       'plant bugs in every trial, to check that the run fails; it is left out of trends',
       parseListFlag,
     )
-    .option('--dry-run', 'print the plan and exit')
+    .option('--dry-run', 'print the plan and exit; a system is started briefly if its workloads must be chosen')
     .option('--json', 'print the result as one JSON object')
     .addOption(createVerboseOption())
     .option('--quiet', 'no progress on standard error')
@@ -112,14 +117,25 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
 async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
   await buildStore(flags);
   const startedAt = performance.now();
-  const { file, config, regressions, notes } = await loadNightlyInputs(flags);
-  const exitCode = await reexecInPrivateNetwork(config.network, flags.queue);
+  const { file, config: configured, regressions, notes } = await loadNightlyInputs(flags);
+  const exitCode = await reexecInPrivateNetwork(configured.network, flags.queue);
   if (exitCode !== null) return exitCode;
   for (const note of notes) printProblem(note);
+  const simulatedDate = chooseDate(flags.date);
+  const { discoveries, isInterrupted } = await withInterruptibleRunner({}, async (runner, signal) => ({
+    discoveries: await discoverWorkloads(configured, {
+      runner,
+      signal: abortAfter(configured.budget, signal),
+      date: simulatedDate,
+    }),
+    isInterrupted: signal.aborted,
+  }));
+  const discoveredWorkloads = discoveries.map(({ system, settings, workloads }) => ({ system, settings, workloads }));
+  const config = { ...configured, discoveredWorkloads };
   const date = flags.seedOf ?? readUtcDate();
   const fullPlan = planNightlyRun(config, {
     date,
-    simulatedDate: flags.date,
+    simulatedDate,
     bugs: flags.bug ?? [],
     regressions,
     shards: flags.shard?.count,
@@ -129,7 +145,10 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   if (flags.dryRun) {
     if (flags.json) printJson(plan);
     else print(describePlan(plan, shard));
-    return 0;
+    const finds = discoveries.flatMap(({ tally }) => [...tally.finds.keys()]);
+    for (const { summary } of finds) printProblem(`a trial that chose the workloads had a violation: ${summary}`);
+    if (finds.length > 0) return exitCodeOf('violation');
+    return isInterrupted ? EXIT_INTERRUPTED : 0;
   }
   for (const item of plan.items) if (item.kind === 'trial') requireHostSupport(item.spec);
   prepareOutputDirectory(flags.out);
@@ -150,6 +169,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
     interrupt.abort();
   };
   const stopListening = onShutdownRequest(onSignal);
+  if (isInterrupted) onSignal();
   let queued: QueuedNightlyRun | undefined;
   let isFinished = false;
   try {
@@ -171,6 +191,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       id: shard === null && plan.bugs.length === 0 ? runLog.claimId(plan.date) : runLog.freshId(plan.date),
       remote: queued,
       planningMs,
+      discoveries,
       shard,
       config: file,
       targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),

@@ -3,12 +3,10 @@
  * share. All seeds derive from `day`, the date as YYYYMMDD, so every machine builds the same items.
  */
 
-import { createHash } from 'node:crypto';
 import { below, draws } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { type CanaryConfig, type Config, canarySchema, type Matrix } from '../../trial/project/config.ts';
-import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';
 import { keepsName } from '../../trial/project/layers.ts';
 import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
@@ -17,6 +15,8 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { runsSlowly } from '../slow-trials.ts';
+import { chooseCanaryWorkload } from './discover-workloads.ts';
+import { hashOf } from './hash.ts';
 import { estimateTrialMs, longestRealMs, parseConfiguredSpec, sortMatrices } from './matrix.ts';
 import type { CanaryItem } from './plan-item.ts';
 
@@ -27,9 +27,6 @@ export const SLACK_MS = 120_000;
 const CANARY_TRIES = { inVirtualTime: 200, servers: 40, plantedBug: 3, system: 10 } as const;
 /** Keeps seeds short enough to type, like those of `ordeal run`. */
 export const SEED_LIMIT = 1_000_000_000;
-
-export const hashOf = (value: unknown): string =>
-  createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
 
 /** The matrices of the project's system. If the project names none and every matrix does, all of them. */
 export function listMainMatrices(config: Config): Matrix[] {
@@ -51,7 +48,7 @@ export function buildCanaryItems(config: Config, day: number): CanaryItem[] {
       const project = given.bug === undefined ? config : { definitions: config.definitions };
       const { target, notes } = resolveEntry(project, given, 'a canary');
       printNotes(notes);
-      const testedFields = specFieldsOf({ ...target, workload: listDefaultWorkloads(target)[0] });
+      const testedFields = specFieldsOf({ ...target, workload: chooseCanaryWorkload(config, target) });
       const { system = DEFAULT_SYSTEM } = testedFields;
       const name = formatCanaryName({ ...given, system });
       const {

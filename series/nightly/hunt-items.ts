@@ -17,7 +17,8 @@ import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { QUICK_HUNT_MS } from './budget.ts';
-import { hashOf, listMainMatrices } from './build-items.ts';
+import { listMainMatrices } from './build-items.ts';
+import { hashOf } from './hash.ts';
 import { parseConfiguredSpec } from './matrix.ts';
 import type { HuntItem } from './plan-item.ts';
 

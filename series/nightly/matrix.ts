@@ -5,8 +5,8 @@
  */
 
 import { InputError } from '../../trial/input-error.ts';
-import type { Matrix } from '../../trial/project/config.ts';
-import { listDefaultFaultSets, listDefaultWorkloads } from '../../trial/project/default-trials.ts';
+import type { Config, Matrix } from '../../trial/project/config.ts';
+import { listDefaultFaultSets } from '../../trial/project/default-trials.ts';
 import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -16,6 +16,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { longestTrialMs, serviceWaitsMs, trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { listMatrixWorkloads } from './discover-workloads.ts';
 
 /** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
 const PROCESSES_EXTRA_MS = 7000;
@@ -41,10 +42,14 @@ export function sortMatrices(matrices: readonly Matrix[]): Matrix[] {
 }
 
 /** Throws InputError for a combination that the system cannot run. */
-export function expandMatrix(project: TestTarget, matrix: Matrix, bugs: readonly string[]): MatrixCell[] {
+export function expandMatrix(
+  project: TestTarget & Pick<Config, 'discoveredWorkloads'>,
+  matrix: Matrix,
+  bugs: readonly string[],
+): MatrixCell[] {
   const where = `the matrix "${matrix.name}"`;
   const cells: MatrixCell[] = [];
-  for (const workload of matrix.workloads ?? listDefaultWorkloads(resolveEntry(project, matrix).target)) {
+  for (const workload of matrix.workloads ?? listMatrixWorkloads(project, resolveEntry(project, matrix).target)) {
     const { target, notes } = resolveEntry(project, { ...matrix, workload }, where);
     printNotes(notes);
     const common = {

@@ -12,8 +12,9 @@ import { chooseDate } from '../../trial/spec/date.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { sumEstimatesMs } from './budget.ts';
-import { buildCanaryItems, hashOf } from './build-items.ts';
+import { buildCanaryItems } from './build-items.ts';
 import { resolveHuntShare, resolveMatrices } from './defaults.ts';
+import { hashOf } from './hash.ts';
 import { buildHuntItems } from './hunt-items.ts';
 import { expandMatrix } from './matrix.ts';
 import type { PlanItem, Regression } from './plan-item.ts';
@@ -33,6 +34,7 @@ export interface NightlyPlan {
   readonly date: string;
   /** The date that its simulated servers and programs see, if it has any. Regressions keep their own. */
   readonly simulatedDate?: string | undefined;
+  readonly discoveredWorkloads?: Config['discoveredWorkloads'];
   /** The budget of the whole nightly run, divided among its shards. */
   readonly budgetMs: number;
   readonly bugs: readonly string[];
@@ -94,6 +96,7 @@ export function planNightlyRun(
   return {
     date,
     ...(newItems.some(needsDate) && { simulatedDate }),
+    ...(config.discoveredWorkloads?.length ? { discoveredWorkloads: config.discoveredWorkloads } : {}),
     budgetMs,
     bugs,
     items,

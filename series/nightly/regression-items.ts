@@ -19,7 +19,8 @@ import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus } from '../corpus/corpus
 import { countOriginalRuns, countRuns, type TryRange } from '../repro/certainty.ts';
 import { buildNeighbourSpec, fitSpecToFailover } from '../repro/neighbours.ts';
 import { runsSlowly } from '../slow-trials.ts';
-import { hashOf, requireUniqueIds, resolveMainTarget, SLACK_MS } from './build-items.ts';
+import { requireUniqueIds, resolveMainTarget, SLACK_MS } from './build-items.ts';
+import { hashOf } from './hash.ts';
 import { estimateTrialMs, longestRealMs, type MatrixCell } from './matrix.ts';
 import type { CorpusItem, Regression } from './plan-item.ts';
 import { packTurns, type RegressionDemand, selectTurn } from './rotation.ts';

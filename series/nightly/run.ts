@@ -25,6 +25,8 @@ import { listAncestors, projectRoot } from '../../trial/project/root.ts';
 import { projectCommit } from '../../trial/provenance.ts';
 import { type Runner, withRunner } from '../runner.ts';
 import { Budget, HUNG_AFTER_MS, isOptional } from './budget.ts';
+import type { WorkloadDiscovery } from './discover-workloads.ts';
+import { buildDiscoveryItem, keepDiscoveryFinds, listDiscoveryFailures } from './execute/discovery-finds.ts';
 import { runPlanItem } from './execute/run-item.ts';
 import { KnownFailures } from './failures/known-failures.ts';
 import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
@@ -55,6 +57,8 @@ export interface NightlyRunOptions {
   readonly targetOverrides?: Pick<NightlyRun, 'system' | 'node' | 'workload'>;
   /** The part of the budget that loading and planning have used. */
   readonly planningMs?: number;
+  /** How the workloads were chosen. */
+  readonly discoveries?: readonly WorkloadDiscovery[];
   readonly memory?: FailureMemory;
   readonly paths: OutputPaths;
   readonly signal: AbortSignal;
@@ -184,6 +188,8 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   };
 
   publish();
+  for (const discovery of options.discoveries ?? [])
+    if (listDiscoveryFailures(discovery).length > 0) await listDiscoveryFinds(discovery, plan, tracker);
   if (memory.open.length > 0)
     await withRunner({}, (runner) =>
       runReplays(plan, tracker, { ...options, ...memory, known, runner, commit: record.commit }),
@@ -224,6 +230,18 @@ interface RunTracker {
 
 const isHunt = ({ kind }: Pick<NightlyItem, 'kind'>): boolean => kind === 'hunt';
 const INTERRUPTED = 'the nightly run was interrupted before this item started';
+
+async function listDiscoveryFinds(
+  discovery: WorkloadDiscovery,
+  { definitions }: NightlyPlan,
+  tracker: RunTracker,
+): Promise<void> {
+  const item = buildDiscoveryItem(discovery);
+  const options = { ...tracker.begin(item), definitions, budgetMs: 0, limitMs: 0 };
+  const store = openResultsDatabase(options.paths.store, 'write');
+  const keeping = withRunner({}, (runner) => keepDiscoveryFinds(discovery, { ...options, store, runner }));
+  tracker.end(item, await keeping.finally(() => store.close()), 0);
+}
 
 /** Replays are not part of the plan, which must be the same on machines with different results databases. */
 async function runReplays(

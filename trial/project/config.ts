@@ -272,7 +272,19 @@ export const configSchema = z.strictObject({
     .describe('What the results folder keeps of past nightly runs.'),
 });
 
-export type Config = Omit<z.output<typeof configSchema>, 'system'> & { system?: string | undefined } & WithDefinitions;
+/** The workloads that fit a system's client. Only running the system tells, so no file holds them. */
+export const discoveredWorkloadsSchema = z.object({
+  system: z.string(),
+  /** Tells apart the matrices of one system, whose options may change the client. */
+  settings: z.string(),
+  workloads: z.array(z.string()).min(1),
+});
+export type DiscoveredWorkloads = z.output<typeof discoveredWorkloadsSchema>;
+
+export type Config = Omit<z.output<typeof configSchema>, 'system'> & {
+  system?: string | undefined;
+  discoveredWorkloads?: readonly DiscoveredWorkloads[] | undefined;
+} & WithDefinitions;
 export type Matrix = Config['matrices'][number];
 export type CanaryConfig = z.output<typeof canarySchema>;
 

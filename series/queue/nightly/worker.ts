@@ -8,6 +8,7 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
+import { discoveredWorkloadsSchema } from '../../../trial/project/config.ts';
 import type { ProjectFlags } from '../../../trial/project/project.ts';
 import { configName } from '../../../trial/project/root.ts';
 import type { Definitions } from '../../../trial/spec/definitions.ts';
@@ -28,6 +29,7 @@ export const nightlyWorkSchema = z.object({
   kind: z.literal('night'),
   date: z.iso.date(),
   simulatedDate: z.string().optional(),
+  discoveredWorkloads: z.array(discoveredWorkloadsSchema).optional(),
   budgetMs: z.number().positive(),
   bugs: z.array(z.string()),
   hash: z.string(),
@@ -45,13 +47,13 @@ const jobSchema = z.union([
 
 /** Throws if this worker's plan differs from the sender's, or if it misses a canary. */
 export async function acceptNightlyRun(
-  { date, simulatedDate, bugs, budgetMs, hash }: z.output<typeof nightlyWorkSchema>,
+  { date, simulatedDate, discoveredWorkloads, bugs, budgetMs, hash }: z.output<typeof nightlyWorkSchema>,
   { config: file, system, node, workload, threads }: ProjectFlags & { readonly threads?: number },
   signal: AbortSignal,
 ): Promise<Assignment> {
   const buildPlan = async (target: ProjectFlags) => {
     const { config, regressions } = await loadNightlyInputs({ ...target, config: file, budget: budgetMs });
-    return planNightlyRun(config, { date, simulatedDate, bugs, regressions });
+    return planNightlyRun({ ...config, discoveredWorkloads }, { date, simulatedDate, bugs, regressions });
   };
   // The worker's flags only permit files, and the sender may not have used them. So first try the plan of the
   // configuration alone.
