@@ -4,6 +4,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
+import { loadNightlyInputs } from '../series/nightly/load-inputs.ts';
+import { planNightlyRun } from '../series/nightly/plan.ts';
 import { InputError } from '../trial/input-error.ts';
 import { ignoreOutput } from '../trial/project/gitignore.ts';
 import { planProjectFiles } from '../trial/project/init.ts';
@@ -56,7 +58,10 @@ export function createInitCommand(setExitCode: (exitCode: number) => void): Comm
     .addOption(createNetworkOption('how to inject network faults, as for run'));
   const outOption = new Option('--out <dir>', "the project's root; file names are relative to it").default('.');
   return addRenamedOption(command, outOption, '--directory')
-    .option('--force', 'overwrite existing files')
+    .option(
+      '--force',
+      `overwrite the files of an earlier init; in an edited ${CONFIG_FILE}, a flag still changes only its own key`,
+    )
     .optionsGroup('Write files to start from instead:')
     .addOption(new Option('--starter', 'a system file and a toy store').conflicts(targetFlags))
     .addOption(
@@ -76,16 +81,16 @@ export function createInitCommand(setExitCode: (exitCode: number) => void): Comm
       setMountRoot(directory);
       const { files, extended, notes } =
         example !== undefined
-          ? planExampleFiles(example)
+          ? planExampleFiles(example, directory)
           : client !== undefined
-            ? planClientFiles(client, directory)
+            ? planClientFiles(client, directory, force)
             : starter || system === true
               ? planStarterFiles(directory)
-              : await planProjectFiles(directory, { ...target, system }, network);
-      // An existing file is a conflict, unless it is the schema and already up to date.
+              : await planProjectFiles(directory, { ...target, system }, network, force);
+      // An existing file is a conflict, unless it is up to date and only accompanies what was asked for.
       const isConflict = ([name, text]: readonly [string, string]): boolean =>
         existsSync(join(directory, name)) &&
-        (name !== SCHEMA_FILE || readFileSync(join(directory, name), 'utf8') !== text);
+        ((name !== SCHEMA_FILE && extended === undefined) || readFileSync(join(directory, name), 'utf8') !== text);
       const kept = force ? [] : files.filter(isConflict);
       const conflicts = kept.map(([name]) => join(directory, name));
       if (conflicts.length > 0 && extended === undefined)
@@ -99,7 +104,20 @@ export function createInitCommand(setExitCode: (exitCode: number) => void): Comm
         writeAtomically(path, text, 'give --out another folder');
         print(`${escapeToOneLine(path)}\n`);
       }
-      for (const note of [...ignoreOutput(directory), ...notes]) printStderr(`${escapeToOneLine(note)}\n`);
+      const problems = extended === undefined ? [] : await findNightlyProblems(join(directory, extended[0]));
+      for (const note of [...ignoreOutput(directory), ...notes, ...problems]) printStderr(`${escapeToOneLine(note)}\n`);
       setExitCode(0);
     });
+}
+
+/** A flag leaves the other keys alone, and they may not suit its value. */
+async function findNightlyProblems(file: string): Promise<string[]> {
+  try {
+    const { config } = await loadNightlyInputs({ config: file });
+    planNightlyRun(config, { date: new Date().toISOString().slice(0, 10), bugs: [] });
+    return [];
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    return [`Before a nightly run, change the other keys of ${file}: ${error.message}`];
+  }
 }

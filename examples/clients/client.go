@@ -1,4 +1,7 @@
+//go:build ignore
+
 // A client for Ordeal. Each line of input is a request; each gets one line in reply, in any order.
+// The build constraint keeps it out of your own build. Ordeal starts it with "go run".
 package main
 
 import (

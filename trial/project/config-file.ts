@@ -7,8 +7,7 @@ import { type Config, configSchema } from './config.ts';
 import { isEmptyYaml, parseYaml, readYamlText } from './yaml-file.ts';
 
 /** Throws InputError. */
-export function readConfig(file: string): { config: Config; isEmpty: boolean } {
-  const text = readYamlText(file);
+export function readConfig(file: string, text = readYamlText(file)): { config: Config; isEmpty: boolean } {
   // An empty file is probably a mistake, but `--config /dev/null` is deliberate.
   return { config: parseConfig(text, file), isEmpty: isEmptyYaml(text) && !statSync(file).isCharacterDevice() };
 }

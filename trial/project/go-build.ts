@@ -21,7 +21,7 @@ interface GoProgram {
 
 /** `mentionedPaths` are the absolute paths that the systems mention, likeliest first. The commands run in `root`. */
 export function findGoBuildCommands(root: string, repositoryRoot: string, mentionedPaths: readonly string[]): string[] {
-  const programs = findGoPrograms(repositoryRoot);
+  const programs = findGoPrograms(repositoryRoot, mentionedPaths);
   if (programs.length === 0) return [];
   const outputs = [...new Set(mentionedPaths)].filter(mayBeBuilt);
   const builds = outputs.flatMap((output) => {
@@ -56,10 +56,15 @@ function mayBeBuilt(file: string): boolean {
   return stats.isFile() && (stats.mode & 0o111) !== 0 && readFileSync(file).subarray(0, 100).includes(0);
 }
 
-function findGoPrograms(repositoryRoot: string): GoProgram[] {
+/** A source file that a system mentions is started with `go run`, so it is not what has to be built. */
+function findGoPrograms(repositoryRoot: string, mentionedPaths: readonly string[]): GoProgram[] {
   const files = listSourceFiles(repositoryRoot);
   const modules = files.filter((file) => path.basename(file) === 'go.mod').map((file) => path.dirname(file));
-  const folders = new Set(files.filter(isMain).map((file) => path.dirname(file)));
+  const folders = new Set(
+    files
+      .filter((file) => isMain(file) && !isStarterClient(file) && !mentionedPaths.includes(file))
+      .map((file) => path.dirname(file)),
+  );
   return [...folders].flatMap((folder) => {
     const module = listAncestors(folder).find((candidate) => modules.includes(candidate));
     if (module === undefined) return [];
@@ -67,6 +72,14 @@ function findGoPrograms(repositoryRoot: string): GoProgram[] {
     const names = folder === module ? [name.replace(/\/v\d+$/, ''), folder] : [folder];
     return [{ folder, module, names: names.map((candidate) => path.basename(candidate)) }];
   });
+}
+
+const isStarterClient = (file: string): boolean => /^\/\/ A client for Ordeal\./m.test(readFileSync(file, 'utf8'));
+
+/** Earlier versions of `init` wrote their client without a build constraint. */
+export function hasUnignoredGoClient(root: string): boolean {
+  const file = path.join(root, 'client.go');
+  return existsSync(path.join(root, 'go.mod')) && existsSync(file) && isMain(file) && isStarterClient(file);
 }
 
 function isMain(file: string): boolean {

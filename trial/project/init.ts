@@ -2,14 +2,19 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
+import { isMap, parseDocument } from 'yaml';
+import { z } from 'zod';
 import { formatSqliteApproval } from '../../runtime/pnpm.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
+import { parseSpec } from '../spec/spec.ts';
 import { buildConfigJsonSchema } from './config.ts';
-import { findBuildKey } from './config-file.ts';
+import { listDefaultWorkloads } from './default-trials.ts';
+import { removeKey, setKey } from './edit-config.ts';
 import { findSystemFiles } from './find-system.ts';
+import { hasUnignoredGoClient } from './go-build.ts';
 import { buildInstallCommands, findPnpmFolder, guessBuildCommand, readPackageJson } from './install-steps.ts';
-import { chooseNetworkMode, type NetworkMode } from './network.ts';
+import { chooseNetworkMode, type NetworkMode, requireSupportedNetwork } from './network.ts';
 import {
   chooseNightlyNetwork,
   loadTarget,
@@ -18,48 +23,60 @@ import {
   specFieldsOf,
   type TestTarget,
   targetsOf,
+  withoutUndefined,
 } from './project.ts';
 import { configName, listAncestors, setProjectRoot } from './root.ts';
 import { addBuildKey, formatConfigTemplate, formatWorkflowTemplate, SCHEMA_FILE, WORKFLOW_FILE } from './templates.ts';
-import { readYamlText } from './yaml-file.ts';
+import { parseYaml, readYamlText } from './yaml-file.ts';
 
 export interface NewFiles {
   /** Names are relative to the project. */
   readonly files: readonly (readonly [name: string, text: string])[];
-  /** An existing file with an addition. Writing it loses nothing, so it needs no `--force`. */
+  /** An existing configuration with the keys that were asked for. Writing it needs no `--force`. */
   readonly extended?: readonly [name: string, text: string];
   /** What the user should know or do next. */
   readonly notes: readonly string[];
 }
 
-/** A configuration that already names what to test is kept, unless `flags` name something. Throws InputError. */
-export async function planProjectFiles(directory: string, flags: TestTarget, network?: NetworkMode): Promise<NewFiles> {
+/**
+ * In an existing configuration, each flag changes only its own key. With `force`, one that the user has not edited is
+ * written anew, so that its matrices suit the flags. Throws InputError.
+ */
+export async function planProjectFiles(
+  directory: string,
+  flags: TestTarget,
+  network?: NetworkMode,
+  force = false,
+): Promise<NewFiles> {
   const root = path.resolve(directory);
   setProjectRoot(root);
   const file = configName(root);
   const { system, node, set, workload, model } = normalizeFileNames(flags, root);
-  const hasFlags = (system ?? set ?? workload ?? model ?? network) !== undefined;
-  const existing = hasFlags ? null : openProject().config;
-  const keptConfig =
-    existing !== null && targetsOf(existing).some((entry) => entry.system !== undefined) ? existing : null;
-  const target = keptConfig ?? { system: system ?? findSoleSystemFile(root), node, set, workload, model };
+  const given = withoutUndefined({ system, node, set, workload, model, network });
+  const oldText = readConfigText(root);
+  const editedText = oldText === undefined ? undefined : editConfig(oldText, given, root, force);
+  const edited = editedText === undefined ? undefined : openProject(undefined, editedText).config;
+  const keptConfig = edited === undefined || (force && (await isUnedited(oldText))) ? null : edited;
+  const target = selectTarget(edited ?? { ...given, system: system ?? findSoleSystemFile(root) });
   const targets = keptConfig === null ? [target] : targetsOf(keptConfig);
   const definitions = await loadTarget(...targets);
+  if (keptConfig !== null && Object.keys(given).length > 0) requireValidFlags(given, { ...target, definitions });
+  const namedNetwork = edited?.network ?? network;
 
   // GitHub reads workflows only at the top of a repository.
   const repositoryRoot = listAncestors(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
   const usedNetwork =
     keptConfig === null
-      ? chooseNetworkMode([specFieldsOf({ ...target, definitions })], network)
+      ? chooseNetworkMode([specFieldsOf({ ...target, definitions })], namedNetwork)
       : chooseNightlyNetwork({ ...keptConfig, definitions });
   const workflow = formatWorkflowTemplate(
     buildInstallCommands(root, repositoryRoot, targets, usedNetwork),
     relativePath(repositoryRoot, root),
   );
-  const configText = existsSync(path.join(root, file)) ? readYamlText(path.join(root, file)) : '';
-  // The user's own command is kept, even if the rest of the file is replaced.
-  const ownBuild = keptConfig?.build ?? findBuildKey(configText);
+  const ownBuild = edited?.build;
   const newBuild = ownBuild === undefined ? guessBuildCommand(root, repositoryRoot, targets) : undefined;
+  const newText = editedText !== undefined && newBuild !== undefined ? addBuildKey(editedText, newBuild) : editedText;
+  const isExtended = keptConfig !== null && (newText !== oldText || Object.keys(given).length > 0);
   const tested = [...new Set(targets.flatMap((entry) => entry.node ?? entry.system ?? []))];
   const names = tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name));
   const { dependencies, devDependencies } = readPackageJson(root);
@@ -68,14 +85,17 @@ export async function planProjectFiles(directory: string, flags: TestTarget, net
   return {
     files: [
       ...(keptConfig === null
-        ? [[file, formatConfigTemplate({ ...target, definitions }, network, ownBuild ?? newBuild)] as const]
+        ? [[file, formatConfigTemplate({ ...target, definitions }, namedNetwork, ownBuild ?? newBuild)] as const]
         : []),
       [SCHEMA_FILE, buildConfigJsonSchema()],
       [relativePath(root, path.join(repositoryRoot, WORKFLOW_FILE)), workflow],
     ],
-    ...(keptConfig !== null && newBuild !== undefined && { extended: [file, addBuildKey(configText, newBuild)] }),
+    ...(isExtended && newText !== undefined && { extended: [file, newText] }),
     notes: [
       ...(newBuild === undefined ? [] : [`Check "build" in ${file}, which runs before trials: ${newBuild}`]),
+      ...(hasUnignoredGoClient(root)
+        ? ['client.go is part of your Go build: begin it with "//go:build ignore" and an empty line.']
+        : []),
       tested.length === 0
         ? "No system file was found, so this tests Ordeal's built-in cluster. To test your store: init --force --system FILE"
         : `${file} tests ${names.join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,
@@ -87,6 +107,67 @@ export async function planProjectFiles(directory: string, flags: TestTarget, net
         : [`The workflow needs your approval to build SQLite. Run this, and commit pnpm-workspace.yaml: ${approval}`]),
     ],
   };
+}
+
+/** Undefined if the project has no configuration, or a blank one. Throws InputError unless it is a YAML map. */
+export function readConfigText(root: string): string | undefined {
+  const file = path.join(root, configName(root));
+  const text = existsSync(file) ? readYamlText(file) : '';
+  parseYaml(text, path.relative('.', file), z.looseObject({}));
+  return text.trim() === '' ? undefined : text;
+}
+
+const selectTarget = ({ system, node, set, workload, model }: TestTarget): TestTarget => ({
+  system,
+  node,
+  set,
+  workload,
+  model,
+});
+
+/** Sets the keys of the flags. A configuration that names no system gets the project's system file. */
+function editConfig(
+  text: string,
+  { system: named, node, set = {}, ...others }: TestTarget,
+  root: string,
+  force: boolean,
+): string {
+  const file = configName(root);
+  const isDescribed = isMap(parseDocument(text).get('system'));
+  // This is the name under which commands know the described system.
+  const system = isDescribed && named === `./${file}` ? undefined : named;
+  if (isDescribed && system !== undefined && !force)
+    throw new InputError(`${file} describes a system, which would be lost: nothing was written; --force replaces it`);
+  let edited = text;
+  if (node !== undefined) edited = setKey(removeKey(edited, 'system'), ['node'], node);
+  else if (system !== undefined) edited = setKey(removeKey(edited, 'node'), ['system'], system);
+  for (const [name, value] of Object.entries(set)) edited = setKey(edited, ['set', name], value);
+  for (const [key, value] of Object.entries(others)) edited = setKey(edited, [key], value);
+  if (targetsOf(openProject(undefined, edited).config).some((entry) => entry.system !== undefined)) return edited;
+  const found = findSoleSystemFile(root);
+  return found === undefined ? edited : setKey(edited, ['system'], found);
+}
+
+/** Whether this is just what `init` writes for the configuration's own system. */
+async function isUnedited(text: string | undefined): Promise<boolean> {
+  try {
+    const { config } = openProject();
+    const target = selectTarget(config);
+    return (
+      text === formatConfigTemplate({ ...target, definitions: await loadTarget(target) }, config.network, config.build)
+    );
+  } catch {
+    // Its system may be gone, which is a reason to name another.
+    return false;
+  }
+}
+
+/** The user's other keys are not checked: they may still be those of the system that a flag replaces. */
+function requireValidFlags(given: TestTarget, target: TestTarget): void {
+  const { system, node, definitions } = target;
+  const tested = { ...given, system, node, definitions, set: given.system === undefined ? target.set : given.set };
+  const spec = parseSpec({ seed: 0, ...specFieldsOf({ ...tested, workload: listDefaultWorkloads(tested)[0] }) });
+  requireSupportedNetwork(spec, given.network);
 }
 
 function findSoleSystemFile(root: string): string | undefined {

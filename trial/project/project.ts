@@ -42,14 +42,14 @@ export interface Project {
   readonly isEmpty: boolean;
 }
 
-/** Reads the configuration without running any of its files. Throws InputError. */
-export function openProject(configPath?: string): Project {
+/** Reads the configuration, or `text` in its place, without running any of its files. Throws InputError. */
+export function openProject(configPath?: string, text?: string): Project {
   if (configPath !== undefined) setProjectRoot(path.dirname(configPath));
   const root = projectRoot();
   const defaultFile = path.relative('.', path.join(root, configName(root)));
   const file = configPath ?? (findConfigFiles(root).length > 0 ? defaultFile : null);
   const { config, isEmpty } =
-    file === null ? { config: parseConfig('', 'the defaults'), isEmpty: false } : readConfig(file);
+    file === null ? { config: parseConfig('', 'the defaults'), isEmpty: false } : readConfig(file, text);
   if (isEmpty) printNotes([`${file} is empty, so it sets no system, model or consistency model`]);
   const matrices = config.matrices.map((matrix) => ({
     ...normalizeFileNames(matrix, root),

@@ -2,11 +2,15 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseDocument } from 'yaml';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
+import { InputError } from '../input-error.ts';
 import { buildConfigJsonSchema } from './config.ts';
-import type { NewFiles } from './init.ts';
+import { removeKey, setKey } from './edit-config.ts';
+import { type NewFiles, readConfigText } from './init.ts';
 import { CONFIG_FILE, configName } from './root.ts';
+import { compilesAllJavaFiles, placeFiles } from './starter-placement.ts';
 import { SCHEMA_FILE } from './templates.ts';
 
 const TOY_STORE = 'store.mjs';
@@ -29,43 +33,66 @@ export const LANGUAGES = Object.keys(CLIENTS);
 const readExample = (...parts: string[]): string => readFileSync(join(ordealDirectory(), 'examples', ...parts), 'utf8');
 
 export function planStarterFiles(directory: string): NewFiles {
-  const config = configName(directory);
-  const next = existsSync(join(directory, config))
-    ? `${config} was not changed. To replace it with one that tests this system: ` +
-      'npx ordeal init --force --system ./my-store.js'
-    : 'To make it the system of every command and of a nightly job: npx ordeal init';
-  return { files: ['my-store.js', TOY_STORE].map((name) => [name, readExample(name)]), notes: [next] };
+  const { files, toPath, notes } = placeFiles(
+    directory,
+    ['my-store.js', TOY_STORE].map((name) => [name, readExample(name)]),
+  );
+  // `init` finds a system file by itself only if there is no configuration, and does not look into hidden folders.
+  const hasConfig = existsSync(join(directory, configName(directory)));
+  const systemArgs = hasConfig || notes.length > 0 ? ['--system', toPath('my-store.js')] : [];
+  const command = ordealCommand('init', ...(hasConfig ? ['--force'] : []), ...systemArgs);
+  return { files, notes: [...notes, `To make it the system of every command and of a nightly job: ${command}`] };
 }
 
-export function planClientFiles(language: Language, directory = '.'): NewFiles {
+/** In an existing configuration, it sets only `system`. Throws InputError if that has one, unless `force` is set. */
+export function planClientFiles(language: Language, directory = '.', force = false): NewFiles {
   const config = configName(directory);
   const { name, runner } = CLIENTS[language];
+  const source = readExample('clients', name);
+  const store = [TOY_STORE, readExample(TOY_STORE)] as const;
+  // A build that searches for *.java looks into hidden folders too, but `java` can run a source file of any name.
+  const hidesJava = language === 'java' && compilesAllJavaFiles(directory);
+  const client = hidesJava ? { name: 'ordeal-client', runner: 'java, --source, "17"' } : { name, runner };
+  const clientText = hidesJava ? source.replace('class Client ', 'class OrdealClient ') : source;
+  const { files, toPath, notes } = placeFiles(directory, [[client.name, clientText], store]);
+  const description = readExample('clients', CONFIG_FILE)
+    .replace('python3, ./client.py', `${client.runner}, ${toPath(client.name)}`)
+    .replace(`../${TOY_STORE}`, toPath(TOY_STORE));
+  const oldText = readConfigText(directory);
+  if (oldText !== undefined && !force && ['system', 'node'].some((key) => parseDocument(oldText).has(key)))
+    throw new InputError(
+      `${config} already has a system: nothing was written; --force replaces it, and --out names another folder`,
+    );
+  const system = parseDocument(description).get('system');
   return {
     files: [
-      [name, readExample('clients', name)],
-      [TOY_STORE, readExample(TOY_STORE)],
-      [
-        config,
-        readExample('clients', CONFIG_FILE)
-          .replace('python3, ./client.py', `${runner}, ./${name}`)
-          .replace('../store', './store'),
-      ],
+      ...files,
+      ...(oldText === undefined ? [[config, description] as const] : []),
       [SCHEMA_FILE, buildConfigJsonSchema()],
     ],
+    ...(oldText !== undefined && { extended: [config, setKey(removeKey(oldText, 'node'), ['system'], system)] }),
     notes: [
+      ...notes,
       'To try it: npx ordeal run',
       "With the toy store's bug: npx ordeal run --set reads=copy",
-      `Then put your store into ${config} and ${name}. To add a nightly job: npx ordeal init`,
+      `Then put your store into ${config} and ${files[0]?.[0]}. To add a nightly job: npx ordeal init`,
     ],
   };
 }
 
 /** The indented lines at the head of an example are the commands that install and run it. */
-export function planExampleFiles(store: string): NewFiles {
+export function planExampleFiles(store: string, directory = '.'): NewFiles {
   const folder = STORES.includes(store) ? 'stores' : store;
   const main = `${store}.${YAML_SYSTEMS.includes(store) ? 'yaml' : 'mjs'}`;
   const names = folder === 'stores' ? [main] : readdirSync(join(ordealDirectory(), 'examples', folder));
-  const commands = readExample(folder, main).match(/(?<=^(?:\/\/|#) {3}).+/gm) ?? [];
-  const nightly = `To make it the system of every command and of a nightly job: ${ordealCommand('init', '--system', `./${main}`)}`;
-  return { files: names.map((name) => [name, readExample(folder, name)]), notes: ['To try it:', ...commands, nightly] };
+  const { files, toPath, notes } = placeFiles(
+    directory,
+    names.map((name) => [name, readExample(folder, name)]),
+  );
+  const commands =
+    readExample(folder, main)
+      .replaceAll(`./${main}`, toPath(main))
+      .match(/(?<=^(?:\/\/|#) {3}).+/gm) ?? [];
+  const nightly = `To make it the system of every command and of a nightly job: ${ordealCommand('init', '--system', toPath(main))}`;
+  return { files, notes: [...notes, 'To try it:', ...commands, nightly] };
 }

@@ -1,6 +1,6 @@
 /** The files that `ordeal init` writes: a configuration for the project's system, and a workflow. */
 
-import { parseDocument, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import { MACHINE_FAULTS } from '../../nemesis/lists.ts';
 import { blocksLinks, crashesOnly, findBuiltInFault } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
@@ -13,6 +13,7 @@ import type { CompleteSpec } from '../spec/schema.ts';
 import { parseSpec } from '../spec/spec.ts';
 import { faultsOf, listRoleFaultNames } from '../spec/system-faults.ts';
 import { listDefaultFaultSets, listDefaultWorkloads, listExtraMatrices } from './default-trials.ts';
+import { setKey } from './edit-config.ts';
 import { chooseNetworkMode, type NetworkMode, requireSupportedNetwork } from './network.ts';
 import { specFieldsOf, type TestTarget, withoutUndefined } from './project.ts';
 
@@ -57,8 +58,7 @@ matrices:
     faults:
 ${faultSets.map((set) => `      - [${set.join(', ')}]`).join('\n')}
 ${formatExtraFaults(spec).join('')}${formatRoleHint(spec)}    clients: ${spec.clients}
-    rate: ${spec.ratePerSecond}
-    # workloads: [${listDefaultWorkloads(target).join(', ')}]
+${formatWorkloadLines(target, spec)}
 ${systemOf(spec).roles === undefined ? `    # nodes: [${spec.nodes}]\n` : ''}    # time: ${spec.timeMs / 1000}s    # without it, a trial lasts as long as the system's failovers need
 ${extraMatrices.join('')}
 # Trials that must fail, to show that the checkers work. If one passes, the run is reported as broken.
@@ -76,21 +76,25 @@ memory:
 `;
 }
 
+/** A nightly run asks a user's client for its methods, and the workloads that fit may need another rate. */
+function formatWorkloadLines(target: TestTarget, spec: CompleteSpec): string {
+  const { operations, runsPrograms } = systemOf(spec);
+  const isOpen = operations === undefined && !runsPrograms && (target.workload ?? target.model) === undefined;
+  const rate = `rate: ${spec.ratePerSecond}`;
+  const workloads = `# workloads: [${listDefaultWorkloads(target).join(', ')}]`;
+  return isOpen
+    ? `    # ${rate}\n    ${workloads}    # without it, those that fit the client, as in a hunt`
+    : `    ${rate}\n    ${workloads}`;
+}
+
 function formatBuildKey(build: string | undefined): string {
   const line = build === undefined ? '# build: make\n' : stringify({ build }, { lineWidth: 0 });
   return `# A shell command that builds the store. It runs once before the trials of each command.\n${line}`;
 }
 
 /** Adds the key `build` to the text of a configuration that lacks it. */
-export function addBuildKey(text: string, build: string): string {
-  const lines = `${text.endsWith('\n') ? '' : '\n'}\n${formatBuildKey(build)}`;
-  const appended = text + (text.includes('\r\n') ? lines.replaceAll('\n', '\r\n') : lines);
-  if (parseDocument(appended).errors.length === 0) return appended;
-  // Appending keeps the user's layout, but does not work if the whole file is indented or in braces.
-  const document = parseDocument(text);
-  document.set('build', build);
-  return document.toString({ lineWidth: 0 });
-}
+export const addBuildKey = (text: string, build: string): string =>
+  setKey(text, ['build'], build, `\n${formatBuildKey(build)}`);
 
 /** `init` itself runs outside the namespaces, where more faults are possible. */
 function listNamespaceFaultSets(spec: CompleteSpec): string[][] {
