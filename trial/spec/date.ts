@@ -1,6 +1,6 @@
 /**
  * The date at which the wall clocks of simulated servers and Maelstrom programs begin. It must be recent, or a new
- * certificate would not be valid yet. Programs read it, so it is part of the spec, and of each command that repeats one.
+ * certificate would not be valid yet. Programs read it, so it is part of the spec, and of each printed command.
  *
  * A series chooses its date once, and gives it to all its specs. It is no part of what identifies a check or a failure.
  */
@@ -28,8 +28,8 @@ export function isValidDate(text: string): boolean {
 }
 
 /**
- * The date for new trials: the given one, or that of ORDEAL_DATE, or "now". That is rounded up to a full hour, so that a
- * command that is typed twice usually gives the same trace. Throws InputError.
+ * The date for new trials: the given one, or that of ORDEAL_DATE, or "now". That is rounded up to a full hour, so that
+ * a command that is typed twice usually gives the same trace. Throws InputError.
  */
 export function chooseDate(given?: string): string {
   const date = given ?? (process.env.ORDEAL_DATE || NOW);

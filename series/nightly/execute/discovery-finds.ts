@@ -1,4 +1,4 @@
-/** Stores the failures of the brief trials that chose a nightly run's workloads. They may not recur later in the run. */
+/** Stores the failures of the brief trials that chose a nightly run's workloads. They may not recur. */
 
 import type { TrialSummary } from '../../summary.ts';
 import type { WorkloadDiscovery } from '../discover-workloads.ts';

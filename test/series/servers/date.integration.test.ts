@@ -67,6 +67,11 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a simulated server w
     await ordeal(`repro ${trial} --date now`, 0);
   });
 
+  it('gets the date of its hunt, from the planning on', async () => {
+    const { ordeal } = createProject(Date.parse('2026-06-01'));
+    await ordeal('hunt --world simulator --date 2026-06-01 --faults none --time 1s --seeds 1 --threads 1', 0);
+  });
+
   it("gets the date of its nightly run, which the run's command names", async () => {
     const { root, ordeal } = createProject(Date.parse('2026-06-01'));
     await ordeal('nightly --date 2026-06-01 --budget 1h --quiet', 0);
