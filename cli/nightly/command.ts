@@ -4,10 +4,13 @@
  */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
+import { discoverWorkloads } from '../../series/nightly/discover-workloads.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
@@ -18,11 +21,13 @@ import { executeNightlyRun } from '../../series/nightly/run.ts';
 import type { QueuedNightlyRun } from '../../series/queue/nightly/sender.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
+import { chooseDate } from '../../trial/spec/date.ts';
 import { parseDurationFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import { buildStore } from '../build.ts';
 import { createVerboseOption, DEFAULT_RESULTS_FOLDER } from '../flags/parsers.ts';
 import { createConfigOption } from '../flags/project.ts';
+import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { onShutdownRequest } from '../shutdown.ts';
@@ -38,6 +43,7 @@ interface NightlyFlags {
   readonly out: string;
   readonly store: string;
   readonly seedOf?: string;
+  readonly date?: string;
   readonly queue?: string;
   readonly shard?: Shard;
   readonly bug?: string[];
@@ -82,6 +88,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     .option('--workload <name>', "what its clients do in place of the configuration's workloads: a name or a file")
     .option('--store <dir>', 'the results folder, which records earlier nightly runs', DEFAULT_RESULTS_FOLDER)
     .option('--seed-of <date>', 'use the plan of this date, such as 2026-11-20 (default: today, UTC)', parseDateFlag)
+    .option('--date <date>', 'the date that simulated servers and programs see, as for run; regressions keep their own')
     .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', parseShardFlag)
     .addOption(
       new Option(
@@ -94,7 +101,7 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
       'plant bugs in every trial, to check that the run fails; it is left out of trends',
       parseListFlag,
     )
-    .option('--dry-run', 'print the plan and exit')
+    .option('--dry-run', 'print the plan and exit; a system is started briefly if its workloads must be chosen')
     .option('--json', 'print the result as one JSON object')
     .addOption(createVerboseOption())
     .option('--quiet', 'no progress on standard error')
@@ -109,16 +116,36 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
 async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
   await buildStore(flags);
   const startedAt = performance.now();
-  const { file, config, regressions, notes } = await loadNightlyInputs(flags);
+  const { file, config: configured, regressions, notes } = await loadNightlyInputs(flags);
   for (const note of notes) printProblem(note);
+  const simulatedDate = chooseDate(flags.date);
+  const { discoveries, isInterrupted } = await withInterruptibleRunner({}, async (runner, signal) => ({
+    discoveries: await discoverWorkloads(configured, {
+      runner,
+      signal: abortAfter(configured.budget, signal),
+      date: simulatedDate,
+    }),
+    isInterrupted: signal.aborted,
+  }));
+  const discoveredWorkloads = discoveries.map(({ system, settings, workloads }) => ({ system, settings, workloads }));
+  const config = { ...configured, discoveredWorkloads };
   const date = flags.seedOf ?? readUtcDate();
-  const fullPlan = planNightlyRun(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
+  const fullPlan = planNightlyRun(config, {
+    date,
+    simulatedDate,
+    bugs: flags.bug ?? [],
+    regressions,
+    shards: flags.shard?.count,
+  });
   const shard = flags.shard ?? null;
   const plan = shard === null ? fullPlan : selectShard(fullPlan, shard);
   if (flags.dryRun) {
     if (flags.json) printJson(plan);
     else print(describePlan(plan, shard));
-    return 0;
+    const finds = discoveries.flatMap(({ tally }) => [...tally.finds.keys()]);
+    for (const { summary } of finds) printProblem(`a trial that chose the workloads had a violation: ${summary}`);
+    if (finds.length > 0) return exitCodeOf('violation');
+    return isInterrupted ? EXIT_INTERRUPTED : 0;
   }
   for (const item of plan.items) if (item.kind === 'trial') requireHostSupport(item.spec);
   prepareOutputDirectory(flags.out);
@@ -139,6 +166,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
     interrupt.abort();
   };
   const stopListening = onShutdownRequest(onSignal);
+  if (isInterrupted) onSignal();
   let queued: QueuedNightlyRun | undefined;
   let isFinished = false;
   try {
@@ -160,6 +188,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       id: shard === null && plan.bugs.length === 0 ? runLog.claimId(plan.date) : runLog.freshId(plan.date),
       remote: queued,
       planningMs,
+      discoveries,
       shard,
       config: file,
       targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),
@@ -195,7 +224,7 @@ function pruneOldPasses(directory: string, config: Config, nightlyRuns: Paramete
   }
 }
 
-/** The only place where planning reads the clock: the plan depends on the date, not the time. */
+/** The plan's seeds depend on the date, not the time. */
 export function readUtcDate(): string {
   return new Date().toISOString().slice(0, 10);
 }

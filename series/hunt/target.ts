@@ -18,5 +18,6 @@ export type HuntTarget = Pick<
   | 'expect'
   | 'holdMs'
   | 'check'
+  | 'date'
   | 'definitions'
 >;

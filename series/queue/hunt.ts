@@ -58,6 +58,7 @@ export const huntWorkSchema = z.object({
       holdMs: countSchema,
       options: specSchema.shape.options,
       network: specSchema.shape.network,
+      date: specSchema.shape.date,
       nodes: countSchema,
       deletes: z.boolean(),
       largeValues: z.boolean(),

@@ -89,6 +89,10 @@ export const FIELDS = {
     help: "proxies: the nodes share a host, and Ordeal's proxies link them; namespaces: each node has its own address and host name (default: the system's, or proxies)",
     choices: NETWORK_MODES,
   },
+  date: {
+    flag: '--date <date>',
+    help: 'the date that simulated servers and programs see: 2027-01-31T14:00Z, now, or legacy for early 2025 (default: now, rounded up to a full hour)',
+  },
   clients: { flag: '--clients <n>', help: 'concurrent clients (default: 15)', ...integer },
   readers: {
     flag: '--no-readers',
@@ -195,6 +199,7 @@ const ALWAYS_PRINTED: readonly string[] = [
   'faults',
   'seed',
   'world',
+  'date',
 ];
 
 /**

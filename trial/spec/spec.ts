@@ -14,6 +14,7 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import { describeUnknownName, findClosestName, InputError } from '../input-error.ts';
+import { chooseDate, LEGACY_DATE } from './date.ts';
 import {
   BUILT_IN_DEFINITIONS,
   type Definitions,
@@ -48,7 +49,7 @@ const CRASH_POINT_PPM = 600_000;
  * field. `nameOf` can replace that name with the flag that the user typed.
  */
 export function parseSpec(input: unknown, nameOf: NameOf = (field) => field): CompleteSpec {
-  const written = parseFields(input, nameOf);
+  const written = settleDate(parseFields(input, nameOf), input as SpecInput);
   const system = systemOf(written);
   requireSystemSupport(written, system);
   const spec = { ...written, ...computeDefaults(written, input as SpecInput, system) };
@@ -88,6 +89,12 @@ function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
   const { network: _, ...others } = parsed;
   const network = resolveNetwork(parsed, fields.version !== undefined);
   return { ...others, ...(network && { network }) };
+}
+
+/** Each trial under the tracer gets a date, and no other keeps one. */
+function settleDate({ date, ...spec }: ParsedFields, given: SpecInput): ParsedFields {
+  if (!trialTraits(spec).isTraced) return spec;
+  return { ...spec, date: chooseDate(date ?? (given.version === undefined ? undefined : LEGACY_DATE)) };
 }
 
 function findUnknownNames(
