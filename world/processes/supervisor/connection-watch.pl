@@ -44,10 +44,10 @@ sub install_filter {
 sub start_watch {
   open $log, '+>>', $LOG_PATH or return 0;
   my $descriptor = install_filter();
-  # Without CAP_SYS_ADMIN, a filter needs no_new_privs.
+  # Without CAP_SYS_ADMIN, a filter needs no_new_privs, under which sudo fails.
   my $PR_SET_NO_NEW_PRIVS = 38;
-  $descriptor = install_filter()
-    if $descriptor < 0 && $! == $EACCES && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
+  my $may_retry = $descriptor < 0 && $! == $EACCES && !$ENV{WATCH_USES_SUDO};
+  $descriptor = install_filter() if $may_retry && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
   write_log($descriptor < 0 ? 'hidden' : 'watched');
   return 0 if $descriptor < 0;
   open $notifications, '<&=', $descriptor or die "cannot watch connections: $!\n";

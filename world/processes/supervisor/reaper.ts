@@ -41,6 +41,8 @@ const WATCH_NUMBERS = {
 } as const;
 /** Earlier kernels can hold a system call, but cannot let it go on. */
 const WATCH_KERNEL_MIN = '5.5';
+/** As a word of a command, or of its shell script. */
+const SUDO = /(?:^|[\s/;&|(])(?:sudo|doas)(?:\s|$)/;
 
 /** Asks for a log of the program's connections, in the file `log` and under the name `node`. */
 export interface ConnectionWatch {
@@ -94,20 +96,21 @@ export function wrapInReaper({ command, env }: SpawnCommand, watch?: ConnectionW
     command: ['perl', script, ...(SYSTEM_CALLS[process.arch] ?? []).map(String)],
     env: {
       PATH: process.env.PATH,
-      ...(watch && buildWatchEnv(watch)),
+      ...(watch && buildWatchEnv(watch, command)),
       ...toNumberedVariables('WORD_', command),
       ...toNumberedVariables('VARIABLE_', variables),
     },
   };
 }
 
-function buildWatchEnv({ node, log }: ConnectionWatch): NodeJS.ProcessEnv {
+function buildWatchEnv({ node, log }: ConnectionWatch, command: readonly string[]): NodeJS.ProcessEnv {
   if (release().localeCompare(WATCH_KERNEL_MIN, 'en', { numeric: true }) < 0) return {};
   const column = process.arch === 'x64' ? 0 : 1;
   return {
     WATCH_SCRIPT: path.join(ordealDirectory(), WATCH_SCRIPT),
     WATCH_NODE: node,
     WATCH_LOG: log,
+    ...(command.some((word) => SUDO.test(word)) && { WATCH_USES_SUDO: '1' }),
     WATCH_CALLS: Object.entries(WATCH_NUMBERS)
       .map(([name, numbers]) => `${name} ${numbers[column]}`)
       .join(' '),
