@@ -36,3 +36,6 @@ export function listHostEntries(nodes: readonly NodeId[]): string[] {
     `${CLIENTS_HOST.address} ${CLIENTS_HOST.name}`,
   ];
 }
+
+/** Only those names exist. With `files` alone, Go before 1.20 would answer another with no address and no error. */
+export const NSSWITCH_HOSTS = 'hosts: files [NOTFOUND=return] dns';

@@ -7,13 +7,11 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CLIENTS_HOST, listHostEntries } from '../../hosts.ts';
+import { CLIENTS_HOST, listHostEntries, NSSWITCH_HOSTS } from '../../hosts.ts';
 import type { NodeId } from '../../world.ts';
 
 /** A Unix socket reaches beyond a network namespace, so these daemons would answer with the machine's names. */
 const RESOLVER_SOCKETS = ['/var/run/nscd/socket', '/run/systemd/resolve/io.systemd.Resolve'];
-/** With `files` alone, Go before 1.20 would answer an unknown name with no address and no error. */
-const NSSWITCH_HOSTS = 'hosts: files [NOTFOUND=return] dns';
 /** For resolvers that ask DNS regardless of nsswitch.conf. Nothing listens there, and only musl waits nonetheless. */
 const RESOLV_CONF = 'nameserver 127.0.0.1\noptions timeout:1 attempts:1\n';
 const IPV6_LOOPBACK = /^[ \t]*::1[ \t].*$/gm;

@@ -16,8 +16,8 @@ address = socket.gethostbyname(name)
 def show(what, find):
     try:
         found = find()
-    except socket.gaierror:
-        found = "unknown name"
+    except socket.gaierror as error:
+        found = error.strerror
     except OSError as error:
         found = errno.errorcode.get(error.errno, "no answer")
     print(f"{what}: {found}", flush=True)

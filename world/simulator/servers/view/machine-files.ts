@@ -5,7 +5,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { listHostEntries } from '../../../hosts.ts';
+import { listHostEntries, NSSWITCH_HOSTS } from '../../../hosts.ts';
 import type { NodeId } from '../../../world.ts';
 import {
   BACKLOG_MAX,
@@ -35,6 +35,14 @@ const MEMORY_MB = {
   Hugepagesize: 2,
 };
 
+const listNameServices = (hosts: string): string[] => [
+  'passwd: files',
+  'group: files',
+  hosts,
+  'services: files',
+  'protocols: files',
+];
+
 /** The lines of each file. An empty list hides the host's file without writing one. The rest of /etc is the host's. */
 const ETC_FILES = {
   '/etc/passwd': [
@@ -46,7 +54,7 @@ const ETC_FILES = {
   '/etc/hostname': [HOST_NAME],
   '/etc/hosts': [`127.0.0.1 localhost ${HOST_NAME}`],
   '/etc/resolv.conf': ['nameserver 127.0.0.1'],
-  '/etc/nsswitch.conf': ['passwd: files', 'group: files', 'hosts: files dns', 'services: files', 'protocols: files'],
+  '/etc/nsswitch.conf': listNameServices('hosts: files dns'),
   '/etc/machine-id': ['0123456789abcdef0123456789abcdef'],
   '/etc/timezone': ['Etc/UTC'],
   '/etc/localtime': [],
@@ -74,7 +82,11 @@ const PROC_FILES = {
  */
 export function writeMachineFiles(folder: string, hosts?: readonly NodeId[]): VirtualMount[] {
   const toRealPath = (virtual: string): string => path.join(folder, MACHINE_FOLDER, virtual);
-  const hostFiles = hosts && { '/etc/hosts': listHostEntries(hosts), '/etc/hostname': [] };
+  const hostFiles = hosts && {
+    '/etc/hosts': listHostEntries(hosts),
+    '/etc/hostname': [],
+    '/etc/nsswitch.conf': listNameServices(NSSWITCH_HOSTS),
+  };
   for (const [virtual, lines] of Object.entries({ ...ETC_FILES, ...PROC_FILES, ...hostFiles })) {
     fs.mkdirSync(path.dirname(toRealPath(virtual)), { recursive: true });
     if (lines.length > 0) fs.writeFileSync(toRealPath(virtual), `${lines.join('\n')}\n`);
