@@ -97,7 +97,7 @@ export async function loadTrial(
       .map((role) => ({ of: role, text: `the ${role} ${spec[role]} replaces the recorded one` })),
     ...Object.entries(flags.set ?? {})
       .filter(([name, value]) => String(value) !== String(recorded.options?.[name]))
-      .map(([name]) => ({ of: 'option', text: `the option ${name} differs from the recorded one` })),
+      .map(([name]) => ({ of: 'option' as const, text: `the option ${name} differs from the recorded one` })),
   ];
   if (spec.date !== recorded.date)
     changes.push({ of: 'date', text: `the date ${spec.date} replaces the recorded one` });
