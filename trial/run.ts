@@ -72,9 +72,11 @@ export interface ReplayInput extends Pick<SimulatedTrial, 'traceHash'> {
   readonly isPreflight?: boolean;
 }
 
-/** A run has plain values if its preflight ruled out large ones. Its record and its replay must have them too. */
-const toSpecAsRun = (spec: CompleteSpec, { verdict }: SimulatedTrial): CompleteSpec =>
-  verdict.coverage?.noLargeValues === undefined ? spec : withPlainValues(spec);
+/** A run may have had plain values in place of large ones, or another network. Its record and its replay must too. */
+function toSpecAsRun(given: CompleteSpec, { verdict, network }: SimulatedTrial): CompleteSpec {
+  const spec = network === undefined ? given : { ...given, network };
+  return verdict.coverage?.noLargeValues === undefined ? spec : withPlainValues(spec);
+}
 
 /** Undefined unless the run has noted its native code, as simulated servers do in a run with details. */
 export function buildReplayInput(spec: CompleteSpec, run: SimulatedTrial): ReplayInput | undefined {

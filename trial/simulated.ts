@@ -55,6 +55,8 @@ export interface SimulatedTrial {
   readonly hasOnlyRecordedVariables?: true | undefined;
   /** What the programs inherited in that case. */
   readonly inherited?: EnvVariables;
+  /** Set if the nodes could not start in the spec's network, and so ran in this one. */
+  readonly network?: CompleteSpec['network'];
   /** The trial found nothing, but the fault-free run before it failed. The verdict and the record are of that run. */
   readonly onlyPreflightFailed?: boolean;
   /** Set if the record and `nativeCode` are those of a preflight: what `replayPreflight` needs, and must give. */

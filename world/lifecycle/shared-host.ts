@@ -1,6 +1,7 @@
 /** Recognises a start that failed because each node expects a host of its own, and says how to give it one. */
 
 import { ADD_NAMESPACES } from '../../history/reasons/peers.ts';
+import type { Reason } from '../../history/reasons/reason.ts';
 import type { Addresses } from '../processes/network/control.ts';
 
 /** As the C libraries, Go, Java, Node and Erlang put it. */
@@ -18,3 +19,6 @@ export function adviseOwnHosts({ nodes }: Addresses, output: readonly string[]):
     return `a host name did not resolve: if the nodes call each other by name, ${ADD_NAMESPACES}`;
   return undefined;
 }
+
+export const advisesOwnHosts = ({ code, data }: Reason): boolean =>
+  (code === 'program-exited' || code === 'node-not-ready') && data.advice !== undefined;
