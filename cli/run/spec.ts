@@ -10,7 +10,7 @@ import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { buildRerunSpec } from '../../series/repro/rerun-spec.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { isSameName } from '../../trial/project/names.ts';
-import { requireSupportedNetwork } from '../../trial/project/network.ts';
+import { rejectUnusableNamespaces } from '../../trial/project/network.ts';
 import { applyProject, type ProjectFlags, specFieldsOf } from '../../trial/project/project.ts';
 import { loadSpec, loadTrial } from '../../trial/project/recorded.ts';
 import { chooseDate } from '../../trial/spec/date.ts';
@@ -52,7 +52,7 @@ export async function buildRunSpec(flags: SpecFlags): Promise<CompleteSpec> {
   const nameOf = (field: string): string => (field in flagFields ? flagOf(field as FieldName) : field);
   const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);
   requireHoldTimeUsed({ ...spec, holdMs: flagFields.holdMs });
-  requireSupportedNetwork(spec, flags.network);
+  rejectUnusableNamespaces(spec, flags.network);
   return spec;
 }
 

@@ -72,6 +72,9 @@ export const SENTENCES = {
   'link-bypassed': ({ node, to, how }: StringFields<'node' | 'to' | 'how'>) =>
     `${node} bypassed a network fault: it reached ${to} ${how}, not through their proxy. ` +
     `To fix this, ${ADD_NAMESPACES}. ${OR_SHARE_ADDRESSES}`,
+  'call-interrupted': ({ node, output }: StringFields<'node' | 'output'>) =>
+    `node ${node} exited after an interrupted system call, which Ordeal's watch on its connections can cause: ` +
+    `${ADD_NAMESPACES}, which needs no watch; it wrote: ${output}`,
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',

@@ -74,6 +74,9 @@ export async function discoverWorkloads(
       const hunt: Hunt = isDeterministic
         ? { kind: 'servers', world: 'simulator', target, bugs: [], plan }
         : { kind: 'processes', world: 'processes', target, bugs: [], plan };
+      printNotes(
+        Object.entries(plan.leftOut).map(([name, why]) => `the matrix "${matrix.name}" does without ${name}: ${why}`),
+      );
       discoveries.push({ system, settings, workloads: plan.workloads, hunt, tally });
     } catch (error) {
       if (!(error instanceof InputError)) throw error;

@@ -14,6 +14,7 @@ import { crashesNodes, strikesRepeatedly } from '../../nemesis/lookup.ts';
 import { paramsOf } from '../../nemesis/scheduling/params.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { selectTestedFields } from '../../trial/spec/tested.ts';
 import { defaultRecoveryMs } from '../../trial/spec/timing.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildCalibrationSpec, CALIBRATION_LENGTHS_MS } from '../hunt/programs/plan.ts';
@@ -53,10 +54,10 @@ const canMeasureFailover = (spec: CompleteSpec): boolean =>
 /** The time that the system needs to replace a leader: measured for simulated programs, and otherwise as it states. */
 export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
   if (!canMeasureFailover(spec)) return systemOf(spec).failoverMs || undefined;
-  const { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs } = spec;
-  const tested = { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs };
+  const { check, startMs, recoveryMs, world, environment } = spec;
+  const tested = { ...selectTestedFields(spec), check, startMs, recoveryMs, world, environment };
   const runCalibration = async (seed: number, timeMs: number) => {
-    const seeded = { ...tested, seed, world: spec.world, environment: spec.environment, date: spec.date };
+    const seeded = { ...tested, seed };
     const trial = await runner.run(buildCalibrationSpec(seeded, timeMs), {
       purpose: 'probe',
       tally,

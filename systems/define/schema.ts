@@ -4,6 +4,7 @@
 
 import { z } from 'zod';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
+import { NETWORK_MODES } from '../../world/hosts.ts';
 import type { NodeDefinition } from './hosted/node.ts';
 import { NODES_OF_ROLES_MAX } from './roles.ts';
 import type { AnySystem, OptionDefaults, System } from './system.ts';
@@ -84,7 +85,7 @@ export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySyst
     roles: z.record(z.string(), roleSchema).optional(),
     namedNodes: names.optional(),
     ports: ports.refine((given) => Object.keys(given).length > 0, 'must have at least one port').optional(),
-    network: z.enum(['proxies', 'namespaces']).optional(),
+    network: z.enum(NETWORK_MODES).optional(),
     startMs: z.number().int().min(100).max(3_600_000).optional(),
     urls: z.array(z.url()).min(1).optional(),
     urlsGiven: callback,

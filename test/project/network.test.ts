@@ -8,6 +8,8 @@ import { trial } from '../../library/trial.ts';
 import { withoutSimulatorFaults } from '../../series/hunt/worlds.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { planNightlyRun } from '../../series/nightly/plan.ts';
+import { buildNeighbourSpec } from '../../series/repro/neighbours.ts';
+import { generateLongScenarios, generateScenarios } from '../../series/repro/sites/scenarios.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import { buildOriginalSpec, withOriginal } from '../../trial/spec/original.ts';
 import { parseSpecForJudging, parseStoredSpec } from '../../trial/stored.ts';
@@ -53,6 +55,14 @@ it.each([{ system: HOSTS }, { system: PLAIN, network: 'namespaces' }])(
     await expect(run({ ...flags, faults: ['slow'] })).rejects.toThrow('only drop packets: use --world simulator');
   },
 );
+
+it('every scenario that repro derives from a spec has its network and date', async () => {
+  const given = { network: 'namespaces', date: '2027-01-31T14:00Z' };
+  const spec = await run({ system: PLAIN, world: 'simulator', nodes: 1, faults: ['kill'], ...given });
+  const derived = [...generateScenarios(spec, 'kill'), ...generateLongScenarios(spec), buildNeighbourSpec(spec, 1)];
+  expect(derived.length).toBeGreaterThan(5);
+  expect(derived.map(({ network, date }) => ({ network, date }))).toEqual(derived.map(() => given));
+});
 
 describe('a stored spec without a network', () => {
   it.each([

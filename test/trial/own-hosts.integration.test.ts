@@ -29,3 +29,13 @@ it.skipIf((await lacksPtrace()) || lacks('python3')).each([
   onTestFinished(() => database.close());
   expect((database.getTrial('latest').spec as { network?: string }).network).toBe(network);
 });
+
+it.skipIf((await lacksPtrace()) || lacks('python3'))('the preflight of large values has the same network', async () => {
+  const spec = { system: './system.mjs', world: 'simulator', faults: [], timeMs: 1000, seed: 1, valueBytes: 100 };
+  // On one host, Ordeal would refuse this system.
+  const system = SYSTEM.replace('nodes: 2,', '$& ports: { client: 8000 },');
+  const root = projectWith({ 'system.mjs': system, 'spec.json': JSON.stringify(spec) });
+  const flags = '--system ./system.mjs --spec spec.json --network namespaces --json'.split(' ');
+  const { out, err } = await ordealIn(root, 'run', ...flags);
+  expect(out, err).toMatch(/"outcome": ?"(pass|vacuous)"/);
+});

@@ -11,6 +11,7 @@ import { DEFAULT_LOOKBACK_RUNS } from '../../history/store/nightly-run.ts';
 import { validatedDescriptionSchema } from '../../systems/define/yaml/validate.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
+import { NETWORK_MODES } from '../../world/hosts.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
 import { describeUnknownName } from '../input-error.ts';
 import { plantedBugs } from '../spec/choices.ts';
@@ -182,7 +183,7 @@ export const configSchema = z.strictObject({
   workload: workload.optional().describe('What clients do: a name or a file. Default: `register`.'),
   expect,
   network: z
-    .enum(['proxies', 'namespaces'])
+    .enum(NETWORK_MODES)
     .optional()
     .describe('How the nodes are linked, as with `--network`. Default: `proxies`, unless the system needs namespaces.'),
   budget: duration

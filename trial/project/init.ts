@@ -14,7 +14,7 @@ import { removeKey, setKey } from './edit-config.ts';
 import { findSystemFiles } from './find-system.ts';
 import { hasUnignoredGoClient } from './go-build.ts';
 import { buildInstallCommands, findPnpmFolder, guessBuildCommand, readPackageJson } from './install-steps.ts';
-import { chooseNetworkMode, type NetworkMode, requireSupportedNetwork } from './network.ts';
+import { chooseNetworkMode, type NetworkMode, rejectUnusableNamespaces } from './network.ts';
 import {
   chooseNightlyNetwork,
   loadTarget,
@@ -167,7 +167,7 @@ function requireValidFlags(given: TestTarget, target: TestTarget): void {
   const { system, node, definitions } = target;
   const tested = { ...given, system, node, definitions, set: given.system === undefined ? target.set : given.set };
   const spec = parseSpec({ seed: 0, ...specFieldsOf({ ...tested, workload: listDefaultWorkloads(tested)[0] }) });
-  requireSupportedNetwork(spec, given.network);
+  rejectUnusableNamespaces(spec, given.network);
 }
 
 function findSoleSystemFile(root: string): string | undefined {

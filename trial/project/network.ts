@@ -28,7 +28,7 @@ export function chooseNetworkMode(tested: readonly SpecNames[], chosen?: Network
 }
 
 /** Throws InputError if the system cannot be put into namespaces. */
-export function requireSupportedNetwork(tested: SpecNames, network: NetworkMode | undefined): void {
+export function rejectUnusableNamespaces(tested: SpecNames, network: NetworkMode | undefined): void {
   if (network === 'namespaces' && !systemOf(tested).usesNetworkMode)
     throw new InputError(`--network namespaces: the system "${tested.system}" has a network of its own`);
 }

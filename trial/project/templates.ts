@@ -13,7 +13,7 @@ import { parseSpec } from '../spec/spec.ts';
 import { listRoleFaultNames } from '../spec/system-faults.ts';
 import { listDefaultFaultSets, listDefaultWorkloads, listExtraMatrices } from './default-trials.ts';
 import { setKey } from './edit-config.ts';
-import { type NetworkMode, requireSupportedNetwork } from './network.ts';
+import { type NetworkMode, rejectUnusableNamespaces } from './network.ts';
 import { specFieldsOf, type TestTarget, withoutUndefined } from './project.ts';
 
 export const SCHEMA_FILE = 'ordeal.schema.json';
@@ -23,7 +23,7 @@ export const WORKFLOW_FILE = '.github/workflows/ordeal.yml';
 export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkMode, build?: string): string {
   const [workload] = listDefaultWorkloads(target);
   const spec = parseSpec({ seed: 0, ...specFieldsOf({ ...target, workload, network }) });
-  requireSupportedNetwork(spec, network);
+  rejectUnusableNamespaces(spec, network);
   const faultSets = listDefaultFaultSets(spec);
   const targetFields = withoutUndefined({
     ...target,

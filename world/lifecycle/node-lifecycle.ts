@@ -51,7 +51,7 @@ export interface NodeRunner<I extends Incarnation> {
   clear(incarnation: I): void;
   status?(): HostedStatus | null | undefined;
   /** Finds a limitation of the world that may have caused its failure. The store is then not to blame. */
-  findLimitCause?(incarnation: I): Reason | null;
+  findLimitCause?(incarnation: I, end: ProcessEnd): Reason | null;
   stateChanged?(state: NodeState): void;
   readonly toRealPath?: PathTranslator;
 }
@@ -227,7 +227,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
       : findDenyingProfile(program.command, [output.errorLine ?? '', ...end.output]);
     const { reason, ...facts } = this.#explainExit(program, end, output, output.crash ?? quotedOutput);
     const { faultedDependency } = incarnation;
-    const worldLimitation = this.#runner.findLimitCause?.(incarnation) ?? null;
+    const worldLimitation = this.#runner.findLimitCause?.(incarnation, end) ?? null;
     if (appArmorProfile !== null)
       this.endAsBroken(
         incarnation,

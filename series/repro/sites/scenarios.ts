@@ -10,6 +10,7 @@ import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { hasPickedOperations } from '../../../trial/spec/script.ts';
+import { selectTestedFields } from '../../../trial/spec/tested.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
 import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
 import type { SiteCrash } from './reached.ts';
@@ -54,28 +55,13 @@ function withLongWait(fault: ScheduledFault): ScheduledFault {
 
 /** One seed of a hunt for each way to wait for timers, compact or write large values. The last costs the most. */
 function listHuntScenarios(spec: CompleteSpec, crashKind: string): CompleteSpec[] {
-  const { system, options, workload, model, expect, holdMs, check, nodes, deletes, largeValues, definitions } = spec;
-  const { startMs, recoveryMs, environment, date } = spec;
+  const { workload, nodes, check, deletes, largeValues, startMs, recoveryMs, environment } = spec;
   const faults = [crashKind, ...listPossibleFaults(spec).filter(compactsLogs)];
   const hunt: Hunt = {
     kind: 'servers',
     world: 'simulator',
     bugs: [],
-    target: {
-      system,
-      options,
-      workload,
-      model,
-      expect,
-      holdMs,
-      check,
-      nodes,
-      deletes,
-      largeValues,
-      date,
-      definitions,
-      faults,
-    },
+    target: { ...selectTestedFields(spec), check, deletes, largeValues, faults },
     plan: { workloads: [workload], sizes: [nodes], faults, timeMs: null, startMs, recoveryMs, leftOut: {} },
   };
   const byStyle = new Map<string, CompleteSpec>();

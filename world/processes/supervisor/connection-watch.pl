@@ -108,19 +108,28 @@ sub find_listeners {
   return @inodes;
 }
 
-sub log_destination {
-  my ($thread, $socket, $address) = @_;
+# Returns the host's bytes and the port, or nothing for an address that is not IP's.
+sub parse_address {
+  my ($address) = @_;
   my ($family, $port) = unpack 'S n', $address;
   return unless $family == $AF_INET || $family == $AF_INET6;
+  return (unmap($family == $AF_INET ? substr $address, 4, 4 : substr $address, 8, 16), $port);
+}
+
+sub format_host { length $_[0] == 4 ? join '.', unpack 'C4', $_[0] : join ':', unpack '(H4)8', $_[0] }
+
+sub log_destination {
+  my ($thread, $call, $socket, $address) = @_;
+  my ($host, $port) = parse_address($address) or return;
   my $protocol = protocol_of($socket) or return;
-  my $host = unmap($family == $AF_INET ? substr $address, 4, 4 : substr $address, 8, 16);
   # Linux takes the unspecified address for loopback.
   $host = length $host == 4 ? "\x7f\0\0\1" : "\0" x 15 . "\1" if $host !~ /[^\0]/;
-  my $text = length $host == 4 ? join '.', unpack 'C4', $host : join ':', unpack '(H4)8', $host;
-  my $line = "$protocol $text $port";
+  my $connects_udp = $protocol eq 'udp' && $call == $CALL{connect};
+  my $line = join ' ', $connects_udp ? 'connects-udp' : $protocol, format_host($host), $port;
   return unless is_new($line);
-  my @inodes = find_listeners($thread, $protocol, $host, $port) or return;
-  $logged{$line} = write_log($line, @inodes);
+  my @inodes = find_listeners($thread, $protocol, $host, $port);
+  # A connected UDP socket also reaches whoever binds the address later.
+  $logged{$line} = write_log($line, @inodes) if @inodes || $connects_udp;
 }
 
 sub inspect_call {
@@ -129,9 +138,13 @@ sub inspect_call {
   if ($call == $CALL{listen} || $call == $CALL{bind}) {
     return if protocol_of($socket) ne ($call == $CALL{listen} ? 'tcp' : 'udp');
     write_log('owns', $1) if readlink($socket) =~ /(\d+)/;
-    return;
+    return if $call == $CALL{listen};
   }
   open my $memory, '<', "/proc/$thread/mem" or return log_if_denied();
+  if ($call == $CALL{bind}) {
+    my ($host, $port) = parse_address(read_at($memory, $arguments[0], 24)) or return;
+    return write_log('binds-udp', $host =~ /[^\0]/ ? format_host($host) : '*', $port);
+  }
   my $count = $call == $CALL{sendmmsg} ? $arguments[1] & 0xffffffff : 1;
   $count = $MESSAGES_MAX if $count > $MESSAGES_MAX;
   # The header of a message begins with a pointer to its address.
@@ -139,7 +152,7 @@ sub inspect_call {
       $call == $CALL{connect} ? $arguments[0]
     : $call == $CALL{sendto}  ? $arguments[3]
     :   map { unpack 'Q', read_at($memory, $arguments[0] + $_ * $MMSGHDR_BYTES, 8) } 0 .. $count - 1;
-  log_destination($thread, $socket, read_at($memory, $_, 24)) for grep { $_ } @pointers;
+  log_destination($thread, $call, $socket, read_at($memory, $_, 24)) for grep { $_ } @pointers;
 }
 
 sub answer_notification {

@@ -10,8 +10,10 @@ import { type HuntOutput, runHunt, writeOrdealScript } from '../hunts.ts';
 import { ensureStore, type Installation } from '../install.ts';
 import type { ByHandProgram, FindingHunt, FindingRow } from './rows.ts';
 
-/** With one thread, the first violation does not depend on the number of cores. */
-/** A store may read the date, so the rows' seeds need the one with which they were found. */
+/**
+ * With one thread, the first violation does not depend on the number of cores. A store may read the date, so the rows'
+ * seeds need the one with which they were found.
+ */
 const HUNT_ARGS =
   'hunt --system ./system.mjs --world simulator --date legacy --threads 1 --budget 10m --no-shrink'.split(' ');
 const BY_HAND_TIMEOUT_MS = 5 * 60_000;

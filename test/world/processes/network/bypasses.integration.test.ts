@@ -73,7 +73,7 @@ describe.skipIf(lacks('linux', 'perl', 'python3'))('a fault between two nodes', 
   ] as const)('does not count after one contact by %s to the %s port', async (way, port, how) => {
     const ports = await start();
     // The same contact before the fault must not hide the one during it.
-    if (port !== 'udp') await tell('n2', way, ports[port]);
+    await tell('n2', way, ports[port]);
     const tookEffect = await takesEffect(() => tell('n2', way, ports[port]));
     expect({ tookEffect, failures }).toEqual(bypassed(how));
   });
@@ -96,6 +96,13 @@ describe.skipIf(lacks('linux', 'perl', 'python3'))('a fault between two nodes', 
     expect({ tookEffect: await takesEffect(() => {}), failures }).toEqual(bypassed(how));
   });
 
+  it('does not count if a UDP socket was connected before its peer was bound', async () => {
+    const { udp } = await start();
+    await tell('n2', 'connect-udp', udp, '127.0.0.2');
+    await tell('n1', 'bind-udp', udp, '127.0.0.2');
+    expect({ tookEffect: await takesEffect(() => {}), failures }).toEqual(bypassed('over UDP'));
+  });
+
   it('does not count if it is a delay that a connection went around', async () => {
     const { own } = await start();
     const tookEffect = await takesEffect(() => tell('n2', 'reset', own), { delayNs: 1e6 });
@@ -107,6 +114,7 @@ describe.skipIf(lacks('linux', 'perl', 'python3'))('a fault between two nodes', 
     const foreign = net.createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
     await once(foreign, 'listening');
     await tell('n2', 'reset', ports.own);
+    await tell('n2', 'sendto', ports.udp);
     const tookEffect = await takesEffect(async () => {
       await tell('n1', 'keep', ports.own);
       await tell('n1', 'keep', ports.tcp);

@@ -33,6 +33,7 @@ WAYS = {
     "sendto": lambda address: udp().sendto(b"x", address),
     "sendmsg": lambda address: udp().sendmsg([b"x"], [], 0, address),
     "connect-udp": lambda address: udp().connect(address),
+    "bind-udp": lambda address: udp().bind(address),
 }
 
 def serve(link):

@@ -3,10 +3,12 @@
  * written before its system call goes on, so even the shortest connection is in the log. Clients, hooks and other
  * programs never are.
  *
- *     NODE watched                     one of its programs runs under the watch
- *     NODE hidden                      one does not, or the arguments of a call could not be read
- *     NODE owns INODE                  it listens on this socket
- *     NODE tcp|udp HOST PORT INODE…    it connects or sends to this address, where these sockets listen
+ *     NODE watched                        one of its programs runs under the watch
+ *     NODE hidden                         one does not, or the arguments of a call could not be read
+ *     NODE owns INODE                     it listens on this socket
+ *     NODE binds-udp HOST|* PORT          it binds a UDP socket
+ *     NODE tcp|udp HOST PORT INODE…       it connects or sends to this address, where these sockets listen
+ *     NODE connects-udp HOST PORT INODE…  it connects a UDP socket, and can from then on send there unseen
  *
  * The first line is a counter, the epoch. A reaper logs each address once in an epoch, which keeps the file small.
  */
@@ -28,6 +30,8 @@ export interface Contact {
   readonly port: number;
   /** The nodes that listened there. */
   readonly listeners: readonly NodeId[];
+  /** It has connected a UDP socket, so the contact may last for the rest of the trial. */
+  readonly isLasting?: boolean;
 }
 
 export class ConnectionLog {
@@ -37,6 +41,8 @@ export class ConnectionLog {
   readonly #ownerByInode = new Map<string, NodeId>();
   readonly #watched = new Set<NodeId>();
   readonly #hidden = new Set<NodeId>();
+  /** Where UDP sockets have been connected to, as "NODE HOST PORT". */
+  readonly #udpPeers = new Set<string>();
   #position = EPOCH_BYTES;
   #epoch = 0;
 
@@ -54,17 +60,20 @@ export class ConnectionLog {
 
   /** The contacts since the last call. */
   readContacts(): Contact[] {
-    return this.#readLines().flatMap((line) => {
+    return this.#readLines().flatMap((line): Contact[] => {
       const [node = '', kind, ...fields] = line.split(' ');
+      const [host = '', port = '', ...inodes] = fields;
       if (kind === 'watched') this.#watched.add(node);
       if (kind === 'hidden') this.#hidden.add(node);
       if (kind === 'owns') this.#ownerByInode.set(fields.join(), node);
-      if (kind !== 'tcp' && kind !== 'udp') return [];
-      const [host = '', port, ...inodes] = fields;
+      if (kind === 'binds-udp') return this.#findEarlierUdpPeers(node, host, port);
+      const isLasting = kind === 'connects-udp';
+      if (kind !== 'tcp' && kind !== 'udp' && !isLasting) return [];
       // A socket that listens on all addresses does not get what is sent to the same port of another machine.
       if (!this.#localAddresses.check(host, net.isIPv6(host) ? 'ipv6' : 'ipv4')) return [];
+      if (isLasting) this.#udpPeers.add(`${node} ${host} ${port}`);
       const listeners = inodes.flatMap((inode) => this.#ownerByInode.get(inode) ?? []);
-      return { node, protocol: kind, port: Number(port), listeners };
+      return [{ node, protocol: kind === 'tcp' ? 'tcp' : 'udp', port: Number(port), listeners, isLasting }];
     });
   }
 
@@ -76,6 +85,15 @@ export class ConnectionLog {
   close(): void {
     if (this.#file !== null) fs.closeSync(this.#file);
     this.#file = null;
+  }
+
+  /** The nodes that had connected to an address before `listener` bound it. */
+  #findEarlierUdpPeers(listener: NodeId, boundHost: string, boundPort: string): Contact[] {
+    return [...this.#udpPeers].flatMap((peer) => {
+      const [node = '', host, port] = peer.split(' ');
+      if (port !== boundPort || (boundHost !== '*' && boundHost !== host)) return [];
+      return { node, protocol: 'udp', port: Number(port), listeners: [listener], isLasting: true };
+    });
   }
 
   #readLines(): string[] {
