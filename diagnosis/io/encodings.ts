@@ -28,6 +28,8 @@ const DISTINCTIVE_LENGTH_MIN = 6;
 const MATCHES_PER_FORM_MAX = 200;
 /** Two groups of base64 on each side of a match hold the bytes next to the value. */
 const BASE64_MARGIN = 8;
+const ADDRESS_OR_VERSION = /\d{1,3}(?:\.\d{1,3}){3}|HTTP\/1\.[01]/g;
+const ADDRESS_CHARS_MAX = 15;
 
 /** Whether the value is long enough that a match is unlikely to be a coincidence. */
 export const isDistinctive = (value: Scalar): boolean => String(value).length >= DISTINCTIVE_LENGTH_MIN;
@@ -45,7 +47,8 @@ export function createValueFinder(value: Scalar): ValueFinder {
   ];
   const containsAt = (bytes: string, range: ByteRange): boolean =>
     // Binary formats put a key, a length or a tag right beside a value, and any of them may look like a digit.
-    hasDigitBoundaries(bytes, range) || (isDistinctive(value) && isBinary(bytes));
+    (hasDigitBoundaries(bytes, range) && !isInAddressOrVersion(bytes, range)) ||
+    (isDistinctive(value) && isBinary(bytes));
   const isValid = (bytes: string, encoding: Encoding, range: ByteRange): boolean => {
     if (encoding === 'text') return containsAt(bytes, range);
     if (encoding !== 'base64') return isDistinctive(value) || isBinary(bytes);
@@ -79,6 +82,14 @@ function findAll(bytes: string, form: string): ByteRange[] {
 /** False if the range begins or ends inside a number, as "k1" does in "k16". */
 function hasDigitBoundaries(bytes: string, { from, to }: ByteRange): boolean {
   return [from, to].every((edge) => !/\d\d/.test(bytes.charAt(edge - 1) + bytes.charAt(edge)));
+}
+
+/** Hosts are numbered from 1, as values are, and HTTP names a host and its own version in every request. */
+function isInAddressOrVersion(bytes: string, { from, to }: ByteRange): boolean {
+  const start = Math.max(0, from - ADDRESS_CHARS_MAX);
+  return [...bytes.slice(start, to + ADDRESS_CHARS_MAX).matchAll(ADDRESS_OR_VERSION)].some(
+    ({ index, 0: { length } }) => length > to - from && start + index <= from && to <= start + index + length,
+  );
 }
 
 /** The base64 of a short value is a character or two, which many plain words contain. So the whole word must decode. */

@@ -42,3 +42,9 @@ describe('searching bytes for a value', () => {
     expect(findEncodings('k1', 'k16')).toEqual([]);
   });
 });
+
+it("does not take a part of an address, or HTTP's version, for a value", () => {
+  const request = 'PUT /k HTTP/1.1\r\nHost: 10.77.0.1:8000\r\n\r\n1';
+  expect(createValueFinder(1)(request).map(({ from }) => from)).toEqual([request.length - 1]);
+  expect(createValueFinder('10.77.0.1')(request)).toHaveLength(1);
+});

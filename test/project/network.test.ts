@@ -40,7 +40,7 @@ it('a spec with proxies has no field for its network', async () => {
 
 it('ports with numbers need namespaces, and the refusal gives the line to add', async () => {
   writeFileSync('fixed.mjs', formatSystemFile('ports: { client: 2379 },'));
-  await expect(run({ system: './fixed.mjs' })).rejects.toThrow("add network: 'namespaces'");
+  await expect(run({ system: './fixed.mjs' })).rejects.toThrow('add `network: namespaces`');
   expect(await run({ system: './fixed.mjs', network: 'namespaces' })).toMatchObject({ network: 'namespaces' });
 });
 

@@ -91,7 +91,7 @@ export const FIELDS = {
   },
   date: {
     flag: '--date <date>',
-    help: 'the date that simulated servers and programs see: 2027-01-31T14:00Z, now, or legacy for early 2025 (default: now, rounded up to a full hour)',
+    help: 'simulated servers and programs start within an hour after this date: 2027-01-31T14:00Z, now, or legacy for early 2025 (default: now, rounded up to a full hour)',
   },
   clients: { flag: '--clients <n>', help: 'concurrent clients (default: 15)', ...integer },
   readers: {

@@ -1,5 +1,6 @@
 /** Decides a trial's network: proxies between nodes on one host, or a host for each node (world/hosts.ts). */
 
+import { ADD_NAMESPACES } from '../../history/reasons/peers.ts';
 import { whyNoPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { NetworkMode } from '../../world/hosts.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -18,7 +19,7 @@ export function resolveNetwork(spec: SpecInWorld, isStored: boolean): NetworkMod
   if (!usesNetworkMode) return undefined;
   if (hasFixedPorts && !needsNamespaces && spec.network !== 'namespaces')
     throw new InputError(
-      `the system ${spec.system} gives its ports numbers, so each node needs a host of its own: add network: 'namespaces' to it`,
+      `the system ${spec.system} gives its ports numbers, so each node needs a host of its own: ${ADD_NAMESPACES}`,
     );
   if (!needsNamespaces) return spec.network === 'namespaces' ? 'namespaces' : undefined;
   if (spec.network === 'proxies' && !isStored)

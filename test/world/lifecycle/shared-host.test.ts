@@ -15,8 +15,12 @@ it.each([
   ['could not translate host name "n1" to address', 'by name'],
 ])('after "%s", only nodes that share a host are told to get their own', (line, condition) => {
   expect(adviseOwnHosts(at('127.0.0.1', '127.0.0.1'), [line])).toMatch(new RegExp(`${condition}.*network: namespaces`));
-  expect(adviseOwnHosts(at('10.0.0.1', '10.0.0.2'), [line])).toBeUndefined();
+  expect(adviseOwnHosts(at('10.0.0.1', '10.0.0.2'), [line]) ?? '').not.toContain('namespaces');
   expect(adviseOwnHosts(at('127.0.0.1'), [line])).toBeUndefined();
+});
+
+it('tells nodes with hosts of their own which names exist', () => {
+  expect(adviseOwnHosts(at('10.0.0.1', '10.0.0.2'), ['lookup store1: no such host'])).toContain('hosts are n1, n2');
 });
 
 it('gives no advice about hosts after another error', () => {

@@ -208,8 +208,7 @@ export class Supervisor {
   #describeListeners(): string {
     const [pid] = this.pids;
     if (this.#testbed.links !== 'namespaces' || pid === undefined) return '';
-    const listeners = listListeners(pid).map(({ port, isLoopback }) => ({ port, isHidden: isLoopback }));
-    return describeMisplacedListeners(listeners, Object.values(this.location.ports));
+    return describeMisplacedListeners(listListeners(pid), Object.values(this.location.ports), true);
   }
 
   #spawnProgram(incarnation: ProcessIncarnation, program: NodeCommand): void {

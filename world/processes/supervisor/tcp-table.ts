@@ -5,6 +5,7 @@
  */
 
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
+import type { Listener } from '../../lifecycle/listeners.ts';
 import { readOrEmpty } from './process-tree.ts';
 
 /** A listening socket has the remote port 0. */
@@ -53,7 +54,7 @@ export function hasListener(port: number, pid: number, isWanted: (inode: string)
 }
 
 /** Each listening socket in the network namespace of the process `pid`. */
-export function listListeners(pid: number): { readonly port: number; readonly isLoopback: boolean }[] {
+export function listListeners(pid: number): Listener[] {
   const rows = listTablePaths(pid).flatMap((table) => readOrEmpty(() => [readFileSync(table, 'latin1')]));
   return Array.from(rows.join().matchAll(LISTENING_ROW), ([, address = '', port = '']) => ({
     port: Number.parseInt(port, 16),

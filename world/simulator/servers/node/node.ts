@@ -156,8 +156,8 @@ export class ServerNode {
     const late = (why: string): void => {
       const listeners = network
         .listenersOf(this.#id)
-        .map((address) => ({ port: portOf(address), isHidden: networkMode === 'namespaces' && isLoopback(address) }));
-      const hint = describeMisplacedListeners(listeners, this.machine.ports);
+        .map((address) => ({ port: portOf(address), isLoopback: isLoopback(address) }));
+      const hint = describeMisplacedListeners(listeners, this.machine.ports, networkMode === 'namespaces');
       if (incarnation === this.lifecycle.current)
         this.lifecycle.onStartTimeout(incarnation, why + hint, incarnation.outputs, hasCheck);
     };
