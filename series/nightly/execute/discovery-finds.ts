@@ -30,11 +30,10 @@ export function buildDiscoveryItem({ system, settings, hunt }: WorkloadDiscovery
   };
 }
 
-/** A system that did not start is left out, because each trial of its matrices will say why. */
-export function listDiscoveryFailures({ tally }: WorkloadDiscovery): TrialSummary[] {
-  const spoiled = tally.brokenOrUnknown.filter(({ methods }) => methods?.offered !== undefined);
-  return [...tally.finds.keys(), ...spoiled.slice(0, 1)];
-}
+export const listDiscoveryFailures = ({ tally }: WorkloadDiscovery): TrialSummary[] => [
+  ...tally.finds.keys(),
+  ...tally.brokenOrUnknown.slice(0, 1),
+];
 
 export async function keepDiscoveryFinds(discovery: WorkloadDiscovery, context: ItemContext): Promise<ItemResult[]> {
   const { hunt, tally } = discovery;
