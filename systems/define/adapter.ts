@@ -35,6 +35,8 @@ export interface LoadedSystem {
   /** Relative paths resolve against it. */
   readonly folder: string;
   readonly file?: string | undefined;
+  /** Runs in place of the client program's command, which messages still name. */
+  readonly clientCommand?: readonly string[] | undefined;
 }
 
 export interface Adapter<World extends NodeControl> {
@@ -49,15 +51,16 @@ export function reasonForStrayError(errorKind: string, error: unknown, { system,
 
 /** Resolves once the nodes are ready and prepared. */
 export async function startAdapter<World extends NodeControl>(
-  { system: definition, folder, file }: LoadedSystem,
+  loaded: LoadedSystem,
   plan: StartPlan,
   options: Node['options'],
   observer: SystemObserver,
   startNodes: (sharedFields: SharedNodeFields) => Promise<StartedNodes<World>>,
 ): Promise<Adapter<World>> {
+  const { system: definition, folder, file } = loaded;
   const trial = `ordeal_${randomBytes(4).toString('hex')}`;
   const sharedFields = { trial, options, workload: plan.workload };
-  const started = await startNodesAndClientProgram(definition, folder, plan, observer, () => startNodes(sharedFields));
+  const started = await startNodesAndClientProgram(loaded, plan, observer, () => startNodes(sharedFields));
   const { system, program, world, nodes, joins, stop, seemIndependent } = started;
   const cluster: Cluster = { nodes, urls: nodes.map(({ url }) => url), options };
   const operator = new UserOperator(
@@ -187,15 +190,15 @@ export async function startAdapter<World extends NodeControl>(
  * its client.
  */
 async function startNodesAndClientProgram<World extends NodeControl>(
-  definition: AnySystem,
-  folder: string,
+  { system: definition, folder, clientCommand }: LoadedSystem,
   plan: StartPlan,
   observer: SystemObserver,
   startNodes: () => Promise<StartedNodes<World>>,
 ): Promise<StartedNodes<World> & { readonly system: System; readonly program?: ClientProcess }> {
   if (typeof definition.client !== 'object') return { ...(await startNodes()), system: definition as System };
   let clock: Clock | undefined;
-  const program = new ClientProcess(definition.client, folder, plan, {
+  const client = { ...definition.client, ...(clientCommand && { command: clientCommand }) };
+  const program = new ClientProcess(definition.client.command.join(' '), client, folder, plan, {
     log: (text) => observer.logLine({ at: clock?.now() ?? 0, node: 'client', level: 'info', text }),
     onFailure: (reason, spoilsHistory) => observer.failure(reason, spoilsHistory ? { spoilsHistory } : null),
   });

@@ -62,9 +62,15 @@ export class ClientProcess {
   readonly #lastAtMs = { healing: 0, crash: -1, error: -1, unanswered: -1 };
   #lastCrashCause = '';
 
-  constructor(program: ClientProgram, folder: string, { directory, startMs }: StartPlan, observer: ProgramObserver) {
+  constructor(
+    name: string,
+    program: ClientProgram,
+    folder: string,
+    { directory, startMs }: StartPlan,
+    observer: ProgramObserver,
+  ) {
     const [{ command = [], environment = {} } = {}] = resolvePrograms(program, folder);
-    this.name = program.command.join(' ');
+    this.name = name;
     this.#observer = observer;
     this.#settings = {
       name: this.name,

@@ -32,6 +32,8 @@ export interface AgentPlan {
   readonly plan: StartPlan;
   readonly options: Node['options'];
   readonly layout: ClusterLayout;
+  /** Replaces the command of a client program. */
+  readonly clientCommand?: readonly string[] | undefined;
 }
 
 /** For each node: the ports at which clients reach the other nodes' ports over its links. */

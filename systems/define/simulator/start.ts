@@ -4,6 +4,7 @@
  * (../adapter.ts) as a trial on real processes.
  */
 
+import path from 'node:path';
 import { type Reason, ReasonError } from '../../../history/reasons/reason.ts';
 import { formatFileName } from '../../../runtime/stack.ts';
 import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
@@ -12,6 +13,7 @@ import type { StartPlan, SystemObserver, SystemRun, SystemSettings, WatchOptions
 import { hasLinks, planMachines } from '../start-nodes.ts';
 import type { AnySystem } from '../system.ts';
 import { startAgent } from './agent-process.ts';
+import { prepareGoClient } from './go-client.ts';
 import { createServerSystemProxy, serveWorld } from './nodes.ts';
 import { prepareSource } from './prepare.ts';
 import type { AgentStartResult, ChannelToAgent } from './protocol.ts';
@@ -54,6 +56,8 @@ export async function startSimulated(
     const { files, clock, layout } = world;
     const startup: { result?: AgentStartResult; failure?: Reason; isOver?: true } = {};
     const preparedSource = await prepareSource(source, system, files);
+    const clientCommand =
+      source.is === 'file' ? await prepareGoClient(system, path.dirname(source.file), files) : undefined;
     agent = startAgent(world, project?.root, `the system "${system.name}"`, {
       onOutput: (text) => observer.logLine({ at: clock.now(), node: 'client', level: 'info', text }),
       onFailure(reason) {
@@ -80,6 +84,7 @@ export async function startSimulated(
       },
       options: mapStrings(Object.fromEntries(Object.entries(options).sort()), (text) => files.toVirtualPath(text)),
       layout,
+      clientCommand,
     };
     agent.call('start', agentPlan, (result) => Object.assign(startup, { result }));
     await world.advance(() => (startup.result ?? startup.failure) !== undefined || signal?.aborted === true);

@@ -66,8 +66,8 @@ function reportCall(location: string): void {
   lastCallLocation = location;
 }
 
-async function start({ source, plan, options, layout }: AgentPlan): Promise<AgentStartResult> {
-  const loaded = await loadSystem(source, reportCall);
+async function start({ source, plan, options, layout, clientCommand }: AgentPlan): Promise<AgentStartResult> {
+  const loaded = { ...(await loadSystem(source, reportCall)), clientCommand };
   let areNodesUp = false;
   // Report unhandled errors until the nodes are up. After that the adapter reports them.
   onStrayError(
