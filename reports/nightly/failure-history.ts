@@ -132,10 +132,12 @@ export function collectSymptoms({ occurrences }: FailureHistory): Fingerprint[] 
 
 /**
  * Returns the items that have a stored trial. Those that were already reproduced (by a replay, the regression corpus or
- * shrinking) come first, since they are the most likely to fail again.
+ * shrinking) come first, since they are the most likely to fail again. A script comes before them all: it is
+ * short, and repeats exactly.
  */
 export function rankExamples(items: readonly NightlyItem[]): NightlyItem[] {
   const hasRecurred = ({ kind, original }: NightlyItem) =>
     kind === 'replay' || kind === 'corpus' || original !== undefined;
-  return items.filter(({ trial }) => trial !== null).sort((a, b) => Number(hasRecurred(b)) - Number(hasRecurred(a)));
+  const rankOf = (item: NightlyItem): number => (item.finding?.steps?.length ? 2 : Number(hasRecurred(item)));
+  return items.filter(({ trial }) => trial !== null).sort((a, b) => rankOf(b) - rankOf(a));
 }

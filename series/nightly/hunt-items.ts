@@ -23,7 +23,7 @@ import { parseConfiguredSpec } from './matrix.ts';
 import type { HuntItem } from './plan-item.ts';
 
 /** In a shorter hunt of servers, the determinism check would leave too little time for the seeds of either world. */
-export const BOTH_WORLDS_MIN_MS = 120_000;
+export const BOTH_WORLDS_MIN_MS = 60_000;
 /** Estimates for the shortest hunt whose seeds take seconds. */
 const SHORTEST_HUNT = { planningMs: 3000, trialMs: 3000, failovers: 3 };
 

@@ -234,6 +234,8 @@ describe('an earlier failure', () => {
       buildItem({ original: 'a.html' }),
     ])
       expect(rankExamples([buildItem({ trial: null }), stale, recurred])).toEqual([recurred, stale]);
+      const script = { ...recurred, finding: { headline: 'A read was stale.', steps: ['1. start'] } };
+      expect(rankExamples([recurred, script])).toEqual([script, recurred]);
   });
 
   it('belongs to a check, whatever the seed', () => {
