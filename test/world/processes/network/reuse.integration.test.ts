@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { keepNetworkProcesses, NetworkProcess } from '../../../../world/processes/network/network-process.ts';
 import { hasEnded } from '../../../../world/processes/supervisor/process-tree.ts';
 import { CLEAR_LINK, type LinkCounts, type WorldObserver } from '../../../../world/world.ts';
+import { projectWith } from '../../../project/projects.ts';
 
 const HOST = '127.0.0.1';
 const DROP = [{ from: 'a', to: 'b', rule: { ...CLEAR_LINK, drop: true } }];
@@ -14,7 +15,8 @@ const DROP = [{ from: 'a', to: 'b', rule: { ...CLEAR_LINK, drop: true } }];
 async function open(token: string) {
   const failures: unknown[] = [];
   const observer = { logLine() {}, failure: (reason: unknown) => failures.push(reason) } as unknown as WorldObserver;
-  const config = { nodes: ['a', 'b'], ports: ['peer'], directory: '', seed: 1, origin: process.hrtime(), token };
+  const directory = projectWith({});
+  const config = { nodes: ['a', 'b'], ports: ['peer'], directory, seed: 1, origin: process.hrtime(), token };
   const network = new NetworkProcess({ ...config, links: 'proxies' }, observer);
   const { b } = (await network.listening).nodes;
   const echo = net.createServer((socket) => socket.on('error', () => {}).pipe(socket)).listen(b?.own.peer, HOST);
