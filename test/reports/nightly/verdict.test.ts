@@ -234,8 +234,9 @@ describe('an earlier failure', () => {
       buildItem({ original: 'a.html' }),
     ])
       expect(rankExamples([buildItem({ trial: null }), stale, recurred])).toEqual([recurred, stale]);
-      const script = { ...recurred, finding: { headline: 'A read was stale.', steps: ['1. start'] } };
-      expect(rankExamples([recurred, script])).toEqual([script, recurred]);
+    const shrunk = buildItem({ ...stale, original: 'original.html' });
+    const script = { ...shrunk, finding: { headline: 'A read was stale.', steps: ['1. start'] } };
+    expect(rankExamples([shrunk, script])).toEqual([script, shrunk]);
   });
 
   it('belongs to a check, whatever the seed', () => {
