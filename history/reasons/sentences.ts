@@ -73,7 +73,7 @@ export const SENTENCES = {
     `${node} bypassed a network fault: it reached ${to} ${how}, not through their proxy. ` +
     `To fix this, ${ADD_NAMESPACES}. ${OR_SHARE_ADDRESSES}`,
   'call-interrupted': ({ node, output }: StringFields<'node' | 'output'>) =>
-    `node ${node} exited after an interrupted system call, which Ordeal's watch on its connections can cause: ` +
+    `node ${node} exited after a signal interrupted a system call that Ordeal's watch on its connections held: ` +
     `${ADD_NAMESPACES}, which needs no watch; it wrote: ${output}`,
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +

@@ -4,6 +4,9 @@
 # A seccomp filter holds a thread in each such system call until this process has read the arguments, and the call then
 # goes on unchanged (seccomp_unotify(2)). All descendants inherit the filter, and unlike LD_PRELOAD it also applies to
 # Go and to static programs. Reads and writes of connected sockets are not held, except those by sendmsg.
+#
+# A signal interrupts a held call, even one that Linux itself never interrupts, such as a connect that does not block.
+# The kernel then withdraws the notification. It numbers them in order, so a missing number shows that this happened.
 
 my ($NODE, $LOG_PATH) = @ENV{qw(WATCH_NODE WATCH_LOG)};
 my %CALL = map { /^\d+$/ ? $_ + 0 : $_ } split / /, $ENV{WATCH_CALLS};
@@ -11,7 +14,7 @@ my ($AF_INET, $AF_INET6, $SIGCHLD, $WNOHANG, $EPERM, $EACCES) = (2, 10, 17, 1, 1
 my ($NOTIF_RECV, $NOTIF_SEND, $NOTIF_SET_FLAGS) = (0xc0502100, 0xc0182101, 0x40082104);
 my ($EPOCH_BYTES, $MMSGHDR_BYTES, $MESSAGES_MAX) = (16, 64, 1024);
 
-my ($log, $notifications, $child_signals);
+my ($log, $notifications, $child_signals, $last_id, $has_interrupted);
 # What has been logged in the current epoch.
 my ($epoch, %logged) = ('');
 
@@ -53,6 +56,7 @@ sub start_watch {
   open $notifications, '<&=', $descriptor or die "cannot watch connections: $!\n";
   # From Linux 6.6 on, this switches between a held thread and this process without a trip through the scheduler.
   ioctl $notifications, $NOTIF_SET_FLAGS, 1;
+  draw_notification_id();
   return 1;
 }
 
@@ -159,11 +163,32 @@ sub answer_notification {
   my $notification = "\0" x 80;
   ioctl $notifications, $NOTIF_RECV, $notification or return;
   my ($id, @call) = unpack 'Q L x4 l x12 Q6', $notification;
+  $has_interrupted = 1 if defined $last_id && $id != $last_id + 1;
+  $last_id = $id;
   # Whatever happens here, the thread must go on.
   eval { inspect_call(@call); 1 } or write_log('hidden');
   my $FLAG_CONTINUE = 1;
   my $response = pack 'Q q l L', $id, 0, 0, $FLAG_CONTINUE;
-  ioctl $notifications, $NOTIF_SEND, $response;
+  ioctl $notifications, $NOTIF_SEND, $response or $has_interrupted = 1;
+}
+
+# Makes a child run one held call, so that the numbers before the program's first call and after its last are known.
+sub draw_notification_id {
+  my $child = fork // return;
+  if ($child == 0) {
+    syscall($CALL{listen}, -1, 0);
+    kill 'KILL', $$;
+  }
+  vec(my $wanted, fileno $notifications, 1) = 1;
+  until (waitpid $child, $WNOHANG) {
+    answer_notification() if select(my $ready = $wanted, undef, undef, 0.001) > 0;
+  }
+}
+
+# Whether a signal has interrupted any held call so far.
+sub has_interrupted_call {
+  draw_notification_id();
+  return $has_interrupted;
 }
 
 # Like `wait`, but answers the held calls meanwhile.

@@ -98,6 +98,7 @@ export class NodeProcess {
   #ended = false;
   #isFinished = false;
   #wasKilled = false;
+  #hadInterruptedCall = false;
 
   constructor(options: NodeProcessOptions) {
     this.#options = options;
@@ -172,6 +173,11 @@ export class NodeProcess {
     return this.#ended;
   }
 
+  /** Whether the watch on connections let a signal interrupt one of its calls. Known once it has ended. */
+  get hadInterruptedCall(): boolean {
+    return this.#hadInterruptedCall;
+  }
+
   send(message: object): void {
     if (this.#process.connected) this.#process.send(message, () => {});
   }
@@ -216,6 +222,7 @@ export class NodeProcess {
   #onReaperReport(report: ReaperReport): void {
     if (report.kind === 'started') this.#onStarted(report.pid);
     else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
+    else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
     else this.#onExit(report);
   }
 

@@ -53,6 +53,8 @@ my $error = <$error_in>;
 report($error ? ('failed', $error) : ('started', $program));
 while ((my $pid = $is_watched ? wait_and_watch() : wait) > 0) {
   next if $error || $pid != $program;
-  report('ended', $?);
+  my $status = $?;
+  report('interrupted') if $is_watched && has_interrupted_call();
+  report('ended', $status);
   $program = 0;
 }

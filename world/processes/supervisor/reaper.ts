@@ -58,6 +58,8 @@ export interface SpawnCommand {
 export type ReaperReport =
   | { readonly kind: 'started'; readonly pid: number }
   | { readonly kind: 'failed'; readonly error: string }
+  /** Precedes `ended` if a signal interrupted a call that the watch on connections held. */
+  | { readonly kind: 'interrupted' }
   | { readonly kind: 'ended'; readonly code: number | null; readonly signal: string | null };
 
 let isAvailable: boolean | undefined;
@@ -117,11 +119,12 @@ function buildWatchEnv({ node, log }: ConnectionWatch, command: readonly string[
   };
 }
 
-/** Parses "started PID", "failed ERRNO" or "ended STATUS". */
+/** Parses "started PID", "failed ERRNO", "interrupted" or "ended STATUS". */
 export function parseReaperReport(line: string): ReaperReport {
   const [kind, digits] = line.split(' ');
   const number = Number(digits);
   if (kind === 'started') return { kind, pid: number };
+  if (kind === 'interrupted') return { kind };
   if (kind === 'failed') return { kind, error: getSystemErrorName(-number) };
   // A status of wait(2) has the signal in its low 7 bits, and the exit code in its second byte.
   const signal = number & 0x7f;

@@ -18,7 +18,6 @@ import { portNamesOf } from '../network/control.ts';
 import { buildNodeLocation, type NodeCommand, type NodeCommands, type NodeLocation } from '../node-commands.ts';
 import type { Testbed } from '../testbed.ts';
 import { IncarnationProcesses } from './incarnation-processes.ts';
-import { explainInterruptedCall } from './interrupted-call.ts';
 import { NodeProcess, type ProcessEnd } from './node-process.ts';
 import { outputFileOf } from './output-file.ts';
 import { hasEnded, MARKER_VARIABLE, processState } from './process-tree.ts';
@@ -51,8 +50,6 @@ export class Supervisor {
   readonly #testbed: Testbed;
   readonly #logLimit = new LogLimit();
   readonly #ports: readonly string[];
-  /** Whether its programs run under the watch on connections. */
-  #isWatched = false;
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
 
@@ -69,7 +66,10 @@ export class Supervisor {
         this.#cleared = processes.kill();
       },
       status: () => system.status?.(id),
-      findLimitCause: (_, { output }) => (this.#isWatched ? explainInterruptedCall(id, output) : null),
+      findLimitCause: ({ exited }, { output }) =>
+        exited?.hadInterruptedCall
+          ? because('call-interrupted', { node: id, output: output.at(-1)?.trim() ?? 'nothing' })
+          : null,
     });
     this.#ports = portNamesOf(testbed, id);
     this.#system = system;
@@ -216,7 +216,6 @@ export class Supervisor {
     const { id, directory } = this.location;
     const namespaces = addresses.nodes[id]?.namespaces;
     if (program.command.length === 0) throw new Error('its command is empty');
-    this.#isWatched = program.connectionWatch !== undefined;
     // A program with `talk` uses stdout for messages. One with an IPC `channel` is Ordeal's own.
     const logsToStdout = program.talk === undefined && program.channel === undefined;
     const sanitizers = new SanitizerReader(id, clock, observer);
