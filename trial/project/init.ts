@@ -14,10 +14,10 @@ import { removeKey, setKey } from './edit-config.ts';
 import { findSystemFiles } from './find-system.ts';
 import { hasUnignoredGoClient } from './go-build.ts';
 import { buildInstallCommands, findPnpmFolder, guessBuildCommand, readPackageJson } from './install-steps.ts';
-import { chooseNetworkMode, type NetworkMode, rejectUnusableNamespaces } from './network.ts';
+import { type NetworkMode, rejectUnusableNamespaces, usesNamespaces } from './network.ts';
 import {
-  chooseNightlyNetwork,
   loadTarget,
+  nightUsesNamespaces,
   normalizeFileNames,
   openProject,
   specFieldsOf,
@@ -65,12 +65,12 @@ export async function planProjectFiles(
 
   // GitHub reads workflows only at the top of a repository.
   const repositoryRoot = listAncestors(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
-  const usedNetwork =
+  const hasNamespaces =
     keptConfig === null
-      ? chooseNetworkMode([specFieldsOf({ ...target, definitions })], namedNetwork)
-      : chooseNightlyNetwork({ ...keptConfig, definitions });
+      ? usesNamespaces([{ ...specFieldsOf({ ...target, definitions }), network: namedNetwork }])
+      : nightUsesNamespaces({ ...keptConfig, definitions });
   const workflow = formatWorkflowTemplate(
-    buildInstallCommands(root, repositoryRoot, targets, usedNetwork),
+    buildInstallCommands(root, repositoryRoot, targets, hasNamespaces),
     relativePath(repositoryRoot, root),
   );
   const ownBuild = edited?.build;

@@ -10,7 +10,6 @@ import { isInside } from '../../runtime/slashes.ts';
 import { splitCommand } from '../../systems/maelstrom/node-programs.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { findGoBuildCommands } from './go-build.ts';
-import type { NetworkMode } from './network.ts';
 import type { TestTarget } from './project.ts';
 import { readSystemSources } from './yaml-system.ts';
 
@@ -69,7 +68,7 @@ export function buildInstallCommands(
   root: string,
   repositoryRoot: string,
   targets: readonly TestTarget[],
-  network?: NetworkMode,
+  hasNamespaces = false,
 ): string[] {
   const applies = ([file]: readonly [string, string]): boolean => existsSync(path.join(root, file));
   const install =
@@ -81,7 +80,6 @@ export function buildInstallCommands(
   const sourceOf = (file: string): string[] => readSystemSources(path.resolve(root, file)).map(({ text }) => text);
   const text = systems.flatMap((system) => (isFileName(system) ? sourceOf(system) : `'${system}'`)).join('\n');
   const servers = SERVER_PACKAGES.filter(([programs]) => new RegExp(`['"\`/](${programs})['"\` ]`).test(text));
-  const hasNamespaces = network === 'namespaces';
   const packages = [...servers.map(([, name]) => name), ...TOOL_PACKAGES, ...(hasNamespaces ? ['nftables'] : [])];
   return [
     `sudo apt-get update && sudo apt-get install -y ${packages.join(' ')}`,

@@ -19,7 +19,7 @@ import {
 } from './layers.ts';
 import { requireFileExtensions } from './missing-extension.ts';
 import { isSameName } from './names.ts';
-import { chooseNetworkMode, type NetworkMode } from './network.ts';
+import { usesNamespaces } from './network.ts';
 import { printNotes } from './notes.ts';
 import { CONFIG_FILE, configName, findConfigFiles, projectRoot, setProjectRoot } from './root.ts';
 import { findSettingsBesideSystem } from './yaml-system.ts';
@@ -139,10 +139,9 @@ export function targetsOf(config: Config): TestTarget[] {
   return [config, ...config.matrices, ...workloads, ...(config.canaries ?? [])];
 }
 
-/** `namespaces` if any trial of this configuration, whose files are loaded, has them. Throws InputError. */
-export function chooseNightlyNetwork(config: Config): NetworkMode | undefined {
-  const tested = targetsOf(config).map((entry) => specFieldsOf(resolveEntry(config, entry).target));
-  return chooseNetworkMode(tested, config.network);
+/** Whether any trial of this configuration, whose files are loaded, has namespaces. Throws InputError. */
+export function nightUsesNamespaces(config: Config): boolean {
+  return usesNamespaces(targetsOf(config).map((entry) => specFieldsOf(resolveEntry(config, entry).target)));
 }
 
 /** A target as fields of a spec. */
