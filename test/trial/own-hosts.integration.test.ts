@@ -28,6 +28,34 @@ it.skipIf((await lacksPtrace()) || lacks('python3')).each([
   const database = openResultsDatabase(path.join(root, 'ordeal-data'), 'read');
   onTestFinished(() => database.close());
   expect((database.getTrial('latest').spec as { network?: string }).network).toBe(network);
+  expect(out.includes('each got its own')).toBe(network !== undefined);
+});
+
+it.skipIf(await lacksPtrace())('a simulated Node program finds the other nodes by their names', async () => {
+  const server = `
+    const [port, peer] = process.argv.slice(1);
+    require('node:http').createServer(async (request, response) => {
+      response.end(request.url === '/name' ? require('node:os').hostname() : await askPeer());
+    }).listen(port);
+    const askPeer = () => new Promise((resolve) =>
+      require('node:http').get({ host: peer, port, path: '/name' }, (answer) => answer.on('data', resolve)));`;
+  const system = `
+    const values = new Map();
+    const other = { n1: 'n2', n2: 'n1' };
+    export default {
+      name: 'names', nodes: 2, network: 'namespaces', ports: { client: 8000 },
+      command: ({ id, port }) => [process.execPath, '-e', ${JSON.stringify(server)}, port, other[id]],
+      client: ({ id, url }) => ({
+        async read(key) {
+          const name = await (await fetch(url)).text();
+          return name === other[id] ? (values.get(key) ?? null) : name;
+        },
+        write: async (key, value) => void values.set(key, value),
+      }),
+    };`;
+  const flags = '--system ./system.mjs --world simulator --faults none --time 2s --rate 40 --seed 1 --json'.split(' ');
+  const { out, err } = await ordealIn(projectWith({ 'system.mjs': system }), 'run', ...flags);
+  expect(JSON.parse(out).outcome, out + err).toBe('pass');
 });
 
 it.skipIf((await lacksPtrace()) || lacks('python3'))('the preflight of large values has the same network', async () => {

@@ -4,6 +4,7 @@
  */
 
 import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
+import { ADD_NAMESPACES } from '../../history/reasons/peers.ts';
 import { buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts';
 
@@ -13,6 +14,8 @@ export interface Revision {
   readonly replacedTrial?: Verdict;
   /** Why the preflight ruled out large values. */
   readonly noLargeValues?: string;
+  /** The nodes could not start on one host, so the trial ran again with a host for each. */
+  readonly gotOwnHosts?: boolean;
   /** A variable that the recorded trial needed is unset here. */
   readonly missingVariable?: Reason;
   /** Another run of the same spec differed. */
@@ -21,6 +24,8 @@ export interface Revision {
   /** Machine load or the simulator may have caused the failure. */
   readonly withdrawal?: Reason | undefined;
 }
+
+const OWN_HOSTS_GAP = `the nodes did not start on one host, so each got its own (for processes too, ${ADD_NAMESPACES})`;
 
 type Changes = Partial<Omit<Verdict, 'outcome'>> & { readonly outcome?: 'unknown' };
 
@@ -37,6 +42,9 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
     const allowedGaps = [...(coverage.allowedGaps ?? []), `no large values (${noLargeValues})`];
     return { coverage: { ...coverage, noLargeValues, allowedGaps } };
   },
+  ({ coverage }, { gotOwnHosts }) =>
+    coverage &&
+    gotOwnHosts && { coverage: { ...coverage, allowedGaps: [...(coverage.allowedGaps ?? []), OWN_HOSTS_GAP] } },
   // Such a rerun does not show that a failure is gone. Some vacuous reruns would count as clean, too.
   ({ outcome }, { missingVariable }) =>
     missingVariable &&
