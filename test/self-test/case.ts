@@ -21,9 +21,9 @@ export type Workload = (typeof WORKLOADS)[number];
 
 /**
  * A supervisor starts the server in a new session; the server detaches a worker; the other nodes exit when the primary
- * is away.
+ * is away; a watchdog connects often while a timer sends it signals (descriptions/watchdog.py, which needs python3).
  */
-export const PROCESS_QUIRKS = ['supervised', 'detaches-worker', 'needs-primary'] as const;
+export const PROCESS_QUIRKS = ['supervised', 'detaches-worker', 'needs-primary', 'has-watchdog'] as const;
 
 /**
  * What a lease has: tokens and a stated hold time, only one of them, or `neither`. `unnamed` has only tokens, and is
@@ -285,6 +285,8 @@ export const hasCheckpointFlaw = ({ flaws }: Case): boolean => flaws.some((flaw)
 export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power') ?? false;
 
 export const needsMount = (one: Case): boolean => cutsPower(one) && (one.world !== 'simulator' || one.inBothWorlds);
+
+export const needsPython = ({ quirks }: Case): boolean => quirks.includes('has-watchdog');
 
 /** These commands begin with a failure, which a flawed earlier version of the store supplies. */
 export const repeatsFailure = ({ command }: Case): boolean => ['repro', 'repro-entry', 'corpus'].includes(command);

@@ -2,7 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { COMMAND } from '../cli/command.ts';
-import { PLAIN } from './case.ts';
+import { lacks } from '../needs.ts';
+import { needsPython, PLAIN } from './case.ts';
 import { fitted } from './draw-case.ts';
 import type { FoundCases } from './found-cases.ts';
 import { EXIT } from './run-case.ts';
@@ -12,10 +13,13 @@ export const expectNoFailure = (tried: Tried): void =>
   expect(tried.failures.length, describeFailures(COMMAND, tried)).toBe(0);
 
 export function testFoundCases(cases: FoundCases): void {
-  it.each(Object.entries(cases))('about %s', async (_, { fields, patience = 1, outcome, says }) => {
-    const tried = await tryCase(COMMAND, fitted({ ...PLAIN, ...fields }), [patience]);
-    expectNoFailure(tried);
-    for (const { exitCode, out, err } of tried.runs)
-      expect({ exitCode, output: out + err }).toEqual({ exitCode: EXIT[outcome], output: expect.stringMatching(says) });
-  });
+  for (const [what, { fields, patience = 1, outcome, says }] of Object.entries(cases)) {
+    const one = fitted({ ...PLAIN, ...fields });
+    it.skipIf(needsPython(one) && lacks('python3'))(`about ${what}`, async () => {
+      const tried = await tryCase(COMMAND, one, [patience]);
+      expectNoFailure(tried);
+      const expected = { exitCode: EXIT[outcome], output: expect.stringMatching(says) };
+      for (const { exitCode, out, err } of tried.runs) expect({ exitCode, output: out + err }).toEqual(expected);
+    });
+  }
 }

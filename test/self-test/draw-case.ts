@@ -100,6 +100,7 @@ export function fitted(drawn: Case): Case {
     fitPower,
     fitProgram,
     fitProcesses,
+    fitWatchdog,
     fitCluster,
     fitIndependence,
     fitWorkload,
@@ -234,6 +235,19 @@ function fitProcesses(drawn: Case): Case {
     quirks: [...without(['needs-primary', 'independent', 'supervised']), 'needs-primary'],
     nodes: Math.max(2, nodes),
     faults: faults?.length === 0 ? ['kill'] : faults,
+  };
+}
+
+/** Ordeal watches connections only on processes, for faults of links. The fast timer would slow a simulation. */
+function fitWatchdog(drawn: Case): Case {
+  const { quirks, world, nodes, faults } = drawn;
+  if (!quirks.includes('has-watchdog')) return drawn;
+  if (world === 'simulator') return { ...drawn, quirks: quirks.filter((quirk) => quirk !== 'has-watchdog') };
+  return {
+    ...drawn,
+    world: 'processes',
+    nodes: Math.max(2, nodes),
+    faults: faults?.length === 0 ? ['partition'] : faults,
   };
 }
 

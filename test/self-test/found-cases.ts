@@ -224,6 +224,11 @@ export const ON_PROCESSES: FoundCases = {
     outcome: 'broken',
     says: /at its own port.*network: namespaces/s,
   },
+  'servers that exit silently if a signal interrupts a connect that does not block': {
+    fields: { description: 'javascript', quirks: ['has-watchdog', 'slow'], faults: ['partition'] },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
   'a restart hook that does nothing': {
     fields: { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },
     outcome: 'broken',

@@ -1,6 +1,6 @@
 /** Writes a case into a folder, as the project of a user. The folder needs nothing but Node and Ordeal. */
 
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
@@ -15,6 +15,7 @@ import {
   recoveryField,
   roleFields,
   serverFields,
+  WATCHDOG,
 } from './descriptions/plain-fields.ts';
 import { JOURNAL } from './store/journal.ts';
 
@@ -29,6 +30,9 @@ export function writeProject(folder: string, attempt: Attempt): void {
     'package.json': '{}',
     [SPEC_FILE]: JSON.stringify(specOf(attempt)),
     ...(attempt.model !== null && { 'model.mjs': compileDescription('model', attempt) }),
+    ...(attempt.quirks.includes('has-watchdog') && {
+      [WATCHDOG]: readFileSync(new URL('descriptions/watchdog.py', import.meta.url), 'utf8'),
+    }),
     ...descriptionOf(attempt),
     ...configFilesOf(attempt),
   };

@@ -2,7 +2,7 @@ import { describe, it } from 'vitest';
 import { COMMAND } from '../cli/command.ts';
 import { lacks, lacksPtrace } from '../needs.ts';
 import { seriesLength } from '../series-length.ts';
-import { type Case, needsMount, PLAIN, repeatsFailure, simulatesServers } from './case.ts';
+import { type Case, needsMount, needsPython, PLAIN, repeatsFailure, simulatesServers } from './case.ts';
 import { expectNoFailure } from './define-tests.ts';
 import { fitted } from './draw-case.ts';
 import { CHECKED_ELSEWHERE } from './found-cases.ts';
@@ -35,10 +35,13 @@ function quickSeeds(): number[] {
 }
 
 describe.skipIf(await lacksPtrace())("Ordeal agrees with the store's own journal", () => {
-  it.each(quickSeeds())('in seed %i', async (seed) => {
-    const tried = await tryCase(COMMAND, caseOfSeed(seed), SEARCH.patiences);
-    expectNoFailure(tried.failures.length === 0 ? tried : await shrink(COMMAND, seed, tried, SHRINK_BUDGET_MS));
-  });
+  for (const seed of quickSeeds()) {
+    const one = caseOfSeed(seed);
+    it.skipIf(needsPython(one) && lacks('python3'))(`in seed ${seed}`, async () => {
+      const tried = await tryCase(COMMAND, one, SEARCH.patiences);
+      expectNoFailure(tried.failures.length === 0 ? tried : await shrink(COMMAND, seed, tried, SHRINK_BUDGET_MS));
+    });
+  }
 
   for (const [what, fields] of SEARCH.found) {
     const one = fitted({ ...PLAIN, ...fields });

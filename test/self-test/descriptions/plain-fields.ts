@@ -19,6 +19,7 @@ export const serverFields = (one: Case) => ({
 });
 
 export const LAUNCHER = './launcher.sh';
+export const WATCHDOG = './watchdog.py';
 const SUPERVISOR = ['sh', '-c', '(setsid "$@" &); exec sleep 600', 'sh'];
 
 /**
@@ -38,6 +39,7 @@ export function roleFields({ nodes, quirks }: Case, fieldsFor?: (peers: readonly
 export const programOf = ({ mistake, quirks, habits }: Case, file: string): string[] => [
   ...(habits.includes('launched') ? ['sh', LAUNCHER] : []),
   ...(quirks.includes('supervised') ? SUPERVISOR : []),
+  ...(quirks.includes('has-watchdog') ? ['python3', WATCHDOG] : []),
   mistake === 'missing-program' ? 'no-such-interpreter' : 'node',
   file,
 ];
