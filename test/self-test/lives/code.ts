@@ -25,7 +25,7 @@ export interface Code {
 
 export interface StoreSettings
   extends Code,
-    Pick<Life, 'workload' | 'flaw' | 'trigger' | 'unrelatedKill' | 'isStripped'> {
+    Pick<Life, 'workload' | 'flaw' | 'trigger' | 'unrelatedKill' | 'isStripped' | 'needsOwnHost'> {
   /** The `seedTag` of the trial that found the first flaw. */
   readonly foundSeedTag: number;
 }

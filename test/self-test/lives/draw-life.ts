@@ -75,6 +75,7 @@ const circumstances = fc.record({
   build: fc.constantFrom('by hand', 'flag', 'key'),
   unrelatedKill: fc.constantFrom(undefined, 'in ordinary code', 'in a timer'),
   isStripped: fc.boolean(),
+  needsOwnHost: fc.boolean(),
 });
 
 /** Each question costs a second or more, so this leaves out the steps that would test little. */

@@ -76,6 +76,8 @@ export const lifeSchema = z.strictObject({
   unrelatedKill: z.enum(['in ordinary code', 'in a timer']).optional(),
   /** For the server: it has no symbols, and no file's name suggests a checkpoint. */
   isStripped: z.boolean().optional(),
+  /** For the server: it runs with `--network namespaces`, and aborts on a shared host. */
+  needsOwnHost: z.boolean().optional(),
   steps: z.array(stepSchema).readonly(),
 });
 export type Life = z.output<typeof lifeSchema>;

@@ -144,6 +144,11 @@ const LONG_SERVER_LIVES: Lives = {
     isStripped: true,
     steps: [FIND, FIX, BISECT],
   },
+  'a checkpoint comes later and is fixed, in a server that needs its own host': {
+    flaw: 'checkpoint-loses',
+    needsOwnHost: true,
+    steps: [FIND, { do: 'move-site', to: 'later' }, FIX, BISECT],
+  },
   'a checkpoint that forgets becomes rarer': { flaw: 'checkpoint-forgets', steps: RARER_THEN_FIXED },
   'a checkpoint that aborts becomes rarer': { flaw: 'checkpoint-aborts', trigger: 'requests', steps: RARER_THEN_FIXED },
   'a checkpoint that aborts in a preflight moves out of reach': {

@@ -105,6 +105,7 @@ export class User {
     const run = await this.#project.run(
       ...(by === 'hunt' ? hunt : ['run', '--spec=spec.json']),
       `--seed=${this.#model.life.seed}`,
+      ...(this.#model.life.needsOwnHost ? ['--network=namespaces'] : []),
     );
     if (run.exitCode === EXIT.pass || run.exitCode === EXIT.vacuous) throw new FlawNotFound();
     const [, trial] = /ordeal (?:repro|shrink) (\S+)/.exec(run.out) ?? [];

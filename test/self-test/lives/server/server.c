@@ -1,8 +1,13 @@
 /*
- * A server with registers, a synced log and checkpoints: server PORT SNAPSHOT SECONDS BYTES FLAW statistics|quiet. It
- * takes a checkpoint after that time or that much log, and may write statistics every second. A flawed checkpoint
+ * A server with registers, a synced log and checkpoints:
+ *
+ *     server PORT SNAPSHOT SECONDS BYTES FLAW statistics|quiet [HOST]
+ *
+ * It takes a checkpoint after that time or that much log, and may write statistics every second. A flawed checkpoint
  * empties the log before the snapshot is safe, leaves the records out, forgets those in memory, or aborts before its
  * first call or its first sync. Other flaws abort at a certain request.
+ *
+ * With HOST, it works only on a host of that name, and elsewhere aborts at its first request.
  *
  * Each connection carries one line: "KEY" to read, or "KEY VALUE" to write.
  */
@@ -24,7 +29,7 @@
 /* The latest record of each key. */
 static char *records[KEYS_MAX];
 static int log_fd, folder_fd, requests;
-static const char *flaw;
+static const char *flaw, *own_host;
 
 static int has_flaw(const char *name) { return strcmp(flaw, name) == 0; }
 
@@ -81,11 +86,17 @@ static void write_statistics(void) {
   last = time(NULL);
 }
 
+static int is_on_host(const char *wanted) {
+  char name[256];
+  return gethostname(name, sizeof name) == 0 && strcmp(name, wanted) == 0;
+}
+
 static void serve(int fd) {
   FILE *connection = fdopen(fd, "r");
   char *line = read_line(connection);
   if (line) {
     requests++;
+    require(!own_host || is_on_host(own_host));
     require(!has_flaw("server-aborts-soon") || requests != SOON_REQUEST);
     require(!has_flaw("server-aborts-late") || requests != LATE_REQUEST);
     char **record = find_record(line);
@@ -97,8 +108,9 @@ static void serve(int fd) {
 }
 
 int main(int count, char **args) {
-  require(count == 7);
+  require(count == 7 || count == 8);
   flaw = args[5];
+  own_host = args[7];
   signal(SIGPIPE, SIG_IGN);
   log_fd = open("log", O_WRONLY | O_CREAT | O_APPEND, 0600);
   folder_fd = open(".", O_RDONLY);
@@ -107,7 +119,7 @@ int main(int count, char **args) {
   truncate_log(replay("log"));
 
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(atoi(args[1]))};
-  address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+  address.sin_addr.s_addr = htonl(own_host ? INADDR_ANY : INADDR_LOOPBACK);
   struct pollfd listener = {.fd = socket(AF_INET, SOCK_STREAM, 0), .events = POLLIN};
   setsockopt(listener.fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
   require(bind(listener.fd, (struct sockaddr *)&address, sizeof address) == 0 && listen(listener.fd, 100) == 0);

@@ -12,7 +12,7 @@ declare const SETTINGS: StoreSettings;
 const SECONDS = { soon: 3, later: 50, 'out of reach': 1e9 };
 const BYTES = { soon: SETTINGS.unrelatedKill === 'in a timer' ? 1000 : 200, later: 1e6, 'out of reach': 1e9 };
 
-const { flaw, isRenamed, isStripped, trigger, unrelatedKill, first } = SETTINGS;
+const { flaw, isRenamed, isStripped, trigger, unrelatedKill, needsOwnHost, first } = SETTINGS;
 const checkpoint = flaw.startsWith('checkpoint-') ? SETTINGS.checkpoint : 'out of reach';
 const args = [
   isRenamed ? 'image' : isStripped ? 'table' : 'snapshot',
@@ -28,7 +28,7 @@ export default defineSystem({
   failoverMs: 0,
   // An early crash must be confirmed as fixed even without this.
   ...(flaw === 'server-aborts-late' && { hasCheckpoints: false }),
-  command: ({ port }) => ['./server', port, ...args],
+  command: ({ id, port }) => ['./server', port, ...args, ...(needsOwnHost ? [id] : [])],
   client({ host, port }) {
     const call = async (line: string) => JSON.parse(await text(connect(port, host).end(`${line}\n`)));
     return { read: (key) => call(key), write: (key, value) => call(`${key} ${JSON.stringify(value)}`) };
