@@ -26,6 +26,12 @@ export type Workload = (typeof WORKLOADS)[number];
 export const PROCESS_QUIRKS = ['supervised', 'detaches-worker', 'needs-primary', 'has-watchdog'] as const;
 
 /**
+ * Only for simulated servers. One kind works only on a host with its own name, and the user asks for namespaces in the
+ * command or the spec. The other talks over UDP sockets that it connects before its peers have bound their ports.
+ */
+export const NETWORK_QUIRKS = ['needs-own-host', 'connects-udp'] as const;
+
+/**
  * What a lease has: tokens and a stated hold time, only one of them, or `neither`. `unnamed` has only tokens, and is
  * hunted without a workload, so that Ordeal cannot tell it from a lock.
  */
@@ -43,6 +49,7 @@ export const QUIRKS = [
   'independent',
   'changes-role',
   ...PROCESS_QUIRKS,
+  ...NETWORK_QUIRKS,
 ] as const;
 export type Quirk = (typeof QUIRKS)[number];
 
@@ -106,6 +113,7 @@ export const MISTAKES = {
   'wrong-port': ['javascript', 'yaml'],
   'peers-use-udp': ['javascript', 'yaml'],
   'peers-learn-addresses': ['javascript', 'yaml'],
+  'peers-connect-udp-early': ['javascript', 'yaml'],
   'data-elsewhere': ['javascript', 'yaml'],
   'client-does-not-parse': WITH_CLIENT,
   'client-returns-nothing': WITH_CLIENT,
@@ -287,6 +295,12 @@ export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power'
 export const needsMount = (one: Case): boolean => cutsPower(one) && (one.world !== 'simulator' || one.inBothWorlds);
 
 export const needsPython = ({ quirks }: Case): boolean => quirks.includes('has-watchdog');
+
+export const needsOwnHost = ({ quirks }: Case): boolean => quirks.includes('needs-own-host');
+
+/** With these mistakes, the nodes reach each other during every partition. */
+export const bypassesLinks = ({ mistake }: Case): boolean =>
+  mistake === 'peers-learn-addresses' || mistake === 'peers-connect-udp-early';
 
 /** These commands begin with a failure, which a flawed earlier version of the store supplies. */
 export const repeatsFailure = ({ command }: Case): boolean => ['repro', 'repro-entry', 'corpus'].includes(command);

@@ -8,6 +8,7 @@ import {
   hasCheckpointFlaw,
   LABELS,
   LARGE_VALUE_BYTES,
+  needsOwnHost,
   SETTINGS,
   type Setting,
   STORE,
@@ -106,10 +107,18 @@ export function specOf(attempt: Attempt): object {
     ...times,
     ...LOAD,
     ratePerSecond: rateOf(attempt),
-    ...((attempt.mistake === 'client-falls-out-of-step' || hasCheckpointFlaw(attempt)) && {
-      valueBytes: LARGE_VALUE_BYTES,
-    }),
+    network: networkOf(attempt),
+    ...(hasLargeValues(attempt) && { valueBytes: LARGE_VALUE_BYTES }),
   };
+}
+
+/** The system file leaves the network out, so that only the spec can pass it on to other runs. */
+const networkOf = (one: Case): string | undefined => (needsOwnHost(one) ? 'namespaces' : undefined);
+
+function hasLargeValues(one: Case): boolean {
+  if (one.mistake === 'client-falls-out-of-step' || hasCheckpointFlaw(one)) return true;
+  // Large values have a preflight of their own, which must get the network too.
+  return needsOwnHost(one) && one.workload === 'register' && one.model === null && one.flaws.length === 0;
 }
 
 export function wordsOf(attempt: Attempt): string[] {
@@ -129,7 +138,7 @@ function commandOf(attempt: Attempt): string[] {
   const faults = attempt.faults && (attempt.faults.join() || 'none');
   // A hunt varies the size of such a cluster, unless it is named.
   const nodes = (description === 'maelstrom' || description === 'defineNode' || spelling.isRedundant) && attempt.nodes;
-  const trial = { seed, nodes, faults, time: `${timeMsOf(attempt)}ms` };
+  const trial = { seed, nodes, faults, network: networkOf(attempt), time: `${timeMsOf(attempt)}ms` };
   const recoveryMs = recoveryMsOf(attempt);
   const recovery = { 'recovery-time': recoveryMs && `${recoveryMs}ms` };
   const load = { clients: attempt.hasOneClient ? 1 : LOAD.clients, rate: rateOf(attempt) };

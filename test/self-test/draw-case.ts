@@ -5,6 +5,7 @@
 
 import fc from 'fast-check';
 import {
+  bypassesLinks,
   type Case,
   CLUSTER_OF,
   CLUSTERS,
@@ -24,6 +25,7 @@ import {
   MISTAKES,
   type Mistake,
   MODEL_STATES,
+  NETWORK_QUIRKS,
   PLAIN,
   PROCESS_QUIRKS,
   QUIRKS,
@@ -97,6 +99,7 @@ export function fitted(drawn: Case): Case {
     withRoomForMistake,
     withRoomForCheckpoint,
     fitToDescription,
+    fitNetwork,
     fitPower,
     fitProgram,
     fitProcesses,
@@ -130,7 +133,7 @@ function withRoomForMistake(drawn: Case): Case {
       workload: ['unique-ids', 'lease'].includes(one.workload) ? 'register' : one.workload,
     };
   if (mistake === 'peers-use-udp') return { ...one, quirks: ['independent'], faults: ['partition'] };
-  if (mistake === 'peers-learn-addresses') return { ...one, quirks: [], faults: ['partition'] };
+  if (bypassesLinks(one)) return { ...one, quirks: [], faults: ['partition'] };
   if (mistake === 'data-elsewhere') return { ...one, faults: ['power'] };
   if (mistake.startsWith('invariant-')) return { ...one, invariant: 'text' };
   if (mistake.startsWith('hooks-'))
@@ -149,7 +152,7 @@ function withRoomForCheckpoint(drawn: Case): Case {
     flaws: drawn.flaws.slice(-1),
     flawedTrial: null,
     // A supervisor would hide an abort, and a fault would explain it.
-    quirks: drawn.quirks.filter((quirk) => quirk === 'busy' || quirk === 'slow'),
+    quirks: drawn.quirks.filter((quirk) => ['busy', 'slow', 'needs-own-host'].includes(quirk)),
     faults: [],
     description: drawn.description === 'hooks' ? 'javascript' : drawn.description,
     cluster: null,
@@ -178,6 +181,27 @@ function fitToDescription(drawn: Case): Case {
       .filter((quirk) => quirk !== 'changes-role' || reportsRoles),
     invariant,
     breaksInvariant: drawn.breaksInvariant && invariant !== null,
+  };
+}
+
+/** These quirks are for simulated servers. `compare` runs on processes, and `nightly` has no flag for the network. */
+function fitNetwork(drawn: Case): Case {
+  const { description, mistake, command, flaws, nodes } = drawn;
+  const isPossible =
+    ['javascript', 'yaml'].includes(description) && mistake === null && !['compare', 'nightly'].includes(command);
+  // Ordeal may try a failure on processes too, where proxies carry no UDP.
+  const mayFail = flaws.length > 0 || repeatsFailure(drawn);
+  const quirks = drawn.quirks
+    .filter((quirk) => isPossible || !NETWORK_QUIRKS.some((name) => name === quirk))
+    .filter((quirk) => quirk !== 'connects-udp' || !mayFail);
+  if (!NETWORK_QUIRKS.some((quirk) => quirks.includes(quirk))) return { ...drawn, quirks };
+  return {
+    ...drawn,
+    // Both depend on the connections to the peers.
+    quirks: quirks.filter((quirk) => quirk !== 'independent' && quirk !== 'needs-primary'),
+    nodes: quirks.includes('connects-udp') ? Math.max(2, nodes) : nodes,
+    world: 'simulator',
+    inBothWorlds: false,
   };
 }
 

@@ -140,6 +140,16 @@ export const SIMULATED_PROGRAMS: FoundCases = {
     outcome: 'pass',
     says: /no large values/,
   },
+  'a server that needs its own host, with large values': {
+    fields: { description: 'javascript', command: 'run-spec', quirks: ['needs-own-host', 'slow'] },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
+  'servers that connect their UDP sockets before their peers are bound': {
+    fields: { description: 'javascript', quirks: ['connects-udp', 'slow'] },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
   'a regression whose store refuses everything': {
     fields: {
       ...SIMULATED,
@@ -223,6 +233,11 @@ export const ON_PROCESSES: FoundCases = {
     fields: { description: 'yaml', mistake: 'peers-learn-addresses' },
     outcome: 'broken',
     says: /at its own port.*network: namespaces/s,
+  },
+  'servers that go around a partition with UDP sockets that were connected early': {
+    fields: { description: 'javascript', mistake: 'peers-connect-udp-early' },
+    outcome: 'broken',
+    says: /over UDP.*network: namespaces/s,
   },
   'servers that exit silently if a signal interrupts a connect that does not block': {
     fields: { description: 'javascript', quirks: ['has-watchdog', 'slow'], faults: ['partition'] },

@@ -10,6 +10,7 @@ import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
 import {
+  bypassesLinks,
   type Case,
   CLUSTER_OF,
   FAULTS,
@@ -43,6 +44,7 @@ const MAY_PASS: readonly (Mistake | null)[] = [
   'hooks-never-heal',
   'peers-use-udp',
   'peers-learn-addresses',
+  'peers-connect-udp-early',
   'data-elsewhere',
   // It only rules out orders, so a pass is still right.
   'model-forgets-timeouts',
@@ -186,11 +188,15 @@ export const PROPERTIES = {
   },
 
   'a partition that the nodes went around is no evidence for a pass'({ attempt, stored }) {
-    if (attempt.mistake !== 'peers-learn-addresses') return null;
+    if (!bypassesLinks(attempt)) return null;
     const claimed = stored
       .flatMap(({ outcome, faults }) => (outcome === 'pass' ? faults : []))
       .find(({ kind, tookEffect }) => kind === 'partition' && tookEffect);
     return claimed === undefined ? null : `the partition of ${claimed.targets.join(', ')} is recorded with an effect`;
+  },
+
+  'a server that was given its own host never runs on a shared one'({ truth }) {
+    return truth.notes.has('shared a host') ? 'some run lacked the namespaces' : null;
   },
 
   'power cuts that cannot reach the data get no clean pass'(run) {

@@ -3,11 +3,13 @@
  * request.
  */
 
-import { createSocket } from 'node:dgram';
+import { createSocket, type Socket } from 'node:dgram';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type ClientRequest, createServer, request } from 'node:http';
 import { createConnection } from 'node:net';
+import { hostname } from 'node:os';
 import { createInterface } from 'node:readline';
+import { needsOwnHost } from '../case.ts';
 import { serve } from '../store/http.ts';
 import { note } from '../store/journal.ts';
 import { isSimulatedServer, writeDiagnostics } from '../store/log-files.ts';
@@ -20,10 +22,16 @@ import { detachWorker, exitIfLocked, exitWithoutPrimary } from './process-habits
 const [id = '', port, label, peers = configuredPeers()] = process.argv.slice(2);
 const nodes = Array.from({ length: thisCase.nodes }, (_, at) => `n${at + 1}`);
 const streams = new Map<string, ClientRequest>();
+const others = nodes.filter((node) => node !== id);
+/** Clients and peers reach a node with its own host from outside. */
+const listenHost = needsOwnHost(thisCase) ? '0.0.0.0' : '127.0.0.1';
+/** Long enough for the other nodes to start. */
+const BIND_AFTER_MS = 100;
+
+const addressOf = (peer: string): string => peers.split(',')[others.indexOf(peer)] ?? '';
 
 function connect(to: string): ClientRequest {
-  const address = peers.split(',')[nodes.filter((node) => node !== id).indexOf(to)];
-  const stream = request(`http://${address}/peer`, { method: 'POST', agent: false });
+  const stream = request(`http://${addressOf(to)}/peer`, { method: 'POST', agent: false });
   stream.setNoDelay(true);
   streams.set(to, stream);
   if (to === nodes[0] && thisCase.quirks.includes('needs-primary')) stream.on('close', exitWithoutPrimary);
@@ -57,6 +65,57 @@ function overLinkAndOwnPort(): (to: string, text: string) => void {
   };
 }
 
+/** A node connects its sockets at once, and binds its own port only later. In the simulator, no proxy lies between. */
+function overConnectedUdp(): (to: string, text: string) => void {
+  const senders = new Map<string, (text: string) => void>();
+  for (const peer of others) {
+    const { hostname: host, port: theirs } = new URL(`udp://${addressOf(peer)}`);
+    const socket = createSocket('udp4').on('error', () => {});
+    socket.connect(Number(theirs), host, () => senders.set(peer, (text) => socket.send(text)));
+  }
+  const receiver = createSocket('udp4', (datagram) => replica.message(JSON.parse(String(datagram))));
+  setTimeout(() => receiver.bind(Number(port), listenHost), BIND_AFTER_MS);
+  return (to, text) => senders.get(to)?.(text);
+}
+
+/**
+ * Beside each message, a node sends a datagram that names no address. It binds its port only after all peers have
+ * connected to it, so nobody listens there when they do.
+ */
+function overLinkAndEarlyUdp(): (to: string, text: string) => void {
+  writeFileSync('port', String(port));
+  const sockets = new Map<string, Socket>();
+  let isBinding = false;
+  return (to, text) => {
+    const theirs = existsSync(`../${to}/port`) && Number(readFileSync(`../${to}/port`, 'utf8'));
+    if (theirs && !sockets.has(to)) {
+      const socket = createSocket('udp4').on('error', () => {});
+      sockets.set(to, socket);
+      socket.connect(theirs, '127.0.0.1', () => writeFileSync(`connected-to-${to}`, ''));
+    }
+    if (!isBinding && others.every((peer) => existsSync(`../${peer}/connected-to-${id}`))) {
+      isBinding = true;
+      createSocket('udp4').bind(Number(port), '127.0.0.1', () => writeFileSync('bound', ''));
+    }
+    if (existsSync(`../${to}/bound`)) sockets.get(to)?.send(text);
+    overLink(to, text);
+  };
+}
+
+function chooseTransport(): (to: string, text: string) => void {
+  if (makes('peers-use-udp')) return overUdp();
+  if (makes('peers-learn-addresses')) return overLinkAndOwnPort();
+  if (makes('peers-connect-udp-early')) return overLinkAndEarlyUdp();
+  return thisCase.quirks.includes('connects-udp') ? overConnectedUdp() : overLink;
+}
+
+/** Fails only at a request. After a failed start, the simulator might give the nodes hosts by itself. */
+function requireOwnHost(): void {
+  if (hostname() === id) return;
+  note('shared a host');
+  throw new Error('this host is not a member');
+}
+
 /** Puts a datagram among the stored I/O events. */
 function pingSelf(): void {
   const socket = createSocket('udp4');
@@ -65,7 +124,7 @@ function pingSelf(): void {
 }
 
 if (isSimulatedServer) pingSelf();
-const send = makes('peers-use-udp') ? overUdp() : makes('peers-learn-addresses') ? overLinkAndOwnPort() : overLink;
+const send = chooseTransport();
 note(`label ${label}`);
 if (thisCase.quirks.includes('detaches-worker')) detachWorker();
 exitIfLocked();
@@ -77,9 +136,10 @@ const replica = replicaInOwnProcess({
   send: (to, message) => send(to, `${JSON.stringify(message)}\n`),
 });
 createServer({ requestTimeout: 0 }, (incoming, response) => {
+  if (needsOwnHost(thisCase)) requireOwnHost();
   if (answersAsMember(id, nodes, incoming, response)) return;
   if (incoming.url !== '/peer') return serve(replica, incoming, response);
   createInterface({ input: incoming })
     .on('line', (line) => replica.message(JSON.parse(line)))
     .on('error', () => {});
-}).listen(makes('wrong-port') ? 0 : Number(port), '127.0.0.1');
+}).listen(makes('wrong-port') ? 0 : Number(port), listenHost);

@@ -45,6 +45,7 @@ export type Note =
   | 'invariant broken'
   | 'keeps exiting'
   | 'aborted'
+  | 'shared a host'
   | 'noticed the simulator'
   | 'a worker survived a kill'
   | `worker ${string}`
