@@ -241,8 +241,8 @@ export const ON_PROCESSES: FoundCases = {
   },
   'servers that exit silently if a signal interrupts a connect that does not block': {
     fields: { description: 'javascript', quirks: ['has-watchdog', 'slow'], faults: ['partition'] },
-    outcome: 'pass',
-    says: /^PASS/,
+    outcome: 'broken',
+    says: /signal interrupted.*network: namespaces/s,
   },
   'a restart hook that does nothing': {
     fields: { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },

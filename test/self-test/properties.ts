@@ -83,6 +83,8 @@ export const shouldPass = (run: Run): boolean =>
   !['neither', 'unnamed'].includes(run.attempt.lease) &&
   isSound(run.attempt) &&
   !isHindered(run) &&
+  // The watch on connections can interrupt its calls, which makes the trial broken.
+  !run.attempt.quirks.includes('has-watchdog') &&
   behaved(run);
 
 export const PROPERTIES = {
