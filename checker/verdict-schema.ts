@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
+import { declarationsSchema } from '../history/schemas/declarations.ts';
 import { reasonSchema } from '../history/schemas/reason.ts';
 import { seenSitesSchema } from '../history/schemas/seen-sites.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
@@ -298,6 +299,8 @@ export const verdictSchema = z
     isolation: isolationSchema.exactOptional(),
     /** Present for a trial that reached its faults. */
     coverage: coverageSchema.exactOptional(),
+    /** What the user's workload declared about its operations. */
+    declarations: declarationsSchema.exactOptional(),
     /** Present for a trial of Maelstrom nodes that ran to its end. */
     figures: figuresSchema.exactOptional(),
     /** Broken rules of Raft that the trial did not ask for. Without a violation, only those about commits. */

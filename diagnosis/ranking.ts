@@ -2,8 +2,8 @@
 
 import { mayShowLoss, proveMissingWrite } from '../checker/loss/fate.ts';
 import type { ExaminedHistory } from '../checker/loss/losses.ts';
-import { isRegisterWrite } from '../checker/loss/registers.ts';
 import type { Anomaly } from '../checker/verdict.ts';
+import { isRegisterWrite } from '../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../history/operation.ts';
 import type { AnomalyDiagnosis } from './anomaly.ts';
 import { showsNoEffect } from './faults/nearby.ts';

@@ -4,6 +4,7 @@ import { separateMalformed } from '../checker/malformed.ts';
 import { normaliseRefusedCas } from '../checker/models/mismatch.ts';
 import { findBuiltInModel } from '../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
+import { attachTraits, resolveDeclarations } from '../history/declarations/built-in.ts';
 import type { IoRecord } from '../history/io-events.ts';
 import { countLeading } from '../history/lists.ts';
 import type { Json, Operation } from '../history/operation.ts';
@@ -38,13 +39,16 @@ export function findOperation({ operations }: TrialRecord, index: Json | undefin
 
 /**
  * Returns the operations as the checker took them. A malformed answer has an unknown outcome, and the answer as its
- * error. A refused compare-and-set has failed, however it was recorded.
+ * error. A refused compare-and-set has failed, however it was recorded. A user's own operations have their declared
+ * traits.
  */
 export function normaliseAsJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
   const model = findBuiltInModel(verdict.model);
-  if (model === undefined) return operations;
+  const ownTraits = resolveDeclarations(verdict.declarations, model === undefined);
+  const declared = operations.map((operation) => attachTraits(operation, ownTraits));
+  if (model === undefined) return declared;
   const hasMalformed = hasReason(verdict, 'answer-malformed');
-  return (hasMalformed ? separateMalformed(model, operations).wellFormed : operations).map(normaliseRefusedCas);
+  return (hasMalformed ? separateMalformed(model, declared).wellFormed : declared).map(normaliseRefusedCas);
 }
 
 /** Builds a record from what was recorded alone. The operations give its nodes and its duration. */

@@ -5,9 +5,9 @@
  */
 
 import { isObservedMismatch } from '../checker/models/mismatch.ts';
+import { keysOf } from '../history/declarations/keys-and-values.ts';
+import { declaresRole, isReadOnlyOperation, observesState } from '../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../history/operation.ts';
-import { dependsOnState, hasRole } from '../history/operation-names.ts';
-import { isReadOnlyOperation, keysOf } from '../workload/operation-kinds.ts';
 import { listGeneratedKeys } from '../workload/script/script.ts';
 import type { AnomalyDiagnosis } from './anomaly.ts';
 import { diagnose, diagnoseAnomaly } from './diagnose.ts';
@@ -105,18 +105,18 @@ const mayShareKey = (a: readonly (string | null)[], b: readonly (string | null)[
 
 /** An answer that tells something about the state may reflect a change that began after its call. */
 function observedUntil(call: Operation): number {
-  const tellsState = call.outcome === 'ok' ? dependsOnState(call.f) || call.result !== null : isObservedMismatch(call);
+  const tellsState = call.outcome === 'ok' ? observesState(call) || call.result !== null : isObservedMismatch(call);
   return tellsState ? endTimeOf(call) : call.invokedAt;
 }
 
-const takesElement = hasRole('takes');
-const isConditional = hasRole('tries');
-const mayReturnRevision = hasRole('puts', 'tries');
+const takesElement = declaresRole('takes');
+const isConditional = declaresRole('tries');
+const mayReturnRevision = declaresRole('puts', 'tries');
 
 function mayChangeState(call: Operation): boolean {
-  const { f, outcome, result } = call;
+  const { outcome, result } = call;
   if (outcome === 'fail' || isReadOnlyOperation(call)) return false;
-  const didNothing = (takesElement(f) && result === null) || (isConditional(f) && result === false);
+  const didNothing = (takesElement(call) && result === null) || (isConditional(call) && result === false);
   return outcome !== 'ok' || !didNothing;
 }
 
@@ -126,7 +126,7 @@ function mayChangeState(call: Operation): boolean {
  */
 function detectSharedRevisions(operations: readonly Operation[]): (call: Operation) => boolean {
   const hasRevision = ({ f, outcome, result }: Operation): boolean =>
-    outcome === 'ok' && mayReturnRevision(f) && /^"?\d+"?$|^\{/.test(JSON.stringify(result));
+    outcome === 'ok' && mayReturnRevision({ f }) && /^"?\d+"?$|^\{/.test(JSON.stringify(result));
   const numbered = operations.filter(hasRevision);
   const first = JSON.stringify(numbered[0]?.result);
   const separateKeys = new Set(numbered.filter(({ result }) => JSON.stringify(result) === first).map(({ key }) => key));

@@ -4,6 +4,8 @@
  */
 
 import type { Anomaly } from '../checker/verdict.ts';
+import { operationTraitsOf } from '../history/declarations/built-in.ts';
+import { isCompareAndSet } from '../history/declarations/questions.ts';
 import { isRecord, type Json, type Operation } from '../history/operation.ts';
 import type { TrialRecord } from './record.ts';
 import { findOperation } from './record.ts';
@@ -66,14 +68,13 @@ function parseMissingChange(record: TrialRecord, facts: Anomaly['facts'], key: s
   if (typeof changeIndex !== 'number' || !isRecord(change)) return null;
   const { f, expected, value } = change;
   if (typeof f !== 'string') return null;
-  const argument = f === 'cas' ? [expected ?? null, value ?? null] : (value ?? null);
-  const names = f === 'put' ? ['put', 'write'] : [f];
+  const argument = isCompareAndSet({ f }) ? [expected ?? null, value ?? null] : (value ?? null);
   const argumentJson = JSON.stringify(argument);
   const [operation, another] = record.operations.filter(
     (candidate) =>
       candidate.key === key &&
       candidate.outcome !== 'fail' &&
-      names.includes(candidate.f) &&
+      operationTraitsOf(candidate) === operationTraitsOf({ f }) &&
       JSON.stringify(candidate.value) === argumentJson,
   );
   return {

@@ -1,74 +1,37 @@
 /**
- * The operations of the built-in models, each with its role. They are defined here because a file is read before its
- * model is known. A new model may list its operations in its own file instead.
+ * The operations of the built-in models, each with its role. File readers and models ask by name here, because a file
+ * is read before its model is known. All other code asks an operation's declaration (declarations/).
  */
 
-export type OperationRole =
-  /** Returns the current value without changing it. Has no argument. */
-  | 'reads'
-  /** Looks up what its argument names: an element, or a log's messages from an offset. */
-  | 'asks'
-  /** Stores a value unconditionally. */
-  | 'puts'
-  /** Changes a number. */
-  | 'counts'
-  /** Removes an element and returns it. Has no argument. */
-  | 'takes'
-  /** Changes the state if possible, and returns false otherwise. */
-  | 'tries'
-  /** Changes the state and returns a new value. */
-  | 'issues'
-  | 'other';
+import { COMMIT, CONVENTIONAL_OPERATIONS, LIST_COMMITTED, PUT_IF_VERSION } from './declarations/built-in.ts';
+import type { OperationRole } from './declarations/declaration.ts';
+
+export { COMMIT, LIST_COMMITTED, type OperationRole, PUT_IF_VERSION };
 
 /** Roles by operation name. */
 export type OperationRoles = { readonly [name: string]: OperationRole };
 
-export const REGISTER: OperationRoles = { read: 'reads', write: 'puts', delete: 'other' };
-export const CAS_REGISTER: OperationRoles = { read: 'reads', write: 'puts', cas: 'tries', delete: 'other' };
-export const PUT_IF_VERSION = 'put-if-version';
-export const KV: OperationRoles = {
-  get: 'reads',
-  put: 'puts',
-  append: 'puts',
-  cas: 'tries',
-  delete: 'other',
-  txn: 'other',
-  [PUT_IF_VERSION]: 'tries',
-};
-export const SET: OperationRoles = { add: 'puts', remove: 'other', contains: 'asks', read: 'reads' };
-export const COUNTER: OperationRoles = {
-  add: 'puts',
-  inc: 'counts',
-  dec: 'counts',
-  'add-and-get': 'issues',
-  read: 'reads',
-};
-export const QUEUE: OperationRoles = { enqueue: 'puts', dequeue: 'takes', peek: 'reads' };
-export const STACK: OperationRoles = { push: 'puts', pop: 'takes', peek: 'reads', top: 'reads' };
-export const PRIORITY_QUEUE: OperationRoles = { insert: 'puts', 'delete-min': 'takes', ...QUEUE };
-export const LOCK: OperationRoles = { acquire: 'tries', release: 'tries' };
-export const IDS: OperationRoles = { generate: 'issues' };
-export const COMMIT = 'commit_offsets';
-export const LIST_COMMITTED = 'list_committed_offsets';
-export const LOG: OperationRoles = {
-  append: 'puts',
-  send: 'puts',
-  poll: 'asks',
-  [COMMIT]: 'other',
-  [LIST_COMMITTED]: 'reads',
-};
+const rolesOf = (...names: readonly string[]): OperationRoles =>
+  Object.fromEntries(
+    names.flatMap((name) => {
+      const role = CONVENTIONAL_OPERATIONS[name]?.role;
+      return role === undefined ? [] : [[name, role]];
+    }),
+  );
 
-const ALL: OperationRoles = {
-  ...CAS_REGISTER,
-  ...KV,
-  ...SET,
-  ...COUNTER,
-  ...STACK,
-  ...PRIORITY_QUEUE,
-  ...LOCK,
-  ...IDS,
-  ...LOG,
-};
+export const REGISTER = rolesOf('read', 'write', 'delete');
+export const CAS_REGISTER = rolesOf('read', 'write', 'cas', 'delete');
+export const KV = rolesOf('get', 'put', 'append', 'cas', 'delete', 'txn', PUT_IF_VERSION);
+export const SET = rolesOf('add', 'remove', 'contains', 'read');
+export const COUNTER = rolesOf('add', 'inc', 'dec', 'add-and-get', 'read');
+export const QUEUE = rolesOf('enqueue', 'dequeue', 'peek');
+export const STACK = rolesOf('push', 'pop', 'peek', 'top');
+export const PRIORITY_QUEUE: OperationRoles = { ...rolesOf('insert', 'delete-min'), ...QUEUE };
+export const LOCK = rolesOf('acquire', 'release');
+export const IDS = rolesOf('generate');
+export const LOG = rolesOf('append', 'send', 'poll', COMMIT, LIST_COMMITTED);
+
+const ALL = rolesOf(...Object.keys(CONVENTIONAL_OPERATIONS));
 
 export const namesWithRole = (functions: OperationRoles, ...roles: readonly OperationRole[]): string[] =>
   Object.entries(functions).flatMap(([name, role]) => (roles.includes(role) ? [name] : []));

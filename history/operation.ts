@@ -1,6 +1,7 @@
 /** The record of one client operation. All parts of Ordeal use this type, whichever tool recorded the history. */
 
 import type { z } from 'zod';
+import type { OperationTraits } from './declarations/declaration.ts';
 import type { Json } from './json.ts';
 import type { operationSchema } from './schemas/records.ts';
 
@@ -41,6 +42,8 @@ export const FINAL_READ = 'final';
 
 /** What a client is about to do. */
 export interface Invocation extends Pick<Operation, 'f' | 'key' | 'value'> {
+  /** Set if a user's workload gives the name another meaning than the built-in one. */
+  readonly traits?: OperationTraits;
   /** Marks the delete of a built-in workload, whose result is not judged. A user's own model may judge it. */
   readonly ignoresResult?: true;
   /** Marks an update that the model takes as done whatever it returns, so that a client must not return false. */

@@ -4,6 +4,7 @@
  */
 
 import { Readable } from 'node:stream';
+import { isPlainWrite } from '../history/declarations/questions.ts';
 import { readRawHistory } from '../history/files/read-history.ts';
 import { parseOutcome } from '../history/formats/dialect/vocabulary.ts';
 import { HistoryError } from '../history/formats/format.ts';
@@ -63,7 +64,7 @@ function formatLine(listed: ListedOperation, position: number): string {
 
 /** Database drivers answer a write with "OK", which the built-in models would refuse in an exported file. */
 const isAcknowledgedWrite = ({ f, outcome, result }: ListedOperation): boolean =>
-  outcome === 'ok' && f === 'write' && typeof result === 'string' && parseOutcome(result) === 'ok';
+  outcome === 'ok' && isPlainWrite({ f }) && typeof result === 'string' && parseOutcome(result) === 'ok';
 
 const createPositionError = (position: number, what: string): TypeError =>
   new TypeError(`check: the operation at position ${position} ${what}`);

@@ -1,9 +1,9 @@
 /** Turns the arguments of a recorded call into the operation's key and value. */
 
 import { isUtf8 } from 'node:buffer';
+import { actsOn, declaresRole, isCompareAndSet } from '../history/declarations/questions.ts';
 import { encodeBigInt } from '../history/large-integers.ts';
 import type { Json } from '../history/operation.ts';
-import { hasRole } from '../history/operation-names.ts';
 
 /** An argument as it was at the call. It has no `json` if JSON cannot hold it. */
 export interface RecordedArgument {
@@ -12,9 +12,9 @@ export interface RecordedArgument {
 }
 
 /** Operations with one argument after the key, such as write, contains and inc. */
-const takesAtMostOne = hasRole('puts', 'asks', 'counts');
+const takesAtMostOne = declaresRole('puts', 'asks', 'counts');
 /** Operations without one, such as read and dequeue. */
-const takesNone = hasRole('reads', 'takes');
+const takesNone = declaresRole('reads', 'takes');
 
 /**
  * The text that stands for a key: null if there is no key, and undefined if different keys would look the same. Keys
@@ -87,7 +87,7 @@ export function buildCallValue(f: string, args: readonly RecordedArgument[], isU
 
 /** How many arguments after the key the built-in models expect for `f`. */
 function countModelArguments(f: string, actualCount: number): number {
-  if (f === 'cas') return 2;
-  if (takesAtMostOne(f) || f === 'remove') return 1;
-  return takesNone(f) ? 0 : actualCount;
+  if (isCompareAndSet({ f })) return 2;
+  if (takesAtMostOne({ f }) || actsOn({ f }, 'set')) return 1;
+  return takesNone({ f }) ? 0 : actualCount;
 }

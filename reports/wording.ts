@@ -1,8 +1,20 @@
 /** Formats numbers, values and operations, so that they read the same in every part of a report and on the terminal. */
 
+import { operationTraitsOf } from '../history/declarations/built-in.ts';
+import { rangeOf } from '../history/declarations/keys-and-values.ts';
+import {
+  actsOn,
+  declaresRole,
+  isCompareAndSet,
+  isDelete,
+  isPlainRead,
+  isPlainWrite,
+  isReadStep,
+  isTransaction,
+  stepNameOf,
+} from '../history/declarations/questions.ts';
 import { type Notation, replaceProcessMentions } from '../history/notation.ts';
 import { isFinalRead, isRecord, type Json, type Operation } from '../history/operation.ts';
-import { hasRole } from '../history/operation-names.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { formatCount, joinWithAnd, truncate, VALUE_CHARACTERS_MAX } from '../runtime/text.ts';
 
@@ -71,16 +83,6 @@ export function formatKeyList(joined: string): string {
   return `keys ${joinWithAnd(limitItems(names, KEYS_CHARACTERS_MAX))}`;
 }
 
-/** Maps operation names to common terms, so that reports call a get a read and a put a write. */
-const OPERATION_NOUNS: { readonly [f: string]: string } = {
-  get: 'read',
-  put: 'write',
-  cas: 'compare-and-set',
-  txn: 'transaction',
-  commit_offsets: 'commit',
-  list_committed_offsets: 'offset listing',
-};
-
 /**
  * Formats each step of a transaction with its result, e.g. "w x 1" or "get y → 2". Returns null for other operations.
  */
@@ -88,18 +90,17 @@ function formatTransactionSteps(
   { f, value: argument, outcome, result }: Operation,
   withResults: boolean,
 ): readonly string[] | null {
-  if (f !== 'txn' || !Array.isArray(argument) || argument.length === 0) return null;
+  if (!isTransaction({ f }) || !Array.isArray(argument) || argument.length === 0) return null;
   const steps: string[] = [];
   for (const [i, step] of argument.entries()) {
     if (!Array.isArray(step) || typeof step[0] !== 'string' || step.length < 2) return null;
-    const [keyword, key = null, ...rest] = step;
-    // Parsed EDN keywords keep their colon.
-    const name = keyword.replace(/^:/, '');
-    const reads = name === 'r' || name === 'read' || name === 'get';
+    const [, key = null, ...rest] = step;
+    const name = stepNameOf(step);
+    const reads = isReadStep(step);
     const request = [name, formatShortValue(key), ...(reads ? [] : rest.map(formatShortValue))].join(' ');
     const answer = withResults && outcome === 'ok' && Array.isArray(result) ? (result[i] ?? null) : undefined;
     // If the result echoes the steps, the value read is in the argument's position.
-    const found = name !== 'get' && Array.isArray(answer) ? (answer[2] ?? null) : answer;
+    const found = Array.isArray(answer) && stepNameOf(answer) === name ? (answer[2] ?? null) : answer;
     steps.push(
       reads && found !== undefined
         ? `${request} → ${truncate(formatListExcerpt(found) ?? formatValueOrNil(found), 20)}`
@@ -121,7 +122,7 @@ function formatListExcerpt(found: Json): string | null {
 
 /** Returns the noun for a type of operation, e.g. "read" or "compare-and-set". */
 export function operationNounOf(f: string): string {
-  return OPERATION_NOUNS[f] ?? truncate(f, 24);
+  return operationTraitsOf({ f }).noun ?? truncate(f, 24);
 }
 
 /**
@@ -131,41 +132,32 @@ export function operationNounOf(f: string): string {
 export function describeRequest(operation: Operation): string {
   const { f, key, value: argument } = operation;
   const of = key === null ? '' : ` of ${describeKey(key)}`;
-  const cas = asPair(argument);
-  switch (f) {
-    case 'read':
-    case 'get':
-    case 'delete':
-      return `${operationNounOf(f)}${of}`;
-    case 'write':
-    case 'put':
-    case 'append':
-      return `${operationNounOf(f)} of ${formatValue(argument)}${key === null ? '' : ` to ${describeKey(key)}`}`;
-    case 'cas':
-      if (cas !== null)
-        return `${operationNounOf(f)} ${formatValueOrNil(cas[0])}→${formatValueOrNil(cas[1])}${key === null ? '' : ` on ${describeKey(key)}`}`;
-      break;
-  }
+  const noun = operationNounOf(f);
+  if (isPlainRead(operation) || isDelete(operation)) return `${noun}${of}`;
+  if (isPlainWrite(operation) || actsOn(operation, 'text'))
+    return `${noun} of ${formatValue(argument)}${key === null ? '' : ` to ${describeKey(key)}`}`;
+  const range = rangeOf(operation);
+  if (range !== null) return `${noun} from ${describeKey(range.from)} up to ${describeKey(range.to)}`;
+  const on = key === null ? '' : ` on ${describeKey(key)}`;
+  const cas = isCompareAndSet(operation) ? asPair(argument) : null;
+  if (cas !== null) return `${noun} ${formatValueOrNil(cas[0])}→${formatValueOrNil(cas[1])}${on}`;
   const steps = formatTransactionSteps(operation, false);
-  if (steps !== null) return `${operationNounOf(f)} (${limitItems(steps, STEPS_CHARACTERS_MAX).join('; ')})`;
+  if (steps !== null) return `${noun} (${limitItems(steps, STEPS_CHARACTERS_MAX).join('; ')})`;
   // A lock operation's argument is the holder, not the thing locked.
   const argumentPhrase =
-    argument === null ? '' : ` ${f === 'acquire' || f === 'release' ? 'for' : 'of'} ${formatValue(argument)}`;
-  return `${operationNounOf(f)}${argumentPhrase}${key === null ? '' : ` on ${describeKey(key)}`}`;
+    argument === null ? '' : ` ${actsOn(operation, 'lock') ? 'for' : 'of'} ${formatValue(argument)}`;
+  return `${noun}${argumentPhrase}${on}`;
 }
 
-export function isRead(operation: Operation): boolean {
-  return operation.f === 'read' || operation.f === 'get';
-}
-
-/** Whether operations of this name are called for their result, as a read or a dequeue is. */
-const returnsValue = hasRole('reads', 'asks', 'takes', 'issues');
+/** Whether the operation is called for its result, as a read or a dequeue is. */
+const returnsValue = declaresRole('reads', 'asks', 'takes', 'issues');
 
 /** Returns a short label for an operation's bar, e.g. "read → 12", "cas 3→4 ✗" or "write 7 ?". */
 export function formatOperationLabel(operation: Operation): string {
-  const cas = operation.f === 'cas' ? asPair(operation.value) : null;
+  const cas = isCompareAndSet(operation) ? asPair(operation.value) : null;
   // Bars are short, so keep the abbreviation. The caption explains "cas".
-  let text = operation.f === 'cas' || operation.f === 'txn' ? operation.f : truncate(operationNounOf(operation.f), 16);
+  let text =
+    isCompareAndSet(operation) || isTransaction(operation) ? operation.f : truncate(operationNounOf(operation.f), 16);
   const steps = formatTransactionSteps(operation, true);
   if (cas !== null) text += ` ${cas.map((part) => (part === null ? 'nil' : formatShortValue(part))).join('→')}`;
   else if (steps !== null) text += ` ${limitItems(steps, BAR_CHARACTERS_MAX).join('; ')}`;
@@ -173,9 +165,9 @@ export function formatOperationLabel(operation: Operation): string {
   else if (operation.value !== null) text += ` ${formatShortValue(operation.value)}`;
   if (operation.outcome === 'fail') return `${text} ✗`;
   if (operation.outcome === 'info') return `${text} ?`;
-  const { f, value, result } = operation;
+  const { value, result } = operation;
   // An empty result is an answer too, unless the history stores the answer in the argument field.
-  const hasAnswer = isRead(operation) || (returnsValue(f) && (result !== null || value === null));
+  const hasAnswer = isPlainRead(operation) || (returnsValue(operation) && (result !== null || value === null));
   const isMereAcknowledgement = result === null || result === value || result === true;
   const isSimpleOperation = steps === null && cas === null;
   if (hasAnswer || (isSimpleOperation && !isMereAcknowledgement)) text += ` → ${formatShortValue(result)}`;

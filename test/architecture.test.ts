@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { BUILT_IN_OPERATION_NAMES } from '../history/declarations/built-in.ts';
 import { BUILT_IN_FAULTS } from '../nemesis/registry.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -209,6 +210,23 @@ describe('the architecture', () => {
         .map((name) => `${path} names ${name}`),
     );
     expect(found).toEqual([]);
+  });
+
+  it("decides by an operation's declaration, and compares its name only where that name is defined or sent", () => {
+    // Models, file readers, workloads and the built-in stores know their own operations. The REPL has a command for each.
+    const knowsNames =
+      /^(checker\/(?!loss\/)|history\/|cluster\/|systems\/(etcd|redis|sql|raft|maelstrom)\/|trial\/repl\/)|^workload\/(?!run\.ts|script\/|operation-kinds)/;
+    const name = `(?:'(?:${BUILT_IN_OPERATION_NAMES.join('|')}|r|w)'|COMMIT|LIST_COMMITTED|PUT_IF_VERSION)`;
+    const comparison = new RegExp(`\\bf [=!]== ${name}|switch \\([\\w.]*\\bf\\)|\\[${name}, ${name}.*\\]\\.includes`);
+    const asksByName =
+      /import \{[^}]*\b(hasRole|isRead|isReadOnly|returnsFoundValue|dependsOnState|putsValue|changesState)\b/;
+    const deciding = files
+      .filter((path) => !knowsNames.test(path))
+      .filter((path) => {
+        const code = readFileSync(join(root, path), 'utf8').replace(/^ *(\/\/|\/?\*).*/gm, '');
+        return comparison.test(code) || asksByName.test(code);
+      });
+    expect(deciding).toEqual([]);
   });
 
   it('imports no single fault, and digs in no stored JSON of one, outside nemesis/', () => {

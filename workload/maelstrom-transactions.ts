@@ -3,10 +3,11 @@
  * one by one.
  */
 
+import type { WorkloadMicroOp } from '../history/declarations/questions.ts';
 import { listAppend } from './list-append.ts';
 import { rwRegister } from './rw-register.ts';
 import type { BuiltInWorkload } from './traits.ts';
-import { buildRead, txn, type WorkloadMicroOp } from './transactions.ts';
+import { buildRead, txn } from './transactions.ts';
 import type { Step, Turn } from './workload.ts';
 
 const MICRO_OPS_MAX = 4;

@@ -2,6 +2,7 @@
 
 import { createUserModel } from '../checker/models/registry.ts';
 import type { UserModel } from '../checker/models/user/user-model.ts';
+import { resolveDeclarations } from '../history/declarations/built-in.ts';
 import { bank } from './bank.ts';
 import { broadcast } from './broadcast.ts';
 import { counter } from './counter.ts';
@@ -33,6 +34,10 @@ export interface KnownWorkload extends Omit<Workload, 'model' | 'judge'> {
   readonly model: string | UserModel;
   readonly traits: WorkloadTraits;
 }
+
+/** The names whose meaning in this workload is not the built-in one. */
+export const resolveOperations = ({ operations, model }: Pick<KnownWorkload, 'operations' | 'model'>) =>
+  resolveDeclarations(operations, typeof model !== 'string');
 
 const BUILT_IN_WORKLOADS: readonly BuiltInWorkload[] = [
   register,

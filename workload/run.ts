@@ -5,12 +5,19 @@
  */
 
 import { toRecordedCompletion } from '../checker/models/mismatch.ts';
+import { attachTraits, resolveDeclarations } from '../history/declarations/built-in.ts';
+import type { OperationTraits } from '../history/declarations/declaration.ts';
+import {
+  declaresRole,
+  isCompareAndSet,
+  isReadOnlyOperation,
+  reportsFoundValue,
+} from '../history/declarations/questions.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
-import { hasRole, returnsFoundValue } from '../history/operation-names.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import { below, draws } from '../seed/draw.ts';
 import { KEPT_KEYS, redirectToKeptKey } from './kept-leases.ts';
-import { buildDelete, isReadOnlyOperation, operationKindOf } from './operation-kinds.ts';
+import { buildDelete, operationKindOf } from './operation-kinds.ts';
 import { RotatingKeys, type WorkloadParameters } from './rotating-keys.ts';
 import { listNumbers, SCRIPT_NUMBER_LIMIT } from './script/script.ts';
 import { USER_WORKLOAD_TRAITS, type WorkloadTraits } from './traits.ts';
@@ -29,7 +36,7 @@ const SAMPLES = 200;
  */
 const FIRST_WRITE_ONCE_COUNT = 100_000_000;
 
-const removesElement = hasRole('takes');
+const removesElement = declaresRole('takes');
 
 /**
  * How many operations to draw in search of a read or a change; `readerTries` applies if it must be a read. Each try
@@ -55,6 +62,7 @@ export class WorkloadRun {
   readonly skipped = new Set<string>();
   readonly writeOnceKeys = new WriteOnceKeys();
   readonly #workload: Omit<Workload, 'model'>;
+  readonly #ownTraits: ReadonlyMap<string, OperationTraits>;
   /** The operations that clients support; null means all. */
   readonly #supportedFunctions: ReadonlySet<string> | null;
   readonly #keys: RotatingKeys;
@@ -79,13 +87,14 @@ export class WorkloadRun {
   #lastProbedKey: string | null | undefined;
 
   constructor(
-    workload: Omit<Workload, 'model'> & { readonly traits?: WorkloadTraits },
+    workload: Omit<Workload, 'model'> & { readonly traits?: WorkloadTraits; readonly model?: unknown },
     parameters: WorkloadParameters & { readonly options?: Turn['options'] | undefined },
     operations: ReadonlySet<string> | null = null,
   ) {
     this.traits = workload.traits ?? USER_WORKLOAD_TRAITS;
     this.#options = parameters.options ?? {};
     this.#workload = workload;
+    this.#ownTraits = resolveDeclarations(workload.operations, typeof workload.model !== 'string');
     this.#scriptedNumbers = new Set(parameters.script?.flatMap(listNumbers));
     this.#supportedFunctions = operations;
     this.#readPercent = parameters.readPercent;
@@ -171,7 +180,7 @@ export class WorkloadRun {
     // Final operations count as reads, except for a change that occurs only at the end and returns no data.
     const final = this.finalOperations(['k1']).filter(
       (candidate) =>
-        all.has(operationKindOf(candidate)) || isReadOnlyOperation(candidate) || returnsFoundValue(candidate.f),
+        all.has(operationKindOf(candidate)) || isReadOnlyOperation(candidate) || reportsFoundValue(candidate),
     );
     const reads = new Set([...final, ...drawn.filter(isReadOnlyOperation)].map(operationKindOf));
     const changes = [...all].filter((kind) => !reads.has(kind));
@@ -182,7 +191,7 @@ export class WorkloadRun {
   /** The kinds that a working store has no reason to refuse, reads first. */
   unconditionalKinds(): readonly string[] {
     const { reads, changes } = this.kinds();
-    return [...reads, ...changes.filter((kind) => kind !== 'cas' || changes.length === 1)];
+    return [...reads, ...changes.filter((kind) => !isCompareAndSet({ f: kind }) || changes.length === 1)];
   }
 
   /** Later probes use a key that no operation has used before. */
@@ -226,7 +235,7 @@ export class WorkloadRun {
   #drawSupported(turn: Turn): Invocation {
     for (let tries = 0; tries < TRIES_MAX; tries++) {
       const step = this.#workload.next(turn);
-      if (this.#supportedFunctions?.has(step.f) ?? true) return invocationOf(step);
+      if (this.#supportedFunctions?.has(step.f) ?? true) return this.toInvocation(step);
       this.skipped.add(step.f);
     }
     throw new ReasonError(because('workload-unsupported', { name: this.#workload.name }));
@@ -273,7 +282,7 @@ export class WorkloadRun {
     ],
   ): readonly Invocation[] {
     const steps = this.#workload.last?.(keys) ?? [];
-    return steps.filter(({ f }) => this.#supportedFunctions?.has(f) ?? true).map(invocationOf);
+    return steps.filter(({ f }) => this.#supportedFunctions?.has(f) ?? true).map((step) => this.toInvocation(step));
   }
 
   /** Whether a final read is paged over several operations, as for a log. */
@@ -286,9 +295,14 @@ export class WorkloadRun {
    * be asked again. An operation that takes an element is repeated until it finds none.
    */
   readOn(operation: Invocation, result: Json): Invocation | 'behind' | null {
-    if (this.#workload.readOn === undefined) return removesElement(operation.f) && result !== null ? operation : null;
+    if (this.#workload.readOn === undefined) return removesElement(operation) && result !== null ? operation : null;
     const next = this.#workload.readOn(operation, result, this.#seenOn(operation));
-    return next === null || next === 'behind' ? next : invocationOf(next);
+    return next === null || next === 'behind' ? next : this.toInvocation(next);
+  }
+
+  /** Adds what the workload has declared about the operation. */
+  toInvocation(step: Step | Invocation): Invocation {
+    return attachTraits(invocationOf(step), this.#ownTraits);
   }
 
   #seenOn({ key }: Invocation): Json {
@@ -317,6 +331,6 @@ export class WorkloadRun {
   }
 }
 
-export function invocationOf({ f, key, value }: Step): Invocation {
+export function invocationOf({ f, key, value }: Step | Invocation): Invocation {
   return { f, key: key ?? null, value: value ?? null };
 }

@@ -1,11 +1,9 @@
 /** Builds the transactions of the Elle-style workloads: short lists of micro-operations on short-lived keys. */
 
-import type { Json } from '../history/operation.ts';
+import type { WorkloadMicroOp } from '../history/declarations/questions.ts';
 import type { Step, Turn } from './workload.ts';
 
 const KEYS_MAX = 4;
-
-export type WorkloadMicroOp = readonly [f: string, key: string, value: Json];
 
 /**
  * A transaction on up to four keys. Its micro-operations are sorted by key, because a locking database would otherwise

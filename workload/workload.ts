@@ -4,6 +4,7 @@
  */
 
 import type { BasicModel, Judge, Model } from '../checker/models/user/user-model.ts';
+import type { OperationDeclarations } from '../history/declarations/declaration.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
 
 /** An operation produced by a workload. `f` names both the client method and the model's operation. */
@@ -57,6 +58,11 @@ export interface Workload {
   readonly judge?: Judge | string | Model | BasicModel;
   /** The operations that the client must have. Any other operation is skipped if the client lacks it. */
   readonly needs?: readonly string[];
+  /**
+   * Which keys and values your own operations read and write, by name: `{ move: { argument: { to: 'key' } } }`. Each
+   * declaration may have `readOnly`, `argument` and `answer`.
+   */
+  readonly operations?: OperationDeclarations;
   /** How many keys are in use at a time, unless `--keys` says otherwise. Default: 4. */
   readonly keys?: number;
   /** Operations before a key is retired, unless `--ops-per-key` says otherwise. Default: 500. */

@@ -3,8 +3,8 @@
  * so a write counts as lost only with further evidence.
  */
 
+import { isPlainRead } from '../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { isRead } from '../../history/operation-names.ts';
 import type { Verdict } from '../verdict.ts';
 
 /** What the caller knows about the nodes. A history alone does not show it. */
@@ -49,7 +49,7 @@ export function buildLossEvidence(
   const clusterSize = Math.max(nodes.length, new Set(operations.map(({ node }) => node)).size);
   const countNodes = (calls: readonly Operation[], except: ReadonlySet<string | null>): number =>
     new Set(calls.map(({ node }) => node).filter((node) => !except.has(node))).size;
-  const reads = operations.filter(({ f, outcome }) => isRead(f) && outcome === 'ok');
+  const reads = operations.filter((read) => isPlainRead(read) && read.outcome === 'ok');
   const punctualCount = countNodes(reads, lagging);
   const laggingNodes = punctualCount > 0 ? lagging : new Set<string | null>();
   const witnessCount = laggingNodes.size > 0 ? punctualCount : clusterSize;

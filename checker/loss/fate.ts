@@ -1,16 +1,24 @@
 /** Decides what became of the write that an anomaly is about: whether it was lost, not found, or only seen late. */
 
+import {
+  actsOn,
+  isPlainRead,
+  isReadOnlyOperation,
+  isRegisterWrite,
+  isSetWrite,
+  isTransaction,
+  storesValue,
+} from '../../history/declarations/questions.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { endTimeOf } from '../../history/operation.ts';
-import { isRead } from '../../history/operation-names.ts';
 import { LOSS_KINDS } from '../absence.ts';
 import { toMapKey } from '../explain/detection.ts';
 import { judgeOrError } from '../judge.ts';
 import type { Anomaly } from '../verdict.ts';
 import type { ExaminedHistory } from './losses.ts';
 import { isAcknowledgedWrite } from './losses.ts';
-import { isRegisterWrite, listMissesOf, writtenValueOf } from './registers.ts';
-import { findMessageElsewhere, isSetWrite } from './spread.ts';
+import { listMissesOf, writtenValueOf } from './registers.ts';
+import { findMessageElsewhere } from './spread.ts';
 
 /**
  * The two operations that an anomaly sets against each other, such as a stale read and the write that it missed.
@@ -59,6 +67,9 @@ export interface WriteFate {
 
 export const UNKNOWN_FATE: WriteFate = { fate: 'unknown', missing: null, loss: null };
 
+/** Whether a set lacks an element. A broadcast that never arrived has its own kind of anomaly. */
+export const isLostElement = ({ write }: MissingWrite): boolean => isSetWrite(write) && storesValue(write);
+
 /** Kinds of anomaly that rest on one answer, which may only have been stale. */
 const MISS_KINDS: readonly string[] = ['stale-read', 'nil-after-write', 'newer-then-older', 'lost-update'];
 
@@ -75,7 +86,7 @@ export function decideFate(
   const { impossible: read, contradicted } = witnesses;
   // An anomaly may name a read of the lost value instead of its write.
   const earlier = [contradicted ?? read, ...core.toReversed()].filter(
-    (operation) => operation.f !== 'txn' && endTimeOf(operation) < read.invokedAt,
+    (operation) => !isTransaction(operation) && endTimeOf(operation) < read.invokedAt,
   );
   const write =
     earlier.find((operation) => history.lost.has(operation)) ??
@@ -90,7 +101,7 @@ export function decideFate(
 }
 
 /** Sets and lists are read whole, so all their losses are known. */
-const isSetOrListWrite = (write: Operation): boolean => isSetWrite(write) || write.f === 'txn';
+const isSetOrListWrite = (write: Operation): boolean => isSetWrite(write) || isTransaction(write);
 
 /** A model knows nothing of nodes, so the final read on which its loss rests may come from one that is behind. */
 function confirmLoss(
@@ -128,13 +139,13 @@ function classifyMiss(history: ExaminedHistory, { shape, facts }: Anomaly, witne
   if (write === null) return 'unknown';
   if (createLateTest(history, write)(read)) return 'late';
   if (shape === 'nil-after-write' && countValuesServedBefore(history, read) > 1) return 'forgotten';
-  const lacksElement = shape === 'stale-read' && (write.f === 'add' || facts.missing !== undefined);
+  const lacksElement = shape === 'stale-read' && (isSetWrite(write) || facts.missing !== undefined);
   return lacksElement && !history.evidence.endsWithFinalReads ? 'unread' : 'unknown';
 }
 
 function countValuesServedBefore({ byKey }: ExaminedHistory, miss: Operation): number {
   const served = (byKey.get(miss.key) ?? []).filter(
-    (read) => isRead(read.f) && read.node === miss.node && read.result !== null && endTimeOf(read) < miss.invokedAt,
+    (read) => isPlainRead(read) && read.node === miss.node && read.result !== null && endTimeOf(read) < miss.invokedAt,
   );
   return new Set(served.map(({ result }) => toMapKey(result))).size;
 }
@@ -143,9 +154,12 @@ function countValuesServedBefore({ byKey }: ExaminedHistory, miss: Operation): n
 function createLateTest({ byKey, evidence }: ExaminedHistory, write: Operation): (miss: Operation) => boolean {
   const written = toMapKey(writtenValueOf(write));
   const isWritten = (value: Json): boolean => toMapKey(value) === written;
-  const seesWrite = ({ f, value, result }: Operation): boolean => {
-    if (f === 'contains') return result === true && isWritten(value);
-    return isRead(f) && (write.f === 'add' && Array.isArray(result) ? result.some(isWritten) : isWritten(result));
+  const seesWrite = (read: Operation): boolean => {
+    const { value, result } = read;
+    if (actsOn(read, 'set') && isReadOnlyOperation(read)) return result === true && isWritten(value);
+    return (
+      isPlainRead(read) && (isSetWrite(write) && Array.isArray(result) ? result.some(isWritten) : isWritten(result))
+    );
   };
   const lags = ({ node }: Operation): boolean => evidence.laggingNodes.has(node);
   const lastSeen = byKey.get(write.key)?.findLast((read) => read.outcome === 'ok' && !lags(read) && seesWrite(read));
@@ -157,7 +171,7 @@ function findMiss(history: ExaminedHistory, write: Operation) {
   const isLate = createLateTest(history, write);
   const misses = listMissesOf(write, history.byKey.get(write.key) ?? []);
   const punctual = misses.filter(({ reader }) => !isLate(reader));
-  const miss = punctual.find(({ reader }) => isRead(reader.f)) ?? punctual[0] ?? misses.at(-1);
+  const miss = punctual.find(({ reader }) => isPlainRead(reader)) ?? punctual[0] ?? misses.at(-1);
   return miss && { ...miss, isLate: punctual.length === 0 };
 }
 
@@ -172,7 +186,7 @@ export function proveMissingWrite(history: ExaminedHistory, write: Operation): A
   const writes = (writer === undefined ? [write] : [writer, write]).map(
     (operation): Operation => ({ ...operation, f: 'write', value: writtenValueOf(operation), result: null }),
   );
-  const verdict = judgeOrError([...writes, isRead(reader.f) ? { ...reader, f: 'read' } : reader], {
+  const verdict = judgeOrError([...writes, isPlainRead(reader) ? { ...reader, f: 'read' } : reader], {
     model: 'cas-register',
   });
   return verdict instanceof Error ? undefined : verdict.anomalies[0];

@@ -4,10 +4,17 @@
  * verdicts are examined in the same way, and none of this changes an outcome.
  */
 
+import {
+  actsOn,
+  isPlainRead,
+  isSetWrite,
+  isTransaction,
+  stepNameOf,
+  updatesState,
+} from '../../history/declarations/questions.ts';
 import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { requestedStepsOf } from '../../history/operation.ts';
-import { changesState, isRead } from '../../history/operation-names.ts';
 import { isNotNilRead } from '../linearizability.ts';
 import { modelTraits } from '../models/registry.ts';
 import { findMissedAppends } from '../transactions/lost-appends.ts';
@@ -36,13 +43,13 @@ export interface ExaminedHistory extends Losses {
 export function findLosses(operations: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
   const byKey = groupByKey(verdict.judging?.nilReads === 'any' ? operations.filter(isNotNilRead) : operations);
   const { holds, readBack, finalReads } = modelTraits(verdict.model);
-  const hasTransactions = operations.some(({ f }) => f === 'txn');
+  const hasTransactions = operations.some(isTransaction);
   // In a user's model a write need not replace the value, and a transaction may restore any key's old one.
   const hasRegisters = holds === 'value' && !hasTransactions;
   // `verdict.keys` lists the keys that did not pass the check of linearizability. Weaker promises leave it empty.
   const failing = (hasRegisters ? verdict.keys : [])
     .map(({ key }) => byKey.get(key) ?? [])
-    .filter((part) => part.some(({ f }) => isRead(f)));
+    .filter((part) => part.some(isPlainRead));
   const evidence = buildLossEvidence(operations, verdict, cluster, new Set(failing.flatMap(findLaggingNodes)));
   const parts = [...byKey.values()];
   const lost = new Set([
@@ -64,8 +71,8 @@ export function findLosses(operations: readonly Operation[], verdict: Verdict, c
 
 /** Whether the operation stored something that a loss can take away. */
 export function isAcknowledgedWrite(operation: Operation): boolean {
-  const { f, outcome } = operation;
-  if (outcome !== 'ok') return false;
-  if (f === 'txn') return requestedStepsOf(operation).some(([name]) => String(name).endsWith('append'));
-  return f === 'submit' || f === 'broadcast' || changesState(f);
+  if (operation.outcome !== 'ok') return false;
+  if (isTransaction(operation))
+    return requestedStepsOf(operation).some((step) => actsOn({ f: stepNameOf(step) }, 'text'));
+  return actsOn(operation, 'job') || isSetWrite(operation) || updatesState(operation);
 }

@@ -3,8 +3,9 @@
  * each read identifies its write. A read misses a write if it began after the write ended, yet returned an older value.
  */
 
+import { expectedValueOf, listWrites } from '../../history/declarations/keys-and-values.ts';
+import { isCompareAndSet, isDelete, isPlainRead, isRegisterWrite } from '../../history/declarations/questions.ts';
 import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
-import { isRead } from '../../history/operation-names.ts';
 import type { LossEvidence } from './evidence.ts';
 
 /**
@@ -20,10 +21,7 @@ interface Observation {
   readonly writeBeganAt: number;
 }
 
-export const isRegisterWrite = ({ f }: Operation): boolean => f === 'write' || f === 'put' || f === 'cas';
-
-export const writtenValueOf = (write: Operation): Json =>
-  write.f === 'cas' ? (casArgumentsOf(write)[1] ?? null) : write.value;
+export const writtenValueOf = (write: Operation): Json => listWrites(write)[0]?.[1] ?? null;
 
 /**
  * Only this many misses are examined, since each costs a pass over the key's operations. With more, the count is too
@@ -78,7 +76,7 @@ export function findVanishedRegisterWrites(
       (latest, { writeEndedAt }) => Math.max(latest, writeEndedAt),
       -Infinity,
     );
-    const hasCasOnOlderValue = observationsOfEarlierWrites.some(({ reader }) => reader.f === 'cas');
+    const hasCasOnOlderValue = observationsOfEarlierWrites.some(({ reader }) => isCompareAndSet(reader));
     const readers = observationsOfEarlierWrites.map(({ reader }) => reader);
     for (const write of missed) {
       judged.add(write);
@@ -139,15 +137,15 @@ function findMisses(observations: readonly Observation[], acknowledged: readonly
 function collectObservations(operations: readonly Operation[]): Observation[] {
   const writers = new Map<string, Operation>();
   for (const operation of operations) {
-    if (isRead(operation.f) || operation.outcome === 'fail' || operation.f === 'delete') continue;
+    if (isPlainRead(operation) || operation.outcome === 'fail' || isDelete(operation)) continue;
     const written = JSON.stringify(writtenValueOf(operation));
     if (!isRegisterWrite(operation) || written === 'null' || writers.has(written)) return [];
     writers.set(written, operation);
   }
-  const deletes = operations.filter(({ f, outcome }) => f === 'delete' && outcome !== 'fail');
+  const deletes = operations.filter((operation) => isDelete(operation) && operation.outcome !== 'fail');
   const observations = operations.flatMap((reader): Observation[] => {
-    if (reader.outcome !== 'ok' || !(isRead(reader.f) || reader.f === 'cas')) return [];
-    const found = isRead(reader.f) ? reader.result : (casArgumentsOf(reader)[0] ?? null);
+    if (reader.outcome !== 'ok' || !(isPlainRead(reader) || isCompareAndSet(reader))) return [];
+    const found = isPlainRead(reader) ? reader.result : (expectedValueOf(reader) ?? null);
     if (found === null) return [buildEmptyObservation(reader, deletes)];
     const writer = writers.get(JSON.stringify(found));
     if (writer === undefined) return [];
@@ -169,4 +167,3 @@ function buildEmptyObservation(reader: Operation, deletes: readonly Operation[])
 }
 
 const latestEffectTimeOf = (write: Operation): number => (write.outcome === 'ok' ? endTimeOf(write) : Infinity);
-const casArgumentsOf = ({ value }: Operation): readonly Json[] => (Array.isArray(value) ? value : []);

@@ -1,10 +1,9 @@
 /** Tells an element that did not reach every node from one that a set or a log has lost. */
 
+import { isPlainRead, isSetWrite, storesValue } from '../../history/declarations/questions.ts';
 import { groupBy } from '../../history/lists.ts';
 import { isFinalRead, type Operation } from '../../history/operation.ts';
 import { toMapKey } from '../explain/detection.ts';
-
-export const isSetWrite = ({ f }: Operation): boolean => f === 'add' || f === 'broadcast';
 
 const listElements = ({ result }: Operation) => (Array.isArray(result) ? result.map(toMapKey) : []);
 
@@ -23,7 +22,7 @@ export function findSurvivingAdds(
   const lastAdd = adds.at(-1);
   if (lastAdd === undefined) return [];
   const readsByReader = groupBy(
-    operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok'),
+    operations.filter((read) => isPlainRead(read) && read.outcome === 'ok'),
     ({ node, process }) => node ?? (isConverging ? process : null),
   );
   if (readsByReader.size < 2 && !isConverging) return [];
@@ -59,7 +58,7 @@ export function findMessageElsewhere(
     f === miss.f && Array.isArray(result) && result.some((pair) => Array.isArray(pair) && pair[0] === offset);
   const polls = operations.filter(hasMessage);
   if (polls.some(({ node }) => node === miss.node)) return undefined;
-  const lastAppendAt = operations.findLast(({ f }) => f === 'append' || f === 'send')?.invokedAt ?? 0;
+  const lastAppendAt = operations.findLast(storesValue)?.invokedAt ?? 0;
   const isDropped = (holder: Operation): boolean =>
     operations.some(
       (later) =>

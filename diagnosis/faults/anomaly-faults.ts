@@ -3,6 +3,7 @@
 import { kindOf } from '../../checker/explain/kinds.ts';
 import type { MissingWrite } from '../../checker/loss/fate.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
+import { actsOn } from '../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { blocksLinks, crashesNodes } from '../../nemesis/lookup.ts';
@@ -208,7 +209,7 @@ function findFaultNearWrite(
   const stops = laterFaults.filter(crashesNodes);
   const active = findFaultsDuring(periods, write.invokedAt, endTimeOf(write));
   const partitions = active.filter(blocksLinks);
-  if (write.f === 'submit') {
+  if (actsOn(write, 'job')) {
     // A job can go to any worker, also to one that died just before the submit was acknowledged.
     const distance = ({ startedAt }: FaultPeriod): number => Math.abs(startedAt - endTimeOf(write));
     const [nearest] = [...partitions, ...active.filter(crashesNodes), ...stops].sort(

@@ -1,9 +1,9 @@
 /** Finds a violation in the I/O record: its calls, the nodes to suspect, and the time at which it was complete. */
 
 import type { Anomaly } from '../../checker/verdict.ts';
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import { CLOCK_SLACK_NS, type IoRecord, type TransferEvent } from '../../history/io-events.ts';
 import { endTimeOf } from '../../history/operation.ts';
-import { isReadOnly } from '../../history/operation-names.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { diagnose, diagnoseAnomaly } from '../diagnose.ts';
 import { showsNoEffect } from '../faults/nearby.ts';
@@ -30,7 +30,7 @@ export function chooseEventFocus(record: TrialRecord, io: IoRecord, anomaly: Ano
   const proof = traceProofCalls(record, index, diagnoseAnomaly(record, anomaly));
   const { calls, wrong, missed, suspects } = proof;
   const central = calls.filter(({ isCentral }) => isCentral);
-  const changes = central.filter(({ operation }) => !isReadOnly(operation.f));
+  const changes = central.filter(({ operation }) => !isReadOnlyOperation(operation));
   const progress = missed && wrong ? findValueProgress(record, io, index, { call: missed, wrong }) : null;
   // Other replicas explain nothing if the suspect still had the value, or lost it for want of a sync.
   const isLocal =

@@ -4,6 +4,7 @@
  * "did not happen" from "was not seen".
  */
 
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import {
   CLIENT_NODE,
   CLOCK_SLACK_NS,
@@ -13,7 +14,6 @@ import {
   type WriteEvent,
 } from '../../history/io-events.ts';
 import { collectScalars, endTimeOf, type Operation } from '../../history/operation.ts';
-import { isReadOnly } from '../../history/operation-names.ts';
 import type { TrialRecord } from '../record.ts';
 import { type EventPlace, locateAnswer, type TracedCall } from './calls.ts';
 import { type ByteRange, isDistinctive, overlaps } from './encodings.ts';
@@ -109,7 +109,7 @@ export function findValueProgress(
 function mayLookAlike({ operation, values }: TracedCall, other: Operation): boolean {
   if (other === operation) return false;
   if (values.some(isDistinctive)) return values.some((value) => collectScalars(other.value).includes(value));
-  return other.key === operation.key && !isReadOnly(other.f) && endTimeOf(other) >= operation.invokedAt;
+  return other.key === operation.key && !isReadOnlyOperation(other) && endTimeOf(other) >= operation.invokedAt;
 }
 
 /** The recorded events after `first` and before `last`, and whether these are all. */

@@ -1,8 +1,9 @@
 /** Finds what a call wrote in the bytes of I/O events. */
 
 import type { Anomaly } from '../../checker/verdict.ts';
+import { listWrites } from '../../history/declarations/keys-and-values.ts';
+import { isTransaction } from '../../history/declarations/questions.ts';
 import { collectScalars, type Json, type Operation, requestedStepsOf } from '../../history/operation.ts';
-import { isReadOnly } from '../../history/operation-names.ts';
 import { findRelevantSteps } from '../record.ts';
 import { createValueFinder, isDistinctive, type Scalar, type ValueFinder, type ValueMatch } from './encodings.ts';
 
@@ -19,12 +20,9 @@ export function listWrittenValues(operation: Operation, anomaly?: Anomaly): Scal
 }
 
 function writtenPartOf(operation: Operation, anomaly?: Anomaly): Json {
-  const { f, value } = operation;
-  if (isReadOnly(f)) return null;
-  if (f !== 'txn') return f === 'cas' && Array.isArray(value) ? value.slice(1) : value;
-  const relevant = anomaly && findRelevantSteps(operation, anomaly);
-  const steps = requestedStepsOf(operation).filter((_, position) => !relevant?.size || relevant.has(position));
-  return steps.flatMap((step) => (step[0] === 'r' ? [] : step.slice(2)));
+  const relevant = anomaly && isTransaction(operation) ? findRelevantSteps(operation, anomaly) : undefined;
+  const value = relevant?.size ? requestedStepsOf(operation).filter((_, at) => relevant.has(at)) : operation.value;
+  return listWrites({ ...operation, value }).map(([, written]) => written);
 }
 
 export function createCallFinder(key: string | null, values: readonly Scalar[]): ValueFinder {

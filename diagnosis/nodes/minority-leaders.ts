@@ -1,8 +1,8 @@
 /** Finds leaders that were elected on the minority side of a partition. Such an election proves a split brain. */
 
 import type { Witnesses } from '../../checker/loss/fate.ts';
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import { endTimeOf } from '../../history/operation.ts';
-import { isRead } from '../../history/operation-names.ts';
 import { diagnose } from '../diagnose.ts';
 import type { TrialRecord } from '../record.ts';
 import { findPartitionAt, measureSide, type SideShare } from './partition-sides.ts';
@@ -71,7 +71,7 @@ function findMinorityLeader(
     (operation) =>
       operation.node === node &&
       operation.outcome === 'ok' &&
-      !isRead(operation.f) &&
+      !isReadOnlyOperation(operation) &&
       operation.completedAt !== null &&
       operation.completedAt > electedAt &&
       operation.completedAt <= until,

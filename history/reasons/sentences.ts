@@ -72,6 +72,9 @@ export const SENTENCES = {
   'link-bypassed': ({ node, to, how }: StringFields<'node' | 'to' | 'how'>) =>
     `${node} bypassed a network fault: it reached ${to} ${how}, not through their proxy. ` +
     `To fix this, ${ADD_NAMESPACES}. ${OR_SHARE_ADDRESSES}`,
+  'key-undeclared': ({ name, key }: StringFields<'name' | 'key'>) =>
+    `the answers contradict each other, but the argument of ${name} holds "${key}", which may be a key. In a running ` +
+    `cluster, keys get a prefix: say in the workload's "operations" where the keys of ${name} are`,
   'call-interrupted': ({ node, output }: StringFields<'node' | 'output'>) =>
     `node ${node} exited after a signal interrupted a system call that Ordeal's watch on its connections held: ` +
     `${ADD_NAMESPACES}, which needs no watch; it wrote: ${output}`,

@@ -3,6 +3,7 @@
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
 import { nodeStateAt } from '../../diagnosis/nodes/timeline.ts';
+import { isPlainRead } from '../../history/declarations/questions.ts';
 import { countLeading } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
@@ -12,7 +13,7 @@ import { faultNameOf, formatPeriod } from '../trial/faults/describe.ts';
 import { describeUndelivered } from '../trial/messages/content.ts';
 import { describeNodeState, describeServingNode } from '../trial/nodes/describe.ts';
 import { interpolateOffset } from '../trial/page-data/clocks.ts';
-import { describeRequest, formatClient, formatValue, isRead } from '../wording.ts';
+import { describeRequest, formatClient, formatValue } from '../wording.ts';
 import { findTimedOrder } from './linearization-points.ts';
 import { sourceLocationOf, type TimelineModel } from './model.ts';
 import type { Selection } from './timeline/view.ts';
@@ -73,7 +74,10 @@ export function describeOperation(model: TimelineModel, operation: Operation): S
   const scale = refineToDistinguish(model.scale, invokedAt, at);
   const rows: DetailRow[] = [
     ['outcome', OUTCOME_DESCRIPTIONS[outcome]],
-    ['answer', outcome === 'ok' && (isRead(operation) || operation.result !== null) && formatValue(operation.result)],
+    [
+      'answer',
+      outcome === 'ok' && (isPlainRead(operation) || operation.result !== null) && formatValue(operation.result),
+    ],
     ['error', operation.error],
     ['began', formatTime(invokedAt, scale)],
     ['ended', completedAt === null ? 'the client received no answer' : formatTime(completedAt, scale)],

@@ -4,7 +4,7 @@ import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { pluralize } from '../../runtime/text.ts';
 import {
   formatEntry,
-  keysOf,
+  listNamedKeys,
   sortByTime,
   toCompletionEntry,
   toInvocationEntry,
@@ -31,7 +31,7 @@ export function createOperationEvents({ messages, io, totals, trial }: PageData,
     ...io.entries.filter((entry) => entry.node === node && isDuring(entry.at)),
   ]);
   // A busy node serves other calls first, so begin where the key first appears.
-  const namesKey = createWordMatcher(toWireKeys(keysOf(operation), trial.system));
+  const namesKey = createWordMatcher(toWireKeys(listNamedKeys(operation), trial.system));
   const first = Math.max(
     0,
     events.findIndex(({ text }) => namesKey(text)),

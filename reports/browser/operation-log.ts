@@ -3,7 +3,7 @@
 import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { LogLine } from '../../history/trial-records.ts';
-import { keysOf } from '../log/entries.ts';
+import { listNamedKeys } from '../log/entries.ts';
 import { firstOf, type SimilarLines, toExcerptRow } from '../log/excerpt-row.ts';
 import { createWordMatcher, toWireKeys } from '../log/filter.ts';
 import { countSimilarLines, templateOf } from '../log/repeats.ts';
@@ -23,7 +23,7 @@ const KEY_ROWS_MAX = 4;
 
 export function createOperationLog(page: PageData, operation: Operation): HTMLElement | null {
   const { node, invokedAt } = operation;
-  return createNodeLog(page, { node, from: invokedAt, to: endTimeOf(operation), keys: keysOf(operation) });
+  return createNodeLog(page, { node, from: invokedAt, to: endTimeOf(operation), keys: listNamedKeys(operation) });
 }
 
 /** Shows any node's nearest lines that name a key, and the rarest lines of `node`. Null if there are none. */

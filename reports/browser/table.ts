@@ -2,10 +2,11 @@
  * Lists the operations of the timeline's window in a table, for readers who can't see the canvas or want exact numbers.
  */
 
+import { isPlainRead } from '../../history/declarations/questions.ts';
 import type { Operation } from '../../history/operation.ts';
 import { formatCount, pluralize } from '../../runtime/text.ts';
 import { formatGap, formatTime, formatTimeRange } from '../times.ts';
-import { clientNameOf, describeRequest, formatValue, isRead } from '../wording.ts';
+import { clientNameOf, describeRequest, formatValue } from '../wording.ts';
 import { describeOperation } from './describe.ts';
 import { createActivity } from './details.ts';
 import { createElement } from './element.ts';
@@ -122,7 +123,7 @@ function createRows(operation: Operation, model: TimelineModel, view: View): HTM
     createElement(
       'td',
       {},
-      outcome === 'ok' && (isRead(operation) || operation.result !== null) ? formatValue(operation.result) : '–',
+      outcome === 'ok' && (isPlainRead(operation) || operation.result !== null) ? formatValue(operation.result) : '–',
     ),
     createElement('td', { class: 'n' }, formatTime(invokedAt, model.scale)),
     createElement(

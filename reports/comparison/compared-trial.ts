@@ -2,8 +2,8 @@
 
 import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
+import { actsOn, updatesState } from '../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { changesState } from '../../history/operation-names.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { computeChartSeries } from '../trial/page-data/series.ts';
 import { describeTrialVerdict } from '../trial/sentence/verdict.ts';
@@ -52,11 +52,11 @@ export function summarizeForComparison(
   lengthNs: number,
 ): SystemResult {
   const { operations, faults, trial } = data;
-  const writes = operations.filter(({ f, outcome }) => outcome === 'ok' && changesState(f));
+  const writes = operations.filter((call) => call.outcome === 'ok' && updatesState(call));
   const { primary, losses, periods } = diagnose(data);
   const { lost, count } = (primary && diagnoseAnomaly(data, primary).loss) ?? { ...losses, count: losses.lost.size };
   // In a register, a later write hides the loss of an earlier one.
-  const showsEveryLoss = writes.length > 0 && writes.every(({ f }) => f === 'add' || f === 'enqueue');
+  const showsEveryLoss = writes.length > 0 && writes.every((call) => actsOn(call, 'set') || actsOn(call, 'queue'));
   const answered = operations.filter(({ outcome }) => outcome === 'ok');
   const beganAt = operations.reduce((first, { invokedAt }) => Math.min(first, invokedAt), trial.durationNs);
   const bins = Array.from({ length: BIN_COUNT }, () => ({ kept: 0, lost: 0 }));

@@ -6,6 +6,8 @@
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
 import { type FaultPeriod, isStall } from '../../diagnosis/faults/periods.ts';
 import { clockOffsetOf } from '../../diagnosis/nodes/timeline.ts';
+import { listArgumentKeys } from '../../history/declarations/keys-and-values.ts';
+import { isPlainRead } from '../../history/declarations/questions.ts';
 import { IO_EVENT_KINDS, type IoEvent } from '../../history/io-events.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
@@ -15,7 +17,7 @@ import { formatDuration } from '../times.ts';
 import { faultNameOf } from '../trial/faults/describe.ts';
 import { contentOf, describeUndelivered, timeOf } from '../trial/messages/content.ts';
 import type { PageAnomaly } from '../trial/page-data/page-data.ts';
-import { describeKey, describeRequest, formatClient, isRead } from '../wording.ts';
+import { describeKey, describeRequest, formatClient } from '../wording.ts';
 import { prefixLevel } from './structured.ts';
 
 export const ENTRY_KINDS = ['log', 'client', 'fault', 'node', 'message', 'anomaly', ...IO_EVENT_KINDS] as const;
@@ -55,11 +57,11 @@ export function toLineEntry(line: LogLine): TrialLogEntry {
   return { at: line.at, kind: 'log', node: line.node, text: prefixLevel(line.level, line.text), line };
 }
 
-/** The operation's key, and for a transaction the keys of its micro-operations, each of which is [f, key, value]. */
-export function keysOf({ f, key, value }: Operation): string[] {
-  const steps = f === 'txn' && Array.isArray(value) ? value.filter(Array.isArray) : [];
-  return [...(key === null ? [] : [key]), ...steps.map(([, stepKey]) => String(stepKey))];
-}
+/** The operation's key, and those in its argument. */
+export const listNamedKeys = (operation: Operation): string[] => [
+  ...(operation.key === null ? [] : [operation.key]),
+  ...listArgumentKeys(operation),
+];
 
 export function toInvocationEntry(operation: Operation): TrialLogEntry {
   return toClientEntry(operation, operation.invokedAt, `calls ${describeRequest(operation)}`);
@@ -67,7 +69,7 @@ export function toInvocationEntry(operation: Operation): TrialLogEntry {
 
 export function toCompletionEntry(operation: Operation): TrialLogEntry {
   const { outcome, result, error } = operation;
-  const hasResult = outcome === 'ok' && (result !== null || isRead(operation));
+  const hasResult = outcome === 'ok' && (result !== null || isPlainRead(operation));
   const answer = hasResult ? ` → ${truncate(JSON.stringify(result), RESULT_CHARS_MAX)}` : '';
   const errorNote = error === null ? '' : ` (${truncate(error, RESULT_CHARS_MAX)})`;
   return toClientEntry(
@@ -83,7 +85,7 @@ function toClientEntry(operation: Operation, at: number, text: string): TrialLog
     kind: 'client',
     node: operation.node,
     text: `${formatClient(operation)} ${text}`,
-    keys: keysOf(operation),
+    keys: listNamedKeys(operation),
     operationIndex: operation.index,
   };
 }

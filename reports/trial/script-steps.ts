@@ -8,9 +8,9 @@ import { diagnose } from '../../diagnosis/diagnose.ts';
 import { type FaultPeriod, isDownAt, isStall } from '../../diagnosis/faults/periods.ts';
 import { isScriptedCall } from '../../diagnosis/ranking.ts';
 import { listScript } from '../../diagnosis/script.ts';
+import { reportsFoundValue } from '../../history/declarations/questions.ts';
 import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { returnsFoundValue } from '../../history/operation-names.ts';
 import { crashesNodes } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
@@ -96,7 +96,7 @@ function describeCall(operation: Operation): TimedStep {
 function describeAnswer({ f, outcome, result, error }: Operation): string {
   const reason = error === null ? '' : ` (${truncate(error, ANSWER_CHARACTERS_MAX)})`;
   if (outcome !== 'ok') return `${outcome === 'fail' ? 'is refused' : 'has an unknown outcome'}${reason}`;
-  const hasResult = returnsFoundValue(f) || (result !== null && result !== true);
+  const hasResult = reportsFoundValue({ f }) || (result !== null && result !== true);
   return hasResult ? `returns ${truncate(JSON.stringify(result), ANSWER_CHARACTERS_MAX)}` : 'succeeds';
 }
 

@@ -1,6 +1,7 @@
 /** The sections at the end of a report: how much the trial tested, and where the record came from. */
 
-import { requestedStepsOf } from '../../history/operation.ts';
+import { listArgumentKeys } from '../../history/declarations/keys-and-values.ts';
+import { isTransaction } from '../../history/declarations/questions.ts';
 import { formatCount, formatPercent, pluralize, truncate } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
 import { type Fact, renderCollapsed, renderFacts, renderFoldedSection } from '../parts.ts';
@@ -61,7 +62,7 @@ export function renderCoverageSection(data: TrialData, series: ChartSeries): Mar
 function countTransactionKeys({ operations }: TrialData): number {
   const keys = new Set<string>();
   for (const operation of operations)
-    for (const [, key] of operation.f === 'txn' ? requestedStepsOf(operation) : []) keys.add(`${operation.key} ${key}`);
+    for (const key of isTransaction(operation) ? listArgumentKeys(operation) : []) keys.add(`${operation.key} ${key}`);
   return keys.size;
 }
 

@@ -6,6 +6,7 @@
  * Corpus entries store identities, and the ids of nightly runs hash them, so they must not change.
  */
 
+import { isLostElement } from '../../checker/loss/fate.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import type { TrialRecord } from '../../diagnosis/record.ts';
@@ -39,7 +40,7 @@ export function identifyAnomalies(data: TrialRecord, further: readonly Anomaly[]
 function identifyByFate(data: TrialRecord, anomaly: Anomaly): string | null {
   const { fate, missing } = diagnoseAnomaly(data, anomaly);
   if (missing?.isOfRegister || fate === 'forgotten') return LOST_WRITE;
-  if (missing?.write.f === 'add') return LOST_ELEMENT;
+  if (missing && isLostElement(missing)) return LOST_ELEMENT;
   if (fate === 'late' || !isMissedWrite(anomaly)) return null;
   // A miss whose fate is unknown is no symptom of its own beside the loss that the report opens with.
   if (diagnoseAnomaly(data, diagnose(data).primary ?? anomaly).missing?.isOfRegister) return LOST_WRITE;

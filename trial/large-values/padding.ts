@@ -4,6 +4,8 @@
  */
 
 import { createHash } from 'node:crypto';
+import { operationTraitsOf } from '../../history/declarations/built-in.ts';
+import { replaceInAnswer, replaceInArgument } from '../../history/declarations/keys-and-values.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import { truncate } from '../../runtime/text.ts';
 import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
@@ -43,9 +45,12 @@ export function restoreValue(key: string | null, found: Json, bytes: number): nu
 export function withPaddedValues(connection: Connection, bytes: number, world: World): Connection {
   const isDown = (node: string) =>
     world.nodes.includes(node) && ['killed', 'starting'].includes(world.view(node).state);
-  const restoreAnswer = ({ f, key }: Invocation, answer: ClientAnswer): ClientAnswer => {
-    if (f !== 'read' || answer.outcome !== 'ok') return JSON.parse(JSON.stringify(answer).replace(QUOTED_VALUE, '$1…'));
-    const result = restoreValue(key, answer.result, bytes);
+  const restoreAnswer = (invocation: Invocation, answer: ClientAnswer): ClientAnswer => {
+    if (operationTraitsOf(invocation).answer === undefined || answer.outcome !== 'ok')
+      return JSON.parse(JSON.stringify(answer).replace(QUOTED_VALUE, '$1…'));
+    const result = replaceInAnswer(invocation, answer.result, {
+      value: (found, key) => restoreValue(key, found, bytes),
+    });
     // A client that reads until the connection closes takes half an answer for a whole one. Stored damage shows again.
     if (typeof result === 'string' && isDown(answer.node))
       return { ...answer, outcome: 'info', result: null, error: `the node crashed while it answered (${result})` };
@@ -55,10 +60,10 @@ export function withPaddedValues(connection: Connection, bytes: number, world: W
     open: (timeoutNs, done) => connection.open(timeoutNs, done),
     close: () => connection.close(),
     invoke(invocation, timeoutNs, done, late) {
-      const { key, value } = invocation;
-      const pad = (plain: Json): Json => (typeof plain === 'number' ? padValue(key, plain, bytes) : plain);
+      const pad = (plain: Json, key: string | null): Json =>
+        typeof plain === 'number' ? padValue(key, plain, bytes) : plain;
       connection.invoke(
-        { ...invocation, value: Array.isArray(value) ? value.map(pad) : pad(value) },
+        { ...invocation, value: replaceInArgument(invocation, { value: pad }) },
         timeoutNs,
         (answer) => done(restoreAnswer(invocation, answer)),
         (answer) => late?.(restoreAnswer(invocation, answer)),

@@ -8,10 +8,10 @@
  */
 
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { Driver } from '../phases/driver.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';

@@ -6,13 +6,14 @@
  * others.
  */
 
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { crashesNodes, delaysMessages } from '../../nemesis/lookup.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
-import { buildDelete, isReadOnlyOperation } from '../../workload/operation-kinds.ts';
+import { buildDelete } from '../../workload/operation-kinds.ts';
 import { trialTraits } from '../spec/traits.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { LastWrites } from './last-writes.ts';

@@ -6,11 +6,12 @@
 
 import type { UserModel } from '../../checker/models/user/user-model.ts';
 import { isUnconditionalUpdate } from '../../checker/refusals.ts';
+import { keysOf } from '../../history/declarations/keys-and-values.ts';
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import { endTimeOf, type Invocation, type MutableOperation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
 import type { ClientAnswer, ClientIdentity, Connection, RunningSystem } from '../../systems/running-system.ts';
-import { isReadOnlyOperation, keysOf } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import { paddedBytesOf, withPaddedValues } from '../large-values/padding.ts';

@@ -8,9 +8,10 @@ import { isAbsence, mayStillPass } from '../../checker/absence.ts';
 import { judgeWellFormed } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { CONVERGENCE_WAIT_MS } from '../../checker/models/whole/convergence.ts';
+import { keysOf, rangeOf, touchesKey } from '../../history/declarations/keys-and-values.ts';
+import { isPoll } from '../../history/declarations/questions.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
-import { keysOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { buildJudgeOptions, checksForMissingData } from '../verdict/judging.ts';
@@ -138,7 +139,7 @@ class FinalReader {
       let timesBehind = 0;
       const keys = keysOf(invocation);
       // A failed read counts against the store only if the key may hold acknowledged data.
-      const isNeeded = !workload.mayRefuse && keys.some((key) => key === null || clients.changedKeys.has(key));
+      const isNeeded = !workload.mayRefuse && mayHoldChange(invocation, clients.changedKeys);
       while (!this.unreadable.has(node)) {
         const isPastEnd = invocation !== first && this.#isPastEnd(invocation);
         const exchange = yield* readWithRetries(
@@ -172,8 +173,13 @@ class FinalReader {
    */
   #isPastEnd(invocation: Invocation): boolean {
     const { workload } = this.#trial;
-    return invocation.f === 'poll' && workload.traits.pollsPastEnd && workload.readOn(invocation, []) !== 'behind';
+    return isPoll(invocation) && workload.traits.pollsPastEnd && workload.readOn(invocation, []) !== 'behind';
   }
+}
+
+function mayHoldChange(read: Invocation, changedKeys: ReadonlySet<string | null>): boolean {
+  if (rangeOf(read) !== null) return [...changedKeys].some((key) => touchesKey(read, key));
+  return keysOf(read).some((key) => key === null || changedKeys.has(key));
 }
 
 /** After the quick tries, goes on through `nodes` for the spec's recovery time, and then once more through each. */

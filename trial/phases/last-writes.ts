@@ -3,8 +3,8 @@
  * next write to such a register would hide the loss.
  */
 
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Invocation } from '../../history/operation.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 
 const KEYS_MAX = 3;
 

@@ -7,8 +7,8 @@
  */
 
 import { isObservedMismatch, toRecordedCompletion } from '../../checker/models/mismatch.ts';
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Completion, Invocation } from '../../history/operation.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import type { TrialClient, TrialContext } from './clients.ts';

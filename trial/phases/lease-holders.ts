@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
+import { isAcquire } from '../../history/declarations/questions.ts';
 import type { Completion, Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Connection } from '../../systems/running-system.ts';
@@ -34,7 +35,7 @@ export class LeaseHolders {
     const holdId = JSON.stringify([key, value]);
     const now = this.#clock.now();
     let hasAnyHoldEnded = this.#holds.delete(holdId);
-    const isGrant = f === 'acquire' && isGranted(answer);
+    const isGrant = isAcquire({ f }) && isGranted(answer);
     if (isGrant && (isRenewedKey(key) || key === PREFLIGHT_KEYS.renewed))
       this.#renewedUntil.set(connection, now + (HOLD_TIMES_PER_TENURE + 1) * this.#holdNs);
     if (isGrant) this.#holds.set(holdId, { key, value, connection, expiresAt: now + this.#holdNs });
@@ -49,7 +50,7 @@ export class LeaseHolders {
   wouldReenter(connection: Connection, { f, key, value }: Invocation): boolean {
     const hasOtherOwner = (hold: Hold) =>
       hold.connection === connection && hold.key === key && !isDeepStrictEqual(hold.value, value);
-    return f === 'acquire' && [...this.#holds.values()].some(hasOtherOwner);
+    return isAcquire({ f }) && [...this.#holds.values()].some(hasOtherOwner);
   }
 
   /** Closes the connection once it holds nothing. */

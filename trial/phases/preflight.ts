@@ -13,6 +13,8 @@ import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { shortJson } from '../../checker/models/history-model.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { PreflightMismatch } from '../../checker/verdict.ts';
+import { expectedValueOf } from '../../history/declarations/keys-and-values.ts';
+import { isCompareAndSet, isDelete } from '../../history/declarations/questions.ts';
 import type { Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
@@ -60,7 +62,7 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);
   // Trials that begin with faults need no such test: their nodes declare their operations, and have no user's client.
   const problem = trial.workload.deletes && trialTraits(trial.spec).startsFaultFree ? yield* tryDelete(trial) : null;
-  if (problem !== null && trial.spec.script?.some(({ f }) => f === 'delete'))
+  if (problem !== null && trial.spec.script?.some(isDelete))
     return { clientMismatch: buildPreflightMismatch(trial, problem) };
   if (problem !== null) trial.workload.deletes = false;
   const inSpec = findObstacleInSpec(trial);
@@ -102,8 +104,8 @@ function* tryOperations(
   const attempts = new PreflightAttempts(trial);
   const { reads, changes } = workload.kinds();
   // A compare-and-set is tried on the unwritten key, and again on a written one.
-  const cas = changes.filter((kind) => kind === 'cas');
-  const kinds = [...reads, ...cas, ...changes.filter((kind) => kind !== 'cas'), ...cas, ...reads];
+  const cas = changes.filter((f) => isCompareAndSet({ f }));
+  const kinds = [...reads, ...cas, ...changes.filter((kind) => !cas.includes(kind)), ...cas, ...reads];
   let deadline = clock.now() + spec.recoveryMs * MS;
   let firstMissedRead: AnsweredCall | null = null;
   for (let round = 0; ; round++) {
@@ -161,7 +163,7 @@ class PreflightAttempts {
     const expected = answer.isMistake ? 'an answer' : this.readBack.observe(exchange);
     if (expected !== null) this.definiteError ??= buildPreflightMismatch(this.#trial, exchange, expected);
     const kind = operationKindOf(invocation);
-    const [casExpected] = kind === 'cas' && Array.isArray(invocation.value) ? invocation.value : [];
+    const casExpected = expectedValueOf(invocation);
     const isRefused =
       answer.result === false && casExpected !== undefined && isDeepStrictEqual(casExpected, this.#justWritten);
     this.#justWritten = answer.outcome === 'ok' ? invocation.value : null;

@@ -9,10 +9,21 @@ import { GRANT_FORM } from '../../checker/models/lease/lease.ts';
 import { isToken } from '../../checker/models/lease/tokens.ts';
 import type { ModelTraits } from '../../checker/models/traits.ts';
 import { isOffset, isPollResult } from '../../checker/models/whole/log.ts';
+import { expectedValueOf, listWrites } from '../../history/declarations/keys-and-values.ts';
+import {
+  actsOn,
+  isAcquire,
+  isPlainRead,
+  isPoll,
+  isReadOnlyOperation,
+  isReadStep,
+  isTransaction,
+  microOpsOf,
+  reportsFoundValue,
+  storesValue,
+} from '../../history/declarations/questions.ts';
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
-import { COMMIT, LIST_COMMITTED, putsValue, returnsFoundValue } from '../../history/operation-names.ts';
-import { microOpsOf } from '../../workload/operation-kinds.ts';
 import type { AnsweredCall } from './probe.ts';
 
 /** How a read shows the values written to its key. */
@@ -89,22 +100,24 @@ export class ReadBackCheck {
 
   /** Takes the exchanges in order. Returns what was expected if the answer has the wrong form, and null otherwise. */
   observe(exchange: AnsweredCall): string | null {
-    const { f, key, value: argument } = exchange.invocation;
-    const { outcome, result } = exchange.answer;
-    if (this.#kind === 'balances' && f === 'read' && outcome === 'ok' && !isBalances(result))
+    const { invocation, answer } = exchange;
+    const { outcome, result } = answer;
+    if (this.#kind === 'balances' && isPlainRead(invocation) && outcome === 'ok' && !isBalances(result))
       return 'an object with the balance of each account, as numbers';
-    if (this.#kind === 'token' && f === 'acquire' && outcome === 'ok' && result !== true && !isToken(result))
+    if (this.#kind === 'token' && isAcquire(invocation) && outcome === 'ok' && result !== true && !isToken(result))
       return GRANT_FORM;
-    if (this.#form === null || f === COMMIT || f === LIST_COMMITTED) return null;
-    if (f === 'txn') return this.#checkTransaction(exchange);
-    if (returnsFoundValue(f) || f === 'poll') return outcome === 'ok' ? this.#checkRead(key, result, exchange) : null;
-    const [expected, written = null] = f === 'cas' && Array.isArray(argument) ? argument : [undefined, argument];
-    if (expected === null && result === false && !this.#written.has(key))
+    if (this.#form === null || actsOn(invocation, 'offsets')) return null;
+    if (isTransaction(invocation)) return this.#checkTransaction(exchange);
+    if (reportsFoundValue(invocation) || isPoll(invocation))
+      return outcome === 'ok' ? this.#checkRead(invocation.key, result, exchange) : null;
+    if (isReadOnlyOperation(invocation)) return null;
+    if (expectedValueOf(invocation) === null && result === false && !this.#written.has(invocation.key))
       return 'true, because null stands for a key that was never written';
+    const [[key, written] = [invocation.key, null]] = listWrites(invocation);
     this.#noteWrite(key, written);
-    if (this.#form === logForm && putsValue(f))
+    if (this.#form === logForm && storesValue(invocation))
       return outcome !== 'ok' || isOffset(result) ? null : "the message's offset, as a number";
-    const isWrong = f === 'append' && typeof result === 'string' && !result.endsWith(String(written));
+    const isWrong = actsOn(invocation, 'text') && typeof result === 'string' && !result.endsWith(String(written));
     return isWrong ? 'the whole new text, or nothing' : null;
   }
 
@@ -116,9 +129,11 @@ export class ReadBackCheck {
     const returnedOps = Array.isArray(result) && result.every(Array.isArray) ? (result as Json[][]) : [];
     if (isChecked && returnedOps.length !== microOps.length)
       return "the same steps, with each read's result in place of null";
-    for (const [at, [f, key, argument]] of microOps.entries()) {
-      if (f !== 'r') this.#noteWrite(key, argument);
-      const expected = f === 'r' && isChecked ? this.#checkRead(key, returnedOps[at]?.[2] ?? null, exchange) : null;
+    for (const [at, step] of microOps.entries()) {
+      const [, key, argument] = step;
+      if (!isReadStep(step)) this.#noteWrite(key, argument);
+      const expected =
+        isReadStep(step) && isChecked ? this.#checkRead(key, returnedOps[at]?.[2] ?? null, exchange) : null;
       if (expected !== null) return expected;
     }
     return null;

@@ -4,10 +4,10 @@
  * cut off, while an idle one goes on serving.
  */
 
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Invocation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 
 /** How many reads follow a write of unknown outcome, on a node that has no reader. */

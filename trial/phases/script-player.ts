@@ -1,5 +1,6 @@
 /** Sends the calls of a spec's script during the main phase, each at its time or as soon as its client is free. */
 
+import { isDelete, isRelease } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
 import { isRenewedKey } from '../../workload/kept-leases.ts';
 import { buildDelete } from '../../workload/operation-kinds.ts';
@@ -32,9 +33,10 @@ export function playScript(trial: TrialContext, script: readonly ScriptCall[], h
         const timeoutMs = isRenewed ? renewalTimeoutMs(spec) : spec.operationTimeoutMs;
         const home = hooks.resolveNode(node);
         // A store may free the locks of a connection that closes.
-        if (f !== 'release') clients.moveTo(client, clients.nodes.includes(home) ? home : node);
+        if (!isRelease({ f })) clients.moveTo(client, clients.nodes.includes(home) ? home : node);
         hooks.onCall(client);
-        const invocation = f === 'delete' && workload.deletes ? buildDelete(String(key)) : { f, key, value };
+        const invocation =
+          isDelete({ f }) && workload.deletes ? buildDelete(String(key)) : workload.toInvocation({ f, key, value });
         yield* awaitCallback<unknown>((done) => clients.runOperation(client, invocation, timeoutMs * MS, done));
       }
     }),

@@ -3,11 +3,11 @@
  * operation.
  */
 
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { ClientAnswer, RunningSystem } from '../../systems/running-system.ts';
 import { kv } from '../../workload/kv.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import { Clients, type DriverRecorder, type TrialClient, type TrialContext } from '../phases/clients.ts';

@@ -3,7 +3,7 @@
  * could not be recorded faithfully, ends the trial.
  */
 
-import { putsValue } from '../../history/operation-names.ts';
+import { storesValue } from '../../history/declarations/questions.ts';
 import { because, ReasonError } from '../../history/reasons/reason.ts';
 import { describeNonJsonPart } from '../../runtime/plain-data.ts';
 import { messageOf, WrongResultError } from '../../runtime/user-code/user-results.ts';
@@ -64,6 +64,6 @@ function requireValidOperation(operation: unknown): void {
     const isOnlyBigInt = describeNonJsonPart(value, (part) => typeof part === 'bigint') === null;
     throw new WrongResultError(operation, `an operation whose value is JSON data${isOnlyBigInt ? BIGINT_ADVICE : ''}`);
   }
-  if (value === undefined && putsValue(f) && Object.keys(others).length > 0)
+  if (value === undefined && storesValue({ f }) && Object.keys(others).length > 0)
     throw new WrongResultError(operation, 'an operation with its argument in "value"');
 }

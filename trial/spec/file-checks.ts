@@ -3,6 +3,7 @@
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
 import { type BasicModel, OPTIONAL_FUNCTIONS } from '../../checker/models/user/user-model.ts';
+import { declarationsSchema } from '../../history/schemas/declarations.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';
@@ -28,6 +29,7 @@ const workloadSchema = schemaMatching<Workload>()(
     model: z.union([z.string(), modelSchema]).optional(),
     judge: z.union([functionSchema, z.string(), modelSchema]).optional(),
     needs: z.array(z.string()).optional(),
+    operations: declarationsSchema.optional(),
     keys: z.number().optional(),
     operationsPerKey: z.number().optional(),
     ratePerSecond: z.number().optional(),

@@ -1,6 +1,7 @@
 /** Completes and checks a spec that has a script: literal calls in place of a workload's drawn ones. */
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
+import { isDelete } from '../../history/declarations/questions.ts';
 import { ReasonError } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
 import { dropsUnsynced } from '../../nemesis/lookup.ts';
@@ -28,7 +29,7 @@ export function computeScriptDefaults({ script, schedule }: Pick<Spec, 'script' 
     script: script.toSorted((a, b) => a.at - b.at),
     timeMs: Math.max(given.timeMs ?? TIME_MIN_MS, endMs),
     overtimeMs: 0,
-    ...(script.some(({ f }) => f === 'delete') && { deletes: true }),
+    ...(script.some(isDelete) && { deletes: true }),
   };
 }
 
@@ -71,7 +72,7 @@ function requireWorkloadRules(spec: CompleteSpec, script: readonly ScriptCall[])
   const rules = new ScriptRules(workload, spec.options);
   for (const call of script) {
     if (!rules.tryAdd(call)) throw refuseCall(call, rules.explainRefusal(call));
-    if (call.f === 'delete' && !workload.traits.hasOwnRules && !mayDelete(spec))
+    if (isDelete(call) && !workload.traits.hasOwnRules && !mayDelete(spec))
       throw refuseCall(call, 'the model may not know delete');
   }
 }

@@ -16,6 +16,7 @@ import {
   findVacuousTrialReasons,
 } from '../../checker/vacuous.ts';
 import type { Anomaly, AnomalyShape, Coverage, PreflightMismatch, RaftClue, Verdict } from '../../checker/verdict.ts';
+import { attachTraits } from '../../history/declarations/built-in.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { describeNeverConnected, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
@@ -24,10 +25,11 @@ import { describeFaultDifferences } from '../../nemesis/rerun/differences.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { formatPercent, joinWithAnd, truncate } from '../../runtime/text.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
+import { resolveOperations } from '../../workload/registry.ts';
 import type { RefusedCall } from '../../world/refused-call.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import { systemOf } from '../spec/definitions.ts';
+import { systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
@@ -39,6 +41,7 @@ import { assessRecovery } from './phase-findings.ts';
 import { markIneffectiveCuts } from './power-cuts.ts';
 import { explainRefusals } from './refusals.ts';
 import { addSanitizerReports, isSanitizerReport } from './sanitizer-reports.ts';
+import { explainUnprefixedKeys } from './unprefixed-keys.ts';
 
 /** A problem that ended or invalidated the trial, reported by its world. */
 export interface TrialFailure {
@@ -154,7 +157,12 @@ const PRECEDENCE: readonly Rule[] = [
 
 export function conclude(evidence: TrialEvidence): Verdict {
   const anomalies = evidence.anomalies.filter((anomaly) => !isSanitizerReport(anomaly));
-  return addSanitizerReports(applyPrecedence({ ...evidence, anomalies }), evidence.anomalies.filter(isSanitizerReport));
+  const workload = workloadOf(evidence.spec);
+  const ownTraits = resolveOperations(workload);
+  const operations = evidence.operations.map((operation) => attachTraits(operation, ownTraits));
+  const verdict = applyPrecedence({ ...evidence, operations, anomalies });
+  const declared = { ...verdict, ...(workload.operations && { declarations: workload.operations }) };
+  return addSanitizerReports(declared, evidence.anomalies.filter(isSanitizerReport));
 }
 
 function applyPrecedence(evidence: TrialEvidence): Verdict {
@@ -179,7 +187,7 @@ function applyPrecedence(evidence: TrialEvidence): Verdict {
 
 function assessEvidence(evidence: TrialEvidence): Assessment {
   const { spec, operations, failures, drive, coverage } = evidence;
-  const judged = drive?.isClientUnproven ? downgradeViolation(evidence.judged) : evidence.judged;
+  const judged = downgradeViolation(evidence);
   const hasEnded = drive !== null && hasRunToEnd(spec, drive);
   const { anomaly, doubt } = hasEnded && !spec.idle ? assessRecovery(spec, drive) : {};
   // The few calls of a script, or of a trial that stopped early, are no sample of the store's availability.
@@ -204,10 +212,11 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
 /** A user's model could have rejected nothing. The trial's gaps, such as reads that never succeeded, may say why. */
 const rejectsNothing = (judged: Verdict): boolean => hasReason(judged, 'none-returned', 'model-rejects-nothing');
 
-/** Until a write was read back, a client that reads the wrong key looks like a store that lost it. */
-function downgradeViolation(judged: Verdict): Verdict {
+function downgradeViolation({ spec, operations, judged, drive }: TrialEvidence): Verdict {
   if (judged.outcome !== 'violation') return judged;
-  return withoutFindings(judged, 'unknown', [because('contradiction-untrusted')]);
+  // Until a write was read back, a client that reads the wrong key looks like a store that lost it.
+  const doubt = drive?.isClientUnproven ? because('contradiction-untrusted') : explainUnprefixedKeys(spec, operations);
+  return doubt === null ? judged : withoutFindings(judged, 'unknown', [doubt]);
 }
 
 /**

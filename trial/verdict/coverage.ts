@@ -1,6 +1,8 @@
 /** Counts what a trial put to the test, so that a pass can say how much it is worth. */
 
+import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
+import { isDelete } from '../../history/declarations/questions.ts';
 import type { Operation } from '../../history/operation.ts';
 import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
@@ -108,19 +110,19 @@ export class CoverageCounter {
     const plannedOperations = Math.round(
       (spec.ratePerSecond * Math.max(0, drive.mainEndedAt - drive.mainBeganAt)) / 1e9,
     );
-    const spread = answering.size > 1 ? didWritesSpread(operations) : null;
+    const spread =
+      answering.size > 1 && modelTraits(modelOf(spec)).readBack !== 'text' ? didWritesSpread(operations) : null;
     const effective = faults.filter(({ tookEffect }) => tookEffect).sort((a, b) => a.startedAt - b.startedAt);
     const { roles } = systemOf(spec);
     const untargetedRoles = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
     );
-    const noDeletes =
-      this.methods.has('delete') && !main.some(({ f }) => f === 'delete') ? whyNoDeletes(spec, drive) : null;
+    const noDeletes = this.methods.has('delete') && !main.some(isDelete) ? whyNoDeletes(spec, drive) : null;
     const { skipped = [] } = drive;
     const called = collectFunctionNames(operations);
     // A built-in client has the methods of all workloads.
     const userMethods = isFileName(spec.system) ? [...this.methods] : [];
-    const uncalled = userMethods.filter((name) => !called.has(name) && (name !== 'delete' || noDeletes === null));
+    const uncalled = userMethods.filter((name) => !called.has(name) && (!isDelete({ f: name }) || noDeletes === null));
     const valueBytes = paddedBytesOf(spec);
     const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes);
     return {

@@ -6,8 +6,8 @@
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Anomaly, PerformanceFigures, StableLatency } from '../../checker/verdict.ts';
 import { findMostCommonError } from '../../history/common-error.ts';
+import { actsOn, isPlainRead, isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { COMMIT } from '../../history/operation-names.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { formatCount, formatPercent } from '../../runtime/text.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -32,7 +32,7 @@ export function computeFigures(
   if (traffic === undefined || main.length === 0) return undefined;
   const all = traffic.withFinalReads ? [...main, ...operations.slice(finalReads?.lastRoundStart)] : main;
   // Maelstrom counts a poll and its commit as one operation.
-  const counted = all.filter(({ f }) => f !== COMMIT);
+  const counted = all.filter((call) => !actsOn(call, 'offsets') || isReadOnlyOperation(call));
   const traits = modelTraits(model);
   const isEventuallyConsistentSet = traits.holds === 'set' && traits.finalReads === 'converging';
   return {
@@ -52,10 +52,10 @@ export function computeStableLatency(operations: readonly Operation[]): StableLa
   const elements: { readonly value: Json; knownAt: number; presentAt: number; absentAt: number }[] = [];
   for (const { f, value, outcome, completedAt } of operations) {
     const knownAt = outcome === 'ok' ? (completedAt ?? 0) : Number.POSITIVE_INFINITY;
-    if (f !== 'read' && outcome !== 'fail') elements.push({ value, knownAt, presentAt: -1, absentAt: -1 });
+    if (!isPlainRead({ f }) && outcome !== 'fail') elements.push({ value, knownAt, presentAt: -1, absentAt: -1 });
   }
   for (const { f, outcome, result, invokedAt, completedAt } of operations) {
-    if (f !== 'read' || outcome !== 'ok') continue;
+    if (!isPlainRead({ f }) || outcome !== 'ok') continue;
     const found = new Set(Array.isArray(result) ? result : []);
     for (const element of elements) {
       if (found.has(element.value)) {

@@ -8,9 +8,9 @@ import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { judge } from '../../checker/judge.ts';
 import { shortJson } from '../../checker/models/history-model.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Operation } from '../../history/operation.ts';
 import { buildVerdictReasons, hasReason, reasonsOf } from '../../history/reasons/reason.ts';
-import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { buildUnfinishedJudgeOptions } from './judging.ts';
 

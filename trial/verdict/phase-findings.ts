@@ -5,7 +5,7 @@
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { changesState, dependsOnState } from '../../history/operation-names.ts';
+import { observesState, updatesState } from '../../history/declarations/questions.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd } from '../../runtime/text.ts';
@@ -64,7 +64,12 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const { f } = exchange.invocation;
   const { hasOwnRules } = workloadOf(spec).traits;
   // The store may rightly refuse an operation of a user's workload whose meaning Ordeal does not know.
-  if (exchange.answer.outcome === 'fail' && hasOwnRules && !changesState(f) && !dependsOnState(f))
+  if (
+    exchange.answer.outcome === 'fail' &&
+    hasOwnRules &&
+    !updatesState(exchange.invocation) &&
+    !observesState(exchange.invocation)
+  )
     return {
       doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
     };

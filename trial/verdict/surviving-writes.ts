@@ -3,17 +3,13 @@
  * two operations overlap, so it keeps a trial with few overlaps from being vacuous.
  */
 
+import { type KeyValue, listReads, listWrites } from '../../history/declarations/keys-and-values.ts';
 import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
-import { returnsFoundValue } from '../../history/operation-names.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { crashesNodes, delaysMessages } from '../../nemesis/lookup.ts';
-import { isReadOnlyOperation, microOpsOf } from '../../workload/operation-kinds.ts';
 
 const SURVIVING_WRITES_MIN = 3;
-
-/** A value that an operation wrote to a key, or found there. */
-type KeyValue = readonly [key: string | null, value: Json];
 
 /** Only a fault that took effect counts, and added latency does not: it endangers no write. */
 export function hasSurvivingWrites(operations: readonly Operation[], faults: readonly FaultRecord[]): boolean {
@@ -40,22 +36,10 @@ function listHazardTimes({ kind, facts, params, startedAt, endedAt }: FaultRecor
   return [facts.struckAt ?? startedAt + (params.holdNs ?? 0)];
 }
 
-function listWritten(operation: Operation): KeyValue[] {
-  const { f, key, value, outcome, result } = operation;
-  if (outcome === 'fail' || result === false || value === null || isReadOnlyOperation(operation)) return [];
-  if (f === 'txn') return microOpsOf(operation).flatMap(([step, ...written]) => (step === 'r' ? [] : [written]));
-  return [[key, f === 'cas' && Array.isArray(value) ? value[1] : value]];
-}
+const listWritten = (operation: Operation): KeyValue[] =>
+  operation.outcome === 'fail' || operation.result === false ? [] : listWrites(operation);
 
-function listFound(operation: Operation): KeyValue[] {
-  const { f, key, outcome, result } = operation;
-  if (outcome !== 'ok') return [];
-  if (f === 'poll' && Array.isArray(result)) return result.map((entry) => [key, entry?.[1]]);
-  if (f !== 'txn') return returnsFoundValue(f) ? listParts(key, result) : [];
-  return microOpsOf({ ...operation, value: result }).flatMap(([step, ...found]) =>
-    step === 'r' ? listParts(...found) : [],
-  );
-}
+const listFound = (operation: Operation): KeyValue[] => listReads(operation).flatMap((found) => listParts(...found));
 
 /** A value, and the elements or words that were appended to make it. */
 function listParts(key: string | null, value: Json): KeyValue[] {

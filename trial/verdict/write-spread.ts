@@ -3,22 +3,12 @@
  * their pass must say so.
  */
 
-import type { Json, Operation } from '../../history/operation.ts';
-import { microOpsOf } from '../../workload/operation-kinds.ts';
+import { type KeyValue, listReads, listWrites } from '../../history/declarations/keys-and-values.ts';
+import { isRegisterWrite, isTransaction } from '../../history/declarations/questions.ts';
+import type { Operation } from '../../history/operation.ts';
 
-type MicroOp = readonly [f: string, key: Json, value: Json];
-
-/**
- * Registers and transactions as steps that write ("w") or read ("r"). The other models' passes already need the nodes
- * to agree.
- */
-function toMicroOps(operation: Operation): readonly MicroOp[] {
-  const { f, key, value, result, outcome } = operation;
-  if (f === 'txn') return microOpsOf({ f, key, value: outcome === 'ok' ? result : value });
-  if (f === 'read') return [['r', key, result]];
-  if (f === 'write') return [['w', key, value]];
-  return f === 'cas' && Array.isArray(value) ? [['w', key, value[1] ?? null]] : [];
-}
+/** Only registers and transactions count. The other models' passes already need the nodes to agree. */
+const mayStayOnNode = (operation: Operation): boolean => isRegisterWrite(operation) || isTransaction(operation);
 
 /**
  * Whether a read through one node returned what was written through another. Null if nothing of that kind was written.
@@ -29,12 +19,11 @@ export function didWritesSpread(operations: readonly Operation[]): boolean | nul
   for (const operation of operations) {
     const { node, outcome } = operation;
     if (outcome === 'fail') continue;
-    for (const [f, key, value] of toMicroOps(operation)) {
-      const wasWrittenElsewhere = (element: Json): boolean =>
-        (writers.get(JSON.stringify([key, element])) ?? node) !== node;
-      if (f !== 'r') writers.set(JSON.stringify([key, value]), node);
-      else if (outcome === 'ok' && writers.size > 0 && [value].flat().some(wasWrittenElsewhere)) return true;
-    }
+    const hasForeignValue = ([key, value]: KeyValue): boolean =>
+      [value].flat().some((element) => (writers.get(JSON.stringify([key, element])) ?? node) !== node);
+    if (writers.size > 0 && listReads(operation).some(hasForeignValue)) return true;
+    if (mayStayOnNode(operation))
+      for (const written of listWrites(operation)) writers.set(JSON.stringify(written), node);
   }
   return writers.size === 0 ? null : false;
 }

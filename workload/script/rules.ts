@@ -8,10 +8,10 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { formatClientCall } from '../../checker/explain/client-call.ts';
+import { isAcquire, isDelete, isRelease, microOpsOf } from '../../history/declarations/questions.ts';
 import { type Invocation, isRecord, type Json } from '../../history/operation.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { isKeptKey, isRenewedKey } from '../kept-leases.ts';
-import { microOpsOf } from '../operation-kinds.ts';
 import { invocationOf } from '../run.ts';
 import type { WorkloadTraits } from '../traits.ts';
 import type { Turn, Workload } from '../workload.ts';
@@ -103,7 +103,7 @@ export class ScriptRules {
   /** Changing the node closes the connection, at which a store may free its locks. */
   #movesLockHolder({ f, client, node }: ScriptCall): boolean {
     const previous = this.#previousCalls.get(client);
-    return f === 'release' && previous?.f === 'acquire' && previous.node !== node;
+    return isRelease({ f }) && previous !== undefined && isAcquire(previous) && previous.node !== node;
   }
 
   /** Built-in models allow any mix of micro-operations, and drawing a whole transaction again would be unlikely. */
@@ -124,10 +124,10 @@ export class ScriptRules {
     const { traits } = this.#workload;
     const keys = traits.expiry === 'allowed' && isKeptKey(call.key) ? [call.key as string] : listGeneratedKeys(call);
     // The trial adds deletes to the workload's own operations.
-    if (call.f === 'delete' && traits.deletePercent > 0) return call.key === keys[0] && call.value === null ? [] : null;
+    if (isDelete(call) && traits.deletePercent > 0) return call.key === keys[0] && call.value === null ? [] : null;
     // It also adds renewals, in which an owner asks again.
     if (traits.expiry === 'allowed' && isRenewedKey(call.key))
-      return call.f === 'acquire' && typeof call.value === 'string' ? [] : null;
+      return isAcquire(call) && typeof call.value === 'string' ? [] : null;
     const numbers = listNumbers(call);
     // A compare-and-set may expect any value.
     const seenValues: Json[] = traits.isRegister ? [null, ...numbers] : [null];

@@ -1,8 +1,9 @@
 /** Ranks the crashes that may have caused an anomaly, by their storage calls. This is a heuristic, not a proof. */
 
+import { touchesKey } from '../../../history/declarations/keys-and-values.ts';
+import { isReadOnlyOperation } from '../../../history/declarations/questions.ts';
 import { CLOCK_SLACK_NS, type IoEvent } from '../../../history/io-events.ts';
 import { collectScalars, endTimeOf, type Operation } from '../../../history/operation.ts';
-import { isReadOnly } from '../../../history/operation-names.ts';
 import type { Findings } from '../../findings.ts';
 import type { TrialRecord } from '../../record.ts';
 import { traceProofCalls } from '../calls.ts';
@@ -76,7 +77,8 @@ function listReadsOf({ operations }: TrialRecord, write: Operation): Operation[]
   const values = listWrittenValues(write);
   return operations
     .filter(
-      ({ f, key, outcome, index }) => isReadOnly(f) && key === write.key && outcome === 'ok' && index > write.index,
+      (read) =>
+        isReadOnlyOperation(read) && touchesKey(read, write.key) && read.outcome === 'ok' && read.index > write.index,
     )
     .filter(({ result }) => values.length > 0 && values.every((value) => collectScalars(result).includes(value)));
 }

@@ -7,6 +7,7 @@
 import { listRelevantSteps, stepsOf, transactionsOf } from '../../../checker/explain/describe-isolation.ts';
 import type { Anomaly, IsolationVerdict } from '../../../checker/verdict.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
+import { actsOn, isReadStep, stepNameOf } from '../../../history/declarations/questions.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
 import { formatClient, letterOf } from '../../wording.ts';
@@ -170,8 +171,9 @@ function formatStep(
   shorten: Shortener,
   relevantValue?: Json,
 ): string {
-  const name = String(f).replace(/^:/, '');
-  if (name !== 'r') return `${name === 'append' ? name : 'write'} ${shorten(value)} to ${shorten(key)}`;
+  const name = stepNameOf([f ?? null]);
+  if (!isReadStep([name]))
+    return `${actsOn({ f: name }, 'text') ? name : 'write'} ${shorten(value)} to ${shorten(key)}`;
   if (outcome !== 'ok') return `read ${shorten(key)}`;
   if (!Array.isArray(value)) return `read ${shorten(key)} → ${shorten(value)}`;
   const position = relevantValue === undefined ? -1 : value.findIndex((element) => sameJson(element, relevantValue));

@@ -4,8 +4,8 @@
  */
 
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { reportsFoundValue } from '../../../history/declarations/questions.ts';
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
-import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { renderOutcomeBadge } from '../../outcome-badge.ts';
@@ -50,7 +50,7 @@ function renderCaveats(data: TrialData): (Markup | null)[] {
   // An empty answer in the anomaly may only mean that the file did not record the result.
   const missingResultsNote = data.notation?.traits?.untold;
   const isEmptyAnswer = (operation: Operation): boolean =>
-    returnsFoundValue(operation.f) &&
+    reportsFoundValue(operation) &&
     operation.outcome === 'ok' &&
     operation.result === null &&
     (operation.value === null || isFinalRead(operation));

@@ -4,6 +4,7 @@
  */
 
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { isCompareAndSet } from '../../../history/declarations/questions.ts';
 import { html, type Markup } from '../../escape.ts';
 import { renderParagraph, renderResponsive } from '../../parts.ts';
 import { renderTimeline } from '../../static-timeline/picture.ts';
@@ -76,7 +77,7 @@ function renderLanesFigure({ data, anomaly }: SentenceContext, story: StaticTime
     story.lanes.some(({ spans }) => spans?.some(({ gap }) => gap)) &&
       'A dotted role is unknown; “→” joins the polls around it (F7: follower, term 7).',
     marks.length > 0 && 'A bar runs from the call to the answer.',
-    marks.some(({ operation }) => operation?.f === 'cas') && '“cas” is a compare-and-set.',
+    marks.some(({ operation }) => operation && isCompareAndSet(operation)) && '“cas” is a compare-and-set.',
     marks.some(({ label }) => /\bnil\b/.test(label)) && '“nil” means no value.',
   ];
   const hint = marks.length === 0 ? null : html` <span class="js-only">Click an operation for its details.</span>`;

@@ -1,10 +1,9 @@
 /** Turns the operations of a proof into labelled bars, each with a note on its part in the anomaly. */
 
-import { isSetWrite } from '../../../checker/loss/spread.ts';
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
+import { isReadOnlyOperation, isSetWrite } from '../../../history/declarations/questions.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { isReadOnly } from '../../../history/operation-names.ts';
 import type { Mark } from '../../static-timeline/timeline.ts';
 import { formatClient, formatValue, letterOf } from '../../wording.ts';
 import { formatCoreLabel, isCulprit, selectShownCore } from '../core/selection.ts';
@@ -52,5 +51,5 @@ function describePart(context: SentenceContext, { index, f, outcome }: Operation
     return `lacks ${formatValue(missed.value)}`;
   if (isCulprit(anomaly, index)) return 'impossible answer';
   if (anomaly.shape === 'lease-held-twice') return 'holds the lease';
-  return index === witnesses?.contradicted?.index && !isReadOnly(f) ? 'acknowledged' : '';
+  return index === witnesses?.contradicted?.index && !isReadOnlyOperation({ f }) ? 'acknowledged' : '';
 }

@@ -10,7 +10,7 @@ import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { countLeading, groupBy, keepLowestRanked } from '../../../history/lists.ts';
 import { collectScalars, endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
-import { keysOf, LINES_AFTER_START, sortByTime } from '../../log/entries.ts';
+import { LINES_AFTER_START, listNamedKeys, sortByTime } from '../../log/entries.ts';
 import { firstOf, type SimilarLines } from '../../log/excerpt-row.ts';
 import { createWordMatcher, toWireKeys } from '../../log/filter.ts';
 import { countSimilarLines, stripTimestamp, templateOf } from '../../log/repeats.ts';
@@ -42,7 +42,7 @@ export interface AnomalyTopic {
 export function buildAnomalyTopic(data: TrialData, anomaly: Anomaly): AnomalyTopic {
   const { operations } = selectShownCore(data, anomaly);
   const key = diagnoseAnomaly(data, anomaly).staleAnswer?.key ?? anomaly.key;
-  const keys = [...new Set([...(key?.split(', ') ?? []), ...operations.flatMap(keysOf)])];
+  const keys = [...new Set([...(key?.split(', ') ?? []), ...operations.flatMap(listNamedKeys)])];
   const values = operations
     .flatMap(({ value, result }) => [...collectScalars(value), ...(typeof result === 'object' ? [] : [result])])
     .filter((value) => typeof value !== 'boolean')

@@ -5,31 +5,24 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { relateWrite } from '../../../diagnosis/faults/anomaly-faults.ts';
 import { crashesWriter } from '../../../diagnosis/faults/crashes.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { operationTraitsOf } from '../../../history/declarations/built-in.ts';
+import { expectedValueOf } from '../../../history/declarations/keys-and-values.ts';
+import { actsOn, isCompareAndSet, isPlainRead, isTransaction } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration } from '../../times.ts';
-import { capitalize, describeKey, describeRequest, formatValue, isRead, operationNounOf } from '../../wording.ts';
+import { capitalize, describeKey, describeRequest, formatValue, operationNounOf } from '../../wording.ts';
 import { faultNameOf } from '../faults/describe.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
 
-const NOUNS: { readonly [f: string]: string } = {
-  add: 'element',
-  enqueue: 'element',
-  txn: 'transaction',
-  submit: 'job',
-  append: 'message',
-  send: 'message',
-  broadcast: 'message',
-};
-
 /** What was acknowledged, in the singular. */
-export const lostNounOf = ({ write }: Pick<DataLoss, 'write'>): string => NOUNS[write.f] ?? 'write';
+export const lostNounOf = ({ write }: Pick<DataLoss, 'write'>): string => operationTraitsOf(write).item ?? 'write';
 
 /** "At least 14 acknowledged writes were lost." */
 export function describeLossCount(loss: Pick<DataLoss, 'write' | 'count' | 'isExact'>): string {
   const amount = `${loss.isExact ? '' : 'at least '}${pluralize(loss.count, `acknowledged ${lostNounOf(loss)}`)}`;
-  if (loss.write.f === 'txn') return `Appends of ${amount} were lost.`;
-  const fate = loss.write.f === 'submit' ? 'lost or still waiting for a retry' : 'lost';
+  if (isTransaction(loss.write)) return `Appends of ${amount} were lost.`;
+  const fate = actsOn(loss.write, 'job') ? 'lost or still waiting for a retry' : 'lost';
   return `${capitalize(amount)} ${loss.count === 1 ? 'was' : 'were'} ${fate}.`;
 }
 
@@ -75,9 +68,9 @@ function buildClauses(missing: MissingWrite, { facts: { missing: element, of: li
 
 /** What the register held instead: a read's result, or the value that a compare-and-set expected. */
 function describeOlderValue(read: Operation): string {
-  const [found = null] = isRead(read) ? [read.result] : [read.value].flat();
+  const found = isPlainRead(read) ? read.result : (expectedValueOf(read) ?? null);
   if (found === null) return 'found nothing';
-  return `${read.f === 'cas' ? 'had' : 'returned'} the older value ${formatValue(found)}`;
+  return `${isCompareAndSet(read) ? 'had' : 'returned'} the older value ${formatValue(found)}`;
 }
 
 /** "The write was acknowledged 24 ms before the power cut of n1." */

@@ -7,6 +7,7 @@ import { isWeakConsistency } from '../../../checker/expectations.ts';
 import type { HistoryModel } from '../../../checker/models/history-model.ts';
 import { LINEARIZABLE_MODELS } from '../../../checker/models/registry.ts';
 import type { Judging, Verdict } from '../../../checker/verdict.ts';
+import { isTransaction } from '../../../history/declarations/questions.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** The checker's settings. Verdicts of earlier versions lack them, but name their model and expected consistency. */
@@ -25,7 +26,6 @@ export function checkerSettingsOf({
  * transactions, weaker consistency models and user-defined models.
  */
 export function findPerKeyModel({ verdict, operations }: TrialData): HistoryModel | null {
-  if (checkerSettingsOf(verdict).expect?.some(isWeakConsistency) || operations.some(({ f }) => f === 'txn'))
-    return null;
+  if (checkerSettingsOf(verdict).expect?.some(isWeakConsistency) || operations.some(isTransaction)) return null;
   return LINEARIZABLE_MODELS.find(({ name }) => name === verdict.model) ?? null;
 }

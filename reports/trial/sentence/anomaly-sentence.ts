@@ -10,12 +10,14 @@ import { describeExample, describeLostAppend, isCauseUnseen } from '../../../che
 import type { AnomalyKind, OperationPhrases } from '../../../checker/explain/kinds/kind.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/kinds/system.ts';
 import { ANOMALY_KINDS, kindOf } from '../../../checker/explain/kinds.ts';
+import { isLostElement } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { isStall } from '../../../diagnosis/faults/periods.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
+import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
@@ -24,7 +26,6 @@ import {
   formatClient,
   formatKeyName,
   formatValue,
-  isRead,
   nameProcessesAsClients,
   spellNumber,
 } from '../../wording.ts';
@@ -98,7 +99,7 @@ export function displayedKindOf(data: TrialData, anomaly: Anomaly): Pick<Anomaly
   if (fate === 'not-spread') return NOT_SPREAD;
   if (fate === 'late' && anomaly.shape === 'nil-after-write') return STALE_NOTHING;
   if (missing?.isOfRegister) return fate === 'lost' ? LOST_WRITE : WRITE_NOT_FOUND;
-  return missing?.write.f === 'add' ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
+  return missing && isLostElement(missing) ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
 }
 
 export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detail): AnomalyDescription {
@@ -312,7 +313,7 @@ function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Det
   const operation = findOperation(context.data, culprit);
   if (operation === undefined || !Array.isArray(facts.possibleStates)) return null;
   const { outcome, result } = operation;
-  const hasResult = result !== null || isRead(operation);
+  const hasResult = result !== null || isPlainRead(operation);
   const formatAnswer = detail === 'full' ? formatWholeAnswer : formatValue;
   const answer = outcome !== 'ok' ? 'was refused' : hasResult ? `returned ${formatAnswer(result)}` : 'was acknowledged';
   const states = facts.possibleStates

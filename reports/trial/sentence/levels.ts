@@ -6,7 +6,7 @@
 import type { RegisterConsistency } from '../../../checker/expectations.ts';
 import { describeLevels } from '../../../checker/explain/describe-isolation.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
-import { isRead } from '../../../history/operation-names.ts';
+import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { joinWithAnd } from '../../../runtime/text.ts';
 import { chooseTimeScale, formatGap, SECONDS } from '../../times.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -40,7 +40,7 @@ export function describeConsistencyLevels(
     const location = data?.placeOf?.(stalestRead.read) ?? null;
     const { f = 'read' } = data?.operations.find(({ index }) => index === stalestRead.read) ?? {};
     parts.push(
-      `the worst ${isRead(f) ? 'read' : 'answer'}${location === null ? '' : ` (${location})`} was stale by ${formatGap(stalestRead.staleByNs, scale)}`,
+      `the worst ${isPlainRead({ f }) ? 'read' : 'answer'}${location === null ? '' : ` (${location})`} was stale by ${formatGap(stalestRead.staleByNs, scale)}`,
     );
   }
   return parts.length === 0 ? null : parts.join('; ');

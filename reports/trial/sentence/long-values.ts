@@ -3,6 +3,7 @@
  * instead.
  */
 
+import { isCompareAndSet, isTransaction } from '../../../history/declarations/questions.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { isSmallRecord } from '../../wording.ts';
@@ -16,7 +17,7 @@ const SHORT_VALUE_MAX = 20;
 
 /** For display only: the operation, with its values cut to where they first differ from those of the others. */
 export function trimCommonPrefixes(operation: Operation, others: readonly Operation[]): Operation {
-  if (operation.f === 'txn') return operation;
+  if (isTransaction(operation)) return operation;
   const texts = others.flatMap(valuesOf).flatMap((json) => longTextOf(json) ?? []);
   const cut = (json: Json): Json => {
     const text = longTextOf(json);
@@ -33,7 +34,7 @@ export function trimCommonPrefixes(operation: Operation, others: readonly Operat
   const { f, value, result } = operation;
   return {
     ...operation,
-    value: f === 'cas' && Array.isArray(value) ? value.map(cut) : cut(value),
+    value: isCompareAndSet({ f }) && Array.isArray(value) ? value.map(cut) : cut(value),
     result: cut(result),
   };
 }
@@ -53,7 +54,7 @@ export function shortenDistinctly(name: string, others: readonly string[], max: 
 }
 
 const valuesOf = ({ f, value, result }: Operation): readonly Json[] =>
-  f === 'cas' && Array.isArray(value) ? value : [value, result];
+  isCompareAndSet({ f }) && Array.isArray(value) ? value : [value, result];
 
 /** Lists are left alone, because sentences name the element that matters. */
 function longTextOf(json: Json): string | null {

@@ -5,8 +5,14 @@
 
 import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
 import { isBuiltInModel } from '../../../checker/models/registry.ts';
+import {
+  actsOn,
+  isCompareAndSet,
+  isPlainRead,
+  isPlainWrite,
+  isTransaction,
+} from '../../../history/declarations/questions.ts';
 import { endTimeOf, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
-import { PUT_IF_VERSION } from '../../../history/operation-names.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
@@ -14,7 +20,6 @@ import {
   describeRequest,
   formatClient,
   formatValue,
-  isRead,
   operationNounOf,
   truncateMiddle,
 } from '../../wording.ts';
@@ -79,21 +84,22 @@ export function buildPhrases(
  * lacks.
  */
 function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation, aside?: ResultExcerpt): string {
-  const { f, result, value: argument } = operation;
+  const { result, value: argument } = operation;
   // To a user's model, a name such as `cas` may mean anything.
   if (anomaly.shape === 'no-order' && !isBuiltInModel(data.verdict.model))
     return operation.outcome === 'fail' ? 'was refused' : `returned ${formatWholeAnswer(result)}`;
   const { of: keyRead, found: valueRead, piece: relevantPart } = anomaly.facts;
-  if (f === 'txn')
+  if (isTransaction(operation))
     return operation.index === anomaly.culprit && typeof keyRead === 'string'
       ? `read ${keyRead} = ${valueRead}`
       : 'seen a newer value';
-  const shown = f === 'cas' ? valueShownByRefusal(operation) : undefined;
+  const shown = isCompareAndSet(operation) ? valueShownByRefusal(operation) : undefined;
   if (shown !== undefined) return `was refused and returned ${formatValue(shown)}`;
-  if (f === PUT_IF_VERSION) return result === false ? 'was refused' : 'succeeded';
-  if (f === 'cas') return operation.error === KEY_ABSENT_ERROR ? 'was told that the key does not exist' : 'succeeded';
+  if (actsOn(operation, 'version')) return result === false ? 'was refused' : 'succeeded';
+  if (isCompareAndSet(operation))
+    return operation.error === KEY_ABSENT_ERROR ? 'was told that the key does not exist' : 'succeeded';
   // Some histories store the answer in the argument field.
-  const answer = result ?? (isRead(operation) || f === 'put' || f === 'write' ? null : argument);
+  const answer = result ?? (isPlainRead(operation) || isPlainWrite(operation) ? null : argument);
   if (typeof answer === 'boolean') return answer ? 'found it' : 'did not find it';
   if (answer === null || (Array.isArray(answer) && answer.length === 0)) return 'found nothing';
   const needsAside = Array.isArray(answer) ? answer.length > 1 || aside?.isLacking : answer !== relevantPart;

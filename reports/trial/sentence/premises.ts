@@ -8,10 +8,11 @@ import { premisesIn } from '../../../checker/explain/detection.ts';
 import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
+import { actsOn, isPlainRead, isReadOnlyOperation, isTransaction } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import type { TimeScale } from '../../times.ts';
-import { formatValue, isRead } from '../../wording.ts';
+import { formatValue } from '../../wording.ts';
 import type { SentenceContext } from './context.ts';
 import { buildPhrases, type Detail, type Phrases } from './phrases.ts';
 
@@ -61,7 +62,7 @@ export function describeValueFlipFlop(context: SentenceContext, scale: TimeScale
   if (shape !== 'newer-then-older' || facts.write === undefined) return null;
   const { impossible, contradicted } = context.witnesses ?? {};
   const [first, second, third] = [premisesOf(context)[0], contradicted, impossible].map((operation) =>
-    operation != null && isRead(operation) ? buildPhrases(context, scale, operation, detail) : null,
+    operation != null && isPlainRead(operation) ? buildPhrases(context, scale, operation, detail) : null,
   );
   if (!first || !second || !third || first.operation.result === null) return null;
   const [from, to] = [first, second].map(({ operation }) => formatValue(operation.result));
@@ -73,9 +74,9 @@ const hasEndedBefore = (operation: Operation, other: Operation): boolean =>
   operation.outcome !== 'info' && endTimeOf(operation) < other.invokedAt;
 
 function describeWithOutcome({ operation, call, answered }: Phrases): string {
-  const { f, outcome, result } = operation;
+  const { outcome, result } = operation;
   if (outcome === 'info') return `${call} may have taken effect`;
-  if (isRead(operation) || f === 'contains') return answered();
+  if (isPlainRead(operation) || (actsOn(operation, 'set') && isReadOnlyOperation(operation))) return answered();
   if (isObservedMismatch(operation) || result === false) return `${call} was refused`;
-  return f === 'txn' || result === null || result === true ? `${call} succeeded` : answered();
+  return isTransaction(operation) || result === null || result === true ? `${call} succeeded` : answered();
 }

@@ -11,12 +11,13 @@ import { hasGroups } from '../../../diagnosis/nodes/groups.ts';
 import type { MinorityLeader } from '../../../diagnosis/nodes/minority-leaders.ts';
 import { findPartitionAt, measureSide } from '../../../diagnosis/nodes/partition-sides.ts';
 import { findServingStates, isSameRole, lastReportOf, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
+import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { blocksLinks, freezesNodes } from '../../../nemesis/lookup.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
-import { capitalize, isRead, operationNounOf, spellNumber } from '../../wording.ts';
+import { capitalize, operationNounOf, spellNumber } from '../../wording.ts';
 import { faultNameOf } from '../faults/describe.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 import type { SentenceContext } from './context.ts';
@@ -41,12 +42,12 @@ export function describeSituation(context: SentenceContext, scale: TimeScale): r
 function describeNodeAction(operation: Operation, { impossible, contradicted }: Witnesses): string {
   const needsClientName =
     contradicted !== null &&
-    isRead(contradicted) === isRead(impossible) &&
-    (isRead(impossible) || contradicted.f === impossible.f);
+    isPlainRead(contradicted) === isPlainRead(impossible) &&
+    (isPlainRead(impossible) || contradicted.f === impossible.f);
   const noun = operationNounOf(operation.f);
   const object = needsClientName ? `client ${operation.process}'s ${noun}` : `the ${noun}`;
   if (operation.outcome !== 'ok') return `was asked for ${object}`;
-  return `${isRead(operation) ? 'answered' : 'acknowledged'} ${object}`;
+  return `${isPlainRead(operation) ? 'answered' : 'acknowledged'} ${object}`;
 }
 
 function introduceNode(operation: Operation, witnesses: Witnesses): string {
@@ -67,7 +68,7 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
     if (
       partition === null ||
       side === undefined ||
-      (isRead(operation) && partition.fault.startedAt > operation.invokedAt)
+      (isPlainRead(operation) && partition.fault.startedAt > operation.invokedAt)
     )
       continue;
     const subject = introduceNode(operation, witnesses);
@@ -89,7 +90,7 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
     const majorityNote = isMajority ? (hasRoleOrTermChanged ? '' : ', a majority') : ', not a majority';
     const share = `${formatCount(size)} of ${formatCount(total)} ${unit}${majorityNote}`;
     const term = end?.term ?? null;
-    const timeNote = hasRoleOrTermChanged ? ` when it ${isRead(operation) ? 'answered' : 'acknowledged'}` : '';
+    const timeNote = hasRoleOrTermChanged ? ` when it ${isPlainRead(operation) ? 'answered' : 'acknowledged'}` : '';
     const others = data.trial.nodes.length - 1;
     sentences.push(
       side.length === 1
@@ -107,7 +108,7 @@ function describeInterveningFaults(
   { impossible, contradicted }: Witnesses,
   scale: TimeScale,
 ): string[] {
-  if (contradicted === null || contradicted.outcome !== 'ok' || isRead(contradicted)) return [];
+  if (contradicted === null || contradicted.outcome !== 'ok' || isPlainRead(contradicted)) return [];
   const ack = `acknowledged at ${formatTime(endTimeOf(contradicted), scale)}`;
   const order = `after the ${operationNounOf(contradicted.f)} was acknowledged`;
   const everyNode = data.trial.nodes.length === 2 ? 'Both nodes' : `All ${spellNumber(data.trial.nodes.length)} nodes`;

@@ -1,10 +1,10 @@
 /** The verdict of a trial in plain text, for pages, pictures and the command line. */
 
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
-import { isRegisterWrite } from '../../../checker/loss/registers.ts';
 import { findBuiltInModel } from '../../../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
+import { isRegisterWrite } from '../../../history/declarations/questions.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';

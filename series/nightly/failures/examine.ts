@@ -2,8 +2,8 @@
 
 import { type Examination, findEveryAnomaly, hasUnjudgedPart } from '../../../checker/every-anomaly.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
+import { actsOn, isPlainRead } from '../../../history/declarations/questions.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { isRead } from '../../../history/operation-names.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { summarizeAnomaly } from '../../../reports/trial/sentence/short-verdict.ts';
@@ -15,7 +15,6 @@ import { isMissedWrite, normalizeShape } from '../../identity/shape.ts';
 import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from '../fingerprint.ts';
 
 const EXAMINE_MS = 10_000;
-const REGISTER_UPDATES = ['write', 'put', 'cas', 'delete'];
 
 interface Symptom {
   readonly fingerprint: Fingerprint;
@@ -51,12 +50,12 @@ export const listAllFingerprints = (tested: WithDefinitions, data: TrialData): F
  */
 function isExplainedByStaleRead(anomaly: Anomaly, operations: readonly Operation[]): boolean {
   const core = anomaly.core.flatMap((index) => operations[index] ?? []);
-  const reads = core.filter(({ f, outcome }) => isRead(f) && outcome === 'ok');
+  const reads = core.filter(({ f, outcome }) => isPlainRead({ f }) && outcome === 'ok');
   if (reads.length === 0 || anomaly.violation !== 'linearizability' || isMissedWrite(anomaly)) return false;
   // An update that contradicts a read is judged again without it.
   if (reads.every(({ index }) => index !== anomaly.culprit)) return true;
   const shape = normalizeShape(anomaly);
-  if (shape === 'no-order') return core.length > 1 && core.every(({ f }) => isRead(f) || REGISTER_UPDATES.includes(f));
+  if (shape === 'no-order') return core.length > 1 && core.every((call) => actsOn(call, 'register'));
   return shape === 'newer-then-older' || shape === 'seen-then-gone';
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { isReadOnly } from '../../../history/operation-names.ts';
+import { isReadOnlyOperation } from '../../../history/declarations/questions.ts';
 import { parseFailureDetail } from '../../../history/schemas/failure.ts';
 import { SECOND } from '../../../history/time-units.ts';
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
@@ -22,7 +22,7 @@ export function isLateCrash({ shape, at, facts }: Anomaly, { operations, nodeEve
   const latest = events.findLast(({ kind }) => kind === 'started' || kind === 'serving');
   // Every rerun that restarts the node runs its recovery again.
   if (latest?.kind === 'started') return false;
-  const writes = operations.filter(({ f, invokedAt }) => !isReadOnly(f) && invokedAt <= at);
+  const writes = operations.filter((call) => !isReadOnlyOperation(call) && call.invokedAt <= at);
   return (
     verdict.coverage?.valueBytes !== undefined ||
     writes.length > EARLY.writesMax ||

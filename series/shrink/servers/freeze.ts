@@ -4,6 +4,8 @@
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
+import { keysOf } from '../../../history/declarations/keys-and-values.ts';
+import { isPoll, isReadOnlyOperation } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { crashPointOf, reachedSiteOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
@@ -17,7 +19,6 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { clientNodesOf } from '../../../trial/spec/spec.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
 import { selectMainPhase } from '../../../trial/verdict/figures.ts';
-import { isReadOnlyOperation, keysOf } from '../../../workload/operation-kinds.ts';
 import type { ScriptCall } from '../../../workload/script/script.ts';
 import { identifyAnomalies } from '../../identity/identity.ts';
 import { buildRunData } from '../../run-data.ts';
@@ -100,7 +101,7 @@ function freezeCall(
   const at = Math.round(invokedAt - beganAt);
   return {
     // An offset means nothing once appends are removed.
-    call: { at, client, node, f, key, value: f === 'poll' ? 0 : (value as ScriptCall['value']) },
+    call: { at, client, node, f, key, value: isPoll(operation) ? 0 : (value as ScriptCall['value']) },
     drawnAs,
     endNs: endTimeOf(operation) - beganAt,
     mayHaveChanged: !isReadOnlyOperation(operation) && outcome !== 'fail' && result !== false,

@@ -3,10 +3,10 @@
  * own 1, 2 and 3 would match everywhere.
  */
 
+import { microOpsOf } from '../../../history/declarations/questions.ts';
 import type { Json } from '../../../history/operation.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { microOpsOf } from '../../../workload/operation-kinds.ts';
 import { ScriptRules } from '../../../workload/script/rules.ts';
 import type { ScriptCall } from '../../../workload/script/script.ts';
 import type { FailingRun } from './step.ts';

@@ -3,10 +3,11 @@
  * alone, with the faults around them.
  */
 
+import { touchesKey } from '../../../history/declarations/keys-and-values.ts';
+import { isReadOnlyOperation } from '../../../history/declarations/questions.ts';
 import { MS } from '../../../history/time-units.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { isReadOnlyOperation, keysOf } from '../../../workload/operation-kinds.ts';
 import { whyNotScriptable } from '../../../workload/script/rules.ts';
 import {
   buildAimedScript,
@@ -48,7 +49,7 @@ export function* proposeFirstScripts(failing: FailingRun): Iterable<CompleteSpec
   const { spec, calls, faults, proof, proofs } = failing;
   if (whyNotScriptable(workloadOf(spec), spec.options) !== null) return;
   const earlier = selectEarlierFaults(faults, proof);
-  const isOnProofKey = ({ call }: FrozenCall): boolean => keysOf(call).some((key) => proof.keys.includes(key));
+  const isOnProofKey = ({ call }: FrozenCall): boolean => proof.keys.some((key) => touchesKey(call, key));
   // Without a proof, suspect the last change before each fault, and before the failure.
   const lastChanges = [...earlier.map(({ struckNs }) => struckNs), proof.toNs].map((ns) =>
     calls.findLast(({ call, mayHaveChanged }) => mayHaveChanged && call.at < ns),

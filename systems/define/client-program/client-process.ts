@@ -9,6 +9,7 @@
 import { randomBytes } from 'node:crypto';
 import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { operationTraitsOf } from '../../../history/declarations/built-in.ts';
 import type { Json } from '../../../history/operation.ts';
 import { because, type Reason, reasonFor } from '../../../history/reasons/reason.ts';
 import { IS_AGENT } from '../../../runtime/is-agent.ts';
@@ -32,8 +33,6 @@ const CRASHES_WITHOUT_REPLY_MAX = 3;
 const NO_CLIENT = 0;
 /** What a program may answer besides operations. */
 const NON_OPERATION_CALLS = ['status', 'close', 'prepare'];
-/** Operations for which false can only be meant as an error. */
-const NEVER_FALSE = ['write', 'put', 'append', 'enqueue', 'submit', 'txn'];
 
 type NodeWithUrls = Node & Pick<ClientAccess, 'urls'>;
 
@@ -107,7 +106,7 @@ export class ClientProcess {
         isWaiting = false;
         if (reply === null || this.#run.isOver) this.#lastAtMs.unanswered = performance.now();
         else this.#onReply(reply);
-        if (reply?.outcome === 'ok' && reply.value === false && NEVER_FALSE.includes(f))
+        if (reply?.outcome === 'ok' && reply.value === false && operationTraitsOf({ f }).neverReturnsFalse)
           this.#throwProtocolError(ERROR_AS_RESULT, { id: reply.id, ok: false }, true);
         node.turnsTo(node.nodes.find((id) => id === reply?.node) ?? node.id);
         return unwrapReply(reply);

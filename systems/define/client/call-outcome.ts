@@ -3,8 +3,8 @@
  * effect) or `info` (indeterminate). System files and the library's `record()` both use it.
  */
 
+import { isCompareAndSet, reportsFoundValue, storesValue } from '../../../history/declarations/questions.ts';
 import type { Completion, Json } from '../../../history/operation.ts';
-import { putsValue, returnsFoundValue } from '../../../history/operation-names.ts';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { isResponse, messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { ClientAnswer } from '../../running-system.ts';
@@ -60,10 +60,10 @@ export function outcomeOfError(thrown: unknown): CallOutcome {
 }
 
 async function outcomeOfResponse(f: string, response: Response, isNodeDown: () => boolean): Promise<CallOutcome> {
-  if (response.status === 404 && returnsFoundValue(f)) return drainNotFound(response);
+  if (response.status === 404 && reportsFoundValue({ f })) return drainNotFound(response);
   const text = await readSuccessText(response);
   // The status alone acknowledges a write.
-  if (!putsValue(f) && mayBeCutOff(response, text) && isNodeDown())
+  if (!storesValue({ f }) && mayBeCutOff(response, text) && isNodeDown())
     throw new Error('the node crashed while it answered, and the response has no Content-Length');
   const contentType = response.headers.get('content-type') ?? '';
   const outcome = outcomeOfValue(f, parseJsonOrText(text));
@@ -80,13 +80,13 @@ function mayBeCutOff({ status, headers }: Response, text: string): boolean {
 function outcomeOfValue(f: string, value: unknown): CallOutcome {
   try {
     const result = toStrictJson(value, `client.${f}`);
-    if (f === 'cas' && typeof result !== 'boolean')
+    if (isCompareAndSet({ f }) && typeof result !== 'boolean')
       throw new NonsenseError(because('cas-not-boolean', { answer: describeValue(result) }));
     return {
       outcome: 'ok',
       result,
       error: null,
-      ...(value === undefined && returnsFoundValue(f) && { nullFor: 'undefined' }),
+      ...(value === undefined && reportsFoundValue({ f }) && { nullFor: 'undefined' }),
     };
   } catch (error) {
     return outcomeOfError(error);

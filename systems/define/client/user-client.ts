@@ -1,13 +1,14 @@
 /** Adapts a user's promise-based client to a callback-based connection, and maps its results and errors to outcomes. */
 
-import type { Invocation, Json } from '../../../history/operation.ts';
-import { returnsFoundValue } from '../../../history/operation-names.ts';
+import { replaceInArgument } from '../../../history/declarations/keys-and-values.ts';
+import { isCompareAndSet, reportsFoundValue } from '../../../history/declarations/questions.ts';
+import { type Invocation, isRecord, type Json } from '../../../history/operation.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { findErrorLocation } from '../../../runtime/user-code/user-file.ts';
 import { messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { Clock, NodeId } from '../../../world/world.ts';
 import type { ClientAnswer, Connection } from '../../running-system.ts';
-import type { Client, TransactionStep } from '../system.ts';
+import type { Client } from '../system.ts';
 import {
   type CallOutcome,
   NonsenseError,
@@ -189,29 +190,30 @@ async function invokeMethod(
   prefix: string,
   isNodeDown: () => boolean,
 ): Promise<CallOutcome> {
-  const { f, key, value, ignoresResult, isUnconditional } = invocation;
+  const { f, key, ignoresResult, isUnconditional } = invocation;
   const method = client[f] as ((...input: unknown[]) => unknown) | undefined;
   if (typeof method !== 'function') throw new NonsenseError(because('method-missing', { name: f }));
-  const prefixesStepKeys = f === 'txn' && prefix !== '';
   // The argument is copied, because a method may fill its results into it.
-  const input = prefixesStepKeys
-    ? renameStepKeys(value, (stepKey) => prefix + stepKey)
-    : toStrictJson(value, 'the workload');
-  const args = f === 'cas' && Array.isArray(input) ? input : input === null ? [] : [input];
+  const input = toStrictJson(replaceInArgument(invocation, { key: (named) => prefix + named }), 'the workload');
+  const args = isCompareAndSet(invocation) && Array.isArray(input) ? input : input === null ? [] : [input];
   const call = (): unknown => method.apply(client, key === null ? args : [prefix + key, ...args]);
   if (ignoresResult) return outcomeOfDelete(await callWatchingFetch(call, 'delete'));
   const answer = await outcomeOfCall(
     f,
-    await callWatchingFetch(call, returnsFoundValue(f) ? 'read' : 'change'),
+    await callWatchingFetch(call, reportsFoundValue(invocation) ? 'read' : 'change'),
     isNodeDown,
   );
   if (isUnconditional && answer.result === false)
     throw new NonsenseError(because('update-returned-false', { name: f }));
-  if (!prefixesStepKeys || answer.outcome !== 'ok') return answer;
-  return { ...answer, result: renameStepKeys(answer.result, (stepKey) => stepKey.slice(prefix.length)) };
+  return prefix === '' ? answer : { ...answer, result: removePrefix(answer.result, prefix) };
 }
 
-/** Renames the keys in a transaction's steps. */
-function renameStepKeys(steps: Json, rename: (key: string) => string): Json {
-  return (steps as readonly TransactionStep[]).map(([f, key, value]) => [f, rename(key), value]);
+/** The prefix is unique to the trial, so wherever it stands in an answer, it came from a key. */
+function removePrefix(json: Json, prefix: string): Json {
+  if (typeof json === 'string') return json.replaceAll(prefix, '');
+  if (Array.isArray(json)) return json.map((item: Json) => removePrefix(item, prefix));
+  if (!isRecord(json)) return json;
+  return Object.fromEntries(
+    Object.entries(json).map(([name, item]) => [name.replaceAll(prefix, ''), removePrefix(item, prefix)]),
+  );
 }

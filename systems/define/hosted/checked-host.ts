@@ -5,7 +5,7 @@
  */
 
 import { format, types } from 'node:util';
-import { putsValue } from '../../../history/operation-names.ts';
+import { isCompareAndSet, storesValue } from '../../../history/declarations/questions.ts';
 import { describeNonJsonPart, hasToJson } from '../../../runtime/plain-data.ts';
 import { describeUserValue, messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { Disk } from '../../../world/host.ts';
@@ -151,10 +151,10 @@ class PendingWrites {
 }
 
 export function createCheckedReply(reply: Reply, f: string, reportMisuse: ReportMisuse): Reply {
-  const ok = createMethodWrapper(reportMisuse)('reply.ok', [f === 'cas' ? CAS_RESULT : RESULT], reply.ok);
+  const ok = createMethodWrapper(reportMisuse)('reply.ok', [isCompareAndSet({ f }) ? CAS_RESULT : RESULT], reply.ok);
   return {
     // `reply.ok(values.set(key, value))` passes the collection unintentionally, so it is dropped.
-    ok: (result) => ok(putsValue(f) && (types.isMap(result) || types.isSet(result)) ? null : result),
+    ok: (result) => ok(storesValue({ f }) && (types.isMap(result) || types.isSet(result)) ? null : result),
     notDone: (why) => reply.notDone(formatReason(why)),
     unknown: (why) => reply.unknown(formatReason(why)),
   };

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
+import { isReadOnlyOperation } from '../../../history/declarations/questions.ts';
 import { parseFault } from '../../../history/fault-record.ts';
 import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -8,7 +9,6 @@ import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { selectMainPhase } from '../../../trial/verdict/figures.ts';
 import { hasSurvivingWrites } from '../../../trial/verdict/surviving-writes.ts';
-import { isReadOnlyOperation } from '../../../workload/operation-kinds.ts';
 import { operation } from '../../history/formats/text.ts';
 import { editFault } from '../../reports/records.ts';
 

@@ -5,6 +5,7 @@
 
 import type { ValueMatch } from '../../../../diagnosis/io/encodings.ts';
 import { type EventFocus, findObstruction } from '../../../../diagnosis/io/event-focus.ts';
+import { isReadOnlyOperation } from '../../../../history/declarations/questions.ts';
 import {
   CLIENT_NODE,
   describeChannel,
@@ -14,7 +15,6 @@ import {
   type TransferEvent,
   type WriteEvent,
 } from '../../../../history/io-events.ts';
-import { isReadOnly } from '../../../../history/operation-names.ts';
 import { formatCount, pluralize, truncate } from '../../../../runtime/text.ts';
 import { type Content, html, type Markup } from '../../../escape.ts';
 import { renderCopyableCommand, renderParagraph } from '../../../parts.ts';
@@ -36,7 +36,7 @@ export function renderEventCaption(
   { headline, quotesSource }: { headline?: Content; quotesSource?: boolean } = {},
 ): Markup {
   const matches = focus.calls
-    .filter(({ operation }) => !isReadOnly(operation.f))
+    .filter(({ operation }) => !isReadOnlyOperation(operation))
     .flatMap(({ carriers }) => carriers.get(event) ?? []);
   const receive = focus.receives.get(event);
   // A client's own events and stacks say nothing about the store.

@@ -1,0 +1,30 @@
+/**
+ * In a cluster that is already running, a trial's keys get a prefix. A key inside an argument gets it only if the
+ * workload has declared it. Otherwise the store acts on another key than the history says, and is not to blame.
+ */
+
+import { operationTraitsOf } from '../../history/declarations/built-in.ts';
+import { collectScalars, isRecord, type Json, type Operation } from '../../history/operation.ts';
+import { because, type Reason } from '../../history/reasons/reason.ts';
+import { systemOf } from '../spec/definitions.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+
+const GENERATED_KEY = /^k\d+/;
+
+const listTexts = (json: Json): string[] => [
+  ...collectScalars(json).filter((scalar) => typeof scalar === 'string'),
+  ...(isRecord(json) ? Object.keys(json) : []),
+];
+
+/** Null unless an undeclared operation's argument holds what looks like a key. */
+export function explainUnprefixedKeys(spec: CompleteSpec, operations: readonly Operation[]): Reason | null {
+  if (!systemOf(spec).prefixesKeys) return null;
+  const keys = new Set(operations.map(({ key }) => key));
+  for (const operation of operations) {
+    const { role, target, argument } = operationTraitsOf(operation);
+    if (role !== undefined || target !== undefined || argument !== undefined) continue;
+    const key = listTexts(operation.value).find((text) => keys.has(text) || GENERATED_KEY.test(text));
+    if (key !== undefined) return because('key-undeclared', { name: operation.f, key });
+  }
+  return null;
+}
