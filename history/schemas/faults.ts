@@ -16,6 +16,8 @@ export const faultParamsSchema = someOf({
   order: names,
   /** The role, or pair of roles, that it targets. */
   aim: z.string(),
+  /** Only a custom fault has it. */
+  seed: z.number(),
   // Crashes.
   holdNs: z.number(),
   tearSeed: z.number().nullable(),
@@ -131,6 +133,8 @@ export const faultEvidenceSchema = someOf({
   struck: z.array(strikeSchema),
   /** A process reports `served`, and a simulated node `serving`. */
   restarted: z.array(someOf({ served: z.boolean(), serving: z.boolean() })),
+  /** What came of a clean stop on each node; see `Closing` in world/world.ts. */
+  closings: z.array(someOf({ node: z.string(), outcome: z.string(), note: z.string(), hasCrashed: z.boolean() })),
   /** Meaningful only for a power cut, like the files that it `spared`. */
   cuts: z.array(powerCutSchema),
   spared: names,

@@ -70,6 +70,8 @@ export const nodeEventDetailSchema = someOf({
   // 'exited'
   /** Whether Ordeal caused or allowed the exit. */
   asked: z.boolean(),
+  /** The node ended by itself in a clean stop. */
+  closed: z.boolean(),
   code: z.union([z.number(), z.string()]).nullable(),
   signal: z.string().nullable(),
   reason: z.string(),

@@ -20,6 +20,7 @@ import { describeExit, findExitCauseLine, formatLastLines, quoteOutput } from '.
 import type { ExitStatus, ProcessEnd } from '../processes/supervisor/node-process.ts';
 import type { Testbed } from '../processes/testbed.ts';
 import type { Evidence, NodeId, NodeState } from '../world.ts';
+import { ClosingHistory } from './closing.ts';
 import { addCrashCause } from './crash-cause.ts';
 import type { PathTranslator } from './printed-stack.ts';
 import type { ProgramOutput } from './program-output.ts';
@@ -62,6 +63,7 @@ export type Leftovers = 'nothing' | 'processes' | 'listener';
 export type LifecycleContext = Pick<Testbed, 'clock' | 'restarts' | 'observer' | 'ports' | 'portsOf'>;
 
 export class ProgramNodeLifecycle<I extends Incarnation> {
+  readonly closings = new ClosingHistory();
   current: I | null = null;
   starts = 0;
   /** Whether the latest start was the first one, or the first after a wipe. */
@@ -161,7 +163,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     this.#recordEvent(isPaused ? 'paused' : 'resumed', evidence, at);
   }
 
-  /** Returns the incarnation to kill, if there is one. */
+  /** Returns the incarnation to kill or to stop cleanly, if there is one. */
   beginKill(): I | null {
     this.#cancelPendingRestart();
     if (this.current !== null) this.#context.restarts.noteDown(this.#id);
@@ -173,6 +175,11 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     // `asked` marks an exit that Ordeal brought about.
     this.#recordEvent('exited', { asked: true, signal: 'SIGKILL', ...facts }, at);
     incarnation.resolveStart({ served: false, reason: 'was killed while it started' });
+  }
+
+  /** All its processes have ended after SIGTERM. Like a killed node, it stays down until a fault restarts it. */
+  onClosed(incarnation: I, exit: ExitStatus, at?: number): void {
+    this.onKilled(incarnation, { ...exit, closed: true }, at);
   }
 
   /** `remove` deletes the node's files. */

@@ -5,6 +5,7 @@
 
 import type { Capability, HostRequirement } from '../../capabilities.ts';
 import {
+  type CleanStops,
   type Crashes,
   type FileSystems,
   type Links,
@@ -50,7 +51,7 @@ export async function startMachineWorld(
 ): Promise<MachineWorld> {
   const startMs = plan.startMs ?? (plan.equipment.includes('mount') ? MOUNTED_START_MS : undefined);
   const testbed = await openTestbed({ ...plan, startMs }, plan.system.ports ?? ['main'], observer);
-  return new MachineWorld(testbed, plan, hasLinks ? createTestbedLinks(testbed) : undefined).start();
+  return new ServerMachineWorld(testbed, plan, hasLinks ? createTestbedLinks(testbed) : undefined).start();
 }
 
 export class MachineWorld extends ProcessesWorld {
@@ -109,4 +110,12 @@ export class MachineWorld extends ProcessesWorld {
   #machine(node: NodeId): NodeMachine {
     return requireNode(this.#machines, node);
   }
+}
+
+/** Only servers are stopped cleanly. Maelstrom's protocol has no way to end a node. */
+class ServerMachineWorld extends MachineWorld {
+  readonly cleanStops: CleanStops = {
+    // This bypasses the machine's queue, so that a power cut can strike while the node closes.
+    terminate: (node, limitNs, done) => void this.supervisor(node).terminate(limitNs).then(done),
+  };
 }

@@ -22,6 +22,7 @@ export class IncarnationProcesses {
   readonly programs: NodeProcess[] = [];
   /** Identifies this incarnation. Its processes inherit it in the environment variable MARKER_VARIABLE. */
   readonly marker: string;
+  readonly #terminated = new Set<number>();
 
   constructor(marker: string) {
     this.marker = marker;
@@ -64,6 +65,28 @@ export class IncarnationProcesses {
 
   signal(signal: NodeJS.Signals): void {
     signalAll([...this.#groups, ...this.members()], signal);
+  }
+
+  /**
+   * Sends SIGTERM to the programs, and once one has ended, to the orphans that it leaves: a launcher such as a shell
+   * dies without passing the signal on. Other processes are left to their parents, which may stop them in a certain
+   * order. No process gets the signal twice. Call it until it returns true, which means that all have ended.
+   */
+  terminate(): boolean {
+    const due = [...this.pids, ...(this.programs.some(({ ended }) => ended) ? this.#listOrphans() : [])];
+    signalAll(
+      due.filter((pid) => !this.#terminated.has(pid)),
+      'SIGTERM',
+    );
+    for (const pid of due) this.#terminated.add(pid);
+    return due.length === 0 && this.#reapers.length === 0;
+  }
+
+  #listOrphans(): number[] {
+    const living = this.members().filter((pid) => !hasEnded(pid));
+    const childrenOf = createChildFinder();
+    const accounted = [...this.members(this.rootsOfRunning()), ...living.flatMap((pid) => childrenOf(pid))];
+    return living.filter((pid) => !accounted.includes(pid));
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * Starts, kills and pauses the real processes of one node. It verifies each action through process states and ports, to
- * detect a server that runs outside the processes that it controls. It reports what happens to a
+ * Starts, stops, kills and pauses the real processes of one node. It verifies each action through process states and
+ * ports, to detect a server that runs outside the processes that it controls. It reports what happens to a
  * `ProgramNodeLifecycle`, which records the node's events and decides whether an exit is a crash.
  */
 
@@ -8,17 +8,18 @@ import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
+import { INTERRUPTED_CLOSING } from '../../lifecycle/closing.ts';
 import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
 import { LogLimit } from '../../log-limit.ts';
-import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
+import type { BitChoice, Closing, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
 import { portNamesOf } from '../network/control.ts';
 import { buildNodeLocation, type NodeCommand, type NodeCommands, type NodeLocation } from '../node-commands.ts';
 import type { Testbed } from '../testbed.ts';
 import { IncarnationProcesses } from './incarnation-processes.ts';
-import { NodeProcess, type ProcessEnd } from './node-process.ts';
+import { type ExitStatus, NodeProcess, type ProcessEnd } from './node-process.ts';
 import { outputFileOf } from './output-file.ts';
 import { hasEnded, MARKER_VARIABLE, processState } from './process-tree.ts';
 import { createOutgoingTrafficCheck, waitUntilReady } from './readiness.ts';
@@ -32,6 +33,7 @@ const SIGNAL_TIMEOUT_NS = 10_000_000_000;
 const PORT_CLOSE_TIMEOUT_NS = 3_000_000_000;
 /** After a program has failed, the processes that it leaves get this long to pass on its last output. */
 const LAST_OUTPUT_MS = 200;
+const CLOSING_POLL_MS = 5;
 
 /** One run of the node's programs, from start to exit. */
 interface ProcessIncarnation extends Incarnation {
@@ -39,6 +41,10 @@ interface ProcessIncarnation extends Incarnation {
   /** Resolves once the start is recorded. */
   launched?: Promise<void>;
   killing?: Promise<Evidence>;
+  /** Set once it has got SIGTERM. */
+  closing?: Promise<Closing>;
+  /** How its programs have ended since then. */
+  readonly closedPrograms: ExitStatus[];
   /** The first of its programs to exit on its own. */
   exited?: NodeProcess;
 }
@@ -99,7 +105,12 @@ export class Supervisor {
       const processes = new IncarnationProcesses(
         `${this.#testbed.token}/${this.location.id}/${this.lifecycle.starts + 1}/`,
       );
-      const incarnation: ProcessIncarnation = { processes, startedAt: this.#testbed.clock.now(), resolveStart };
+      const incarnation: ProcessIncarnation = {
+        processes,
+        closedPrograms: [],
+        startedAt: this.#testbed.clock.now(),
+        resolveStart,
+      };
       if (this.lifecycle.begin(incarnation)) incarnation.launched = this.#launch(incarnation);
     });
   }
@@ -109,6 +120,15 @@ export class Supervisor {
     if (incarnation === null) return { note: `was already ${this.state}` };
     incarnation.killing ??= this.#kill(incarnation);
     return incarnation.killing;
+  }
+
+  async terminate(limitNs: number): Promise<Closing> {
+    const incarnation = this.lifecycle.beginKill();
+    if (incarnation === null) return INTERRUPTED_CLOSING;
+    // A crash just before the signal is still a crash.
+    if (this.#isAlive(incarnation) && !this.pids.some(hasEnded))
+      incarnation.closing ??= this.#close(incarnation, this.lifecycle.closings.chooseLimitNs(limitNs));
+    return incarnation.closing ?? INTERRUPTED_CLOSING;
   }
 
   /** Pauses or resumes all processes of the node, and polls until their states confirm it. */
@@ -238,7 +258,8 @@ export class Supervisor {
         program.ended?.(exit);
         if (incarnation.exited || incarnation.ended) return;
         this.lifecycle.noteExit(incarnation);
-        if (incarnation.killing) return;
+        if (incarnation.closing) incarnation.closedPrograms.push(exit);
+        if (incarnation.killing || incarnation.closing) return;
         incarnation.exited = child;
         // What it has started may keep its pipes open.
         if (exit.code !== 0)
@@ -262,7 +283,25 @@ export class Supervisor {
     this.lifecycle.onReady(incarnation, { pids: this.pids });
   }
 
-  async #kill(incarnation: ProcessIncarnation): Promise<Evidence> {
+  async #close(incarnation: ProcessIncarnation, limitNs: number): Promise<Closing> {
+    const { clock } = this.#testbed;
+    const { closings } = this.lifecycle;
+    const deadline = clock.now() + limitNs;
+    while (!incarnation.killing && !incarnation.ended) {
+      if (incarnation.processes.terminate()) {
+        const { exit, ...closing } = closings.noteClosed(incarnation.closedPrograms);
+        incarnation.killing = this.#kill(incarnation, exit);
+        return (await incarnation.killing).gone === true ? closing : INTERRUPTED_CLOSING;
+      }
+      if (clock.now() >= deadline) return closings.noteLate(limitNs, this.state);
+      await sleep(CLOSING_POLL_MS);
+    }
+    await incarnation.killing;
+    return INTERRUPTED_CLOSING;
+  }
+
+  /** With `closedBy`, its processes have ended already, and this only verifies that the node is gone. */
+  async #kill(incarnation: ProcessIncarnation, closedBy?: ExitStatus): Promise<Evidence> {
     const { pids, state: before } = this;
     const { clock } = this.#testbed;
     const askedAt = clock.now();
@@ -279,10 +318,14 @@ export class Supervisor {
     }
     const port = await this.#findPortLeftOpen(incarnation);
     if (port !== null) {
-      this.lifecycle.onEscaped(incarnation, `was killed, but its port ${port} still answers`);
+      this.lifecycle.onEscaped(
+        incarnation,
+        `was ${closedBy ? 'stopped' : 'killed'}, but its port ${port} still answers`,
+      );
       return { ...evidence, gone: false };
     }
-    this.lifecycle.onKilled(incarnation, { pids }, at);
+    if (closedBy) this.lifecycle.onClosed(incarnation, closedBy, at);
+    else this.lifecycle.onKilled(incarnation, { pids }, at);
     return { ...evidence, gone: true };
   }
 
@@ -298,7 +341,7 @@ export class Supervisor {
     const isSideEffect = incarnation.exited
       ? incarnation.exited !== child
       : incarnation.killing && end.signal === 'SIGKILL';
-    if (incarnation.ended || isSideEffect) return;
+    if (incarnation.ended || incarnation.closing || isSideEffect) return;
     incarnation.ended = true;
     await incarnation.launched;
     if (child.pid === undefined) this.lifecycle.onLaunchFailed(incarnation, end.output.join(' '));

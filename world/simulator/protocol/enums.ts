@@ -29,7 +29,16 @@ export const MISSING_FEATURES = ['outside-socket', 'socket-path', 'netlink'] as 
 export const DISK_WORK = ['idle', 'syncing', 'writing'] as const;
 
 /** What a record is about. Each subject has its own kinds of record, which follow. */
-export const SUBJECTS = ['network', 'disk', 'machine', 'crash-point', 'observation', 'io', 'refusal'] as const;
+export const SUBJECTS = [
+  'network',
+  'disk',
+  'machine',
+  'crash-point',
+  'observation',
+  'io',
+  'refusal',
+  'closing',
+] as const;
 
 /** Network records from the tracer, and to it. servers/network/records.ts has their fields. */
 export const SOCKET_CALLS = [

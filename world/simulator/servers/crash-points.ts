@@ -4,7 +4,7 @@
  * counts them and halts the node (tracer/disk/crash-points.c).
  */
 
-import { isSendSite, withoutRecovery } from '../../../history/crash-sites.ts';
+import { isSendSite, withoutPhase } from '../../../history/crash-sites.ts';
 import type { Clock, CrashLocation, CrashPoint, Done, NodeId } from '../../world.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
 import {
@@ -47,6 +47,7 @@ export class NodeCrashPoint {
   readonly #plan: CrashPointPlan;
   #armed: ArmedCrashPoint | null = null;
   #forNextStart: ArmedCrashPoint | null = null;
+  #forClosing: ArmedCrashPoint | null = null;
   #lastSite = '';
   /** All programs of the node get the same records. The tracer ignores a version that it has already seen. */
   #version = 0;
@@ -62,10 +63,12 @@ export class NodeCrashPoint {
   /** `done` gets null if the point is not reached within `limitNs`. Otherwise it must kill the halted node. */
   arm(point: CrashPoint, limitNs: number, done: Done<CrashLocation | null>): void {
     const { clock, sendRecord } = this.#plan;
-    if ((point.inRecovery ? this.#forNextStart : this.#armed) !== null) return void clock.after(0, () => done(null));
+    const awaitsSignal = point.whileClosing && !this.calls.isClosing;
+    const rival = point.inRecovery ? this.#forNextStart : awaitsSignal ? this.#forClosing : this.#armed;
+    if (rival !== null) return void clock.after(0, () => done(null));
     const cancelTimer = clock.after(limitNs, () => this.#giveUp(armed));
     const files = { unwritten: new Set<string>(), unsynced: new Set<string>() };
-    const sites = point.atNewSites ? this.calls.listSites() : (point.sites ?? []).map(withoutRecovery);
+    const sites = point.atNewSites ? this.calls.listSites() : (point.sites ?? []).map(withoutPhase);
     const armed: ArmedCrashPoint = {
       point,
       atNs: clock.now(),
@@ -77,6 +80,7 @@ export class NodeCrashPoint {
       isReached: false,
     };
     if (point.inRecovery) this.#forNextStart = armed;
+    else if (awaitsSignal) this.#forClosing = armed;
     else {
       this.#setArmed(armed);
       sendRecord(this.#encodeState());
@@ -85,12 +89,12 @@ export class NodeCrashPoint {
 
   /** Gives up this point, or without one, any wait for a site. */
   disarm(point?: CrashPoint): void {
-    for (const armed of [this.#armed, this.#forNextStart])
+    for (const armed of [this.#armed, this.#forNextStart, this.#forClosing])
       if (armed !== null && (point ? armed.point === point : armed.point.call === 'site')) this.#giveUp(armed);
   }
 
   get isAwaitingSite(): boolean {
-    return this.#armed?.point.call === 'site' || this.#forNextStart !== null;
+    return this.#armed?.point.call === 'site' || this.#forNextStart !== null || this.#forClosing !== null;
   }
 
   noteStart(start: StartConditions): void {
@@ -98,6 +102,15 @@ export class NodeCrashPoint {
     if (start.isFirstStart) return;
     this.#setArmed(this.#forNextStart);
     this.#forNextStart = null;
+  }
+
+  /** Call this before the programs get SIGTERM. */
+  noteClosing(): void {
+    this.calls.isClosing = true;
+    if (this.#forClosing === null || this.#armed !== null) return;
+    this.#setArmed(this.#forClosing);
+    this.#forClosing = null;
+    this.#plan.sendRecord(this.#encodeState());
   }
 
   noteReady(): void {
@@ -117,8 +130,8 @@ export class NodeCrashPoint {
     if (report !== 'halted') return void armed[report].add(String(data));
     const { clock, nodes } = this.#plan;
     const { sites, atNewSites } = armed.point;
-    const lastName = withoutRecovery(this.#lastSite);
-    const site = atNewSites ? this.#lastSite : sites?.find((name) => withoutRecovery(name) === lastName);
+    const lastName = withoutPhase(this.#lastSite);
+    const site = atNewSites ? this.#lastSite : sites?.find((name) => withoutPhase(name) === lastName);
     const isSend = site === undefined ? armed.point.call === 'send' : isSendSite(site);
     const location: CrashLocation = {
       ...(site !== undefined && { site }),
@@ -158,6 +171,7 @@ export class NodeCrashPoint {
   /** Does nothing once the node has halted, or the wait has ended. */
   #giveUp(armed: ArmedCrashPoint): void {
     if (armed === this.#forNextStart) this.#forNextStart = null;
+    else if (armed === this.#forClosing) this.#forClosing = null;
     else if (armed === this.#armed && !armed.isReached) {
       this.#setArmed(null);
       this.#plan.sendRecord(this.#encodeState());

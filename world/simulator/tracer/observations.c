@@ -12,11 +12,6 @@ void on_clock_shift_record(const struct record *record, const char *data) {
   program->reading_before_shift_ns = program->clock->last_wall_reading_ns;
 }
 
-static bool has_living_process(void) {
-  EACH(process, program->processes) if (!process->has_ended) return true;
-  return false;
-}
-
 /* Call this each time the program has run, and before its remaining processes are killed. */
 void report_observations(void) {
   if (!is_server() || program->clock == NULL) return;

@@ -23,6 +23,8 @@ static record_handler *const RECORD_HANDLERS[] = {
     [SUBJECT_OBSERVATION] = on_clock_shift_record,
     // That I/O events must be recorded
     [SUBJECT_IO] = on_io_record,
+    // That it must get SIGTERM
+    [SUBJECT_CLOSING] = on_closing_record,
 };
 
 /* Adds a record to the reply. Returns where the caller must write its data, which is valid until the next record. */

@@ -66,6 +66,12 @@ export class ServerMachine implements ProgramMachine {
     if (this.jumpedNs !== 0) program.sendRecord(encodeClockShift(true));
   }
 
+  /** Sends SIGTERM (tracer/signals/closing.c). */
+  terminatePrograms(): void {
+    this.crashPoint.noteClosing();
+    this.#broadcastRecord({ subject: 'closing', kind: 0, values: [] });
+  }
+
   killPrograms(): void {
     for (const program of this.#programs.splice(0)) program.kill();
     this.#deferredEvents = null;

@@ -1,15 +1,26 @@
 /**
- * Starts, kills and pauses one simulated server, and applies faults to its machine. `NodeLifecycle`, which real
+ * Starts, stops, kills and pauses one simulated server, and applies faults to its machine. `NodeLifecycle`, which real
  * processes use too, tracks its state and judges its exits. An incarnation is one run of the node, from start to exit.
  */
 
 import type { Reason } from '../../../../history/reasons/reason.ts';
+import { INTERRUPTED_CLOSING } from '../../../lifecycle/closing.ts';
 import { DiskFaultHistory } from '../../../lifecycle/disk-fault-history.ts';
 import { describeMisplacedListeners } from '../../../lifecycle/listeners.ts';
 import { type Incarnation, ProgramNodeLifecycle } from '../../../lifecycle/node-lifecycle.ts';
 import { ProgramOutput } from '../../../lifecycle/program-output.ts';
-import type { DiskCounts, Done, Evidence, FileDamage, FileSystemFault, NodeId, TearSeed } from '../../../world.ts';
-import { explainEnding, parseWaitStatus } from '../../programs/ending.ts';
+import type { ExitStatus } from '../../../processes/supervisor/node-process.ts';
+import type {
+  Closing,
+  DiskCounts,
+  Done,
+  Evidence,
+  FileDamage,
+  FileSystemFault,
+  NodeId,
+  TearSeed,
+} from '../../../world.ts';
+import { explainEnding, type ProgramEnding, parseWaitStatus } from '../../programs/ending.ts';
 import type { StepResult } from '../../programs/tracer.ts';
 import { EVENT } from '../../trace.ts';
 import { isLoopback } from '../network/address-space.ts';
@@ -25,6 +36,20 @@ interface ServerIncarnation extends Incarnation {
   readonly outputs: ProgramOutput[];
   /** The limit of the simulator that a program met before it exited. */
   simulatorLimit?: Reason;
+  /** Set once it has got SIGTERM. */
+  closing?: ServerClosing;
+}
+
+interface ServerClosing {
+  readonly exits: ExitStatus[];
+  /** Only the first call of each counts. */
+  readonly listeners: Done<Closing>[];
+  readonly cancelTimer: () => void;
+}
+
+function endClosing({ closing }: ServerIncarnation, result: Closing): void {
+  closing?.cancelTimer();
+  for (const done of closing?.listeners ?? []) done(result);
 }
 
 export class ServerNode {
@@ -79,7 +104,22 @@ export class ServerNode {
     if (incarnation === null) return { note: `was already ${before}` };
     this.machine.killPrograms();
     this.lifecycle.onKilled(incarnation);
+    endClosing(incarnation, INTERRUPTED_CLOSING);
     return { signal: 'SIGKILL', before, at: this.#site.clock.now(), gone: true };
+  }
+
+  /** Only the first call of `done` counts. */
+  terminate(requestedLimitNs: number, done: Done<Closing>): void {
+    const { lifecycle } = this;
+    const incarnation = lifecycle.beginKill();
+    if (incarnation === null) return void done(INTERRUPTED_CLOSING);
+    if (incarnation.closing !== undefined) return void incarnation.closing.listeners.push(done);
+    const limitNs = lifecycle.closings.chooseLimitNs(requestedLimitNs);
+    const cancelTimer = this.#site.clock.after(limitNs, () =>
+      endClosing(incarnation, lifecycle.closings.noteLate(limitNs, lifecycle.state)),
+    );
+    incarnation.closing = { exits: [], listeners: [done], cancelTimer };
+    this.machine.terminatePrograms();
   }
 
   setPaused(isPaused: boolean): Evidence {
@@ -166,6 +206,19 @@ export class ServerNode {
       : awaitFirstSend(this.#id, this.#site, ready);
   }
 
+  /** A store that the simulator can run until it closes must not become broken by a clean stop. */
+  #onClosingProgramEnd(incarnation: ServerIncarnation, { exits }: ServerClosing, ending: ProgramEnding): void {
+    if (ending.exit === undefined) {
+      endClosing(incarnation, { outcome: 'interrupted', note: `was killed while it closed: ${ending.reason.text}` });
+      this.kill();
+    } else if (exits.push(ending.exit) === incarnation.outputs.length) {
+      const { exit, ...closing } = this.lifecycle.closings.noteClosed(exits);
+      this.machine.killPrograms();
+      this.lifecycle.onClosed(incarnation, exit);
+      endClosing(incarnation, closing);
+    }
+  }
+
   #onProgramEnd(
     incarnation: ServerIncarnation,
     program: ServerCommand,
@@ -175,6 +228,8 @@ export class ServerNode {
     const { lifecycle } = this;
     const ending = explainEnding(this.#id, program.command[0] ?? '', step, output.keptLines, this.#site.tracer.folder);
     const end = { ...parseWaitStatus(step.detail), output: output.lastLines };
+    if (incarnation.closing !== undefined)
+      return void this.#onClosingProgramEnd(incarnation, incarnation.closing, ending);
     if (ending.exit === undefined) incarnation.simulatorLimit = ending.reason;
     lifecycle.noteExit(incarnation);
     if (step.outcome !== 'exited') lifecycle.endAsBroken(incarnation, ending.reason);

@@ -1,11 +1,12 @@
 /**
- * Follows the calls of one node at crash sites (history/crash-sites.ts), and decides which belong to its recovery.
+ * Follows the calls of one node at crash sites (history/crash-sites.ts), and decides which belong to its recovery,
+ * and which to its closing.
  *
  * Many servers open their port before they replay their log. So a recovery lasts beyond the readiness check, until the
  * node first sends something after a call on a file.
  */
 
-import { isSendSite, toRecoverySite } from '../../../../history/crash-sites.ts';
+import { isSendSite, toClosingSite, toRecoverySite } from '../../../../history/crash-sites.ts';
 import { SECOND } from '../../../../history/time-units.ts';
 
 export const RECOVERY_AFTER_READY_MAX_NS = SECOND;
@@ -19,6 +20,8 @@ export interface StartConditions {
 export class SiteCalls {
   /** `gapNs` is the time since the last call at that site, or else since the node started, but at least a second. */
   readonly listeners: ((site: string, gapNs: number) => void)[] = [];
+  /** The node has got SIGTERM since its start. */
+  isClosing = false;
   readonly #lastCallTimes = new Map<string, number>();
   readonly #servingSites = new Set<string>();
   readonly #names = new Set<string>();
@@ -31,6 +34,7 @@ export class SiteCalls {
 
   noteStart(atNs: number, { isFirstStart, hasReadyCheck }: StartConditions): void {
     this.#lastCallTimes.clear();
+    this.isClosing = false;
     this.#startedAt = atNs;
     this.#recoveredAt = Infinity;
     this.#isFirstStart = isFirstStart;
@@ -53,13 +57,17 @@ export class SiteCalls {
 
   /** Returns the site of the call. */
   noteCall(name: string, atNs: number): string {
+    if (this.isClosing) return this.#report(toClosingSite(name), atNs);
     if (isSendSite(name) && !this.#awaitsReadyCheck) this.#recoveredAt = 0;
     // Once the node is ready, a call that it makes while it serves is taken for a client's first write.
     const isRecovering = this.isRecovering(atNs) && !(this.#recoveredAt !== Infinity && this.#servingSites.has(name));
     if (isRecovering && this.#isFirstStart) return name;
     this.#names.add(name);
     if (!isRecovering) this.#servingSites.add(name);
-    const site = isRecovering ? toRecoverySite(name) : name;
+    return this.#report(isRecovering ? toRecoverySite(name) : name, atNs);
+  }
+
+  #report(site: string, atNs: number): string {
     const gapNs = atNs - (this.#lastCallTimes.get(site) ?? Math.min(this.#startedAt, atNs - SECOND));
     for (const listener of this.listeners) listener(site, gapNs);
     this.#lastCallTimes.set(site, atNs);

@@ -78,6 +78,7 @@ static struct thread *offer_to_threads(struct process *process) {
 /* Ends the waits that signals interrupt. If it returns a thread, that must run next, or another takes its signal. */
 struct thread *route_pending_signals(void) {
   send_death_signals();
+  send_closing_signals();
   EACH(process, program->processes) {
     // The kernel signals the owner of a descriptor without our knowledge.
     struct thread *thread = process->is_signalled || program->has_sigio_owner ? offer_to_threads(process) : NULL;

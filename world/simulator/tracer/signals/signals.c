@@ -69,11 +69,15 @@ static void send_signal(struct process *process, int signal) {
   note_signal(process);
 }
 
+void send_unless_ignored(struct process *process, int signal) {
+  if (!is_dropped(find_thread(process->id), signal)) send_signal(process, signal);
+}
+
 /* Sends the signals that other programs have addressed to this one since its last step. */
 void send_external_signals(void) {
   EACH(process, program->processes) {
     for (uint64_t rest = process->external_signals; rest != 0 && !process->has_ended; rest &= rest - 1)
-      if (!is_dropped(find_thread(process->id), ffsll(rest))) send_signal(process, ffsll(rest));
+      send_unless_ignored(process, ffsll(rest));
     process->external_signals = 0;
   }
 }

@@ -97,6 +97,11 @@ void release_vfork_parent(struct thread *child) {
     if (thread->state == ON_VFORK && thread->new_child_id == child->id) thread->state = RUNNABLE;
 }
 
+bool has_living_process(void) {
+  EACH(process, program->processes) if (!process->has_ended) return true;
+  return false;
+}
+
 int count_live_threads(const struct process *process) {
   int count = 0;
   EACH(thread, program->threads) count += thread->process == process && thread->state != DEAD;
@@ -143,7 +148,9 @@ static void end_process(struct process *process, int status) {
     if (thread->state == ON_CHILD) retry_call(thread);
   }
   undo_semaphores(process);
-  if (process == program->root) end_program_with(program->has_executed ? OUTCOME_EXITED : OUTCOME_NOT_STARTED, status);
+  if (process == program->root) program->root_status = status;
+  if (program->is_closing ? !has_living_process() : process == program->root)
+    end_program_with(program->has_executed ? OUTCOME_EXITED : OUTCOME_NOT_STARTED, program->root_status);
 }
 
 void on_task_death(pid_t tid, int status) {
