@@ -4,12 +4,12 @@ import { MS } from '../history/time-units.ts';
 import type { FaultParams, FaultRecord } from '../history/trial-records.ts';
 import { chance, draws } from '../seed/draw.ts';
 import { crashPointSchema, type PlannedCrashPoint } from './faults/at-crash-point.ts';
-import { crashesNodes } from './lookup.ts';
+import { crashesAbruptly } from './lookup.ts';
 import { paramsOf, withParams } from './scheduling/params.ts';
 import type { ScheduledFault } from './scheduling/schedule.ts';
 
 export const crashPointOf = (fault: ScheduledFault): PlannedCrashPoint | undefined =>
-  crashesNodes(fault) ? crashPointSchema.safeParse(paramsOf(fault).point).data : undefined;
+  crashesAbruptly(fault) ? crashPointSchema.safeParse(paramsOf(fault).point).data : undefined;
 
 export const withCrashPoint = (fault: ScheduledFault, point: Partial<PlannedCrashPoint>): ScheduledFault =>
   withParams(fault, { point: point as FaultParams['point'] });
@@ -31,7 +31,7 @@ const DRAWN_LIMIT_NS = 100 * MS;
 export function addCrashPoints(schedule: readonly ScheduledFault[], seed: number, ppm: number): ScheduledFault[] {
   const draw = draws(seed, 'nemesis.point');
   return schedule.map((planned, occurrence) =>
-    crashesNodes(planned.kind) && chance(draw(occurrence), ppm)
+    crashesAbruptly(planned.kind) && chance(draw(occurrence), ppm)
       ? withCrashPoint({ ...planned, rushNs: BURST_NS }, { choose: 'frequent', limitNs: DRAWN_LIMIT_NS })
       : planned,
   );

@@ -1,21 +1,30 @@
 /** Finds the traits of a fault by its name, and a fault by its traits. */
 
 import type { Fault } from './fault.ts';
-import { HUNT_FAULTS } from './lists.ts';
+import { HUNT_FAULTS, REPLACEABLE_FAULTS, SERVER_HUNT_FAULTS } from './lists.ts';
 import { BUILT_IN_FAULTS } from './registry.ts';
 import { type FaultTraits, NO_TRAITS } from './traits.ts';
 
 /** A fault, its name (perhaps with a role, as in "kill:cache"), an entry of a schedule, or a record. */
-export type NamedFault = string | Fault | { readonly kind: string };
+export type NamedFault =
+  | string
+  | Fault
+  | { readonly kind: string; readonly asked?: unknown; readonly params?: unknown };
 
 /** Whether a fault does something, such as `crashesNodes`. */
 export type FaultPredicate = (fault: NamedFault) => boolean;
 
 /** A custom fault has no traits, and neither has a stored one that this version does not know. */
 export function faultTraits(fault: NamedFault): FaultTraits {
-  if (typeof fault === 'string') return BUILT_IN_FAULTS.get(fault.replace(/:.*/, ''))?.traits ?? NO_TRAITS;
-  return 'traits' in fault ? fault.traits : faultTraits(fault.kind);
+  if (typeof fault === 'string') return BUILT_IN_FAULTS.get(withoutRole(fault))?.traits ?? NO_TRAITS;
+  if ('traits' in fault) return fault.traits;
+  // A custom fault may have the name of a built-in one. Only its parameters have a seed.
+  const isCustom =
+    REPLACEABLE_FAULTS.includes(withoutRole(fault.kind)) && 'seed' in Object(fault.params ?? fault.asked);
+  return isCustom ? NO_TRAITS : faultTraits(fault.kind);
 }
+
+const withoutRole = (name: string): string => name.replace(/:.*/, '');
 
 export const crashesNodes = (fault: NamedFault): boolean => faultTraits(fault).processes === 'crashed';
 export const freezesNodes = (fault: NamedFault): boolean => faultTraits(fault).processes === 'frozen';
@@ -32,8 +41,11 @@ export const handsOver = (fault: NamedFault): boolean => faultTraits(fault).hand
 export const shiftsClocks = (fault: NamedFault): boolean => faultTraits(fault).shiftsClocks;
 export const strikesRepeatedly = (fault: NamedFault): boolean => faultTraits(fault).strikesRepeatedly;
 export const followsCluster = (fault: NamedFault): boolean => faultTraits(fault).targeting === 'follows-cluster';
-/** The processes end, but their machines keep running. */
-export const crashesOnly = (fault: NamedFault): boolean => crashesNodes(fault) && !dropsUnsynced(fault);
+export const stopsCleanly = (fault: NamedFault): boolean => faultTraits(fault).letsClose;
+/** The processes end without warning, and so can end at a crash point. */
+export const crashesAbruptly = (fault: NamedFault): boolean => crashesNodes(fault) && !stopsCleanly(fault);
+/** The processes end without warning, but their machines keep running. */
+export const crashesOnly = (fault: NamedFault): boolean => crashesAbruptly(fault) && !dropsUnsynced(fault);
 
 /** Whether the name confines the fault to a part of the system, as "kill:cache" and "slow:clients" do. */
 export const isConfined = (name: string): boolean => name.includes(':');
@@ -41,7 +53,8 @@ export const delaysAnyLink = (name: string): boolean => delaysMessages(name) && 
 
 /** The usual fault that does something, for when the user has named none that does. */
 export function findBuiltInFault(does: (fault: Fault) => boolean): Fault {
-  const found = [...BUILT_IN_FAULTS.values()].find((fault) => HUNT_FAULTS.includes(fault.name) && does(fault));
+  const usual = [...HUNT_FAULTS, ...SERVER_HUNT_FAULTS];
+  const found = [...BUILT_IN_FAULTS.values()].find((fault) => usual.includes(fault.name) && does(fault));
   if (found === undefined) throw new Error(`no built-in fault satisfies ${does}`);
   return found;
 }

@@ -6,6 +6,8 @@
 export interface FaultTraits {
   /** The state of its targets for as long as it lasts. */
   readonly processes: 'crashed' | 'frozen' | null;
+  /** Its targets get SIGTERM and end by themselves, so their code for closing runs. They then count as 'crashed'. */
+  readonly letsClose: boolean;
   /** What happens on its links. All messages are 'blocked', random ones 'lost', and those of one type 'filtered'. */
   readonly messages: 'blocked' | 'delayed' | 'lost' | 'filtered' | null;
   /** What happens to its targets' files. With 'failing', calls on them are slow or return errors. */
@@ -42,6 +44,7 @@ export interface StopWords {
 /** The base of each fault's traits, and all that is known of a user's custom fault. */
 export const NO_TRAITS: FaultTraits = {
   processes: null,
+  letsClose: false,
   messages: null,
   files: null,
   members: null,

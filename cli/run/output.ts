@@ -32,7 +32,7 @@ import type { RecordedTrial } from '../../series/summary.ts';
 import { faultsLackedTime } from '../../trial/remedy.ts';
 import { dateToMs } from '../../trial/spec/date.ts';
 import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
-import { chooseDefaultFaults, explainExcludedFaults, LEFT_OUT_OF_ALL } from '../../trial/spec/possible-faults.ts';
+import { chooseDefaultFaults, explainExcludedFaults, explainLeftOutOfAll } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
@@ -56,7 +56,7 @@ export function describeTrialStart(
       ? chooseDefaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name))
       : [];
   const excludedFromAll = requestedFaults?.includes('all')
-    ? [...new Map([...LEFT_OUT_OF_ALL, ...explainExcludedFaults(spec)])].filter(
+    ? [...new Map([...explainLeftOutOfAll(spec), ...explainExcludedFaults(spec)])].filter(
         ([name]) => !requestedFaults.includes(name),
       )
     : [];

@@ -17,6 +17,7 @@ import {
   dropsUnsynced,
   faultOfStrike,
   faultTraits,
+  stopsCleanly,
   stopsNodes,
 } from '../../nemesis/lookup.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -68,7 +69,9 @@ export function findFaultPeriods({ faults, nodeEvents, trial }: RecordedTrial): 
     // Earlier versions did not record when a strike ended.
     if (strikes.length > 0 && strikes.every(({ endedAt }) => endedAt !== undefined))
       return strikes.map((strike) => buildStrikePeriod(fault, strike, trial.nodes, events));
-    const stops = mergeStops(findStops(fault, events), isNear);
+    const stops = stopsCleanly(fault)
+      ? findClosings(fault, events, isNear)
+      : mergeStops(findStops(fault, events), isNear);
     return (stops.length > 0 ? [...findStall(fault, stops), ...stops] : [startAtFirstMessage(fault)]).map(toPeriod);
   });
   const explained = [...crashes.flatMap(({ stops }) => stops), ...periods.filter(crashesNodes)];
@@ -137,10 +140,29 @@ function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
       .find((found) => found >= 0);
     // A fault that the trial's end cut short has no final evidence, but this stop was seen.
     const tookEffect = fault.tookEffect || endedAt === null;
-    return first === undefined
+    // A kill may end a node before it has closed.
+    return first === undefined || (stopsCleanly(fault) && !nodeEvents[first]?.detail?.closed)
       ? []
       : [{ ...fault, tookEffect, targets: [node], ...findStopInterval(nodeEvents, first, ends) }];
   });
+}
+
+/**
+ * A clean stop begins with its signal. For a node that was killed before it had closed, it has no effect, and ends with
+ * that kill, which is a period of its own.
+ */
+function findClosings(fault: FaultRecord, events: EventsByNode, isNear: (a: number, b: number) => boolean) {
+  const { startedAt, endedAt, evidence } = fault;
+  const closed = findStops(fault, events).map((stop) => ({ ...stop, startedAt }));
+  const unfinished = fault.targets
+    .filter((node) => !closed.some(({ targets }) => targets.includes(node)))
+    .map((node): FaultRecord => {
+      const exit = events.get(node)?.find(({ kind, at }) => kind === 'exited' && at >= startedAt);
+      const note = evidence.closings?.find((closing) => closing.node === node)?.note;
+      const ownEvidence = note === undefined ? evidence : { ...evidence, noEffect: `${node} ${note}` };
+      return { ...fault, targets: [node], endedAt: exit?.at ?? endedAt, tookEffect: false, evidence: ownEvidence };
+    });
+  return [...mergeStops(closed, isNear), ...unfinished];
 }
 
 function findStopInterval(

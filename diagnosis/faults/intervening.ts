@@ -1,7 +1,7 @@
-/** Finds the partitions and kills that surely began between an acknowledged write and an answer that lacks it. */
+/** Finds the partitions and stops that surely began between an acknowledged write and an answer that lacks it. */
 
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { blocksLinks, crashesOnly } from '../../nemesis/lookup.ts';
+import { blocksLinks, crashesOnly, stopsCleanly } from '../../nemesis/lookup.ts';
 import { diagnose } from '../diagnose.ts';
 import { hasGroups } from '../nodes/groups.ts';
 import type { TrialRecord } from '../record.ts';
@@ -28,7 +28,7 @@ export function findInterveningFaults(record: TrialRecord, write: Operation, ans
     const hitsData = hitsAll || hasGroups(record) || targets.some((node) => [write.node, answer.node].includes(node));
     const matters = blocksLinks(fault)
       ? startedAt <= answer.invokedAt
-      : crashesOnly(fault) && targets.length > 0 && hitsData;
+      : (crashesOnly(fault) || stopsCleanly(fault)) && targets.length > 0 && hitsData;
     return matters ? [{ fault, at: Math.max(earliest, ...starts), hitsAll }] : [];
   });
 }

@@ -11,6 +11,7 @@ import {
   dropsUnsynced,
   faultTraits,
   findBuiltInFault,
+  stopsCleanly,
   strikesRepeatedly,
 } from '../../nemesis/lookup.ts';
 import { RESTART_TRAITS } from '../../nemesis/traits.ts';
@@ -88,5 +89,7 @@ function findRestartingFault(faults: readonly FaultRecord[], node: string, exite
   const failingDisk = onNode.find((fault) => faultTraits(fault).files === 'failing');
   const damage = onNode.find((fault) => faultTraits(fault).members === 'replaced');
   if (!wasKilled || failingDisk?.evidence.restarted?.length) return damage ?? failingDisk;
-  return damage ?? active.find(strikesRepeatedly) ?? active.find(changesMembers) ?? failingDisk;
+  return (
+    damage ?? onNode.find(stopsCleanly) ?? active.find(strikesRepeatedly) ?? active.find(changesMembers) ?? failingDisk
+  );
 }

@@ -3,7 +3,7 @@
  * another outage, or compacting on request. A fault can then wait for a site that its node is about to reach.
  */
 
-import { callOfSite, fileOfSite, isRecoverySite, withoutRecovery } from '../../history/crash-sites.ts';
+import { callOfSite, fileOfSite, isClosingSite, isRecoverySite, withoutPhase } from '../../history/crash-sites.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
@@ -104,6 +104,7 @@ export class NodeActivities {
   }
 
   noteCall(node: NodeId, site: string): void {
+    if (isClosingSite(site)) return;
     const calls = this.#findEpisode(node)?.calls;
     if (this.#fileCalls.size < SITES_MAX) this.#fileCalls.add(`${callOfSite(site)} ${fileOfSite(site)}`);
     if (calls !== undefined && calls.size < SITES_MAX) calls.set(site, (calls.get(site) ?? 0) + 1);
@@ -196,6 +197,6 @@ export class NodeActivities {
   }
 
   #isRoutine(site: string): boolean {
-    return this.#episodes.service.some(({ calls }) => calls.has(withoutRecovery(site)));
+    return this.#episodes.service.some(({ calls }) => calls.has(withoutPhase(site)));
   }
 }

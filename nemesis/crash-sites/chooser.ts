@@ -7,13 +7,13 @@
  * same execution.
  */
 
-import { callOfSite, isRecoverySite, isSendSite } from '../../history/crash-sites.ts';
+import { callOfSite, isSendSite, phaseOfSite } from '../../history/crash-sites.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { between, type Draw, draws, shuffle } from '../../seed/draw.ts';
 import type { CrashPoints, NodeId } from '../../world/world.ts';
 import { crashPointOf, reachedSiteOf, withCrashPoint } from '../crash-point.ts';
-import type { PlannedCrashPoint } from '../faults/at-crash-point.ts';
+import { type PlannedCrashPoint, phaseOfPoint } from '../faults/at-crash-point.ts';
 import { dropsUnsynced, type NamedFault } from '../lookup.ts';
 import { paramsOf } from '../scheduling/params.ts';
 import type { ScheduledFault } from '../scheduling/schedule.ts';
@@ -162,7 +162,8 @@ export class CrashSiteChooser {
     const counts = addCrashCounts(this.#earlierCounts, this.#counts);
     const kind = crashKindOf(planned);
     const { order: nodes = [] } = paramsOf(planned);
-    const isInPhase = (site: string): boolean => isRecoverySite(site) === (choose === 'recovery');
+    const phase = phaseOfPoint(point);
+    const isInPhase = (site: string): boolean => phaseOfSite(site) === phase;
     const [best] = [...this.#seen]
       .filter(([site, seen]) => isInPhase(site) && nodes.some((node) => seen.nodes.has(node)))
       .flatMap(([site, seen], position) => {
@@ -176,13 +177,13 @@ export class CrashSiteChooser {
         });
       })
       .sort((a, b) => a.ranks.map((rank, at) => rank - (b.ranks[at] ?? 0)).find(Boolean) ?? 0);
-    if (best === undefined) return choose === 'recovery' ? point : AFTER_SEND;
+    if (best === undefined) return phase === 'service' ? AFTER_SEND : point;
     const unseen = listUncrashedSites(counts).filter((site) => isInPhase(site) && !this.#seen.has(site));
     return {
       sites: [best.site, ...shuffle(this.#drawOrder, index, unseen).slice(0, UNSEEN_SITES_MAX)],
       when: best.when,
       count: between(this.#draw(index, DRAW_KEY.count), 1, Math.min(COUNT_MAX, best.seen.longestRun)),
-      limitNs: choose === 'recovery' ? limitNs : Math.min(limitNs, Math.ceil(1.5 * best.seen.longestGapNs) + SECOND),
+      limitNs: phase === 'service' ? Math.min(limitNs, Math.ceil(1.5 * best.seen.longestGapNs) + SECOND) : limitNs,
     };
   }
 }

@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { callOfSite, isRecoverySite } from '../../history/crash-sites.ts';
+import { callOfSite, isClosingSite, isRecoverySite, phaseOfSite, type SitePhase } from '../../history/crash-sites.ts';
 import { MS } from '../../history/time-units.ts';
 import {
   type CrashLocation,
@@ -26,10 +26,10 @@ export const crashPointSchema = z
     /** Counts the calls at any of these crash sites. */
     sites: z.array(crashSiteSchema).min(1).max(100).optional(),
     /**
-     * The trial chooses a site: one of the next recovery, or else preferably a frequent or a rare one. With 'new', it
-     * counts the calls at all sites that the node has not reached before.
+     * The trial chooses a site: one of the next recovery or clean stop, or else preferably a frequent or a rare one.
+     * With 'new', it counts the calls at all sites that the node has not reached before.
      */
-    choose: z.enum(['frequent', 'rare', 'recovery', 'new']).optional(),
+    choose: z.enum(['frequent', 'rare', 'recovery', 'closing', 'new']).optional(),
     /**
      * What the node is doing, and so which sites there are to choose from. In a 'catch-up', the node may still be
      * starting, and the wait ends once it has caught up.
@@ -61,17 +61,23 @@ export const crashPointSchema = z
     ({ sites = [] }) => new Set(sites.map(isRecoverySite)).size < 2,
     'either all or none of its sites must be "in recovery"',
   )
+  .refine(
+    ({ sites = [] }) => new Set(sites.map(isClosingSite)).size < 2,
+    'either all or none of its sites must be "while closing"',
+  )
   .refine((point) => point.call === 'send' || !(point.to ?? point.while), 'only a send has "to" and "while"');
 
 export type PlannedCrashPoint = z.output<typeof crashPointSchema>;
 
-/** Whether the point waits for the node's next start. */
-export const isRecoveryPoint = ({ choose, during, sites = [] }: PlannedCrashPoint): boolean =>
-  during === undefined && (choose === 'recovery' || sites.some(isRecoverySite));
+/** A point in 'recovery' waits for the node's next start, and one in 'closing' for its next clean stop. */
+export function phaseOfPoint({ choose, during, sites: [site = ''] = [] }: PlannedCrashPoint): SitePhase {
+  if (during !== undefined) return 'service';
+  return choose === 'recovery' || choose === 'closing' ? choose : phaseOfSite(site);
+}
 
 /** Whether another fault leads the node to the point, and not a client or a timer. */
 export const followsFault = (point: PlannedCrashPoint): boolean =>
-  isRecoveryPoint(point) || (point.during ?? 'service') !== 'service';
+  phaseOfPoint(point) !== 'service' || (point.during ?? 'service') !== 'service';
 
 /** The states in which a crash with this point can hit a node. */
 export const listCrashableStates = (point: PlannedCrashPoint | undefined): NodeState[] =>
@@ -94,7 +100,8 @@ export function waitForCrashPoint(
     ...planned,
     call,
     when,
-    inRecovery: isRecoveryPoint(planned),
+    inRecovery: phaseOfPoint(planned) === 'recovery',
+    whileClosing: phaseOfPoint(planned) === 'closing',
     atNewSites: planned.choose === 'new',
   } as const;
   (call === 'site' ? waitForSite : waitForCall)(cluster, nodes, point, limitNs, (node, location) =>

@@ -150,6 +150,7 @@ function describeNodeEvent(event: NodeEvent): string {
       if (lostPower !== undefined) return `exited (${lostPower ? 'power cut' : 'killed'} by the simulator)`;
       const exitReason = signal ?? (typeof code === 'number' ? `exit code ${code}` : code);
       const exited = typeof exitReason === 'string' ? `exited (${exitReason})` : 'exited';
+      if (detail?.closed) return `${exited} after SIGTERM`;
       return dependency ? `${exited} after a fault on ${dependency}, and will be started again` : exited;
     }
     case 'clock': {

@@ -11,7 +11,7 @@ import { listScript } from '../../diagnosis/script.ts';
 import { reportsFoundValue } from '../../history/declarations/questions.ts';
 import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { crashesNodes } from '../../nemesis/lookup.ts';
+import { crashesNodes, stopsCleanly } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
 import { describeTrialSystem } from '../tested-system.ts';
@@ -115,7 +115,9 @@ function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
   const ending = targets.filter(
     (node) => !later.some((other) => other.targets.includes(node) && isDownAt(period, node, other.startedAt)),
   );
-  const hasEnd = endedAt !== null && (ending.length > 0 || targets.length === 0);
+  // A node that did not close was killed, which has its own steps.
+  const isUnfinished = stopsCleanly(period) && !period.tookEffect;
+  const hasEnd = endedAt !== null && !isUnfinished && (ending.length > 0 || targets.length === 0);
   const leaders =
     data.trial.nodes.length > 1 && facts.leaders ? describeLeaders(diagnose(data).spans, facts.leaders, startedAt) : [];
   const action = [describeStep('begin') + explainRestart(period), describeCrashMoment(period, data)]

@@ -12,7 +12,7 @@ import type { OptionOverrides } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { SpecFields } from '../../trial/spec/fields.ts';
 import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
-import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
+import { listFaultsOfAll } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
 import { nodeNames, nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { listSupportedFaults } from '../../trial/spec/supported.ts';
@@ -79,7 +79,7 @@ function findSharedFaults(specs: readonly CompleteSpec[], nodes: number, names: 
       `the fault "${differing}" is not the same on all of these systems, so they cannot share a schedule`,
     );
   if (!names.includes('all')) return [...names];
-  const possible = specs.map((spec) => listPossibleFaults({ ...spec, nodes }, names));
+  const possible = specs.map((spec) => listFaultsOfAll({ ...spec, nodes }, names));
   return (possible[0] ?? []).filter((name) => isSameEverywhere(name) && possible.every((list) => list.includes(name)));
 }
 

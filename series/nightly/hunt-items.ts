@@ -12,7 +12,7 @@ import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';
 import { keepsName } from '../../trial/project/layers.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
-import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
+import { listFaultsOfAll } from '../../trial/spec/possible-faults.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { chooseHostedWorkloads } from '../hunt/workloads.ts';
 import { runsSlowly } from '../slow-trials.ts';
@@ -116,7 +116,7 @@ function buildHunt(
   const choosesWorkloads = runsSlowly(faultFree) || chooseHostedWorkloads(fields).length > 1;
   const testedFields = {
     ...(matrixFaults !== null && {
-      faults: listPossibleFaults(spec, matrixFaults).filter(
+      faults: listFaultsOfAll(spec, matrixFaults).filter(
         (name) => matrixFaults.includes(name) || matrixFaults.includes('all'),
       ),
     }),

@@ -130,6 +130,6 @@ export function restoreLoad(spec: CompleteSpec): CompleteSpec {
   const { script, ...rest } = spec;
   if (script === undefined || spec.original === undefined) return { ...spec, operations: null };
   // A script puts its write just before a crash. Drawn operations need a rush for that.
-  const schedule = spec.schedule.map((fault) => (crashesNodes(fault.kind) ? { ...fault, rushNs: RUSH_NS } : fault));
+  const schedule = spec.schedule.map((fault) => (crashesNodes(fault) ? { ...fault, rushNs: RUSH_NS } : fault));
   return { ...rest, schedule, timeMs: spec.timeMs + TAIL_MS };
 }

@@ -6,7 +6,7 @@
 
 import { MS } from '../../history/time-units.ts';
 import { addCrashPoints } from '../../nemesis/crash-point.ts';
-import { crashesNodes, delaysAnyLink } from '../../nemesis/lookup.ts';
+import { crashesAbruptly, delaysAnyLink } from '../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { draws } from '../../seed/draw.ts';
@@ -37,7 +37,7 @@ export function buildServerCandidate(recorded: CompleteSpec, suspects: readonly 
   const style = STYLES[number % STYLES.length] ?? STYLES[0];
   const seed = draws(recorded.seed, 'carry')(number);
   const base = trimToFaults({ ...recorded, seed, world: 'simulator' }, suspects.slice(0, style.faults));
-  const hasCrashPoints = style.hasCrashPoints && base.schedule.some(crashesNodes);
+  const hasCrashPoints = style.hasCrashPoints && base.schedule.some(crashesAbruptly);
   const schedule = addCrashPoints(base.schedule, seed, hasCrashPoints ? 1_000_000 : 0).map((fault) =>
     delaysAnyLink(fault.kind) ? fault : { ...fault, rushNs: RUSH_NS },
   );

@@ -69,8 +69,7 @@ export class ClientTurns {
   onFault(fault: FaultRecord): void {
     this.#readers.onFault(fault);
     if (isAbrupt(fault)) this.#writeOnce?.onFault(fault);
-    if (fault.endedAt === null && crashesNodes(fault.kind))
-      this.#lastWrites?.onCrash(this.#trial.system.world.clock.now());
+    if (fault.endedAt === null && crashesNodes(fault)) this.#lastWrites?.onCrash(this.#trial.system.world.clock.now());
   }
 
   /** Runs the client's next turn. It ends at the first operation that does not succeed. */

@@ -4,6 +4,7 @@ import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
 import { type BasicModel, OPTIONAL_FUNCTIONS } from '../../checker/models/user/user-model.ts';
 import { declarationsSchema } from '../../history/schemas/declarations.ts';
+import { REPLACEABLE_FAULTS } from '../../nemesis/lists.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';
@@ -42,7 +43,8 @@ const workloadSchema = schemaMatching<Workload>()(
 );
 
 const isFreeFaultName = (name: string): boolean =>
-  /^[a-z][\w-]{0,39}$/i.test(name) && ![...BUILT_IN_FAULTS.keys(), 'all', 'none'].includes(name);
+  REPLACEABLE_FAULTS.includes(name) ||
+  (/^[a-z][\w-]{0,39}$/i.test(name) && ![...BUILT_IN_FAULTS.keys(), 'all', 'none'].includes(name));
 
 const SCHEMAS = {
   // Only here are the names of the built-in faults known.

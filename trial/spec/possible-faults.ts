@@ -4,7 +4,7 @@
  */
 
 import type { Fault } from '../../nemesis/fault.ts';
-import { ALL_FAULTS, DEFAULT_FAULTS, HUNT_FAULTS } from '../../nemesis/lists.ts';
+import { ALL_FAULTS, DEFAULT_FAULTS, HUNT_FAULTS, SERVER_HUNT_FAULTS } from '../../nemesis/lists.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability, HostRequirement } from '../../world/capabilities.ts';
 import type { WorldKind } from '../../world/traits.ts';
@@ -17,15 +17,20 @@ import { faultsOf, whyNotOnMachine, whyNotOnSystem, whyOptIn } from './system-fa
 type SpecInWorld = SpecNames & Pick<Spec, 'world'> & { readonly nodes?: number | undefined };
 
 /** The possible faults that `--faults all` still leaves out of a single trial, with the reason. */
-export const LEFT_OUT_OF_ALL: ReadonlyMap<string, string> = new Map(
-  HUNT_FAULTS.filter((name) => !ALL_FAULTS.includes(name)).map((name) => [
-    name,
-    'must be named, so that the seeds of "all" keep their trials; hunts include it',
-  ]),
-);
+export function explainLeftOutOfAll(spec: SpecInWorld): Map<string, string> {
+  const system = systemOf(spec);
+  const names = listHuntFaults(system).filter((name) => !ALL_FAULTS.includes(name) && !system.ownFaults?.[name]);
+  const reason = 'must be named, so that the seeds of "all" keep their trials; hunts include it';
+  return new Map(names.map((name) => [name, reason]));
+}
+
+const listHuntFaults = ({ runsServers }: TrialSystem): string[] => [
+  ...HUNT_FAULTS,
+  ...(runsServers ? SERVER_HUNT_FAULTS : []),
+];
 
 export const expandAllFaults = (spec: SpecInWorld): string[] =>
-  listPossibleFaults(spec).filter((name) => !LEFT_OUT_OF_ALL.has(name));
+  listPossibleFaults(spec).filter((name) => !explainLeftOutOfAll(spec).has(name));
 
 /**
  * The faults that the system and this machine allow. Opt-in faults and those for one role are
@@ -38,10 +43,16 @@ export function listPossibleFaults(spec: SpecInWorld, named: readonly string[] =
     .filter((name) => !leftOut.has(name));
 }
 
+/** What "all" means in a comparison or in the hunt of a nightly run, beside the other faults that are `named`. */
+export function listFaultsOfAll(spec: SpecInWorld, named: readonly string[]): string[] {
+  const unlisted = SERVER_HUNT_FAULTS.filter((name) => !named.includes(name) && explainLeftOutOfAll(spec).has(name));
+  return listPossibleFaults(spec, named).filter((name) => !unlisted.includes(name));
+}
+
 /** The faults that hunts choose from, the system's own, and those that the user has `named`. */
 function listCandidates(spec: SpecInWorld, named: readonly string[]): Fault[] {
   const system = systemOf(spec);
-  const names = [...HUNT_FAULTS, ...Object.keys(system.ownFaults ?? {}), ...named];
+  const names = [...listHuntFaults(system), ...Object.keys(system.ownFaults ?? {}), ...named];
   return [...faultsOf(system, spec.world).values()].filter(({ name }) => names.includes(name));
 }
 

@@ -30,8 +30,9 @@ export function hasSurvivingWrites(operations: readonly Operation[], faults: rea
 }
 
 /** The moments that a write may fail to survive: a crash, or either end of another fault. */
-function listHazardTimes({ kind, facts, params, startedAt, endedAt }: FaultRecord): number[] {
-  if (!crashesNodes(kind)) return [startedAt, endedAt ?? startedAt];
+function listHazardTimes(fault: FaultRecord): number[] {
+  const { facts, params, startedAt, endedAt } = fault;
+  if (!crashesNodes(fault)) return [startedAt, endedAt ?? startedAt];
   // A crash may first wait for its crash point, or stall syncs.
   return [facts.struckAt ?? startedAt + (params.holdNs ?? 0)];
 }

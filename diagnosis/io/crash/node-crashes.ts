@@ -20,7 +20,7 @@ export interface NodeRun {
   /** Each is Infinity if it never happened. */
   readonly servedAt: number;
   readonly exitedAt: number;
-  readonly endedBy: 'kill' | 'power-cut' | 'exit';
+  readonly endedBy: 'kill' | 'power-cut' | 'clean-stop' | 'exit';
   /** Whether Ordeal caused or allowed the exit. */
   readonly wasStopped: boolean;
   readonly calls: readonly StorageEvent[];
@@ -64,12 +64,13 @@ function listRuns({ nodeEvents }: TrialRecord, node: string, events: readonly Io
       calls,
       ({ at, number }) => at < (next?.at ?? Infinity) || number < (kill?.number ?? 0),
     );
+    // When one program of a node exits, the others are killed.
+    const abruptEnd = !kill || !wasStopped ? 'exit' : kill.isPowerCut ? 'power-cut' : 'kill';
     return {
       startedAt: start.at,
       servedAt: during.find(({ kind }) => kind === 'serving')?.at ?? Infinity,
       exitedAt: exit?.at ?? Infinity,
-      // When one program of a node exits, the others are killed.
-      endedBy: !kill || !wasStopped ? 'exit' : kill.isPowerCut ? 'power-cut' : 'kill',
+      endedBy: exit?.detail?.closed ? 'clean-stop' : abruptEnd,
       wasStopped,
       calls: calls.splice(0, callCount),
     };

@@ -5,7 +5,7 @@ import type { InterruptedStep, UnsyncedRow } from '../../../diagnosis/io/crash/i
 import type { NodeCrash } from '../../../diagnosis/io/crash/node-crashes.ts';
 import { changesName } from '../../../diagnosis/io/crash/unsynced.ts';
 import { isFileCall, type StorageEvent } from '../../../history/io-events.ts';
-import { crashesOnly, dropsUnsynced, findBuiltInFault } from '../../../nemesis/lookup.ts';
+import { crashesOnly, dropsUnsynced, findBuiltInFault, stopsCleanly } from '../../../nemesis/lookup.ts';
 import type { StopWords } from '../../../nemesis/traits.ts';
 import { formatCount, joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
@@ -30,9 +30,10 @@ const SPECIAL_FILES = new Map([
   ['(deleted)', 'a deleted file'],
 ]);
 const FILE_NAME_MAX = 56;
+const FAULT_OF_CAUSE = { kill: crashesOnly, 'power-cut': dropsUnsynced, 'clean-stop': stopsCleanly };
 
 export function findCrashWords({ cause }: NodeCrash): Pick<StopWords, 'noun' | 'happened'> {
-  const fault = cause === 'exit' ? null : findBuiltInFault(cause === 'power-cut' ? dropsUnsynced : crashesOnly);
+  const fault = cause === 'exit' ? null : findBuiltInFault(FAULT_OF_CAUSE[cause]);
   return fault?.traits.words ?? { noun: 'exit', happened: 'exited' };
 }
 

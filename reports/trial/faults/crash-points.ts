@@ -8,7 +8,7 @@ import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { findAnswersInFlight, type ReachedCrashPoint, reachedCrashPointOf } from '../../../diagnosis/faults/crashes.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
-import { isRecoverySite } from '../../../history/crash-sites.ts';
+import { phaseOfSite } from '../../../history/crash-sites.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
@@ -25,6 +25,8 @@ const FILE_VERBS = new Map([
   ['rename', 'renamed a file to'],
   ['remove', 'removed'],
 ]);
+
+const PHASE_CLAUSES = { recovery: ' during its recovery', service: '', closing: ' while it closed after SIGTERM' };
 
 /** "n1 was killed just after it answered client 3". Null unless one of the period's nodes reached a crash point. */
 export function describeCrashPoint(period: FaultPeriod, data: TrialData, preferredAnswer?: Operation): string | null {
@@ -63,7 +65,7 @@ function describeSystemCall(
     verb === undefined
       ? `sent data${peer === undefined ? '' : ` to ${peer === 'clients' ? 'a client' : truncate(peer, 24)}`}`
       : `${verb} ${file === undefined ? 'its files' : formatPath(file)}`;
-  return `just ${when} ${subject} ${action}${isRecoverySite(site) ? ' during its recovery' : ''}`;
+  return `just ${when} ${subject} ${action}${PHASE_CLAUSES[phaseOfSite(site)]}`;
 }
 
 /** A node always has some file to write or sync, so this names only one that lost the missing value. */

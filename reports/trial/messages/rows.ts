@@ -10,7 +10,7 @@ import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import { type NodeSpan, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { keepLowestRanked } from '../../../history/lists.ts';
 import type { LogLine, MessageRecord } from '../../../history/trial-records.ts';
-import { crashesNodes, dropsUnsynced, stopsNodes } from '../../../nemesis/lookup.ts';
+import { crashesNodes, dropsUnsynced, stopsCleanly, stopsNodes } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { describeLine } from '../../log/structured.ts';
@@ -211,6 +211,7 @@ function describeExit(exit: NodeSpan, spans: readonly NodeSpan[], periods: reado
     )
     .find(({ startedAt }) => spans.find(({ up, from }) => !up && from >= startedAt) === exit);
   if (cause === undefined) return 'goes down';
+  if (stopsCleanly(cause)) return 'exits after SIGTERM';
   return dropsUnsynced(cause) ? 'loses power' : 'is killed';
 }
 

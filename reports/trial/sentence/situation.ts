@@ -14,7 +14,7 @@ import { findServingStates, isSameRole, lastReportOf, nodeStateAt } from '../../
 import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { blocksLinks, freezesNodes } from '../../../nemesis/lookup.ts';
+import { blocksLinks, freezesNodes, stopsCleanly } from '../../../nemesis/lookup.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { capitalize, operationNounOf, spellNumber } from '../../wording.ts';
@@ -102,7 +102,7 @@ function describePartitionSides(context: SentenceContext, witnesses: Witnesses):
   return sentences;
 }
 
-/** Describes the kills and partitions that happened between the acknowledged write and the impossible answer. */
+/** Describes the stops and partitions that happened between the acknowledged write and the impossible answer. */
 function describeInterveningFaults(
   { data, periods }: SentenceContext,
   { impossible, contradicted }: Witnesses,
@@ -122,7 +122,8 @@ function describeInterveningFaults(
     const were = targets.length > 1 ? 'were' : 'was';
     const restartNote =
       endedAt !== null && haveAllRestarted(fault) ? `, and ${were} serving again by ${formatTime(endedAt, scale)}` : '';
-    return `${capitalize(truncate(subject, 80))} ${were} killed ${order} (${ack}, kill at ${formatTime(at, scale)})${restartNote}.`;
+    const [stopped, stop] = stopsCleanly(fault) ? ['stopped cleanly', 'SIGTERM'] : ['killed', 'kill'];
+    return `${capitalize(truncate(subject, 80))} ${were} ${stopped} ${order} (${ack}, ${stop} at ${formatTime(at, scale)})${restartNote}.`;
   });
 }
 

@@ -2,10 +2,11 @@
  * Chooses the next seed of a hunt on real processes, which has time for only a few trials. The trial of a seed is
  * fixed, so that it can be tried again, but the order is free. Within a window of upcoming seeds, the standard
  * scenarios (standard/) go first, then a cluster's first rounds, and then seeds with a fault or workload that is still
- * untested. A seed is skipped if it cannot end within the budget.
+ * untested. A seed is skipped if it cannot end within the budget, or would only wait again for a store to close.
  */
 
 import type { TrialOutcome } from '../../../history/trial-records.ts';
+import { stopsCleanly } from '../../../nemesis/lookup.ts';
 import { isRoundStep, qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import type { Tally } from '../../tally.ts';
 import { UNTESTED_EXTRA_MS } from '../budget.ts';
@@ -66,13 +67,14 @@ export class SeedOrder {
       listWorkloadAndFaults(trial).some((name) => !tested.has(name));
     const fitsBudget = (trial: SeedTrial): boolean =>
       lengthOf(trial) <= leftMs + (coversUntested(trial) ? UNTESTED_EXTRA_MS : 0);
+    const isWorthRunning = (trial: SeedTrial): boolean => fitsBudget(trial) && !this.#repeatsFutileStops(trial);
     const [first] = this.#waiting;
-    this.#waiting = this.#waiting.filter(fitsBudget);
+    this.#waiting = this.#waiting.filter(isWorthRunning);
     const windowEnd = Math.min(end, (this.#waiting[0]?.spec.seed ?? this.#nextUndrawnSeed) + LOOKAHEAD_SEEDS);
     const drawn = Array.from({ length: windowEnd - this.#nextUndrawnSeed }, () =>
       this.#buildTrial(this.#nextUndrawnSeed++),
     );
-    this.#waiting.push(...drawn.filter(fitsBudget));
+    this.#waiting.push(...drawn.filter(isWorthRunning));
     // If no seed fits the budget, the shortest still runs, because a hunt without any trial would be useless.
     const isFirst = first === undefined && onProcesses === 0 && this.#running.size === 0;
     const trial =
@@ -105,6 +107,13 @@ export class SeedOrder {
     const hunt = this.#hunt;
     const standard = hunt.kind === 'processes' ? buildStandardTrial(seed, hunt.target, hunt.plan, hunt.bugs) : null;
     return standard ?? { names: [], spec: buildSeedSpec(seed, hunt) };
+  }
+
+  /** Whether it is the standard scenario of clean stops, and the store has not closed in any so far. */
+  #repeatsFutileStops({ names, spec }: SeedTrial): boolean {
+    const { ineffectiveFaults, tested } = this.#tally;
+    const stops = names.length === 0 ? [] : spec.schedule.filter(stopsCleanly);
+    return stops.some(({ kind }) => ineffectiveFaults.has(kind) && !tested.has(kind));
   }
 
   #chooseFirstRounds(): SeedTrial | undefined {

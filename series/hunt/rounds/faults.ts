@@ -4,7 +4,7 @@ import type { Fault } from '../../../nemesis/fault.ts';
 import {
   blocksLinks,
   compactsLogs,
-  crashesNodes,
+  crashesAbruptly,
   delaysMessages,
   freezesNodes,
   strikesRepeatedly,
@@ -24,7 +24,7 @@ export interface RoundFaults {
 export function sortRoundFaults(faults: readonly Fault[]): RoundFaults {
   const onNodes = faults.filter(({ uses }) => uses !== 'client-proxy');
   const parts = {
-    crash: onNodes.filter(crashesNodes),
+    crash: onNodes.filter(crashesAbruptly),
     isolation: onNodes.filter(blocksLinks),
     freeze: onNodes.filter(freezesNodes),
     delay: onNodes.filter(delaysMessages),

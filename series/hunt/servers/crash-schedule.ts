@@ -3,12 +3,12 @@
  * until the store serves again, and then for a crash site, which nemesis/crash-sites/chooser.ts chooses.
  */
 
-import { isRecoverySite } from '../../../history/crash-sites.ts';
+import { isServiceSite } from '../../../history/crash-sites.ts';
 import { MS } from '../../../history/time-units.ts';
 import { withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { type CrashCounts, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
-import { compactsLogs, crashesNodes, dropsUnsynced } from '../../../nemesis/lookup.ts';
+import { compactsLogs, crashesAbruptly, dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { buildAimParams, drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
@@ -17,8 +17,8 @@ import { nodesOf } from '../../../trial/spec/spec.ts';
 
 export interface CrashSeries {
   readonly crashes: number;
-  /** Which sites go first among those with equally few crashes. */
-  readonly choose: 'frequent' | 'rare';
+  /** Which sites go first among those with equally few crashes. For 'closing', see stop-schedule.ts. */
+  readonly choose: 'frequent' | 'rare' | 'closing';
   /** How long the store runs undisturbed to show its rare sites. A crash waits at most twice as long for its site. */
   readonly waitMs: number;
   /** Whether the store is asked to compact during each wait. */
@@ -27,7 +27,7 @@ export interface CrashSeries {
 
 /** The first rush fills the store, and lets each kind of operation succeed. */
 export const RUSH_NS = { first: 150 * MS, later: 40 * MS };
-const GAP_NS = 300 * MS;
+export const GAP_NS = 300 * MS;
 const CHANCE_PPM = { allNodes: 500_000, torn: 750_000, inRecovery: 333_000, opening: 500_000 };
 const OPENING_SITES_MAX = 3;
 const DRAW_KEY = { kind: 0, allNodes: 1, torn: 2, tearSeed: 3, downtime: 4, inRecovery: 5, opening: 6 } as const;
@@ -43,7 +43,7 @@ export function drawCrashSchedule(
   const limitNs = 2 * waitNs;
   // Each wait for service includes the previous crash's wait for its site.
   const awaitServiceNs = spec.recoveryMs * MS + limitNs;
-  const kinds = faults.filter(crashesNodes);
+  const kinds = faults.filter(crashesAbruptly);
   const compaction = compacts ? faults.find(compactsLogs) : undefined;
   const schedule: ScheduledFault[] = [];
   const addCompaction = (at: number): void => {
@@ -67,7 +67,7 @@ export function drawCrashSchedule(
   if (choose === 'rare') {
     // A trial chooses among the sites that it has seen. What happens only once, such as the first checkpoint, must be
     // named beforehand.
-    const uncrashed = listUncrashedSites(crashCounts).filter((site) => !isRecoverySite(site));
+    const uncrashed = listUncrashedSites(crashCounts).filter(isServiceSite);
     const sites = shuffle(draws(spec.seed, 'hunt.sites'), 0, uncrashed).slice(0, OPENING_SITES_MAX);
     if (sites.length > 0 && chance(draw(0, DRAW_KEY.opening), CHANCE_PPM.opening)) {
       addCrash(at, { sites, when: pick(draw(1, DRAW_KEY.opening), ['before', 'after'] as const), limitNs: waitNs });
@@ -81,7 +81,7 @@ export function drawCrashSchedule(
 }
 
 /** The kinds take turns. A survivor can repair the other nodes, so many crashes hit them all. */
-function drawCrash(spec: CompleteSpec, kinds: readonly Fault[], number: number): ScheduledFault {
+export function drawCrash(spec: CompleteSpec, kinds: readonly Fault[], number: number): ScheduledFault {
   const draw = draws(spec.seed, 'hunt.crashes');
   const fault = kinds[(draw(0, DRAW_KEY.kind) + number) % kinds.length] as Fault;
   const occurrence = Math.floor(number / kinds.length);

@@ -12,7 +12,7 @@ import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
 import { changesMembers, delaysAnyLink, handsOver } from '../../../nemesis/lookup.ts';
 import { isRoundStep, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws, pick } from '../../../seed/draw.ts';
-import { systemOf } from '../../../trial/spec/definitions.ts';
+import { namedSystem, systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
@@ -23,6 +23,7 @@ import { chooseTemplate, hasPeers } from '../templates/template.ts';
 import { isRegister } from '../workloads.ts';
 import { type CrashSeries, drawCrashSchedule, RUSH_NS } from './crash-schedule.ts';
 import type { Learned } from './learned.ts';
+import { drawStopSchedule } from './stop-schedule.ts';
 import { CLUSTER_ROTATION, rounds, type ServerTemplate, SINGLE_NODE_ROTATION } from './templates.ts';
 
 const CRASH_POINT_PPM = 800_000;
@@ -109,7 +110,10 @@ export function chooseModelSeed(seed: number, hunt: PlannedHunt, { crashCounts, 
 
 function drawCrashFields(spec: CompleteSpec, series: CrashSeries, plan: ProcessPlan, { crashCounts }: Learned) {
   const faults = plan.faults.flatMap((name) => faultsOf(systemOf(spec), spec.world).get(name) ?? []);
-  const schedule = drawCrashSchedule(spec, faults, series, crashCounts);
+  const schedule =
+    series.choose === 'closing'
+      ? drawStopSchedule(spec, faults, plan.timeMs === null ? series.crashes : 0)
+      : drawCrashSchedule(spec, faults, series, crashCounts);
   const naturalMs = findLastFaultEndMs(schedule) + AFTERMATH_MS;
   // With `--time`, the first crash comes at once, and the time may be up before the others.
   const withinTime = schedule.map((fault) => ({ ...fault, at: fault.at - (schedule[0]?.at ?? 0), optional: true }));
@@ -152,7 +156,10 @@ const findLastFaultEndMs = (schedule: readonly ScheduledFault[]): number =>
   Math.ceil(Math.max(0, ...schedule.map(({ at, durationNs }) => at + durationNs)) / MS);
 
 function isApplicable({ faults, suits }: ServerTemplate, { target, plan }: PlannedHunt): boolean {
-  if (suits?.(plan) === false) return false;
+  // A custom fault has no traits, even if it has the name of a built-in one.
+  const { ownFaults = {} } = namedSystem(target);
+  if (suits?.({ ...plan, faults: plan.faults.filter((name) => !(name.replace(/:.*/, '') in ownFaults)) }) === false)
+    return false;
   const hasFaults = plan.faults.length > 0;
   return faults === 'none' ? !hasFaults || allowsDelaysOnly(target, plan) : hasFaults;
 }

@@ -1,8 +1,8 @@
 /** Says at which crash sites a hunt of simulated servers has crashed the store, and what that leaves untested. */
 
-import { callOfSite, isRecoverySite, isRewritingSite } from '../../../history/crash-sites.ts';
+import { callOfSite, isRewritingSite, isServiceSite } from '../../../history/crash-sites.ts';
 import { type CrashCounts, countCrashes, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
-import { crashesNodes } from '../../../nemesis/lookup.ts';
+import { crashesAbruptly } from '../../../nemesis/lookup.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import type { Tally } from '../../tally.ts';
 import type { Hunt } from '../hunt.ts';
@@ -20,10 +20,10 @@ export const ONLY_APPENDS_WARNING =
 
 /** Null unless the hunt crashes simulated servers. */
 export function computeSiteCoverage(hunt: Hunt, { learned }: Tally): SiteCoverage | null {
-  if (hunt.kind !== 'servers' || !hunt.plan.faults.some(crashesNodes) || learned.trials === 0) return null;
+  if (hunt.kind !== 'servers' || !hunt.plan.faults.some(crashesAbruptly) || learned.trials === 0) return null;
   const sites = learned.crashCounts;
   const names = Object.keys(sites);
-  const serving = names.filter((site) => !isRecoverySite(site));
+  const serving = names.filter(isServiceSite);
   return {
     seen: names.length,
     crashed: names.length - listUncrashedSites(sites).length,

@@ -4,7 +4,7 @@
  * tenth of a second of idle time, so clients are few and slow, and faults may be long.
  */
 
-import { blocksLinks, compactsLogs, crashesNodes, losesMessages } from '../../../nemesis/lookup.ts';
+import { blocksLinks, compactsLogs, crashesAbruptly, losesMessages, stopsCleanly } from '../../../nemesis/lookup.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { SNAPSHOT_WRITES } from '../rounds/schedule.ts';
 import { drawStragglerDelays, drawUnevenDelays } from '../templates/schedule.ts';
@@ -20,7 +20,7 @@ export interface ServerTemplate extends ScenarioTemplate {
   readonly valueBytes?: number | undefined;
 }
 
-const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(crashesNodes);
+const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(crashesAbruptly);
 /** A `--time` leaves no room to wait for rare sites. */
 const mayWaitForSites = (plan: ProcessPlan): boolean => allowsCrashes(plan) && plan.timeMs === null;
 
@@ -92,6 +92,13 @@ const compactions: ServerTemplate = {
   ...crashes,
   suits: (plan) => mayWaitForSites(plan) && plan.faults.some(compactsLogs),
   crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 10 : 4, choose: 'rare', waitMs: 2000, compacts: true }),
+};
+
+/** Clean stops, and crashes in the code for closing. A `--time` leaves room only for the former. */
+const cleanStops: ServerTemplate = {
+  ...crashes,
+  suits: ({ faults }) => faults.some(stopsCleanly),
+  crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 6 : 2, choose: 'closing', waitMs: 1000 }),
 };
 
 const baseTemplate: ServerTemplate = {
@@ -216,8 +223,8 @@ const straggler: ServerTemplate = {
 };
 
 // biome-ignore format: one turn of the cycle
-export const SINGLE_NODE_ROTATION: readonly ServerTemplate[] = [longOutage, hotKeyRace, crashes, singleNodeTimers, lossyDatagrams, compactions, largeValues, sequentialFaults, timers, faultPairs, crashes, singleNodeTimers, sequentialFaults];
+export const SINGLE_NODE_ROTATION: readonly ServerTemplate[] = [longOutage, hotKeyRace, crashes, cleanStops, singleNodeTimers, lossyDatagrams, compactions, largeValues, sequentialFaults, timers, faultPairs, crashes, singleNodeTimers, sequentialFaults];
 
 /** A cluster's even seeds take these. The odd ones have plain rounds, so that every hunt begins with rounds. */
 // biome-ignore format: one turn of the cycle
-export const CLUSTER_ROTATION: readonly ServerTemplate[] = [sequentialFaults, hotKeyRace, lossyDatagrams, longLogRounds, variedRounds, crashes, straggler, largeValueRounds, sequentialFaults, compactions, hotKeyRace, variedRounds, crashes, sequentialFaults, largeValues, timers];
+export const CLUSTER_ROTATION: readonly ServerTemplate[] = [sequentialFaults, hotKeyRace, cleanStops, lossyDatagrams, longLogRounds, variedRounds, crashes, straggler, largeValueRounds, sequentialFaults, compactions, hotKeyRace, variedRounds, crashes, sequentialFaults, largeValues, timers];

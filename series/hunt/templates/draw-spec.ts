@@ -1,7 +1,7 @@
 /** Draws the spec of a seed from its template: the workload, the cluster size, the faults and the client load. */
 
 import type { Fault } from '../../../nemesis/fault.ts';
-import { changesMembers, delaysAnyLink, resizesCluster } from '../../../nemesis/lookup.ts';
+import { changesMembers, delaysAnyLink, resizesCluster, stopsCleanly } from '../../../nemesis/lookup.ts';
 import { chance, namedDraws, pick, shuffle } from '../../../seed/draw.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -73,7 +73,11 @@ export function drawSpecFromTemplate(
     parseSpec({ ...baseFields, faults: [...new Set(faults.map(({ name }) => name))], schedule: [] });
   const faultFree = specWith([]);
   const faultsByName = faultsOf(systemOf(faultFree), world);
-  const possible = plan.faults.flatMap((name) => faultsByName.get(name) ?? []);
+  // A store may never close, which would make each such trial slow and vacuous. So clean stops have their own
+  // scenarios, and join the others only if the user has named them.
+  const possible = plan.faults
+    .flatMap((name) => faultsByName.get(name) ?? [])
+    .filter((fault) => target.faults !== undefined || !stopsCleanly(fault));
   const failoverMs = electionMs ?? systemOf(faultFree).failoverMs;
   const failover = { failoverMs: failoverMs || GUESSED_FAILOVER_MS, isStated: failoverMs !== undefined };
   const servingMs = electionMs === undefined ? SERVING.ms : Math.ceil(SERVING.elections * electionMs);

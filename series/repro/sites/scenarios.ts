@@ -1,10 +1,10 @@
 /** The trials of the hunt for a missed crash site (site-hunt.ts), and how they are aimed at other sites. */
 
-import { callOfSite, isRecoverySite } from '../../../history/crash-sites.ts';
+import { callOfSite, phaseOfSite } from '../../../history/crash-sites.ts';
 import { MS, SECOND } from '../../../history/time-units.ts';
 import { crashPointOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
-import { isRecoveryPoint } from '../../../nemesis/faults/at-crash-point.ts';
-import { compactsLogs, crashesNodes } from '../../../nemesis/lookup.ts';
+import { phaseOfPoint } from '../../../nemesis/faults/at-crash-point.ts';
+import { compactsLogs, crashesAbruptly } from '../../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
@@ -37,7 +37,7 @@ export function* generateLongScenarios(spec: CompleteSpec): Generator<CompleteSp
   const own = buildOriginalSpec(spec) ?? spec;
   if (trialTraits(own).simulatesServers && !hasPickedOperations(own))
     yield { ...own, timeMs: Math.max(own.timeMs, Math.min(LONGER_BY * own.timeMs, LONG_WAIT_NS / MS)) };
-  const crashKind = listPossibleFaults(spec).find(crashesNodes);
+  const crashKind = listPossibleFaults(spec).find(crashesAbruptly);
   for (const scenario of crashKind === undefined ? [] : listHuntScenarios(spec, crashKind)) {
     const { choose, limitNs = 0 } = scenario.schedule.map(crashPointOf).find(Boolean) ?? {};
     if (choose !== 'rare') continue;
@@ -48,7 +48,7 @@ export function* generateLongScenarios(spec: CompleteSpec): Generator<CompleteSp
 
 function withLongWait(fault: ScheduledFault): ScheduledFault {
   const point = crashPointOf(fault);
-  return point?.sites === undefined || isRecoveryPoint(point)
+  return point?.sites === undefined || phaseOfPoint(point) !== 'service'
     ? fault
     : withCrashPoint(fault, { ...point, limitNs: LONG_WAIT_NS });
 }
@@ -90,7 +90,7 @@ export function aimScenario(
     const point = crashPointOf(fault);
     // A node that catches up may be recovering or not.
     if (point?.during === 'catch-up') return true;
-    return point !== undefined && isRecoveryPoint(point) === isRecoverySite(missed.site);
+    return point !== undefined && phaseOfPoint(point) === phaseOfSite(missed.site);
   };
   const aimed = waiting.length > 0 ? waiting : ofKind.filter(isInPhase);
   if (aimed.length === 0) return null;

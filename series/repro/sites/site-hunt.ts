@@ -6,7 +6,7 @@
 import { callOfSite, fileOfSite, isRewritingSite } from '../../../history/crash-sites.ts';
 import { namesCheckpoint } from '../../../history/crashes/digest.ts';
 import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
-import { crashesNodes } from '../../../nemesis/lookup.ts';
+import { crashesAbruptly } from '../../../nemesis/lookup.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -66,7 +66,9 @@ export class SiteHunt {
       this.#hasNodeEnded &&
       !hasCrashedNearCheckpoint(this.#recorded) &&
       (reached?.endedInCheckpoint ?? namesCheckpoint(symptoms?.[0] ?? ''));
-    const isUnaimed = this.#hasNodeEnded ? !hasCrashedInCheckpoint(this.#recorded) : !spec.schedule.some(crashesNodes);
+    const isUnaimed = this.#hasNodeEnded
+      ? !hasCrashedInCheckpoint(this.#recorded)
+      : !spec.schedule.some(crashesAbruptly);
     this.#passedSites = seen && isUnaimed ? listMaintenanceSites(seen) : [];
     this.#clean = cleanReruns.flatMap((run) => run.reached ?? []);
   }
@@ -119,7 +121,7 @@ export class SiteHunt {
   /** A crash outside a checkpoint may have failed only because one came before it, so the reruns need one too. */
   #listGoals(): SiteCrash[] {
     const { crashes, seen } = this.#recorded;
-    const { kind } = this.#spec.schedule.find(crashesNodes) ?? {};
+    const { kind } = this.#spec.schedule.find(crashesAbruptly) ?? {};
     if (seen === undefined || kind === undefined || hasCrashedInCheckpoint(this.#recorded)) return crashes;
     const checkpoints = seen.other.filter((site) => isRewritingSite(site) && classifySite(site, seen) === 'occasional');
     const site = checkpoints.findLast((one) => this.#countVisits(one) === 0);

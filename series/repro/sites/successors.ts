@@ -6,23 +6,24 @@
 import {
   callOfSite,
   fileOfSite,
-  isRecoverySite,
   isRewritingSite,
   isSendSite,
-  withoutRecovery,
+  isServiceSite,
+  phaseOfSite,
+  withoutPhase,
 } from '../../../history/crash-sites.ts';
 import { namesCheckpoint } from '../../../history/crashes/digest.ts';
 import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
 import { ANY_FILE } from './reached.ts';
 
 /** 'routine' code serves ordinary operations. 'occasional' code takes checkpoints, compacts, or rotates logs. */
-type CodeKind = 'routine' | 'occasional' | 'recovery';
+type CodeKind = 'routine' | 'occasional' | 'recovery' | 'closing';
 
 const APPENDING_CALLS = ['write', 'sync', 'answer', 'send'];
 const DRAFT_SUFFIX = /[._-](?:new|next|te?mp|draft|part|partial)$/;
 
 /** A site without the call before it: "sync wal.log". */
-export const stepOfSite = (site: string): string => withoutRecovery(site).replace(/ after .*/, '');
+export const stepOfSite = (site: string): string => withoutPhase(site).replace(/ after .*/, '');
 
 /** Like "snapshot" and "snapshot.new". The sync of a folder belongs to the file whose name has changed. */
 function areOnRelatedFiles(one: string, other: string): boolean {
@@ -38,7 +39,8 @@ const isRoutineStep = (site: string, { routine }: SeenSites): boolean =>
   (APPENDING_CALLS.includes(callOfSite(site)) && routine.some((other) => fileOfSite(other) === fileOfSite(site)));
 
 export function classifySite(site: string, seen: SeenSites): CodeKind {
-  if (isRecoverySite(site)) return 'recovery';
+  const phase = phaseOfSite(site);
+  if (phase !== 'service') return phase;
   // Concurrent operations make their calls in other orders than the preflight's.
   const [, previousCall = 'write'] = / after (\S+)/.exec(site) ?? [];
   const isReordered = isRoutineStep(site, seen) && APPENDING_CALLS.includes(previousCall);
@@ -56,7 +58,7 @@ const listRoutineFiles = ({ routine }: SeenSites) => routine.filter((site) => !i
 
 /** A checkpoint empties, replaces or removes a file of ordinary operations. */
 const rewritesRoutineFile = (site: string, seen: SeenSites): boolean =>
-  isRewritingSite(site) && !isRecoverySite(site) && listRoutineFiles(seen).includes(fileOfSite(site));
+  isRewritingSite(site) && isServiceSite(site) && listRoutineFiles(seen).includes(fileOfSite(site));
 
 export const showsCheckpoint = (seen: SeenSites): boolean => seen.other.some((site) => rewritesRoutineFile(site, seen));
 

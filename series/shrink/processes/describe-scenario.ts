@@ -5,7 +5,14 @@
 
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { blocksLinks, crashesOnly, delaysMessages, faultTraits, filtersMessages } from '../../../nemesis/lookup.ts';
+import {
+  blocksLinks,
+  crashesOnly,
+  delaysMessages,
+  faultTraits,
+  filtersMessages,
+  stopsCleanly,
+} from '../../../nemesis/lookup.ts';
 import { paramsOf } from '../../../nemesis/scheduling/params.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { capitalize } from '../../../reports/wording.ts';
@@ -77,7 +84,10 @@ function describeFaultStep(fault: ScheduledFault, record: FaultRecord | undefine
   const nodes = joinWithAnd(record.targets);
   const { words } = faultTraits(record);
   if (words !== null) {
-    const downtime = crashesOnly(record) ? ` and keep ${record.targets.length === 1 ? 'it' : 'them'} down` : '';
+    const downtime =
+      crashesOnly(record) || stopsCleanly(record)
+        ? ` and keep ${record.targets.length === 1 ? 'it' : 'them'} down`
+        : '';
     return `${words.begin} ${nodes}${downtime} ${length}`;
   }
   if (filtersMessages(record)) return `cause the ${summary} ${length}`;

@@ -13,6 +13,7 @@ import {
   dropsUnsynced,
   type FaultPredicate,
   isConfined,
+  stopsCleanly,
 } from '../../../../nemesis/lookup.ts';
 import {
   buildAimParams,
@@ -27,7 +28,13 @@ import { holdLimitMs } from '../../../../trial/spec/timing.ts';
 import { listAppend } from '../../../../workload/list-append.ts';
 import { type LoadChoices, SPARSE_LOAD } from '../../templates/load.ts';
 
-export const STANDARD_SCENARIO_NAMES = ['full speed', 'leader cut off', 'restart of all nodes', 'power cut'] as const;
+export const STANDARD_SCENARIO_NAMES = [
+  'full speed',
+  'leader cut off',
+  'restart of all nodes',
+  'power cut',
+  'clean stop',
+] as const;
 export type StandardScenarioName = (typeof STANDARD_SCENARIO_NAMES)[number];
 
 export interface ScenarioCluster {
@@ -67,6 +74,14 @@ const STEADY_LOAD: LoadChoices = {
   registerLoads: [SPARSE_LOAD],
 };
 
+/** Mostly reads, because the first write after a restart may overwrite the damage. */
+const RESTART_LOAD: LoadChoices = {
+  ...STEADY_LOAD,
+  rates: [400],
+  hasReaders: true,
+  registerLoads: [{ readPercent: 90, operationsPerKey: 500 }],
+};
+
 export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardScenario>> = {
   'full speed': {
     buildFaults: () => [],
@@ -95,19 +110,26 @@ export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardS
   },
   'restart of all nodes': {
     buildFaults: (cluster) => buildTotalOutages(cluster, crashesOnly, {}),
-    // Mostly reads, because the first write after a restart may overwrite the damage.
-    load: {
-      ...STEADY_LOAD,
-      rates: [400],
-      hasReaders: true,
-      registerLoads: [{ readPercent: 90, operationsPerKey: 500 }],
-    },
+    load: RESTART_LOAD,
   },
   'power cut': {
     buildFaults: (cluster) => buildTotalOutages(cluster, dropsUnsynced, { holdNs: SYNCS_HANG_NS, tearSeed: null }),
     load: STEADY_LOAD,
   },
+  'clean stop': { buildFaults: buildCleanStops, load: RESTART_LOAD },
 };
+
+/** Stops all nodes together, and then each in turn. A single node is stopped as often as in other restarts. */
+function buildCleanStops({ seed, nodes, faults }: ScenarioCluster): ScheduledFault[] | null {
+  const stops = faults
+    .filter(stopsCleanly)
+    .flatMap((fault) =>
+      Array.from({ length: Math.max(RESTARTS, 1 + nodes.length) }, (_, occurrence) =>
+        planFault(fault.name, 0, DOWN_NS, drawParams(fault, draws(seed, 'hunt.classic'), occurrence, nodes)),
+      ),
+    );
+  return stops.length === 0 ? null : stops;
+}
 
 function buildLeaderPartition({ system, nodes, faults }: ScenarioCluster): ScheduledFault[] | null {
   const { roles, failoverMs, hasStatus } = system;

@@ -26,6 +26,7 @@ const SCENARIOS_BY_SLOT = new Map<number, readonly StandardScenarioName[]>([
   [2, ['restart of all nodes']],
   [3, ['power cut']],
   [4, ['full speed']],
+  [5, ['clean stop']],
   [17, ['leader cut off', 'restart of all nodes', 'power cut']],
 ]);
 

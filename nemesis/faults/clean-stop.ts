@@ -1,0 +1,92 @@
+/**
+ * Clean stop: servers get SIGTERM, and healing restarts them. No other fault runs a store's code for closing. The
+ * occurrences of a trial first stop all nodes, because one survivor can repair the others, and then each node in turn.
+ *
+ * A server that has not exited in time is killed, as a service manager would do. That is no violation, but neither is
+ * it a clean stop.
+ */
+
+import { z } from 'zod';
+import { SECOND } from '../../history/time-units.ts';
+import { shuffle } from '../../seed/draw.ts';
+import { type Closing, type Done, type NodeId, requireControl, type World } from '../../world/world.ts';
+import { type Fault, toFaultEffect } from '../fault.ts';
+import { actualTargetKind, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
+import { NO_TRAITS } from '../traits.ts';
+
+/** As in `docker stop`. */
+export const CLOSING_LIMIT_NS = 10 * SECOND;
+
+const schema = targetSchema.extend({
+  /** How long a node may take to exit. */
+  limitNs: z
+    .number()
+    .int()
+    .min(0)
+    .max(120 * SECOND)
+    .default(CLOSING_LIMIT_NS),
+});
+
+export const cleanStop: Fault = {
+  name: 'clean-stop',
+  summary: 'all nodes, or each in turn, get SIGTERM, close and restart; only for servers that Ordeal starts',
+  traits: {
+    ...NO_TRAITS,
+    processes: 'crashed',
+    letsClose: true,
+    targeting: 'any-nodes',
+    words: {
+      noun: 'clean stop',
+      begin: 'send SIGTERM to',
+      end: 'restart',
+      happened: 'was stopped cleanly',
+      label: 'clean stop',
+    },
+  },
+  needs: ['clean-stop', 'kill'],
+  paramsSchema: schema,
+  leaderParams: { target: 'leader' },
+  draw(draw, occurrence, nodes) {
+    const order = shuffle(draw, 0, nodes);
+    const turn = (occurrence % (nodes.length + 1)) - 1;
+    return turn < 0
+      ? { target: 'all', order }
+      : { target: 'one', order: [...order.slice(turn), ...order.slice(0, turn)] };
+  },
+  begin(context, params, done) {
+    const { world, lostNodes } = context;
+    const { limitNs, ...target } = schema.parse(params);
+    // A paused node could not close, and one that is starting may not handle the signal yet.
+    const nodes = resolveTargets(context, target, ['running']);
+    if (nodes.length === 0) return done(null);
+    const targetKind = actualTargetKind(context, target, nodes);
+    mapConcurrently(
+      nodes,
+      (node, stopped: Done<NodeClosing>) => stopNode(world, node, limitNs, stopped),
+      (closings) => {
+        const effect = judgeClosings(closings);
+        done({
+          targets: nodes,
+          summary: `${nodes.join(', ')} got SIGTERM (${targetKind})`,
+          evidence: { closings },
+          heal: (onHealed) =>
+            lostNodes.restart(world, nodes, (restarted) => onHealed(toFaultEffect({ restarted, ...effect }))),
+        });
+      },
+    );
+  },
+};
+
+type NodeClosing = Closing & { readonly node: NodeId };
+
+function stopNode(world: World, node: NodeId, limitNs: number, done: Done<NodeClosing>): void {
+  requireControl(world, 'cleanStops').terminate(node, limitNs, (closing) => {
+    if (closing.outcome === 'late') requireControl(world, 'crashes').kill(node, () => done({ node, ...closing }));
+    else done({ node, ...closing });
+  });
+}
+
+function judgeClosings(closings: readonly NodeClosing[]) {
+  const observed = closings.map(({ node, note }) => `${node} ${note}`).join('; ');
+  return closings.some(({ outcome }) => outcome === 'closed') ? { observed, noEffect: null } : { noEffect: observed };
+}
