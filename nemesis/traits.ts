@@ -61,3 +61,10 @@ export const RESTART_TRAITS: FaultTraits = {
   processes: 'crashed',
   words: { noun: 'restart', begin: 'kill', end: 'restart', happened: 'was restarted by Ordeal', label: 'killed' },
 };
+
+/** For the time from SIGTERM to a kill that came before the node had closed. */
+export const UNFINISHED_STOP_TRAITS: FaultTraits = {
+  ...NO_TRAITS,
+  letsClose: true,
+  words: { noun: 'unfinished stop', begin: 'send SIGTERM to', end: 'kill', happened: 'got SIGTERM', label: 'SIGTERM' },
+};

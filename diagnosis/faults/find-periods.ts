@@ -20,6 +20,7 @@ import {
   stopsCleanly,
   stopsNodes,
 } from '../../nemesis/lookup.ts';
+import { UNFINISHED_STOP_TRAITS } from '../../nemesis/traits.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { TrialRecord } from '../record.ts';
 import { findFaultsDuring, showsNoEffect } from './nearby.ts';
@@ -148,19 +149,25 @@ function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
 }
 
 /**
- * A clean stop begins with its signal. For a node that was killed before it had closed, it has no effect, and ends with
- * that kill, which is a period of its own.
+ * A clean stop begins with its signal. If a node was killed before it had closed, the stop ends with that kill, which
+ * is a period of its own. The signal may still matter then, unless the node has sat out the whole wait.
  */
 function findClosings(fault: FaultRecord, events: EventsByNode, isNear: (a: number, b: number) => boolean) {
   const { startedAt, endedAt, evidence } = fault;
   const closed = findStops(fault, events).map((stop) => ({ ...stop, startedAt }));
   const unfinished = fault.targets
     .filter((node) => !closed.some(({ targets }) => targets.includes(node)))
-    .map((node): FaultRecord => {
+    .map((node): FaultPeriod => {
       const exit = events.get(node)?.find(({ kind, at }) => kind === 'exited' && at >= startedAt);
-      const note = evidence.closings?.find((closing) => closing.node === node)?.note;
-      const ownEvidence = note === undefined ? evidence : { ...evidence, noEffect: `${node} ${note}` };
-      return { ...fault, targets: [node], endedAt: exit?.at ?? endedAt, tookEffect: false, evidence: ownEvidence };
+      const { outcome, note } = evidence.closings?.find((closing) => closing.node === node) ?? {};
+      return {
+        ...fault,
+        traits: UNFINISHED_STOP_TRAITS,
+        targets: [node],
+        endedAt: exit?.at ?? endedAt,
+        tookEffect: outcome === 'interrupted',
+        evidence: note === undefined ? evidence : { ...evidence, noEffect: `${node} ${note}` },
+      };
     });
   return [...mergeStops(closed, isNear), ...unfinished];
 }

@@ -7,7 +7,7 @@
  * same execution.
  */
 
-import { callOfSite, isSendSite, phaseOfSite } from '../../history/crash-sites.ts';
+import { callOfSite, isSendSite, phaseOfSite, withoutPhase } from '../../history/crash-sites.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { between, type Draw, draws, shuffle } from '../../seed/draw.ts';
@@ -171,8 +171,10 @@ export class CrashSiteChooser {
         const drawnRank = this.#draw(index, DRAW_KEY.site, position) / weight;
         // A file with a random name never comes again, so after a miss, take a site that is known to recur.
         const isDoubtful = this.#hasJustMissed && seen.calls === 1 && !(site in this.#earlierCounts);
+        // A closing node reaches the sites of its service only if a request happens to be under way.
+        const penalty = Number(phase === 'closing' && this.#seen.has(withoutPhase(site)));
         return (point.when ? [point.when] : listSides(site)).map((when) => {
-          const rounds = countRounds(site, `${kind} ${when}`, counts[site]);
+          const rounds = penalty + countRounds(site, `${kind} ${when}`, counts[site]);
           return { site, seen, when, ranks: [Number(isDoubtful), rounds, countCrashes(counts[site]), drawnRank] };
         });
       })

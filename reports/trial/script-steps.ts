@@ -116,7 +116,7 @@ function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
     (node) => !later.some((other) => other.targets.includes(node) && isDownAt(period, node, other.startedAt)),
   );
   // A node that did not close was killed, which has its own steps.
-  const isUnfinished = stopsCleanly(period) && !period.tookEffect;
+  const isUnfinished = stopsCleanly(period) && !crashesNodes(period);
   const hasEnd = endedAt !== null && !isUnfinished && (ending.length > 0 || targets.length === 0);
   const leaders =
     data.trial.nodes.length > 1 && facts.leaders ? describeLeaders(diagnose(data).spans, facts.leaders, startedAt) : [];

@@ -98,7 +98,7 @@ const compactions: ServerTemplate = {
 const cleanStops: ServerTemplate = {
   ...crashes,
   suits: ({ faults }) => faults.some(stopsCleanly),
-  crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 6 : 2, choose: 'closing', waitMs: 1000 }),
+  crashSeries: ({ nodes }) => ({ crashes: nodes === 1 ? 8 : 3, choose: 'closing', waitMs: 1000 }),
 };
 
 const baseTemplate: ServerTemplate = {
