@@ -75,6 +75,7 @@ export const FLAWS = [
   'garbage-once',
   'forgets-on-restart',
   'hides-on-restart',
+  'forgets-on-stop',
   'refuses-everything',
   'ignores-deletes',
   'keeps-exiting',
@@ -166,7 +167,7 @@ export const CLUSTER_OF: { readonly [mistake in Mistake]?: Cluster } = {
 export const LARGE_VALUE_BYTES = 1000;
 
 /** `jam` is a fault of the system file's own. */
-export const FAULTS = ['kill', 'pause', 'partition', 'jam', 'membership', 'power'] as const;
+export const FAULTS = ['kill', 'pause', 'partition', 'jam', 'membership', 'power', 'clean-stop'] as const;
 export type Fault = (typeof FAULTS)[number];
 
 /** `repro-entry` is `repro` of a file in the corpus. */

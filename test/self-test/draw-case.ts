@@ -99,6 +99,7 @@ export function fitted(drawn: Case): Case {
     withRoomForMistake,
     withRoomForCheckpoint,
     fitToDescription,
+    fitCleanStop,
     fitNetwork,
     fitPower,
     fitProgram,
@@ -181,6 +182,18 @@ function fitToDescription(drawn: Case): Case {
       .filter((quirk) => quirk !== 'changes-role' || reportsRoles),
     invariant,
     breaksInvariant: drawn.breaksInvariant && invariant !== null,
+  };
+}
+
+/** Only servers that Ordeal starts get SIGTERM, and no other fault shows what they do then. */
+function fitCleanStop(drawn: Case): Case {
+  const { description, faults, flaws } = drawn;
+  if (description === 'javascript' || description === 'yaml')
+    return flaws.includes('forgets-on-stop') ? { ...drawn, faults: ['clean-stop'] } : drawn;
+  return {
+    ...drawn,
+    flaws: flaws.filter((flaw) => flaw !== 'forgets-on-stop'),
+    faults: faults?.filter((fault) => fault !== 'clean-stop') ?? null,
   };
 }
 

@@ -218,6 +218,11 @@ export const SIMULATED_PROGRAMS: FoundCases = {
 };
 
 export const ON_PROCESSES: FoundCases = {
+  'a supervised server that forgets its data in a clean stop': {
+    fields: { description: 'yaml', quirks: ['supervised'], flaws: ['forgets-on-stop'] },
+    outcome: 'violation',
+    says: /clean/,
+  },
   'a log beside registers': {
     fields: { command: 'hunt', description: 'hooks', alsoOffers: 'log' },
     patience: 2,

@@ -301,16 +301,16 @@ function claimedNodes(fault: FaultRecord, run: Run): readonly string[] {
   return isAdmitted ? [...fault.targets, ...others] : fault.targets;
 }
 
-/** A crash may first wait for a crash point, or let the node's syncs hang. */
-const strikeTimeOf = ({ startedAt, params, facts }: FaultRecord): number =>
-  facts.struckAt ?? startedAt + (params.holdNs ?? 0);
+/** A crash may first wait for a crash point, or let the node's syncs hang. A node that closes may end at any time. */
+const strikeTimeOf = ({ kind, startedAt, endedAt, params, facts }: FaultRecord): number =>
+  kind === 'clean-stop' ? (endedAt ?? Infinity) : (facts.struckAt ?? startedAt + (params.holdNs ?? 0));
 
 /** A node writes down a pause when it resumes, which it never does if it is killed first. */
 function pausesEndedByKill(faults: readonly FaultRecord[]): FaultRecord[] {
   const isKilledIn = ({ startedAt, endedAt }: FaultRecord, node: string): boolean =>
     faults.some(
       (other) =>
-        ['kill', 'power'].includes(other.kind) &&
+        ['kill', 'power', 'clean-stop'].includes(other.kind) &&
         other.targets.includes(node) &&
         strikeTimeOf(other) >= startedAt &&
         other.startedAt <= (endedAt ?? Infinity),

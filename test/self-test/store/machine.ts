@@ -13,6 +13,7 @@ export type Content =
 
 export type LogEntry =
   | { readonly started: true }
+  | { readonly closed: true }
   | { readonly trial: number }
   /** `times` is how often the store really applied the change. */
   | { readonly id: string; readonly change: Request; readonly times: number };

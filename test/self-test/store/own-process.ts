@@ -16,5 +16,11 @@ export function replicaInOwnProcess(given: Pick<Machine, 'id' | 'nodes' | 'send'
     after: (ms, fire) => void setTimeout(fire, ms),
   });
   process.on('SIGCONT', () => replica.feel('pause'));
+  if (thisCase.faults?.includes('clean-stop') ?? true)
+    process.on('SIGTERM', () => {
+      replica.feel('clean-stop');
+      log.append({ closed: true });
+      process.exit(thisCase.seed % 2);
+    });
   return replica;
 }

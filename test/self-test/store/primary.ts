@@ -44,7 +44,9 @@ export class Primary {
       this.#makeWayFor(entry.change);
       this.#change(entry.change, entry.times);
     }
-    if (this.#actual.size > 0 && this.#misbehaves('forgets-on-restart')) {
+    const wasClosed = 'closed' in (log.recovered.at(-1) ?? {});
+    const forgets = () => this.#misbehaves('forgets-on-restart') || (wasClosed && this.#misbehaves('forgets-on-stop'));
+    if (this.#actual.size > 0 && forgets()) {
       note('forgot its data');
       this.#actual.clear();
     }

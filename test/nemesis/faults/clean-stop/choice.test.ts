@@ -1,0 +1,56 @@
+/** Who gets clean stops, and who does not. */
+
+import { expect, it } from 'vitest';
+import { faultTraits, stopsCleanly } from '../../../../nemesis/lookup.ts';
+import { paramsOf } from '../../../../nemesis/scheduling/params.ts';
+import { NO_TRAITS } from '../../../../nemesis/traits.ts';
+import { buildSeedSpec, type Hunt } from '../../../../series/hunt/hunt.ts';
+import { planHunt } from '../../../../series/hunt/processes/plan.ts';
+import { withRunner } from '../../../../series/runner.ts';
+import { Tally } from '../../../../series/tally.ts';
+import type { TrialSystem } from '../../../../systems/running-system.ts';
+import { BUILT_IN_DEFINITIONS, namedSystem } from '../../../../trial/spec/definitions.ts';
+import { listFaultsOfAll, listPossibleFaults } from '../../../../trial/spec/possible-faults.ts';
+import { parseSpec } from '../../../../trial/spec/spec.ts';
+
+function etcdWith(changes: Partial<TrialSystem>) {
+  const { withOptions: _, ...system } = { ...namedSystem({ system: 'etcd' }), ...changes };
+  return { system: 'etcd', definitions: { ...BUILT_IN_DEFINITIONS, systems: new Map([['etcd', system]]) } };
+}
+
+async function listHuntFaults(target: Hunt['target'], world: Hunt['world']) {
+  const plan = await withRunner({}, (runner) => planHunt(target, runner, { tally: new Tally() }, world));
+  const kind = world === 'simulator' ? ({ kind: 'servers', world } as const) : ({ kind: 'processes', world } as const);
+  return Array.from({ length: 8 }, (_, seed) => buildSeedSpec(seed, { ...kind, target, bugs: [], plan })).flatMap(
+    ({ schedule }) => schedule,
+  );
+}
+
+it.each(['processes', 'simulator'] as const)('a plain hunt in the world %s soon stops each server', async (world) => {
+  const stops = (await listHuntFaults({ system: 'etcd', nodes: 3 }, world)).filter(stopsCleanly).map(paramsOf);
+  expect(stops[0]?.target).toBe('all');
+  expect(new Set(stops.slice(1, 4).map(({ order }) => order?.[0])).size).toBe(3);
+});
+
+it('"all" does not include it', async () => {
+  const spec = parseSpec({ system: 'etcd', seed: 1, faults: ['all'] });
+  expect([...spec.faults, ...listFaultsOfAll(spec, ['all'])]).not.toContain('clean-stop');
+  expect(parseSpec({ system: 'etcd', seed: 1, faults: ['all', 'clean-stop'] }).faults).toContain('clean-stop');
+});
+
+it('a system that rules out kills gets it only by name', () => {
+  const spec = parseSpec({ ...etcdWith({ unsupportedFaults: { kill: 'it keeps nothing' } }), seed: 1, faults: [] });
+  expect(listPossibleFaults(spec)).not.toContain('clean-stop');
+  expect(listPossibleFaults(spec, ['clean-stop'])).toContain('clean-stop');
+});
+
+it('is refused for nodes that are no servers', () => {
+  expect(() => parseSpec({ seed: 1, faults: ['clean-stop'] })).toThrow('needs servers that Ordeal starts');
+});
+
+it("a system's own fault of that name replaces it, also in hunts and in the traits of its schedule", async () => {
+  const target = etcdWith({ ownFaults: { 'clean-stop': { inject: () => {}, evidence: () => true } } });
+  const { schedule } = parseSpec({ ...target, seed: 1, faults: ['all'] });
+  const own = [...schedule, ...(await listHuntFaults(target, 'simulator'))].filter(({ kind }) => kind === 'clean-stop');
+  expect(new Set(own.map(faultTraits))).toEqual(new Set([NO_TRAITS]));
+});
