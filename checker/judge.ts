@@ -13,9 +13,9 @@ import { DEFAULT_TIME_MS, type JudgeOptions, OVERTIME_MS, toStoredJudging } from
 import { isNotNilRead, judgeLinearizable, NIL_READS_IGNORED_NOTE, withReason } from './linearizability.ts';
 import { accountForMalformed, MalformedAnswer, type SeparatedAnswers, separateMalformed } from './malformed.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
-import { resolveModel } from './models/registry.ts';
+import { resolveLinearizableModel, resolveModel } from './models/registry.ts';
 import { applyDefaultExpect, whyOptionsUnsupported } from './models/settings.ts';
-import type { WholeModel } from './models/whole/whole-model.ts';
+import type { JudgeLinearizable, WholeModel } from './models/whole/whole-model.ts';
 import { ModelContractError } from './porcupine-ts/src/model.ts';
 import { HistoryError } from './porcupine-ts/src/operation.ts';
 import { findSurvivingConsistency, judgeWeakConsistency } from './sessions/verdict.ts';
@@ -110,8 +110,11 @@ function resolveOptions(model: HistoryModel | WholeModel, requested: JudgeOption
 
 function judgeWholeHistory(model: WholeModel, operations: readonly Operation[], options: JudgeOptions): Verdict {
   const namedOptions = { ...options, model: model.name };
-  if (options.nilReads !== 'any') return model.judge(operations, namedOptions);
-  return withReason(model.judge(operations.filter(isNotNilRead), namedOptions), NIL_READS_IGNORED_NOTE);
+  const startedMs = performance.now();
+  const judgeAs: JudgeLinearizable = (name, rewritten) =>
+    judgeLinearizable(resolveLinearizableModel(name, rewritten), rewritten, { ...options, model: name }, startedMs);
+  if (options.nilReads !== 'any') return model.judge(operations, namedOptions, judgeAs);
+  return withReason(model.judge(operations.filter(isNotNilRead), namedOptions, judgeAs), NIL_READS_IGNORED_NOTE);
 }
 
 /**

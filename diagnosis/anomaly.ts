@@ -9,8 +9,7 @@ import type { AnomalyFaults } from './faults/anomaly-faults.ts';
 import { findAnomalyFaults } from './faults/anomaly-faults.ts';
 import type { FaultPeriod } from './faults/periods.ts';
 import type { Findings } from './findings.ts';
-import type { TrialRecord } from './record.ts';
-import { findOperation } from './record.ts';
+import { findInAnomaly, type TrialRecord } from './record.ts';
 import type { StaleAnswer } from './stale-answer.ts';
 import { findMissedAcknowledgedWrite, parseStaleAnswer } from './stale-answer.ts';
 
@@ -28,10 +27,10 @@ export function buildAnomalyDiagnosis(
 ): AnomalyDiagnosis {
   const staleAnswer = parseStaleAnswer(record, anomaly);
   const witnesses = findWitnesses(record, anomaly, staleAnswer);
-  const core = anomaly.core.flatMap((index) => findOperation(record, index) ?? []);
+  const core = anomaly.core.flatMap((index) => findInAnomaly(record, anomaly, index) ?? []);
   const fate =
     history && witnesses && mayShowLoss(anomaly) ? decideFate(history, anomaly, witnesses, core) : UNKNOWN_FATE;
-  const wronglyAnswered = witnesses?.impossible ?? findOperation(record, anomaly.culprit);
+  const wronglyAnswered = witnesses?.impossible ?? findInAnomaly(record, anomaly, anomaly.culprit);
   const findings = { anomaly, core, staleAnswer, witnesses, wronglyAnswered, ...fate };
   let faults: AnomalyFaults | undefined;
   return {
@@ -47,7 +46,7 @@ function findWitnesses(record: TrialRecord, anomaly: Anomaly, stale: StaleAnswer
   if (stale !== null) return stale.read && { impossible: stale.read, contradicted: findMissedAcknowledgedWrite(stale) };
   // Each kind of anomaly lists its roles, such as "read" and "write", with the impossible one first. `facts` maps a
   // role to an operation's index.
-  const [first, ...others] = kindOf(anomaly).roles.map((role) => findOperation(record, anomaly.facts[role]));
+  const [first, ...others] = kindOf(anomaly).roles.map((role) => findInAnomaly(record, anomaly, anomaly.facts[role]));
   if (first === undefined) return null;
   return { impossible: first, contradicted: others.find((operation) => operation !== undefined) ?? null };
 }

@@ -7,8 +7,7 @@ import type { Anomaly, RaftClue } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import type { NodeEvent } from '../history/trial-records.ts';
 import type { Findings } from './findings.ts';
-import type { TrialRecord } from './record.ts';
-import { listFailingNodes } from './record.ts';
+import { findInAnomaly, listFailingNodes, type TrialRecord } from './record.ts';
 
 export interface DiagramFocus {
   readonly anomaly: Anomaly | null;
@@ -56,7 +55,9 @@ export function chooseDiagramFocus(record: TrialRecord, first: Findings | undefi
   // The impossible answer, the operation that an invariant names, the write that a stale node had not applied, and the
   // end of the minimal violating subhistory.
   const operationIndexes = [culprit, facts.operation, stale?.change?.operation?.index, ...core.slice(-OPERATIONS_MAX)];
-  const operations = record.operations.filter(({ index }) => operationIndexes.includes(index));
+  const operations = record.operations
+    .filter(({ index }) => operationIndexes.includes(index))
+    .flatMap(({ index }) => findInAnomaly(record, anomaly, index) ?? []);
   const answers = core.length === 0 ? [] : operations.filter(({ outcome }) => outcome === 'ok');
   const at = Math.max(anomaly.at, ...answers.map(({ completedAt }) => completedAt ?? 0));
   const nodes = [...new Set([...listFailingNodes(anomaly), ...operations.flatMap(({ node }) => node ?? [])])];

@@ -5,6 +5,7 @@ import { normaliseRefusedCas } from '../checker/models/mismatch.ts';
 import { findBuiltInModel } from '../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
 import { attachTraits, resolveDeclarations } from '../history/declarations/built-in.ts';
+import { isRangeRead, narrowToKey } from '../history/declarations/range-reads.ts';
 import type { IoRecord } from '../history/io-events.ts';
 import { countLeading } from '../history/lists.ts';
 import type { Json, Operation } from '../history/operation.ts';
@@ -35,6 +36,24 @@ export function findOperation({ operations }: TrialRecord, index: Json | undefin
   if (typeof index !== 'number') return undefined;
   const found = operations[countLeading(operations, (operation) => operation.index < index)];
   return found?.index === index ? found : undefined;
+}
+
+const narrowed = new WeakMap<Operation, Map<string, Operation>>();
+
+/**
+ * Like `findOperation`, as the anomaly sees it. For an anomaly of one key, a read of a range is a read of that key. The
+ * same arguments give the same object.
+ */
+export function findInAnomaly(
+  record: TrialRecord,
+  { key, facts }: Anomaly,
+  index: Json | undefined,
+): Operation | undefined {
+  const operation = findOperation(record, index);
+  if (operation === undefined || key === null || facts.wholeRange === true || !isRangeRead(operation)) return operation;
+  const byKey = narrowed.get(operation) ?? new Map<string, Operation>();
+  if (!byKey.has(key)) narrowed.set(operation, byKey.set(key, narrowToKey(operation, key)));
+  return byKey.get(key);
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 
 import { isObservedMismatch } from '../checker/models/mismatch.ts';
-import { keysOf } from '../history/declarations/keys-and-values.ts';
+import { keysOf, touchesKey } from '../history/declarations/keys-and-values.ts';
 import { declaresRole, isReadOnlyOperation, observesState } from '../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../history/operation.ts';
 import { listGeneratedKeys } from '../workload/script/script.ts';
@@ -69,13 +69,19 @@ export function countScript(record: TrialRecord): ScriptCounts | undefined {
 
 function listProofCalls(record: TrialRecord, { anomaly, core, missing }: AnomalyDiagnosis, hasOwnCalls: boolean) {
   const { culprit, facts, key, at } = anomaly;
-  const named = [culprit, facts.operation].map((index) => findOperation(record, index));
-  const calls = [...core, ...named, missing?.write, missing?.read].flatMap((call) => call ?? []);
+  const indexes = [
+    ...core.map(({ index }) => index),
+    culprit,
+    facts.operation,
+    missing?.write.index,
+    missing?.read?.index,
+  ];
+  const calls = indexes.flatMap((index) => findOperation(record, index) ?? []);
   if (calls.length > 0) return calls;
   // A crash or an outage has no answers. It may need the data of its key, or else whatever Ordeal alone had stored.
   return record.operations
     .filter((call) => call.outcome === 'ok' && call.invokedAt <= at && mayChangeState(call))
-    .filter((call) => (key === null ? !hasOwnCalls : keysOf(call).includes(key)));
+    .filter((call) => (key === null ? !hasOwnCalls : touchesKey(call, key)));
 }
 
 /** The answers of added calls need explaining too. The result is in the order of the history. */

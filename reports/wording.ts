@@ -13,6 +13,7 @@ import {
   isTransaction,
   stepNameOf,
 } from '../history/declarations/questions.ts';
+import { isEntryList, isRangeRead, type RangeEntry } from '../history/declarations/range-reads.ts';
 import { type Notation, replaceProcessMentions } from '../history/notation.ts';
 import { isFinalRead, isRecord, type Json, type Operation } from '../history/operation.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
@@ -137,7 +138,7 @@ export function describeRequest(operation: Operation): string {
   if (isPlainWrite(operation) || actsOn(operation, 'text'))
     return `${noun} of ${formatValue(argument)}${key === null ? '' : ` to ${describeKey(key)}`}`;
   const range = rangeOf(operation);
-  if (range !== null) return `${noun} from ${describeKey(range.from)} up to ${describeKey(range.to)}`;
+  if (range !== null) return `${noun}${of} up to ${describeKey(range.to)}`;
   const on = key === null ? '' : ` on ${describeKey(key)}`;
   const cas = isCompareAndSet(operation) ? asPair(argument) : null;
   if (cas !== null) return `${noun} ${formatValueOrNil(cas[0])}→${formatValueOrNil(cas[1])}${on}`;
@@ -159,8 +160,10 @@ export function formatOperationLabel(operation: Operation): string {
   let text =
     isCompareAndSet(operation) || isTransaction(operation) ? operation.f : truncate(operationNounOf(operation.f), 16);
   const steps = formatTransactionSteps(operation, true);
+  const range = isRangeRead(operation) ? rangeOf(operation) : null;
   if (cas !== null) text += ` ${cas.map((part) => (part === null ? 'nil' : formatShortValue(part))).join('→')}`;
   else if (steps !== null) text += ` ${limitItems(steps, BAR_CHARACTERS_MAX).join('; ')}`;
+  else if (range !== null) text += ` up to ${describeKey(range.to)}`;
   else if (isFinalRead(operation)) text = `final ${text}`;
   else if (operation.value !== null) text += ` ${formatShortValue(operation.value)}`;
   if (operation.outcome === 'fail') return `${text} ✗`;
@@ -170,8 +173,15 @@ export function formatOperationLabel(operation: Operation): string {
   const hasAnswer = isPlainRead(operation) || (returnsValue(operation) && (result !== null || value === null));
   const isMereAcknowledgement = result === null || result === value || result === true;
   const isSimpleOperation = steps === null && cas === null;
+  if (range !== null && isEntryList(result)) return `${text} → ${formatEntries(result, BAR_CHARACTERS_MAX)}`;
   if (hasAnswer || (isSimpleOperation && !isMereAcknowledgement)) text += ` → ${formatShortValue(result)}`;
   return text;
+}
+
+/** The answer for a range: "k1-a: 5, k1-c: 7". */
+export function formatEntries(entries: readonly RangeEntry[], max = STEPS_CHARACTERS_MAX): string {
+  const items = entries.map(([key, value]) => `${formatKeyName(key)}: ${formatShortValue(value)}`);
+  return items.length === 0 ? 'nothing' : limitItems(items, max).join(', ');
 }
 
 /** Formats the expected or new value of a compare-and-set, with "nil" for null. */

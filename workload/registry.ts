@@ -23,6 +23,7 @@ import { pnCounter } from './pn-counter.ts';
 import { queue } from './queue.ts';
 import { register } from './register.ts';
 import { rwRegister } from './rw-register.ts';
+import { scan } from './scan.ts';
 import { set } from './set.ts';
 import { type BuiltInWorkload, USER_WORKLOAD_TRAITS, type WorkloadTraits } from './traits.ts';
 import { uniqueIds } from './unique-ids.ts';
@@ -64,6 +65,7 @@ const BUILT_IN_WORKLOADS: readonly BuiltInWorkload[] = [
   jobs,
   lease,
   lockOrLease,
+  scan,
 ];
 
 export const WORKLOADS: ReadonlyMap<string, KnownWorkload> = new Map(

@@ -26,6 +26,9 @@ export interface WorkloadParameters {
   readonly script?: readonly Invocation[] | undefined;
 }
 
+/** A workload may turn one key into a group of neighbours: k3-a and k3-b belong to k3. */
+export const groupOfKey = (key: string): string => /^(k\d+)-/.exec(key)?.[1] ?? key;
+
 export class RotatingKeys {
   readonly #parameters: WorkloadParameters;
   readonly #draw: Draw;
@@ -62,7 +65,7 @@ export class RotatingKeys {
    */
   isDeletable(key: string): boolean {
     // The inverse of `#keyOf`.
-    const number = Number(key.slice(1)) - 1 - this.#skipped;
+    const number = Number(groupOfKey(key).slice(1)) - 1 - this.#skipped;
     const slots = this.#usesBySlot.length;
     const generation = Math.floor(number / slots);
     const slot = number % slots;

@@ -20,7 +20,7 @@ import { KEPT_KEYS, redirectToKeptKey } from './kept-leases.ts';
 import { buildDelete, operationKindOf } from './operation-kinds.ts';
 import { RotatingKeys, type WorkloadParameters } from './rotating-keys.ts';
 import { listNumbers, SCRIPT_NUMBER_LIMIT } from './script/script.ts';
-import { USER_WORKLOAD_TRAITS, type WorkloadTraits } from './traits.ts';
+import { USER_WORKLOAD_TRAITS, type WorkloadExample, type WorkloadTraits } from './traits.ts';
 import { UncontendedKey } from './uncontended-key.ts';
 import type { Step, Turn, Workload } from './workload.ts';
 import { WriteOnceKeys } from './write-once-keys.ts';
@@ -52,6 +52,12 @@ export interface OperationKinds {
   readonly canOnlyRead: boolean;
 }
 
+type RunnableWorkload = Omit<Workload, 'model'> & {
+  readonly traits?: WorkloadTraits;
+  readonly model?: unknown;
+  readonly example?: WorkloadExample;
+};
+
 export class WorkloadRun {
   readonly traits: WorkloadTraits;
   /** Whether the main phase deletes keys. The recovery never does, because it must leave something to read. */
@@ -61,7 +67,7 @@ export class WorkloadRun {
   /** The operations that the workload has asked for, and that clients do not support. */
   readonly skipped = new Set<string>();
   readonly writeOnceKeys = new WriteOnceKeys();
-  readonly #workload: Omit<Workload, 'model'>;
+  readonly #workload: RunnableWorkload;
   readonly #ownTraits: ReadonlyMap<string, OperationTraits>;
   /** The operations that clients support; null means all. */
   readonly #supportedFunctions: ReadonlySet<string> | null;
@@ -87,7 +93,7 @@ export class WorkloadRun {
   #lastProbedKey: string | null | undefined;
 
   constructor(
-    workload: Omit<Workload, 'model'> & { readonly traits?: WorkloadTraits; readonly model?: unknown },
+    workload: RunnableWorkload,
     parameters: WorkloadParameters & { readonly options?: Turn['options'] | undefined },
     operations: ReadonlySet<string> | null = null,
   ) {
@@ -192,6 +198,12 @@ export class WorkloadRun {
   unconditionalKinds(): readonly string[] {
     const { reads, changes } = this.kinds();
     return [...reads, ...changes.filter((kind) => !isCompareAndSet({ f: kind }) || changes.length === 1)];
+  }
+
+  /** The workload's example on a new key. Null if it has none. */
+  drawExample(): { readonly calls: readonly Invocation[]; readonly result: Json } | null {
+    const example = this.#workload.example?.(this.#keys.allocateExtraKey());
+    return example ? { calls: example.steps.map((step) => this.toInvocation(step)), result: example.result } : null;
   }
 
   /** Later probes use a key that no operation has used before. */

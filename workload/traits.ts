@@ -3,7 +3,8 @@
  * never by its name.
  */
 
-import type { Workload } from './workload.ts';
+import type { Json } from '../history/json.ts';
+import type { Step, Workload } from './workload.ts';
 
 export interface WorkloadTraits {
   /** Clients have no roles, and keys no meaning. A trial may let some only read, and a hunt may vary the load. */
@@ -24,6 +25,11 @@ export interface WorkloadTraits {
   readonly writeOnceFunction: string | null;
   /** The workload of which this is Maelstrom's variant. A hunt takes a variant only if it is named. */
   readonly variantOf: string | null;
+  /**
+   * A client may have methods of these names for something else. So a hunt that chooses the workload by itself first
+   * tries it, and leaves it out if that fails.
+   */
+  readonly isOptional: boolean;
   /** For a workload of locks: whether a hold may expire. A hunt takes the one that fits what the system states. */
   readonly expiry: 'never' | 'allowed' | 'unknown' | null;
 }
@@ -33,7 +39,11 @@ export interface BuiltInWorkload extends Omit<Workload, 'judge'> {
   readonly model: string;
   readonly needs: readonly string[];
   readonly traits: WorkloadTraits;
+  readonly example?: WorkloadExample;
 }
+
+/** Calls on a new key, and the result of the last, which show that the client's methods have the workload's meaning. */
+export type WorkloadExample = (key: string) => { readonly steps: readonly Step[]; readonly result: Json };
 
 /** All clients draw from the same operations of a built-in model. */
 export const DEFAULT_TRAITS: WorkloadTraits = {
@@ -46,6 +56,7 @@ export const DEFAULT_TRAITS: WorkloadTraits = {
   deletePercent: 0,
   writeOnceFunction: null,
   variantOf: null,
+  isOptional: false,
   expiry: null,
 };
 

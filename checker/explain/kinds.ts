@@ -4,6 +4,7 @@ import { ISOLATION_KINDS } from './kinds/isolation.ts';
 import { type AnomalyFacts, type AnomalyKind, defineKind } from './kinds/kind.ts';
 import { LOG_KINDS } from './kinds/logs.ts';
 import { OBJECT_KINDS } from './kinds/objects.ts';
+import { RANGE_KINDS } from './kinds/ranges.ts';
 import { REGISTER_KINDS, REPLACED_TWICE } from './kinds/registers.ts';
 import { SESSION_KINDS } from './kinds/sessions.ts';
 import { INVARIANTS, SYSTEM_KINDS } from './kinds/system.ts';
@@ -14,6 +15,7 @@ export const ANOMALY_KINDS = {
   ...SESSION_KINDS,
   ...OBJECT_KINDS,
   ...LOG_KINDS,
+  ...RANGE_KINDS,
   ...TRANSACTION_KINDS,
   ...ISOLATION_KINDS,
   ...SYSTEM_KINDS,

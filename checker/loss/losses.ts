@@ -12,6 +12,7 @@ import {
   stepNameOf,
   updatesState,
 } from '../../history/declarations/questions.ts';
+import { splitRangeReads } from '../../history/declarations/range-reads.ts';
 import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { requestedStepsOf } from '../../history/operation.ts';
@@ -40,7 +41,8 @@ export interface ExaminedHistory extends Losses {
   readonly surviving: ReadonlyMap<Operation, Operation | null>;
 }
 
-export function findLosses(operations: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
+export function findLosses(recorded: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
+  const operations = splitRangeReads(recorded);
   const byKey = groupByKey(verdict.judging?.nilReads === 'any' ? operations.filter(isNotNilRead) : operations);
   const { holds, readBack, finalReads } = modelTraits(verdict.model);
   const hasTransactions = operations.some(isTransaction);

@@ -72,6 +72,8 @@ export interface NamedModel {
   /** A one-line description of the operation format, shown in --help and the reference. */
   readonly conventions: string;
   readonly traits: ModelTraits;
+  /** The operations it knows, each with its role. Trials delete keys only if this lists a delete. */
+  readonly functions?: OperationRoles;
   /** The arguments and answers that it judges. A pass names all others: see unjudged.ts. */
   readonly reads: JudgedPartsByFunction | 'everything';
   /** What it leaves unchecked in the parts that it reads, as in "not judged: …". */

@@ -62,6 +62,7 @@ import { CONVERGENCE_MODELS } from './whole/convergence.ts';
 import { echoModel } from './whole/echo.ts';
 import { jobsModel } from './whole/jobs.ts';
 import { logModel } from './whole/log.ts';
+import { orderedMapModel, orderedMapSnapshotModel } from './whole/ordered-map.ts';
 import { setFullModel } from './whole/set-full.ts';
 import { totalQueueModel } from './whole/total-queue.ts';
 import type { WholeModel } from './whole/whole-model.ts';
@@ -205,6 +206,8 @@ const WHOLE_MODELS: readonly WholeModel[] = [
   echoModel,
   jobsModel,
   leaseModel,
+  orderedMapModel,
+  orderedMapSnapshotModel,
 ];
 
 /** The models that users can choose from, with their descriptions. */

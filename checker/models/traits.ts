@@ -20,6 +20,8 @@ export interface ModelTraits {
   readonly needsOverlap: boolean;
   /** A store usually needs a leader to satisfy this model, so it is a gap in coverage if no fault could target one. */
   readonly needsLeader: boolean;
+  /** The model that takes its place if the store promises to read a range as one snapshot. */
+  readonly snapshotVariant?: string;
 }
 
 /** For a model that asks for one order of all operations. */

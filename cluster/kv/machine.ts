@@ -79,9 +79,10 @@ export class KvMachine {
     return (this.#sessions.last(session)?.sequence ?? 0) >= sequence;
   }
 
-  /** A read of the current state: a get, or a txn of gets. */
+  /** A read of the current state: a get, a scan, or a txn of gets. */
   read(command: KvCommand): KvResult {
     if (command.f === 'get') return this.#store.get(command.key);
+    if (command.f === 'scan') return this.#store.scan(command.key, command.end);
     if (command.f === 'txn') return command.steps.map((step) => this.#store.get(step.key));
     throw new TypeError(`${command.f} is not a read`);
   }

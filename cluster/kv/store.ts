@@ -45,6 +45,11 @@ export class KvStore {
     return this.#values.get(key)?.value ?? null;
   }
 
+  scan(from: string, end: string): [string, Json][] {
+    const keys = [...this.#values.keys()].filter((key) => key >= from && key < end).sort();
+    return keys.map((key) => [key, this.get(key)]);
+  }
+
   get size(): number {
     return this.#values.size;
   }
@@ -100,6 +105,8 @@ export class KvStore {
     switch (step.f) {
       case 'get':
         return { done: true, result: this.get(step.key) };
+      case 'scan':
+        return { done: true, result: this.scan(step.key, step.end) };
       case 'put':
         this.#set(step.key, step.value, undo);
         return { done: true, result: null };

@@ -35,7 +35,8 @@ export function checkRequest(input: unknown): CheckedRequest {
 
 /** True for a command that only reads. */
 export function isRead(command: KvCommand): boolean {
-  return command.f === 'get' || (command.f === 'txn' && command.steps.every((step) => step.f === 'get'));
+  if (command.f === 'txn') return command.steps.every((step) => step.f === 'get');
+  return command.f === 'get' || command.f === 'scan';
 }
 
 function rejectRequest(id: number, problem: string): CheckedRequest {
@@ -55,7 +56,10 @@ function whyInvalidRequest(fields: Fields): string | null {
       if (!isNonNegativeInteger(fields.sequence) || fields.sequence === 0) return 'sequence must be an integer from 1';
       return whyInvalidCommand(fields.command);
     case 'read':
-      return whyInvalidCommand(fields.command) ?? (isRead(fields.command as KvCommand) ? null : 'a read may only get');
+      return (
+        whyInvalidCommand(fields.command) ??
+        (isRead(fields.command as KvCommand) ? null : 'a read may only get or scan')
+      );
     case 'admin':
       return whyInvalidAdminRequest(fields.request);
     default:
@@ -85,6 +89,8 @@ function whyInvalidStep(step: Fields): string | null {
     case 'get':
     case 'delete':
       return null;
+    case 'scan':
+      return isStringOfLength(step.end, 0, KEY_LENGTH_MAX) ? null : 'end of a scan must be a key';
     case 'put':
       return whyInvalidValue('value', step.value);
     case 'append':
@@ -102,7 +108,7 @@ function whyInvalidStep(step: Fields): string | null {
     case 'cas':
       return whyInvalidValue('expected', step.expected) ?? whyInvalidValue('value', step.value);
     default:
-      return `f must be get, put, cas, append, delete, add, increment, enqueue, dequeue, acquire, release or txn, not ${formatValue(step.f)}`;
+      return `f must be get, scan, put, cas, append, delete, add, increment, enqueue, dequeue, acquire, release or txn, not ${formatValue(step.f)}`;
   }
 }
 

@@ -61,7 +61,9 @@ export const CONVENTIONAL_OPERATIONS: TraitsByName = {
 };
 
 /** These hold only under a built-in model. Under a user's own, the names mean nothing until they are declared. */
-const FURTHER_OPERATIONS: TraitsByName = {};
+const FURTHER_OPERATIONS: TraitsByName = {
+  scan: { role: 'asks', target: 'range', argument: 'end', answer: [['key', 'value']] },
+};
 
 const BY_NAME = new Map(Object.entries({ ...CONVENTIONAL_OPERATIONS, ...FURTHER_OPERATIONS }));
 export const BUILT_IN_OPERATION_NAMES: readonly string[] = [...BY_NAME.keys()];

@@ -100,6 +100,10 @@ export function touchesKey(call: DeclaredCall, key: string | null): boolean {
   return range !== null && key !== null ? isInRange(key, range) : keysOf(call).includes(key);
 }
 
+/** Whether this is the call's own key, or one of its range. */
+export const isAboutKey = (call: DeclaredCall, key: string): boolean =>
+  call.key === key || (rangeOf(call) !== null && touchesKey(call, key));
+
 export interface Replacements {
   key?(key: string): string;
   /** Gets the value's key as it stands in the data that is being replaced. */

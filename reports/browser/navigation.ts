@@ -3,6 +3,7 @@
  * shortcuts.
  */
 
+import { isAboutKey } from '../../history/declarations/keys-and-values.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { TimelineModel } from './model.ts';
 import { findOperations } from './search.ts';
@@ -41,7 +42,8 @@ export function selectAdjacentFault({ bands, end }: TimelineModel, view: View, d
 export function selectAdjacentOperation(model: TimelineModel, view: View, direction: 1 | -1): void {
   const { selected, key, search, from, to } = view.state;
   const operations = findOperations(model, search) ?? model.page.operations;
-  const isEligible = (operation: Operation): boolean => search.trim() !== '' || key === null || operation.key === key;
+  const isEligible = (operation: Operation): boolean =>
+    search.trim() !== '' || key === null || isAboutKey(operation, key);
   const middle = (from + to) / 2;
   const selectedIndex = selected?.kind === 'op' ? selected.index : null;
   const next =

@@ -2,6 +2,7 @@
  * Lists the operations of the timeline's window in a table, for readers who can't see the canvas or want exact numbers.
  */
 
+import { isAboutKey } from '../../history/declarations/keys-and-values.ts';
 import { isPlainRead } from '../../history/declarations/questions.ts';
 import type { Operation } from '../../history/operation.ts';
 import { formatCount, pluralize } from '../../runtime/text.ts';
@@ -46,7 +47,7 @@ export function mountOperationsTable(root: HTMLElement, model: TimelineModel, vi
       (operation) =>
         operation.invokedAt <= to &&
         (operation.completedAt ?? model.end) >= from &&
-        (key === null || operation.key === key || search !== ''),
+        (key === null || isAboutKey(operation, key) || search !== ''),
     );
     const pageCount = Math.max(1, Math.ceil(inWindow.length / ROWS_MAX));
     page = Math.min(page, pageCount - 1);

@@ -26,6 +26,8 @@ import type { HuntTarget } from './target.ts';
 const FIRST_WORKLOAD_PPM = 500_000;
 
 export const isRegister = (workload: string): boolean => workloadOf({ workload }).traits.isRegister;
+export const isOptional = (workload: string): boolean => WORKLOADS.get(workload)?.traits.isOptional === true;
+
 /** False for a workload that checks only eventual consistency. */
 const isStrict = (workload: string): boolean => workloadOf({ workload }).agreesInMs === undefined;
 /** Whether the workload's locks may expire. Null if it tests no locks. */
@@ -68,7 +70,11 @@ export function chooseHostedWorkloads(target: HuntTarget): readonly string[] {
 
 export function drawWorkload(seed: number, workloads: readonly string[]): string {
   const draw = draws(seed, 'hunt.workload');
-  return pick(draw(0), chance(draw(1), FIRST_WORKLOAD_PPM) ? workloads.slice(0, 1) : workloads);
+  if (chance(draw(1), FIRST_WORKLOAD_PPM)) return pick(draw(0), workloads.slice(0, 1));
+  // Optional workloads have a draw of their own, so that adding one leaves most seeds as they were.
+  const any = pick(draw(2), workloads);
+  const usual = workloads.filter((name) => !isOptional(name));
+  return isOptional(any) || usual.length === 0 ? any : pick(draw(0), usual);
 }
 
 /** Whether a workload only asks less of the same methods than one of the others, as `g-set` does beside `set`. */

@@ -24,6 +24,7 @@ const SYSTEM_CHECKS: ResultChecks<System> = {
   // trial/spec/checked-system.ts checks these before a trial starts.
   urlsGiven: passThrough,
   isolation: passThrough,
+  rangeSnapshots: passThrough,
   failoverMs: passThrough,
   // `resolvePrograms` checks it, for YAML and client programs too.
   command: passThrough,

@@ -91,6 +91,7 @@ export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySyst
     urlsGiven: callback,
     cleanUp: callback,
     isolation: callback,
+    rangeSnapshots: z.union([z.boolean(), functionSchema]).optional(),
     failoverMs: z.union([millisecondsSchema, functionSchema], 'must be a number of milliseconds').optional(),
     recoveryMs: millisecondsSchema.min(100).optional(),
     syncsWithFsync: z.boolean().optional(),

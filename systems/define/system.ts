@@ -105,6 +105,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   cleanUp?(cluster: Cluster<O>): unknown;
   /** The isolation level that the store's transactions promise. Default: strict serializability. */
   isolation?(options: OptionValues<O>): LevelName;
+  /** True if a `scan` shows all its keys at one moment. By default, each key may be read at another. */
+  readonly rangeSnapshots?: boolean | { of(options: OptionValues<O>): boolean }['of'];
   /**
    * How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. A function receives the
    * options.
@@ -297,6 +299,8 @@ interface KnownOperations
   cas?(key: string, expected: Json, value: Json): unknown;
   /** Removes the key, which then reads as `null`. `false`, 0 and HTTP 404 mean that it was already missing. */
   delete?: Method;
+  /** `scan(from, to)` returns the keys from `from` on, without `to`, in ascending order: `[[key, value], …]`. */
+  scan?: Method;
   /** Returns the key's text, in the workload `kv`. */
   get?(key: string): unknown;
   /** Replaces the text. */

@@ -85,7 +85,12 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
       const failoverMs =
         typeof system.failoverMs === 'function' ? Math.round(system.failoverMs(options)) : system.failoverMs;
       const existingCluster = urls === undefined ? system.urls && 'file' : 'option';
-      return { ...configured, failoverMs, guarantees: { isolation: system.isolation?.(options) }, existingCluster };
+      const { rangeSnapshots } = system;
+      const guarantees = {
+        isolation: system.isolation?.(options),
+        rangeSnapshots: typeof rangeSnapshots === 'function' ? rangeSnapshots(options) : rangeSnapshots,
+      };
+      return { ...configured, failoverMs, guarantees, existingCluster };
     },
     worlds: {
       processes: capabilities,

@@ -87,6 +87,11 @@ export function createEtcdClient(node: ClientNode, isSerializable: boolean, leas
     delete: async (key: string) => {
       await requestAnyMember(node, 'kv/deleterange', { key: toBase64(key) });
     },
+    scan: async (from: string, to: string) =>
+      (await range({ key: toBase64(from), range_end: toBase64(to) })).map(({ key, value }) => [
+        fromBase64(key),
+        decodeValue(value),
+      ]),
     cas: async (key, expected, value) =>
       (await runTxn(expected === null ? ifAbsent(key) : ifEquals(key, expected), putRequest(key, value))) !== false,
     add: async (key: string, value: Json) => {

@@ -20,6 +20,7 @@ const COMMANDS: { readonly [f: string]: (key: string, value: Json) => KvCommand 
   put: (key, value) => ({ f: 'put', key, value }),
   append: (key, value) => ({ f: 'append', key, value: String(value) }),
   delete: (key) => ({ f: 'delete', key }),
+  scan: (key, value) => ({ f: 'scan', key, end: String(value) }),
   add: (key, value) => ({ f: 'add', key, value }),
   inc: (key, value) => ({ f: 'increment', key, value: Number(value ?? 1) }),
   enqueue: (key, value) => ({ f: 'enqueue', key, value }),

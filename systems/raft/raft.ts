@@ -66,7 +66,10 @@ export const raft: TrialSystem = {
   holdMs: () => 0,
   options: z.strictObject({}),
   operations: RAFT_OPERATIONS,
-  guarantees: { driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined) },
+  guarantees: {
+    rangeSnapshots: true,
+    driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined),
+  },
   selfTest: {
     bugs: {
       all: BUGS,

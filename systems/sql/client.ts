@@ -16,6 +16,8 @@ export interface SqlConnection {
   read(key: string): Promise<Json>;
   write(key: string, value: Json): Promise<unknown>;
   delete(key: string): Promise<unknown>;
+  /** The rows from `from` on, without `to`, in the order of their keys' bytes. It is one statement. */
+  scan(from: string, to: string): Promise<readonly (readonly [key: string, value: Json])[]>;
   /** Adds to the end of a list, in one statement. */
   append(key: string, value: Json): Promise<unknown>;
   close(): unknown;
@@ -73,6 +75,7 @@ export function createSqlClient(connect: () => Promise<SqlConnection>): Client {
       }),
     write: (key, value) => runTransaction((session) => session.write(key, value)).then(() => null),
     delete: (key: string) => runTransaction((session) => session.delete(key)).then(() => null),
+    scan: (from: string, to: string) => runTransaction((session) => session.scan(from, to)),
     txn: (steps: readonly TransactionStep[]) =>
       runTransaction(async (session) => {
         const completedSteps: TransactionStep[] = [];

@@ -113,6 +113,8 @@ export const mariadb = defineSystem({
     return snapshotIsolation === undefined ? product : `${product}, innodb_snapshot_isolation=${snapshotIsolation}`;
   },
   isolation: ({ isolation }) => ISOLATION_LEVELS[isolation],
+  // Only these levels read from a snapshot. A serializable read locks one row after the other.
+  rangeSnapshots: ({ isolation }) => isolation === 'read-committed' || isolation === 'repeatable-read',
   client: (server) => createSqlClient(() => connect(server)),
 });
 
@@ -140,6 +142,13 @@ async function connect(server: Server): Promise<SqlConnection> {
         JSON.stringify(value),
       ]),
     delete: (key) => connection.query(`delete from ${table} where k = ?`, [key]),
+    scan: async (from, to) => {
+      const statement = `select k, v from ${table} where k >= ? and k < ? order by k`;
+      const [rows] = await connection.query(statement, [from, to]);
+      return (rows as readonly { readonly k: string; readonly v: string }[]).map(
+        ({ k, v }) => [String(k), JSON.parse(v) as Json] as const,
+      );
+    },
     append: (key, value) =>
       connection.query(
         `insert into ${table} values (?, json_array(?)) on duplicate key update v = json_array_append(v, '$', ?)`,

@@ -73,6 +73,7 @@ export const postgres = defineSystem({
   syncsWithFsync: true,
   version: async (server) => `PostgreSQL ${(await queryOnce(server, 'show server_version')).rows[0]?.server_version}`,
   isolation: ({ isolation }) => ISOLATION_LEVELS[isolation],
+  rangeSnapshots: true,
   client: (node) => createSqlClient(() => connect(node)),
 });
 
@@ -109,6 +110,11 @@ async function connect(server: Server): Promise<SqlConnection> {
         JSON.stringify(value),
       ]),
     delete: (key) => client.query(`delete from ${table} where k = $1`, [key]),
+    scan: async (from, to) => {
+      const statement = `select k, v from ${table} where k collate "C" >= $1 and k collate "C" < $2 order by k collate "C"`;
+      const { rows } = await client.query(statement, [from, to]);
+      return rows.map(({ k, v }) => [String(k), v as Json] as const);
+    },
     append: (key, value) =>
       client.query(
         `insert into ${table} as old values ($1, jsonb_build_array($2::jsonb)) on conflict (k) do update set v = old.v || excluded.v`,

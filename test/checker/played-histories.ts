@@ -58,10 +58,18 @@ const transactions = (write: string, read: (held: number[]) => Json): ModelSubje
 });
 const registers = transactions('w', (held) => held.at(-1) ?? null);
 
+const orderedMap: ModelSubject = {
+  ...register('write', 'read'),
+  look: (held) => ['scan', 'l', held.slice(-1).map((value) => ['k', value])],
+  formed: ['scan'],
+};
+
 export const SUBJECTS: { readonly [model: string]: ModelSubject } = {
   'cas-register': register('write', 'read'),
   register: register('write', 'read'),
   kv: register('put', 'get'),
+  'ordered-map': orderedMap,
+  'ordered-map-snapshot': orderedMap,
   set: set('add'),
   'g-set': set('add'),
   'set-full': set('add'),

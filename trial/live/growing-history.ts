@@ -7,8 +7,10 @@
 import { judge, judgeOrError } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
+import { rangeOf } from '../../history/declarations/keys-and-values.ts';
 import type { Operation } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
+import { groupOfKey } from '../../workload/rotating-keys.ts';
 
 interface KeyHistory {
   readonly operations: Map<number, Operation>;
@@ -28,6 +30,14 @@ const GROWTH_FACTOR = 1.1;
  */
 function isAbsence({ shape, facts }: Anomaly, key: string | null): boolean {
   return shape === 'skipped-message' || shape === 'no-write-fits' || (key === null && facts.missing !== undefined);
+}
+
+/** Keys of one group are judged together. A range that leaves its group may touch any key, which null stands for. */
+function findPart(operation: Operation): string | null {
+  const { key } = operation;
+  const range = rangeOf(operation);
+  const group = key && groupOfKey(key);
+  return range === null || (group !== key && range.to !== group && groupOfKey(range.to) === group) ? group : null;
 }
 
 export class GrowingHistory {
@@ -67,11 +77,12 @@ export class GrowingHistory {
   *#takeGrownKeys(operations: readonly Operation[]): Generator<[key: string | null, history: Operation[]]> {
     const touched = new Map<string | null, KeyHistory>();
     for (const operation of operations) {
-      if (this.#retired.has(operation.key)) continue;
-      const key = this.#keys.get(operation.key) ?? { operations: new Map(), judgedCount: 0 };
+      const name = findPart(operation);
+      if (this.#retired.has(name)) continue;
+      const key = this.#keys.get(name) ?? { operations: new Map(), judgedCount: 0 };
       key.operations.set(operation.index, operation);
-      this.#keys.set(operation.key, key);
-      touched.set(operation.key, key);
+      this.#keys.set(name, key);
+      touched.set(name, key);
     }
     // An operation without a key, such as a transaction, may touch any of the other keys.
     if (this.#keys.has(null) && this.#keys.size + this.#retired.size > 1) return;

@@ -29,6 +29,7 @@ import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, runP
 import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
 import { findObstacleInSpec, type RenewalObstacle, tryRenewal } from './renewals/try-renewal.ts';
 import { tryDelete } from './try-delete.ts';
+import { tryExample } from './try-example.ts';
 
 /**
  * How many nodes serve each kind of operation. It holds numbers and not names, because the leader may be another node
@@ -59,6 +60,8 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   if (isTrusted) yield* awaitFirstChange(trial, initialMembers, retries);
   const clientMismatch = isTrusted ? null : yield* tryOperations(trial, initialMembers, retries);
   if (clientMismatch !== null) return { clientMismatch };
+  const misfit = trial.spec.guessedWorkload ? yield* tryExample(trial) : null;
+  if (misfit !== null) return { clientMismatch: buildPreflightMismatch(trial, misfit, misfit.expected) };
   const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);
   // Trials that begin with faults need no such test: their nodes declare their operations, and have no user's client.
   const problem = trial.workload.deletes && trialTraits(trial.spec).startsFaultFree ? yield* tryDelete(trial) : null;

@@ -9,7 +9,7 @@ import { GRANT_FORM } from '../../checker/models/lease/lease.ts';
 import { isToken } from '../../checker/models/lease/tokens.ts';
 import type { ModelTraits } from '../../checker/models/traits.ts';
 import { isOffset, isPollResult } from '../../checker/models/whole/log.ts';
-import { expectedValueOf, listWrites } from '../../history/declarations/keys-and-values.ts';
+import { expectedValueOf, listWrites, touchesKey } from '../../history/declarations/keys-and-values.ts';
 import {
   actsOn,
   isAcquire,
@@ -22,6 +22,7 @@ import {
   reportsFoundValue,
   storesValue,
 } from '../../history/declarations/questions.ts';
+import { ENTRIES_FORM, isEntryList, isRangeRead } from '../../history/declarations/range-reads.ts';
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import type { AnsweredCall } from './probe.ts';
@@ -110,6 +111,7 @@ export class ReadBackCheck {
     if (isTransaction(invocation)) return this.#checkTransaction(exchange);
     if (reportsFoundValue(invocation) || isPoll(invocation))
       return outcome === 'ok' ? this.#checkRead(invocation.key, result, exchange) : null;
+    if (isRangeRead(invocation)) return outcome === 'ok' ? this.#checkRange(exchange) : null;
     if (isReadOnlyOperation(invocation)) return null;
     if (expectedValueOf(invocation) === null && result === false && !this.#written.has(invocation.key))
       return 'true, because null stands for a key that was never written';
@@ -135,6 +137,19 @@ export class ReadBackCheck {
       const expected =
         isReadStep(step) && isChecked ? this.#checkRead(key, returnedOps[at]?.[2] ?? null, exchange) : null;
       if (expected !== null) return expected;
+    }
+    return null;
+  }
+
+  #checkRange(exchange: AnsweredCall): string | null {
+    const { result } = exchange.answer;
+    if (!isEntryList(result)) return ENTRIES_FORM;
+    const values = new Map(result);
+    const written = [...this.#written.keys()].filter((key) => touchesKey(exchange.invocation, key));
+    for (const key of new Set([...values.keys(), ...written])) {
+      if (!this.#written.has(key)) return `${ENTRIES_FORM}, with only keys that were written`;
+      const expected = this.#checkRead(key, values.get(String(key)) ?? null, exchange);
+      if (expected !== null) return `for ${key} the value ${expected}`;
     }
     return null;
   }

@@ -1,17 +1,14 @@
 /** Decides which trials delete keys. */
 
-import { supportsFunction } from '../../checker/models/history-model.ts';
-import { findBuiltInModel, LINEARIZABLE_MODELS } from '../../checker/models/registry.ts';
+import { findBuiltInModel } from '../../checker/models/registry.ts';
+import { isDelete } from '../../history/declarations/questions.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { modelOf, type SpecNames, systemOf, workloadOf } from './definitions.ts';
 import type { Spec } from './schema.ts';
 
 /** False for a user's model, which may have been written for reads and writes alone. */
 export const supportsDelete = (model: ReturnType<typeof modelOf>): boolean =>
-  model === 'auto' ||
-  LINEARIZABLE_MODELS.some(
-    (candidate) => candidate === findBuiltInModel(model) && supportsFunction(candidate, 'delete'),
-  );
+  model === 'auto' || Object.keys(findBuiltInModel(model)?.functions ?? {}).some((f) => isDelete({ f }));
 
 /**
  * The default of `spec.deletes`. It is off for the simulated built-in cluster, because deletes would change the

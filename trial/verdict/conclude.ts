@@ -17,6 +17,7 @@ import {
 } from '../../checker/vacuous.ts';
 import type { Anomaly, AnomalyShape, Coverage, PreflightMismatch, RaftClue, Verdict } from '../../checker/verdict.ts';
 import { attachTraits } from '../../history/declarations/built-in.ts';
+import { isRangeRead, splitRangeReads } from '../../history/declarations/range-reads.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { describeNeverConnected, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
@@ -291,7 +292,11 @@ function findUntested({ spec, operations, judged, faults, drive, coverage }: Tri
   // A REPL session has no concurrency, so it needs only what a history file needs. Final reads alone do not suffice.
   if (spec.byHand) return findVacuousHistoryReasons(main.some(wasAnswered) ? counted : main);
   const needsRecount = counted.length < operations.length || drive?.timedOut !== undefined;
-  const statistics = { ...judged.statistics, ...(needsRecount && countHistory(counted)) };
+  const recount = needsRecount ? countHistory(counted) : undefined;
+  const overlaps = counted.some(isRangeRead) && {
+    overlappingPairs: countHistory(splitRangeReads(counted)).overlappingPairs,
+  };
+  const statistics = { ...judged.statistics, ...recount, ...overlaps };
   const nodes = clientNodesOf(spec).length;
   const serving = Math.max(...(servingNodeCounts?.values() ?? [nodes]));
   const neverFormedCluster = coverage?.peersConnected === false && serving < nodes;

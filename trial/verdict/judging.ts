@@ -26,8 +26,9 @@ import type { Spec } from '../spec/schema.ts';
 import { clockFaultsOf, type SpecWithClocks } from './clock-faults.ts';
 
 export function buildJudgeOptions(spec: SpecWithClocks & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
-  const model = modelOf(spec);
-  const { isolation } = systemOf(spec).guarantees ?? {};
+  const { isolation, rangeSnapshots } = systemOf(spec).guarantees ?? {};
+  const usual = modelOf(spec);
+  const model = (rangeSnapshots && spec.model === undefined && modelTraits(usual).snapshotVariant) || usual;
   const hasLevels = findBuiltInModel(model)?.acceptedOptions?.includes('isolation');
   const holdMs = holdMsOf(spec);
   return {

@@ -12,6 +12,7 @@ import { isAcquire, isDelete, isRelease, microOpsOf } from '../../history/declar
 import { type Invocation, isRecord, type Json } from '../../history/operation.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { isKeptKey, isRenewedKey } from '../kept-leases.ts';
+import { groupOfKey } from '../rotating-keys.ts';
 import { invocationOf } from '../run.ts';
 import type { WorkloadTraits } from '../traits.ts';
 import type { Turn, Workload } from '../workload.ts';
@@ -124,7 +125,8 @@ export class ScriptRules {
     const { traits } = this.#workload;
     const keys = traits.expiry === 'allowed' && isKeptKey(call.key) ? [call.key as string] : listGeneratedKeys(call);
     // The trial adds deletes to the workload's own operations.
-    if (isDelete(call) && traits.deletePercent > 0) return call.key === keys[0] && call.value === null ? [] : null;
+    if (isDelete(call) && traits.deletePercent > 0)
+      return groupOfKey(String(call.key)) === keys[0] && call.value === null ? [] : null;
     // It also adds renewals, in which an owner asks again.
     if (traits.expiry === 'allowed' && isRenewedKey(call.key))
       return isAcquire(call) && typeof call.value === 'string' ? [] : null;

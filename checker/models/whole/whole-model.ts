@@ -18,8 +18,11 @@ export interface WholeModel extends NamedModel {
   /** Set if one verdict with `everyAnomaly` has an example of each kind of anomaly in the history. */
   readonly listsEveryKind?: true;
   /** Throws ModelError if the history makes no sense under this model. */
-  judge(operations: readonly Operation[], options: JudgeOptions): Verdict;
+  judge(operations: readonly Operation[], options: JudgeOptions, judgeAs?: JudgeLinearizable): Verdict;
 }
+
+/** Checks a rewritten history against the named model of a linearizable object, within the same limits. */
+export type JudgeLinearizable = (model: string, operations: readonly Operation[]) => Verdict;
 
 /**
  * What the check of one key returns:
@@ -46,7 +49,7 @@ class OutOfTime extends Error {}
 export function createPerKeyJudge(
   functions: readonly string[],
   checkKey: (keyOperations: readonly Operation[], options: KeyCheckOptions) => KeyCheckResult,
-): WholeModel['judge'] {
+): (operations: readonly Operation[], options: JudgeOptions) => Verdict {
   return (operations, options) => {
     const startedMs = performance.now();
     const { timeMs = DEFAULT_TIME_MS } = options;

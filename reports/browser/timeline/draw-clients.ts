@@ -3,6 +3,7 @@
  * Operations that don't match the search or the focused key are dimmed.
  */
 
+import { isAboutKey } from '../../../history/declarations/keys-and-values.ts';
 import { countLeading } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { formatOperationLabel } from '../../wording.ts';
@@ -53,7 +54,7 @@ export function computeEmphasis(
     const emphasisBits = new Uint8Array(operations.length);
     operations.forEach((operation, i) => {
       const hit = hits?.has(operation.index) ?? false;
-      const focused = hits === null ? key === null || operation.key === key : hit;
+      const focused = hits === null ? key === null || isAboutKey(operation, key) : hit;
       emphasisBits[i] = (core.has(operation.index) || hit ? FULL_BAR : 0) | (focused ? FOCUSED : 0);
     });
     return emphasisBits;
@@ -127,7 +128,7 @@ function barEdgesOf(pen: Pen, operation: Operation, emphasis: Emphasis): readonl
 
 function isFocused(pen: Pen, operation: Operation, emphasis: Emphasis): boolean {
   if (emphasis.found !== null) return emphasis.found.has(operation.index);
-  return pen.state.key === null || operation.key === pen.state.key;
+  return pen.state.key === null || isAboutKey(operation, pen.state.key);
 }
 
 function drawBar(pen: Pen, row: TimelineRow, operation: Operation, emphasis: Emphasis): void {

@@ -1,5 +1,6 @@
 /** Positions the timeline's rows: faults, nodes with their messages, then clients. Heights are in CSS pixels. */
 
+import { isAboutKey } from '../../../history/declarations/keys-and-values.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { formatCount } from '../../../runtime/text.ts';
@@ -89,7 +90,7 @@ export function layOutTimeline(model: TimelineModel, { key, anomaly, showsOrder 
   };
   const allLanes = model.lanes.map((_, lane) => lane);
   const lanesUsingKey = allLanes.filter(
-    (lane) => key !== null && model.lanes[lane]?.operations.some((operation) => operation.key === key),
+    (lane) => key !== null && model.lanes[lane]?.operations.some((operation) => isAboutKey(operation, key)),
   );
   const otherLanes = allLanes.filter((lane) => !lanesUsingKey.includes(lane));
   addLanes(`clients that used ${formatKeyName(key)}`, lanesUsingKey, LABELLED_ROW_HEIGHT);

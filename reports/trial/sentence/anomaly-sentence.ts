@@ -15,7 +15,7 @@ import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { isStall } from '../../../diagnosis/faults/periods.ts';
-import { findOperation } from '../../../diagnosis/record.ts';
+import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
@@ -192,7 +192,7 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
     };
   }
   if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return buildSystemStatement(context, detail);
-  const operations = roles.map((role) => [role, findOperation(data, anomaly.facts[role])] as const);
+  const operations = roles.map((role) => [role, findInAnomaly(data, anomaly, anomaly.facts[role])] as const);
   const phrases: { [role: string]: OperationPhrases } = {};
   for (const [role, operation] of operations)
     if (operation !== undefined) phrases[role] = buildPhrases(context, scale, operation, detail);
@@ -310,7 +310,7 @@ const STATE_CHARACTERS_MAX = 80;
 /** For a core that is too large to list: the answer at which every order fails. Null for other anomalies. */
 function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Detail): string | null {
   const { facts, culprit } = context.anomaly;
-  const operation = findOperation(context.data, culprit);
+  const operation = findInAnomaly(context.data, context.anomaly, culprit);
   if (operation === undefined || !Array.isArray(facts.possibleStates)) return null;
   const { outcome, result } = operation;
   const hasResult = result !== null || isPlainRead(operation);

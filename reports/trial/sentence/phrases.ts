@@ -5,6 +5,7 @@
 
 import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
 import { isBuiltInModel } from '../../../checker/models/registry.ts';
+import { rangeOf } from '../../../history/declarations/keys-and-values.ts';
 import {
   actsOn,
   isCompareAndSet,
@@ -12,6 +13,7 @@ import {
   isPlainWrite,
   isTransaction,
 } from '../../../history/declarations/questions.ts';
+import { isEntryList, isRangeRead } from '../../../history/declarations/range-reads.ts';
 import { endTimeOf, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
@@ -19,6 +21,7 @@ import {
   describeKey,
   describeRequest,
   formatClient,
+  formatEntries,
   formatValue,
   operationNounOf,
   truncateMiddle,
@@ -54,7 +57,10 @@ export function buildPhrases(
   // Don't repeat the key if the sentence already named it when describing the impossible answer.
   const impossible = context.witnesses?.impossible;
   const isKeyNamedAlready =
-    impossible !== undefined && operation.index !== impossible.index && operation.key === impossible.key;
+    impossible !== undefined &&
+    operation.index !== impossible.index &&
+    operation.key === impossible.key &&
+    rangeOf(impossible) === null;
   const call = `${formatClient(operation, notation)}'s ${describeRequest(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;
   const before = (other: OperationPhrases): string => {
     if (detail === 'short') return 'earlier';
@@ -93,6 +99,7 @@ function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation
     return operation.index === anomaly.culprit && typeof keyRead === 'string'
       ? `read ${keyRead} = ${valueRead}`
       : 'seen a newer value';
+  if (isRangeRead(operation) && isEntryList(result)) return `returned ${formatEntries(result)}`;
   const shown = isCompareAndSet(operation) ? valueShownByRefusal(operation) : undefined;
   if (shown !== undefined) return `was refused and returned ${formatValue(shown)}`;
   if (actsOn(operation, 'version')) return result === false ? 'was refused' : 'succeeded';

@@ -7,8 +7,9 @@
 import { premisesIn } from '../../../checker/explain/detection.ts';
 import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
-import { findOperation } from '../../../diagnosis/record.ts';
+import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
 import { actsOn, isPlainRead, isReadOnlyOperation, isTransaction } from '../../../history/declarations/questions.ts';
+import { isRangeRead } from '../../../history/declarations/range-reads.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import type { TimeScale } from '../../times.ts';
@@ -20,7 +21,7 @@ import { buildPhrases, type Detail, type Phrases } from './phrases.ts';
 const NAMED_MAX = 3;
 
 export const premisesOf = ({ anomaly, data }: SentenceContext): Operation[] =>
-  premisesIn(anomaly.facts).flatMap((index) => findOperation(data, index) ?? []);
+  premisesIn(anomaly.facts).flatMap((index) => findInAnomaly(data, anomaly, index) ?? []);
 
 /**
  * A loss is described by the lost write and a read that returned an older write's value. If the two writes overlap,
@@ -76,7 +77,8 @@ const hasEndedBefore = (operation: Operation, other: Operation): boolean =>
 function describeWithOutcome({ operation, call, answered }: Phrases): string {
   const { outcome, result } = operation;
   if (outcome === 'info') return `${call} may have taken effect`;
-  if (isPlainRead(operation) || (actsOn(operation, 'set') && isReadOnlyOperation(operation))) return answered();
+  if (isPlainRead(operation) || isRangeRead(operation) || (actsOn(operation, 'set') && isReadOnlyOperation(operation)))
+    return answered();
   if (isObservedMismatch(operation) || result === false) return `${call} was refused`;
   return isTransaction(operation) || result === null || result === true ? `${call} succeeded` : answered();
 }

@@ -8,7 +8,7 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import type { HeadlineFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
 import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
-import { findOperation } from '../../../diagnosis/record.ts';
+import { findInAnomaly } from '../../../diagnosis/record.ts';
 import { dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { capitalize, truncateMiddle } from '../../wording.ts';
@@ -58,7 +58,7 @@ function describeMissingWrite(context: SentenceContext, missing: MissingWrite, h
 function describeWithFault(context: SentenceContext): string {
   const { data, anomaly } = context;
   const { lead } = buildStatement(context, chooseAnomalyScale(data, anomaly), 'short');
-  const culprit = context.witnesses?.impossible ?? findOperation(data, anomaly.culprit);
+  const culprit = context.witnesses?.impossible ?? findInAnomaly(data, anomaly, anomaly.culprit);
   const node = truncate(culprit?.node ?? '', 24);
   const claim = lead.includes(node) ? lead : `${lead} (seen via ${node})`;
   const { headline, recentCrash } = context.faults;

@@ -10,6 +10,7 @@ import { blocksLinks, delaysMessages, filtersMessages, freezesNodes, isConfined 
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS, type SpecNames, systemOf } from '../../../trial/spec/definitions.ts';
 import { parseExpectations } from '../../../trial/spec/expect.ts';
+import { isFileName } from '../../../trial/spec/file-name.ts';
 import { explainExcludedFaults, listPossibleFaults, requireHostSupport } from '../../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -21,7 +22,7 @@ import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
 import type { HuntTarget } from '../target.ts';
-import { chooseClaimedWorkloads, isRegister } from '../workloads.ts';
+import { chooseClaimedWorkloads, isOptional, isRegister } from '../workloads.ts';
 
 const namesSchema = z.array(z.string().max(1000)).max(100);
 
@@ -126,13 +127,15 @@ async function discoverWorkloads(
   leftOut: Record<string, string>,
 ): Promise<string[]> {
   const { operations } = systemOf(baseSpec);
-  if (operations !== undefined) return chooseClaimedWorkloads(baseSpec, operations);
+  const known = operations && chooseClaimedWorkloads(baseSpec, operations);
+  if (known !== undefined && !(isFileName(baseSpec.system) && known.some(isOptional))) return known;
   const runPlanningTrial = (workload: string, onlyStart: boolean) => {
     const { keys: _, operationsPerKey: __, ...rest } = baseSpec;
-    const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [] });
+    const guess = isOptional(workload) && { guessedWorkload: true };
+    const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [], ...guess });
     return runner.run(spec, { purpose: 'planning', tally, onlyStart, signal });
   };
-  const methods = (await runPlanningTrial(baseSpec.workload, true))?.methods?.offered;
+  const methods = operations ?? (await runPlanningTrial(baseSpec.workload, true))?.methods?.offered;
   // The hunt's first trial will show, with a report, why the system does not start.
   if (methods === undefined) return [baseSpec.workload];
   const fitting = chooseClaimedWorkloads(baseSpec, new Set(methods));

@@ -204,6 +204,10 @@ export const descriptionSchema = z
       .preprocess((name) => normalizeLevelName(String(name)), z.enum(LEVEL_NAMES))
       .optional()
       .describe('The isolation level that its transactions promise. Default: `strict-serializable`.'),
+    rangeSnapshots: z
+      .boolean()
+      .optional()
+      .describe('True if a `scan` shows all its keys at one moment. By default, each key may be read at another.'),
     raft: systemFields.raft.describe(
       'True if `status` gives a Raft role and term. Two leaders of one term are then a violation, and so is a former leader that serves in a lower term.',
     ),

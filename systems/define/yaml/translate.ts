@@ -51,6 +51,7 @@ export function translateDescription(description: SystemDescription, folder: str
     namedNodes: findNamedNodes(description),
     ...(roles && { roles: Object.fromEntries(roleEntries) }),
     ...(isolation && { isolation: () => isolation }),
+    ...(description.rangeSnapshots && { rangeSnapshots: true }),
     ...(version?.includes('{') && { version: (node: Node) => expandPlaceholders(version, { node, lists }) }),
     ...(afterHealing && { afterHealing: createClusterStep(afterHealing) }),
     ...(admin && {

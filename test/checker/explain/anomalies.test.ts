@@ -16,7 +16,7 @@ import { parseExpectations } from '../../../trial/spec/expect.ts';
 const FILE = fileURLToPath(new URL('./anomalies.txt', import.meta.url));
 
 const MS = 1e6;
-const LINE = /^(\d+) (?:(\w+): )?(\S+)(?: (?!→)(\S.*?))?(?: → (.*?))? @(\d+)-(\d+)(?: (ok|info|fail)(?: (.*))?)?$/;
+const LINE = /^(\d+) (?:([\w-]+): )?(\S+)(?: (?!→)(\S.*?))?(?: → (.*?))? @(\d+)-(\d+)(?: (ok|info|fail)(?: (.*))?)?$/;
 
 function operationOf(line: string, usualKey: string | null): Omit<Operation, 'index'> {
   const [, process, key = usualKey, f = '', value, result, from, to, outcome = 'ok', error = null] =

@@ -3,6 +3,7 @@
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
 import { below, draws } from '../../../seed/draw.ts';
 import type { KnownWorkload } from '../../../workload/registry.ts';
+import { groupOfKey } from '../../../workload/rotating-keys.ts';
 import { WorkloadRun } from '../../../workload/run.ts';
 import type { StoreStateMachine } from './stores.ts';
 
@@ -94,7 +95,8 @@ function addFlaw(store: StoreStateMachine, flaw: Outage['flaw'], from: number, a
   const versions = new Map<string | null, Json[]>();
   let hasStruck = false;
   return (request: Operation, isAnswered: boolean): Json => {
-    const states = versions.get(request.key) ?? [null];
+    const group = request.key && groupOfKey(request.key);
+    const states = versions.get(group) ?? [null];
     const right = store(states.at(-1) ?? null, request);
     let [state, result] = right;
     if (isAnswered && !hasStruck && request.index >= from) {
@@ -105,7 +107,7 @@ function addFlaw(store: StoreStateMachine, flaw: Outage['flaw'], from: number, a
       if (flaw === 'garbled') result = garble(result);
       hasStruck = JSON.stringify([state, result]) !== JSON.stringify(right);
     }
-    if (state !== states.at(-1)) versions.set(request.key, [...states.slice(-age), state]);
+    if (state !== states.at(-1)) versions.set(group, [...states.slice(-age), state]);
     return result;
   };
 }

@@ -5,6 +5,7 @@ import { judge } from '../../../checker/judge.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { type KnownWorkload, WORKLOADS } from '../../../workload/registry.ts';
+import { scan } from '../../../workload/scan.ts';
 import { seriesLength } from '../../series-length.ts';
 import { FLAWS, type Outage, runThroughOutages } from './outage.ts';
 import { BANK_TOTAL, LINEARIZABLE, STORES, type StoreStateMachine, withoutUpdateResults } from './stores.ts';
@@ -20,7 +21,9 @@ async function judgeOutage(workload: KnownWorkload, outage: Outage) {
   return { store, history, verdict: await judge(history, { model, ...(model === 'bank' && { total: BANK_TOTAL }) }) };
 }
 
-it.each(ALL)('$name is decided with up to 200 timeouts on a key', async (workload) => {
+const SNAPSHOT_SCANS = { ...scan, name: 'snapshot scan', model: 'ordered-map-snapshot' };
+
+it.each([...ALL, SNAPSHOT_SCANS])('$name is decided with up to 200 timeouts on a key', async (workload) => {
   let violations = 0;
   for (let seed = 0; seed < Math.max(3, SEEDS); seed++)
     // The first three seeds cover both sizes and both kinds of store. A short series tries flaws there only until one

@@ -35,6 +35,15 @@ const registers: StoreStateMachine = (state, { value }) => {
   return [held, result];
 };
 
+const orderedMap: StoreStateMachine = (state, { f, key, value }) => {
+  const held = (state ?? {}) as { [key: string]: Json };
+  if (f !== 'scan') return [{ ...held, [String(key)]: value }, null];
+  const entries = Object.entries(held).filter(
+    ([name, found]) => name >= String(key) && name < String(value) && found !== null,
+  );
+  return [state, entries.sort(([a], [b]) => (a < b ? -1 : 1))];
+};
+
 export const BANK_TOTAL = 80_000;
 
 const bank: StoreStateMachine = (state, { f, value }) => {
@@ -82,6 +91,8 @@ export const STORES: { readonly [model: string]: StoreStateMachine } = {
   broadcast: set,
   jobs: set,
   echo: (state, { value }) => [state, value],
+  'ordered-map': orderedMap,
+  'ordered-map-snapshot': orderedMap,
   lease,
   bank,
   log,

@@ -33,6 +33,7 @@ export const values: fc.Arbitrary<Json> = fc.oneof(someValues, someValues, fc.js
 
 export const steps: fc.Arbitrary<KvStep> = fc.oneof(
   fc.record({ f: fc.constant('get' as const), key: keys }),
+  fc.record({ f: fc.constant('scan' as const), key: keys, end: keys }),
   fc.record({ f: fc.constant('put' as const), key: keys, value: values }),
   fc.record({ f: fc.constant('cas' as const), key: keys, expected: values, value: values }),
   fc.record({ f: fc.constant('append' as const), key: keys, value: fc.constantFrom('', 'p', 'q\ud800') }),

@@ -81,6 +81,10 @@ export class NaiveMachine {
     switch (step.f) {
       case 'get':
         return { result: old };
+      case 'scan': {
+        const inRange = this.pairs.filter(([key]) => key >= step.key && key < step.end);
+        return { result: inRange.sort(([a], [b]) => (a < b ? -1 : 1)) };
+      }
       case 'put':
         this.#put(step.key, step.value);
         return { result: null };

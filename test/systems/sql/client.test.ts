@@ -16,6 +16,7 @@ function database(broken: Partial<SqlConnection> = {}) {
       read: async (key) => rows.get(key) ?? null,
       write: async (key, value) => rows.set(key, value),
       delete: async (key) => rows.delete(key),
+      scan: async (from, to) => [...rows].filter(([key]) => key >= from && key < to),
       append: async (key, value) => rows.set(key, [...((rows.get(key) as Json[]) ?? []), value]),
       close: () => said.push('close'),
       ...broken,

@@ -1,0 +1,121 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { judgeOrError } from '../../../../checker/judge.ts';
+import type { Json, Operation } from '../../../../history/operation.ts';
+import { GrowingHistory } from '../../../../trial/live/growing-history.ts';
+
+const KEYS = ['k1-a', 'k1-b', 'k1-c'];
+const BOUNDS = [...KEYS, 'k1-z'];
+type State = { readonly [key: string]: Json };
+
+const entriesIn = (state: State, from: string, to: string): [string, Json][] =>
+  KEYS.filter((key) => key >= from && key < to && (state[key] ?? null) !== null).map((key) => [
+    key,
+    state[key] ?? null,
+  ]);
+
+const callArbitrary = fc.record({
+  f: fc.constantFrom('write', 'write', 'delete', 'scan', 'scan'),
+  position: fc.constantFrom(0, 0, 1, 2),
+  length: fc.constantFrom(3, 3, 2, 1),
+  before: fc.nat(25),
+  after: fc.nat(25),
+  fate: fc.constantFrom('ok', 'ok', 'ok', 'ok', 'timed out', 'timed out and dropped', 'refused'),
+  /** For a scan: by how many changes its view of each key lags. */
+  lags: fc.array(fc.constantFrom(0, 0, 0, 1, 2), { minLength: 3, maxLength: 3 }),
+  garble: fc.constantFrom(...Array.from({ length: 20 }, () => null), 'reversed', 'with end', 'doubled'),
+});
+
+/** The calls take effect in their order, and overlap their neighbours. */
+const histories = fc.array(callArbitrary, { minLength: 1, maxLength: 8, size: 'max' }).map((calls) => {
+  const states: State[] = [{}];
+  const operations = calls.map(({ f, position, length, before, after, fate, lags, garble }, at) => {
+    const key = KEYS[position] as string;
+    const to = BOUNDS[Math.min(position + length, KEYS.length)] as string;
+    const value = f === 'scan' ? to : f === 'write' ? at + 1 : null;
+    if (f !== 'scan' && (fate === 'ok' || fate === 'timed out')) states.push({ ...states.at(-1), [key]: value });
+    const view = Object.fromEntries(
+      KEYS.map((name, slot) => [name, states.at(-1 - (lags[slot] ?? 0))?.[name] ?? null]),
+    );
+    const entries = entriesIn(view, key, garble === 'with end' ? `${to}~` : to);
+    const listed =
+      garble === 'reversed' ? entries.toReversed() : garble === 'doubled' ? [...entries, ...entries] : entries;
+    const outcome = fate === 'ok' ? 'ok' : fate === 'refused' ? 'fail' : 'info';
+    const times = {
+      invokedAt: 100 + 10 * at - (f === 'scan' ? 3 * before : before % 6),
+      completedAt: 100 + 10 * at + (f === 'scan' || fate !== 'ok' ? after : after % 9),
+    };
+    const result = f === 'scan' && outcome === 'ok' ? listed : null;
+    return { process: at, f, key, value, outcome, result, error: null, node: null, ...times } as const;
+  });
+  return operations
+    .sort((a, b) => a.invokedAt - b.invokedAt)
+    .map((operation, index): Operation => ({ ...operation, index }));
+});
+
+/** Tries every order, looking only at `keys`. */
+function hasOrder(pending: readonly Operation[], state: State, keys: readonly string[]): boolean {
+  if (pending.every(({ outcome }) => outcome === 'info')) return true;
+  return pending.some((next) => {
+    if (pending.some(({ outcome, completedAt }) => outcome === 'ok' && Number(completedAt) < next.invokedAt))
+      return false;
+    const rest = pending.filter((other) => other !== next);
+    if (next.f !== 'scan') return hasOrder(rest, { ...state, [String(next.key)]: next.value }, keys);
+    const select = (entries: Json) => String((entries as [string, Json][]).filter(([key]) => keys.includes(key)));
+    return (
+      select(next.result) === select(entriesIn(state, String(next.key), String(next.value))) &&
+      hasOrder(rest, state, keys)
+    );
+  });
+}
+
+function isValid(history: readonly Operation[], needsSnapshots: boolean): boolean {
+  const calls = history.filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && f !== 'scan'));
+  const isListedRightly = ({ key, value, result }: Operation): boolean =>
+    String(result) === String(entriesIn(Object.fromEntries(result as [string, Json][]), String(key), String(value)));
+  if (!calls.filter(({ f }) => f === 'scan').every(isListedRightly)) return false;
+  return needsSnapshots ? hasOrder(calls, {}, KEYS) : KEYS.every((key) => hasOrder(calls, {}, [key]));
+}
+
+it('both models agree with a search through every order, and name only recorded operations', () => {
+  const kinds = new Set<string>();
+  fc.assert(
+    fc.property(histories, fc.boolean(), (history, needsSnapshots) => {
+      const verdict = judgeOrError(history, { model: needsSnapshots ? 'ordered-map-snapshot' : 'ordered-map' });
+      if (verdict instanceof Error) throw verdict;
+      expect(verdict.outcome).toBe(isValid(history, needsSnapshots) ? 'pass' : 'violation');
+      kinds.add(verdict.anomalies[0]?.shape ?? 'pass');
+      const named = verdict.anomalies.flatMap(({ core, culprit }) => [...core, culprit ?? 0]);
+      expect(named.filter((index) => history[index] === undefined)).toEqual([]);
+    }),
+    { numRuns: 3000, unbiased: true },
+  );
+  const wanted = ['pass', 'key-outside-range', 'unsorted-range', 'range-not-snapshot', 'stale-read', 'nil-after-write'];
+  expect([...kinds]).toEqual(expect.arrayContaining(wanted));
+});
+
+it('a running trial is stopped only by what the whole history shows', () => {
+  fc.assert(
+    fc.property(histories, (history) => {
+      const isRejected = new GrowingHistory({ model: 'ordered-map' }, 500).addAndReject(history);
+      if (isRejected) expect(isValid(history, false)).toBe(false);
+    }),
+    { numRuns: 300 },
+  );
+});
+
+it.each([
+  { deletedAt: 2, shape: 'deleted-key-listed' },
+  { deletedAt: 5, shape: undefined },
+])('a key without a value is wrong only if it was deleted before the scan: $deletedAt', ({ deletedAt, shape }) => {
+  const calls = [
+    { f: 'write', value: 1, result: null, invokedAt: 0, completedAt: 1 },
+    { f: 'delete', value: null, result: null, invokedAt: 2, completedAt: deletedAt },
+    { f: 'scan', value: 'z', result: [['a', null]], invokedAt: 4, completedAt: 6 },
+  ];
+  const history = calls.map(
+    (call, index): Operation => ({ ...call, index, process: index, key: 'a', outcome: 'ok', error: null, node: null }),
+  );
+  const verdict = judgeOrError(history, { model: 'ordered-map' });
+  expect(verdict instanceof Error ? verdict : verdict.anomalies[0]?.shape).toBe(shape);
+});
