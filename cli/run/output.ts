@@ -35,6 +35,7 @@ import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
 import { chooseDefaultFaults, explainExcludedFaults, LEFT_OUT_OF_ALL } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
+import { buildJudgeOptions } from '../../trial/verdict/judging.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { print, printJson, printProblem } from '../output/print.ts';
@@ -65,7 +66,9 @@ export function describeTrialStart(
   const omitted = new Set([...leftOut, ...explained.map(([name]) => name)]);
   const without = omitted.size === 0 ? '' : ` (left out: ${[...omitted].join(', ')})`;
   const consistencyModel = spec.expect === undefined ? '' : `, consistency model ${spec.expect}`;
-  const judged = escapeToOneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${consistencyModel}`);
+  const judged = escapeToOneLine(
+    `workload ${spec.workload}, model ${nameOfModel(buildJudgeOptions(spec).model)}${consistencyModel}`,
+  );
   const nodes = systemOf(spec).roles === undefined ? pluralize(spec.nodes, 'node') : nodesOf(spec).join(', ');
   const date = dateToMs(spec.date) === undefined ? '' : `, date ${spec.date}`;
   return (
