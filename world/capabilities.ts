@@ -12,7 +12,7 @@ const CAPABILITIES_BY_CONTROL = {
   links: ['links'],
   crashes: ['kill'],
   crashPoints: ['crash-points'],
-  cleanStops: ['clean-stop'],
+  cleanStops: ['sigterm'],
   pauses: ['pause'],
   timerClocks: ['clock'],
   wallClocks: ['wall-clock'],

@@ -43,7 +43,7 @@ export const cleanStop: Fault = {
       label: 'clean stop',
     },
   },
-  needs: ['clean-stop', 'kill'],
+  needs: ['sigterm', 'kill'],
   paramsSchema: schema,
   leaderParams: { target: 'leader' },
   draw(draw, occurrence, nodes) {

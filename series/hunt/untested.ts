@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../history/lists.ts';
-import { crashesOnly, dropsUnsynced, freezesNodes } from '../../nemesis/lookup.ts';
+import { crashesOnly, dropsUnsynced, freezesNodes, stopsCleanly } from '../../nemesis/lookup.ts';
 import { describeGaps } from '../../reports/shared-gaps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
@@ -47,8 +47,14 @@ export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
     untested: findUntested(hunt, tally),
     leftOut: Object.fromEntries(reasons.filter(([name]) => !hasHappened(name))),
     untestedMethods: tally.gaps.untestedMethods.filter((name) => offered.has(name)),
-    gaps: describeGaps({ ...tally.gaps.shared, uncalledMethods: [] }),
+    gaps: [...explainUntestedStops(hunt, tally), ...describeGaps({ ...tally.gaps.shared, uncalledMethods: [] })],
   };
+}
+
+/** A store that never closes may still pass. A longer hunt would not help, so the pass says what happened. */
+function explainUntestedStops(hunt: Hunt, { tested, vacuous }: Tally): string[] {
+  const untested = listPlannedFaults(hunt).filter((name) => stopsCleanly(name) && !tested.has(name));
+  return untested.flatMap((name) => vacuous.get(`fault-without-effect ${name}`)?.text ?? []);
 }
 
 type LeftOutEntry = readonly [name: string, why: string];

@@ -117,7 +117,7 @@ function capabilitiesOf(system: AnySystem): ReadonlySet<Capability> {
   const adminAbilities = listAdminAbilities(system);
   if (system.urls !== undefined) return new Set([...remoteCapabilities(system), ...adminAbilities]);
   const links: Capability[] = hasLinks(system) ? ['links', ...ONLY_WITH_PROXIES] : [];
-  return new Set([...links, ...MACHINE_CAPABILITIES, 'clean-stop', 'clients', ...adminAbilities]);
+  return new Set([...links, ...MACHINE_CAPABILITIES, 'sigterm', 'clients', ...adminAbilities]);
 }
 
 /** Simulated links also carry datagrams, which are single messages. */

@@ -134,6 +134,12 @@ export const SIMULATED_NODES: FoundCases = {
 };
 
 export const SIMULATED_PROGRAMS: FoundCases = {
+  'sound servers that exit without their primary, in clean stops and pauses': {
+    fields: { ...SIMULATED, description: 'javascript', quirks: ['needs-primary'], faults: ['clean-stop', 'pause'] },
+    patience: 4,
+    outcome: 'pass',
+    says: /^PASS/,
+  },
   'a role that changes after the last regular poll': { fields: CHANGES_ROLE, outcome: 'violation', says: /VIOLATION/ },
   'a client that falls out of step after a large answer': {
     fields: { description: 'javascript', mistake: 'client-falls-out-of-step' },

@@ -34,8 +34,9 @@ export class ClosingHistory {
 
   noteLate(limitNs: number, state: NodeState): Closing {
     const isPaused = state === 'paused';
+    const status = isPaused ? 'paused' : `${this.#wasLate ? 'once more ' : ''}still running`;
+    const note = `was ${status} ${limitNs / SECOND} s after SIGTERM, and was killed`;
     this.#wasLate ||= !isPaused;
-    const note = `was ${isPaused ? 'paused' : 'still running'} ${limitNs / SECOND} s after SIGTERM, and was killed`;
     return { outcome: 'late', note };
   }
 }

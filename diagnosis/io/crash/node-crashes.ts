@@ -20,7 +20,7 @@ export interface NodeRun {
   /** Each is Infinity if it never happened. */
   readonly servedAt: number;
   readonly exitedAt: number;
-  readonly endedBy: 'kill' | 'power-cut' | 'clean-stop' | 'exit';
+  readonly endedBy: 'kill' | 'power-cut' | 'closing' | 'exit';
   /** Whether Ordeal caused or allowed the exit. */
   readonly wasStopped: boolean;
   readonly calls: readonly StorageEvent[];
@@ -70,7 +70,7 @@ function listRuns({ nodeEvents }: TrialRecord, node: string, events: readonly Io
       startedAt: start.at,
       servedAt: during.find(({ kind }) => kind === 'serving')?.at ?? Infinity,
       exitedAt: exit?.at ?? Infinity,
-      endedBy: exit?.detail?.closed ? 'clean-stop' : abruptEnd,
+      endedBy: exit?.detail?.closed ? 'closing' : abruptEnd,
       wasStopped,
       calls: calls.splice(0, callCount),
     };

@@ -30,7 +30,7 @@ const SPECIAL_FILES = new Map([
   ['(deleted)', 'a deleted file'],
 ]);
 const FILE_NAME_MAX = 56;
-const FAULT_OF_CAUSE = { kill: crashesOnly, 'power-cut': dropsUnsynced, 'clean-stop': stopsCleanly };
+const FAULT_OF_CAUSE = { kill: crashesOnly, 'power-cut': dropsUnsynced, closing: stopsCleanly };
 
 export function findCrashWords({ cause }: NodeCrash): Pick<StopWords, 'noun' | 'happened'> {
   const fault = cause === 'exit' ? null : findBuiltInFault(FAULT_OF_CAUSE[cause]);

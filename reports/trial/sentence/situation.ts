@@ -122,8 +122,8 @@ function describeInterveningFaults(
     const were = targets.length > 1 ? 'were' : 'was';
     const restartNote =
       endedAt !== null && haveAllRestarted(fault) ? `, and ${were} serving again by ${formatTime(endedAt, scale)}` : '';
-    const [stopped, stop] = stopsCleanly(fault) ? ['stopped cleanly', 'SIGTERM'] : ['killed', 'kill'];
-    return `${capitalize(truncate(subject, 80))} ${were} ${stopped} ${order} (${ack}, ${stop} at ${formatTime(at, scale)})${restartNote}.`;
+    const stopped = stopsCleanly(fault) ? 'stopped cleanly' : 'killed';
+    return `${capitalize(truncate(subject, 80))} ${were} ${stopped} ${order} (${ack}, ${stopsCleanly(fault) ? 'SIGTERM at' : 'kill at'} ${formatTime(at, scale)})${restartNote}.`;
   });
 }
 

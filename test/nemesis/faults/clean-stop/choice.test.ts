@@ -1,12 +1,16 @@
 /** Who gets clean stops, and who does not. */
 
 import { expect, it } from 'vitest';
+import { because } from '../../../../history/reasons/reason.ts';
 import { faultTraits, stopsCleanly } from '../../../../nemesis/lookup.ts';
 import { paramsOf } from '../../../../nemesis/scheduling/params.ts';
 import { NO_TRAITS } from '../../../../nemesis/traits.ts';
 import { buildSeedSpec, type Hunt } from '../../../../series/hunt/hunt.ts';
 import { planHunt } from '../../../../series/hunt/processes/plan.ts';
+import { SeedOrder } from '../../../../series/hunt/processes/seed-order.ts';
+import { findOmissions } from '../../../../series/hunt/untested.ts';
 import { withRunner } from '../../../../series/runner.ts';
+import { summarizeWithoutVerdict } from '../../../../series/summary.ts';
 import { Tally } from '../../../../series/tally.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { BUILT_IN_DEFINITIONS, namedSystem } from '../../../../trial/spec/definitions.ts';
@@ -30,6 +34,25 @@ it.each(['processes', 'simulator'] as const)('a plain hunt in the world %s soon 
   const stops = (await listHuntFaults({ system: 'etcd', nodes: 3 }, world)).filter(stopsCleanly).map(paramsOf);
   expect(stops[0]?.target).toBe('all');
   expect(new Set(stops.slice(1, 4).map(({ order }) => order?.[0])).size).toBe(3);
+});
+
+it('a hunt on processes tries it only once on a store that never closes, and says what happened', () => {
+  const plan = { workloads: ['register'], sizes: [1], faults: ['kill', 'clean-stop'], timeMs: null, leftOut: {} };
+  const hunt: Hunt = { kind: 'processes', world: 'processes', target: { system: 'etcd' }, bugs: [], plan };
+  const tally = new Tally();
+  const order = new SeedOrder(hunt, tally, { from: 1, end: 60, endsAt: Infinity, startMs: 0 });
+  const noEffect = because('fault-without-effect', { name: 'clean-stop', times: 3, why: ': n1 was still running' });
+  const stopping: number[] = [];
+  for (let seed = order.next(); seed !== null; seed = order.next()) {
+    const hasStops = buildSeedSpec(seed, hunt).schedule.some(stopsCleanly);
+    if (hasStops) {
+      stopping.push(seed);
+      tally.add(summarizeWithoutVerdict({ seed, world: 'processes' }, 'vacuous', noEffect));
+    }
+    order.recordEnd(seed, hasStops ? 'vacuous' : 'pass');
+  }
+  expect({ stopping, preventsPass: tally.untested }).toEqual({ stopping: [5], preventsPass: [] });
+  expect(findOmissions(hunt, tally).gaps).toContainEqual(expect.stringContaining('n1 was still running'));
 });
 
 it('"all" does not include it', async () => {
