@@ -136,7 +136,7 @@ export const SIMULATED_NODES: FoundCases = {
 export const SIMULATED_PROGRAMS: FoundCases = {
   'sound servers that exit without their primary, in clean stops and pauses': {
     fields: { ...SIMULATED, description: 'javascript', quirks: ['needs-primary'], faults: ['clean-stop', 'pause'] },
-    patience: 4,
+    patience: 2,
     outcome: 'pass',
     says: /^PASS/,
   },
