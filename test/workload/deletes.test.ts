@@ -27,7 +27,7 @@ const inTurn = (...steps: [f: string, value: Json, more?: Partial<Operation>][])
 it('a plain hunt sends every command of the built-in cluster', () => {
   // A new command is a type error here.
   const sent: Record<KvCommand['f'], number> = {
-    ...{ get: 0, put: 0, cas: 0, append: 0, delete: 0, txn: 0 },
+    ...{ get: 0, scan: 0, put: 0, cas: 0, append: 0, delete: 0, txn: 0 },
     ...{ add: 0, increment: 0, enqueue: 0, dequeue: 0, acquire: 0, release: 0 },
   };
   const intercept = (command: KvCommand): KvCommand => {
