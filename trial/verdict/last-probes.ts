@@ -8,6 +8,7 @@ import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { judge } from '../../checker/judge.ts';
 import { shortJson } from '../../checker/models/history-model.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { rangeOf } from '../../history/declarations/keys-and-values.ts';
 import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Operation } from '../../history/operation.ts';
 import { buildVerdictReasons, hasReason, reasonsOf } from '../../history/reasons/reason.ts';
@@ -31,8 +32,10 @@ export async function judgeLastProbes(
 
   const all = [...operations, ...probes];
   const keys = new Set(informative.map(({ key }) => key));
-  // An operation without a key may touch any other.
-  const related = all.some(({ key }) => key === null) ? all : all.filter(({ key }) => keys.has(key));
+  // An operation without a key may touch any other, and so may one that reads a range.
+  const related = all.some((operation) => operation.key === null || rangeOf(operation) !== null)
+    ? all
+    : all.filter(({ key }) => keys.has(key));
   const probeVerdict = await judge(related, {
     ...judgeOptions,
     ...(judgeOptions.model === 'auto' && { model: historyVerdict.model }),
