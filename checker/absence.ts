@@ -46,7 +46,8 @@ export function describeRecoveryWait({
   facts: { waitedMs },
 }: Pick<Anomaly, 'shape' | 'facts'>): string | null {
   if (typeof waitedMs !== 'number') return null;
-  if (anomalyKind === 'job-never-done') return `Ordeal had waited ${waitedMs / 1000} s (--recovery-time).`;
+  if (anomalyKind === 'job-never-done' || anomalyKind === 'stalled-watch')
+    return `Ordeal had waited ${waitedMs / 1000} s (--recovery-time).`;
   const isLoss = LOSS_KINDS.includes(anomalyKind) || anomalyKind === 'lost-commit';
   const state = isLoss ? 'not there' : 'wrong';
   return `It was still ${state} after ${waitedMs / 1000} s (--recovery-time).`;

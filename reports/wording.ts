@@ -14,10 +14,12 @@ import {
   stepNameOf,
 } from '../history/declarations/questions.ts';
 import { isEntryList, isRangeRead, type RangeEntry } from '../history/declarations/range-reads.ts';
+import { isWatch, startRevisionOf } from '../history/declarations/watches.ts';
 import { type Notation, replaceProcessMentions } from '../history/notation.ts';
 import { isFinalRead, isRecord, type Json, type Operation } from '../history/operation.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { formatCount, joinWithAnd, truncate, VALUE_CHARACTERS_MAX } from '../runtime/text.ts';
+import { formatWatchLabel } from './watch-label.ts';
 
 /** Character limits for lists of keys and of transaction steps. Items beyond the limit are only counted. */
 const KEYS_CHARACTERS_MAX = 40;
@@ -137,6 +139,7 @@ export function describeRequest(operation: Operation): string {
   if (isPlainRead(operation) || isDelete(operation)) return `${noun}${of}`;
   if (isPlainWrite(operation) || actsOn(operation, 'text'))
     return `${noun} of ${formatValue(argument)}${key === null ? '' : ` to ${describeKey(key)}`}`;
+  if (isWatch(operation) && Array.isArray(argument)) return `${noun} after revision ${startRevisionOf(operation)}`;
   const range = rangeOf(operation);
   if (range !== null) return `${noun}${of} up to ${describeKey(range.to)}`;
   const on = key === null ? '' : ` on ${describeKey(key)}`;
@@ -155,6 +158,7 @@ const returnsValue = declaresRole('reads', 'asks', 'takes', 'issues');
 
 /** Returns a short label for an operation's bar, e.g. "read → 12", "cas 3→4 ✗" or "write 7 ?". */
 export function formatOperationLabel(operation: Operation): string {
+  if (isWatch(operation) && rangeOf(operation) !== null) return formatWatchLabel(operation);
   const cas = isCompareAndSet(operation) ? asPair(operation.value) : null;
   // Bars are short, so keep the abbreviation. The caption explains "cas".
   let text =

@@ -11,6 +11,7 @@ import { OBJECT_KINDS } from '../checker/explain/kinds/objects.ts';
 import { REGISTER_KINDS } from '../checker/explain/kinds/registers.ts';
 import { INVARIANTS } from '../checker/explain/kinds/system.ts';
 import { TRANSACTION_KINDS } from '../checker/explain/kinds/transactions.ts';
+import { WATCH_KINDS } from '../checker/explain/kinds/watches.ts';
 import { ANOMALY_KINDS, type AnomalyKindName } from '../checker/explain/kinds.ts';
 
 const BEGIN = '<!-- anomalies: npx tsx scripts/write-reading-a-report.ts -->';
@@ -28,6 +29,7 @@ const GROUPS: readonly { readonly title: string; readonly names: readonly string
   { title: 'Registers, keys and texts', names: Object.keys(REGISTER_KINDS) },
   { title: 'Queues, stacks, sets, counters and locks', names: Object.keys(OBJECT_KINDS) },
   { title: 'Logs', names: Object.keys(LOG_KINDS) },
+  { title: 'Watches', names: Object.keys(WATCH_KINDS) },
   { title: 'Transactions', names: Object.keys({ ...TRANSACTION_KINDS, ...ISOLATION_KINDS }) },
 ];
 

@@ -9,12 +9,14 @@ import { REGISTER_KINDS, REPLACED_TWICE } from './kinds/registers.ts';
 import { SESSION_KINDS } from './kinds/sessions.ts';
 import { INVARIANTS, SYSTEM_KINDS } from './kinds/system.ts';
 import { TRANSACTION_KINDS } from './kinds/transactions.ts';
+import { WATCH_KINDS } from './kinds/watches.ts';
 
 export const ANOMALY_KINDS = {
   ...REGISTER_KINDS,
   ...SESSION_KINDS,
   ...OBJECT_KINDS,
   ...LOG_KINDS,
+  ...WATCH_KINDS,
   ...RANGE_KINDS,
   ...TRANSACTION_KINDS,
   ...ISOLATION_KINDS,

@@ -57,6 +57,7 @@ import { fencedLockModel, uniqueIdsModel } from './services.ts';
 import { type ModelTraits, TOTAL_ORDER_TRAITS, UNKNOWN_TRAITS } from './traits.ts';
 import { adaptUserModel } from './user/adapter.ts';
 import type { UserModel } from './user/user-model.ts';
+import { watchModel } from './watch/model.ts';
 import { bankModel } from './whole/bank.ts';
 import { CONVERGENCE_MODELS } from './whole/convergence.ts';
 import { echoModel } from './whole/echo.ts';
@@ -203,6 +204,7 @@ const WHOLE_MODELS: readonly WholeModel[] = [
   setFullModel,
   totalQueueModel,
   logModel,
+  watchModel,
   echoModel,
   jobsModel,
   leaseModel,

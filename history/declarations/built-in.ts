@@ -22,7 +22,7 @@ export const CONVENTIONAL_OPERATIONS: TraitsByName = {
   get: REGISTER_READ,
   write: WRITE,
   put: WRITE,
-  cas: { role: 'tries', target: 'register', argument: ['expected', 'value'], noun: 'compare-and-set' },
+  cas: { role: 'tries', target: 'register', argument: ['expected', 'value'], noun: 'compare-and-set', spreads: true },
   [PUT_IF_VERSION]: { role: 'tries', target: 'version' },
   delete: { role: 'other', target: 'register', removes: true },
   append: { role: 'puts', target: 'text', item: 'message', neverReturnsFalse: true },
@@ -62,6 +62,7 @@ export const CONVENTIONAL_OPERATIONS: TraitsByName = {
 
 /** These hold only under a built-in model. Under a user's own, the names mean nothing until they are declared. */
 const FURTHER_OPERATIONS: TraitsByName = {
+  watch: { role: 'asks', target: 'feed', argument: ['end', null], answer: [[null, 'key', 'value']], spreads: true },
   scan: { role: 'asks', target: 'range', argument: 'end', answer: [['key', 'value']] },
 };
 

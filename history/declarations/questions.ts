@@ -38,6 +38,12 @@ export const isRelease = ask(({ target, removes }) => target === 'lock' && remov
 /** It reads a log from the offset in its argument. */
 export const isPoll = ask(({ role, target }) => role === 'asks' && target === 'log');
 
+/** The arguments of the client's method that follow the key. */
+export function listMethodArguments(call: DeclaredCall): readonly Json[] {
+  const { value = null } = call;
+  return operationTraitsOf(call).spreads && Array.isArray(value) ? value : value === null ? [] : [value];
+}
+
 export const actsOn = (call: DeclaredCall, target: OperationTraits['target']): boolean =>
   operationTraitsOf(call).target === target;
 

@@ -310,6 +310,11 @@ interface KnownOperations
   /** Returns any number of a log's messages from this offset on, without a gap: `[[offset, message], …]`. */
   poll?(key: string, offset: number): unknown;
   /**
+   * Returns the changes to the keys from `from` up to `to` that have arrived after a revision, as
+   * `[[revision, key, value or null], …]`, or `{ compacted: revision }`. Keep the stream open for the next call.
+   */
+  watch?: Method;
+  /**
    * Runs all steps in one transaction. A step is `['r', key, null]`, `['w', key, value]` or `['append', key, value]`.
    * Returns the same steps, with each read's result in place of `null`.
    */

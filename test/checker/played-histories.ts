@@ -119,6 +119,12 @@ export const SUBJECTS: { readonly [model: string]: ModelSubject } = {
     look: (held) => ['poll', 0, [...held.entries()]],
     formed: ['append', 'poll'],
   },
+  watch: {
+    change: adding('write'),
+    look: (held) => ['watch', ['l', 0], held.map((value) => [value, 'k', value])],
+    formed: ['watch'],
+    key: 'k',
+  },
   etcd: {
     change: (held, fresh) => ['transaction', { do: [{ put: 'k', value: fresh }] }, { revision: held.push(fresh) + 1 }],
     look(held) {

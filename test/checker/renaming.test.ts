@@ -147,6 +147,11 @@ function listChanges(model: string): Changes {
         ...renameNumbers('offsets', { shifted: (n) => n + 1000 }, (place, f) => !isMessage(place, f)),
       };
     }
+    case 'watch':
+      return {
+        ...renameNumbers('values', ANY, (place) => place === 'value' || place === 2),
+        ...renameNumbers('revisions', { spread: (n) => 1000 * n }, (place) => place === 0),
+      };
     case 'etcd':
       return renameNumbers('values', SCALARS, (place) => place === 'value' || place === 1);
     default:

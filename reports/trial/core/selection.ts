@@ -6,6 +6,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { trimToRelevantEvents } from '../../watch-label.ts';
 import { describeKey, formatOperationLabel } from '../../wording.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -33,7 +34,9 @@ export function selectShownCore(data: TrialData, anomaly: Anomaly): ShownCore {
     operations: nearest
       .slice(0, showsOnlyNeighbours ? NEAR_CULPRIT_MAX : OPERATIONS_MAX)
       .sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index)
-      .map((operation, _, shown) => trimCommonPrefixes(trimToRelevantSteps(operation, anomaly), shown)),
+      .map((operation, _, shown) =>
+        trimCommonPrefixes(trimToRelevantEvents(trimToRelevantSteps(operation, anomaly), anomaly), shown),
+      ),
     total: all.length,
   };
 }

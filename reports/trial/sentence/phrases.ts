@@ -14,9 +14,11 @@ import {
   isTransaction,
 } from '../../../history/declarations/questions.ts';
 import { isEntryList, isRangeRead } from '../../../history/declarations/range-reads.ts';
+import { isWatch } from '../../../history/declarations/watches.ts';
 import { endTimeOf, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
+import { formatWatchAnswer } from '../../watch-label.ts';
 import {
   describeKey,
   describeRequest,
@@ -100,6 +102,7 @@ function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation
       ? `read ${keyRead} = ${valueRead}`
       : 'seen a newer value';
   if (isRangeRead(operation) && isEntryList(result)) return `returned ${formatEntries(result)}`;
+  if (isWatch(operation)) return `delivered ${formatWatchAnswer(result)}`;
   const shown = isCompareAndSet(operation) ? valueShownByRefusal(operation) : undefined;
   if (shown !== undefined) return `was refused and returned ${formatValue(shown)}`;
   if (actsOn(operation, 'version')) return result === false ? 'was refused' : 'succeeded';

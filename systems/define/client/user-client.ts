@@ -1,7 +1,7 @@
 /** Adapts a user's promise-based client to a callback-based connection, and maps its results and errors to outcomes. */
 
 import { replaceInArgument } from '../../../history/declarations/keys-and-values.ts';
-import { isCompareAndSet, reportsFoundValue } from '../../../history/declarations/questions.ts';
+import { listMethodArguments, reportsFoundValue } from '../../../history/declarations/questions.ts';
 import { type Invocation, isRecord, type Json } from '../../../history/operation.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { findErrorLocation } from '../../../runtime/user-code/user-file.ts';
@@ -195,8 +195,8 @@ async function invokeMethod(
   if (typeof method !== 'function') throw new NonsenseError(because('method-missing', { name: f }));
   // The argument is copied, because a method may fill its results into it.
   const input = toStrictJson(replaceInArgument(invocation, { key: (named) => prefix + named }), 'the workload');
-  const args = isCompareAndSet(invocation) && Array.isArray(input) ? input : input === null ? [] : [input];
-  const call = (): unknown => method.apply(client, key === null ? args : [prefix + key, ...args]);
+  const args = listMethodArguments({ ...invocation, value: input });
+  const call = (): unknown => method.apply(client, key === null ? [...args] : [prefix + key, ...args]);
   if (ignoresResult) return outcomeOfDelete(await callWatchingFetch(call, 'delete'));
   const answer = await outcomeOfCall(
     f,

@@ -40,6 +40,7 @@ const REFERRED: { readonly [model: string]: Referred } = {
   'long-fork': writesOfValues('w'),
   counter: allAdds,
   'pn-counter': allAdds,
+  watch: (other) => (other.f === 'write' ? other : null),
   // A revision refers to all changes.
   etcd: (other) => (other.f === 'transaction' ? other : null),
   // "No dequeue or drain returned it" refers to the end of the drain.
