@@ -27,6 +27,7 @@ import { scan } from './scan.ts';
 import { set } from './set.ts';
 import { type BuiltInWorkload, USER_WORKLOAD_TRAITS, type WorkloadTraits } from './traits.ts';
 import { uniqueIds } from './unique-ids.ts';
+import { watch } from './watch.ts';
 import type { Workload } from './workload.ts';
 
 /** A built-in or user-defined workload whose model and traits are resolved. */
@@ -62,6 +63,7 @@ const BUILT_IN_WORKLOADS: readonly BuiltInWorkload[] = [
   txnListAppend,
   txnRwRegister,
   echo,
+  watch,
   jobs,
   lease,
   lockOrLease,

@@ -156,7 +156,9 @@ export class WorkloadRun {
 
   #replaceWithDelete(drawn: Invocation, { draw }: Turn): Invocation | null {
     const { key } = drawn;
-    if (!this.deletes || key === null || isReadOnlyOperation(drawn) || !this.#keys.isDeletable(key)) return null;
+    if (!this.deletes || key === null || isReadOnlyOperation(drawn)) return null;
+    // A delete hides no loss from a feed.
+    if (!this.traits.followsFeed && !this.#keys.isDeletable(key)) return null;
     return draw(100) < this.traits.deletePercent ? buildDelete(key) : null;
   }
 
@@ -210,6 +212,11 @@ export class WorkloadRun {
   useNewProbeKey(): void {
     this.#keyForProbes = null;
     this.#lastProbedKey = undefined;
+  }
+
+  /** A key that no operation has used before. */
+  allocateKey(): string {
+    return this.#keys.allocateExtraKey();
   }
 
   useProbeKey(key: string): void {
@@ -273,7 +280,7 @@ export class WorkloadRun {
   #updateSeen(client: number, operation: Invocation, { outcome, result }: Completion): void {
     if (outcome !== 'ok') return;
     const seen = this.#workload.sees?.(operation, result, this.#seenOn(operation), client);
-    if (seen !== undefined && operation.key !== null) this.#seen.set(operation.key, seen);
+    if (seen !== undefined && operation.key !== null) this.#seen.set(this.#scopeOf(operation.key), seen);
   }
 
   get mayRefuse(): boolean {
@@ -318,7 +325,11 @@ export class WorkloadRun {
   }
 
   #seenOn({ key }: Invocation): Json {
-    return key === null ? null : (this.#seen.get(key) ?? null);
+    return key === null ? null : (this.#seen.get(this.#scopeOf(key)) ?? null);
+  }
+
+  #scopeOf(key: string): string {
+    return this.traits.followsFeed ? '' : key;
   }
 
   #createTurn(client: number, count: number, firstDraw = 0, burst?: number): Turn {
@@ -337,7 +348,7 @@ export class WorkloadRun {
         return value;
       },
       previous: this.#previous[client] ?? null,
-      seen: (key) => this.#seen.get(key) ?? null,
+      seen: (key) => this.#seen.get(this.#scopeOf(key)) ?? null,
       supports: (f) => this.#supportedFunctions?.has(f) ?? true,
     };
   }

@@ -15,6 +15,11 @@ export interface WorkloadTraits {
   readonly statesAgreeTime: boolean;
   /** Its final polls go on past the last known offset, where a store may refuse them. */
   readonly pollsPastEnd: boolean;
+  /**
+   * Its clients follow a change feed. They share one `seen` for all keys, and the preflight and the final reads wait
+   * for events.
+   */
+  readonly followsFeed: boolean;
   /** It reads and overwrites single values. A key's history is then quick to check, however long it is. */
   readonly isRegister: boolean;
   /** Checking stays fast with many clients on a key. If false, it can take exponential time in their number. */
@@ -51,6 +56,7 @@ export const DEFAULT_TRAITS: WorkloadTraits = {
   hasOwnRules: false,
   statesAgreeTime: false,
   pollsPastEnd: false,
+  followsFeed: false,
   isRegister: false,
   allowsManyClients: false,
   deletePercent: 0,

@@ -18,12 +18,13 @@ type Serve = (path: string, body: unknown) => Promise<[status: number, result: u
 
 const file = fileURLToPath(new URL('stores/system.mjs', import.meta.url));
 const folder = path.dirname(file);
-const system: System = (await import(file)).default;
+const flawedSystem: System = (await import(file)).default;
 const { startStore }: { startStore(host: object): Serve } = await import(path.join(folder, 'store.mjs'));
 
 const LATENCY_NS = 20 * MS;
 
-export async function runVirtualStore(fields: Partial<SpecInput>) {
+/** Another `system` may keep its data in its client, and ignore the servers. */
+export async function runVirtualStore(fields: Partial<SpecInput>, system = flawedSystem) {
   const spec = ownSpec({ ...fields, system: addSystem('flawed', system, folder, file) });
   const { options = {}, seed, workload } = spec;
   const ids = nodesOf(spec);

@@ -8,6 +8,7 @@ import type { UserModel } from '../../checker/models/user/user-model.ts';
 import { isUnconditionalUpdate } from '../../checker/refusals.ts';
 import { keysOf } from '../../history/declarations/keys-and-values.ts';
 import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
+import { continueWatch, isWatch, isWatchAnswer } from '../../history/declarations/watches.ts';
 import { endTimeOf, type Invocation, type MutableOperation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
@@ -47,6 +48,8 @@ export interface TrialClient {
   completedAt: number;
   /** The index of its operation in flight. */
   inFlightIndex: number | null;
+  /** The watch that would continue the stream of its connection. */
+  openWatch?: Invocation | undefined;
 }
 
 /** Without faults, allow time to try several nodes. */
@@ -109,6 +112,7 @@ export class Clients {
     if (this.#leaseHolders === null) client.connection.close();
     else this.#leaseHolders.retire(client.connection);
     client.home = home;
+    client.openWatch = undefined;
     client.process += this.all.length;
     client.connection = this.#connect({ client: client.number, process: client.process, home });
   }
@@ -174,6 +178,8 @@ export class Clients {
       }
       client.inFlightIndex = null;
       this.#leaseHolders?.onAnswer(client.connection, invocation, completion);
+      if (workload.traits.followsFeed && isWatch(invocation))
+        client.openWatch = outcome === 'ok' && isWatchAnswer(result) ? continueWatch(invocation, result) : undefined;
       if (outcome === 'info') this.reconnect(client);
       (outcome === 'ok' ? this.servedAt : this.failedAt).set(answer.node, client.completedAt);
       if (outcome === 'ok' && !isReadOnlyOperation(invocation)) {

@@ -32,6 +32,7 @@ import { Clients, type DriverRecorder, type TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
 import { FinalFaults } from './final-faults.ts';
 import { type FinalReads, foundEverything, runFinalReads } from './final-reads.ts';
+import { runFinalWatches } from './final-watches.ts';
 import { MainPhase } from './main-phase.ts';
 import { isInOutage } from './outage-watch.ts';
 import { buildPreflightMismatch, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
@@ -360,7 +361,7 @@ export class Driver {
     const result = this.#result;
     const faults = new FinalFaults(this.#trial, this.#mainPhase);
     const asksEachNode = examinesReplicas(this.#trial) && !faults.restarts;
-    result.finalReads = yield* runFinalReads(this.#trial, this.#currentMembers(), asksEachNode);
+    result.finalReads = yield* this.#runFinalReads(asksEachNode);
     if (faults.restarts) yield* this.#readAgainAfter(faults.restartAll());
     const [leader, alsoServing] = result.finalReads.servingNodes ?? [];
     if (!faults.changesLeader || leader === undefined || alsoServing !== undefined) return;
@@ -377,7 +378,13 @@ export class Driver {
     if (system.afterHealing !== undefined) yield* awaitCallback(system.afterHealing);
     result.finalFaultEndedAt = system.world.clock.now();
     for (const client of clients.all) clients.reconnect(client);
-    if (yield* this.#recover()) result.finalReads = yield* runFinalReads(this.#trial, this.#currentMembers(), true);
+    if (yield* this.#recover()) result.finalReads = yield* this.#runFinalReads(true);
+  }
+
+  #runFinalReads(asksEachNode: boolean): Coroutine<FinalReads> {
+    const nodes = this.#currentMembers();
+    if (this.#trial.workload.traits.followsFeed) return runFinalWatches(this.#trial, nodes);
+    return runFinalReads(this.#trial, nodes, asksEachNode);
   }
 
   #probeWith(kinds: readonly string[], outageBeganAt = Infinity): Coroutine<RecoveryOutage | null> {

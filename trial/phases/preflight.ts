@@ -29,6 +29,7 @@ import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, runP
 import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
 import { findObstacleInSpec, type RenewalObstacle, tryRenewal } from './renewals/try-renewal.ts';
 import { tryDelete } from './try-delete.ts';
+import { tryWatch } from './try-watch.ts';
 import { tryExample } from './try-example.ts';
 
 /**
@@ -60,6 +61,8 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   if (isTrusted) yield* awaitFirstChange(trial, initialMembers, retries);
   const clientMismatch = isTrusted ? null : yield* tryOperations(trial, initialMembers, retries);
   if (clientMismatch !== null) return { clientMismatch };
+  const wrongWatch = trial.workload.traits.followsFeed ? yield* tryWatch(trial) : null;
+  if (wrongWatch !== null) return { clientMismatch: buildPreflightMismatch(trial, wrongWatch, wrongWatch.expected) };
   const misfit = trial.spec.guessedWorkload ? yield* tryExample(trial) : null;
   if (misfit !== null) return { clientMismatch: buildPreflightMismatch(trial, misfit, misfit.expected) };
   const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);

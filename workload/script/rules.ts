@@ -38,6 +38,7 @@ function createSampleTurn(sample: number, client: number, options: Turn['options
 
 /** Null if the workload's calls can be taken out of their context. That is known to be safe for the built-in ones. */
 export function whyNotScriptable(workload: ScriptedWorkload, options: Turn['options'] = {}): string | null {
+  if (workload.traits.followsFeed) return 'its calls name revisions, which change when other calls do';
   if (!workload.traits.hasOwnRules) return null;
   for (let sample = 0; sample < EXAMPLES; sample++) {
     let usesAnswers = false;

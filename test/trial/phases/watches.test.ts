@@ -1,0 +1,91 @@
+/** Trials of a change feed whose client keeps a stream open, and has one flaw or mistake. */
+
+import { expect, it } from 'vitest';
+import type { Json } from '../../../history/operation.ts';
+import { defineSystem } from '../../../systems/define/system.ts';
+import { runVirtualStore } from '../virtual-store.ts';
+
+type Event = [revision: number, key: string, value: Json];
+
+/** Flaws wait until the preflight is over. */
+const FLAWED_FROM = 60;
+
+function defineFeed(habit: string) {
+  const log: Event[] = [];
+  const change = (key: string, value: Json): void => void log.push([log.length + 1, key, value]);
+  return defineSystem({
+    name: 'feed',
+    nodes: 3,
+    command: () => ['true'],
+    client({ id }) {
+      let stream = { from: '', after: -1, sent: 0, openedAt: 0 };
+      const collect = (from: string, to: string, after: number): Json => {
+        const compacted = habit === 'compacts' ? Math.max(0, log.length - 20) : 0;
+        if (after < compacted) return { compacted };
+        if (stream.from !== from || stream.after !== after) {
+          stream = {
+            from,
+            after,
+            sent: habit === 'starts-early' ? Math.max(0, after - 1) : after,
+            openedAt: log.length,
+          };
+          // Events take a moment to arrive.
+          return [];
+        }
+        const hasStopped =
+          (habit === 'stops' && log.length > FLAWED_FROM) ||
+          (habit === 'stops-on-n2' && id === 'n2' && log.length > FLAWED_FROM) ||
+          (habit === 'old-streams-stop' && log.length > stream.openedAt + FLAWED_FROM);
+        if (hasStopped || habit === 'silent') return [];
+        const events = log.slice(stream.sent).filter(([, key]) => habit === 'any-key' || (key >= from && key < to));
+        if (habit !== 'keeps-buffer') stream.sent = Math.max(stream.sent, log.length);
+        stream.after = events.at(-1)?.[0] ?? after;
+        if (habit === 'objects') return events.map(([revision, key, value]) => ({ revision, key, value }));
+        return habit === 'texts' ? events.map(([revision, key, value]) => [revision, key, String(value)]) : events;
+      };
+      return {
+        write(key, value) {
+          change(key, value);
+          return habit === 'other-revision' ? { revision: log.length + 1000 } : 1;
+        },
+        delete: (key: string) => change(key, null),
+        watch(from: string, to: string, after: number) {
+          if (habit === 'only-n3' && id !== 'n3') throw new Error('ask n3');
+          return habit === 'redis' ? 'OK' : collect(from, to, after);
+        },
+      };
+    },
+  });
+}
+
+async function runFeed(habit: string) {
+  const spec = { workload: 'watch', seed: 1, nodes: 3, clients: 9, faults: [], timeMs: 2000, ratePerSecond: 300 };
+  return (await runVirtualStore({ ...spec, recoveryMs: 3000 }, defineFeed(habit))).verdict;
+}
+
+it.each(['none', 'compacts', 'only-n3'])('a correct feed passes: %s', async (habit) => {
+  const { outcome, reasons, anomalies } = await runFeed(habit);
+  expect({ outcome, reasons, anomalies }).toEqual({ outcome: 'pass', reasons: [], anomalies: [] });
+});
+
+it.each(['stops', 'stops-on-n2', 'old-streams-stop'])('a feed that stays silent is a violation: %s', async (habit) => {
+  const { outcome, anomalies } = await runFeed(habit);
+  expect({ outcome, kind: anomalies[0]?.shape }).toEqual({ outcome: 'violation', kind: 'stalled-watch' });
+});
+
+it.each([
+  ['silent', /to arrive/],
+  ['redis', /a list of \[revision, key/],
+  ['objects', /a list of \[revision, key/],
+  ['texts', /as it was written/],
+  ['starts-early', /only events after revision/],
+  ['keeps-buffer', /only events after revision/],
+  ['any-key', /only keys of the range/],
+  ['other-revision', /which the write returned/],
+])("a client's mistake is broken in the preflight: %s", async (habit, expected) => {
+  const { outcome, misunderstanding } = await runFeed(habit);
+  expect({ outcome, expected: misunderstanding?.expected }).toEqual({
+    outcome: 'broken',
+    expected: expect.stringMatching(expected),
+  });
+});

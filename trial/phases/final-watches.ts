@@ -1,0 +1,138 @@
+/**
+ * The final reads of a change feed. A watch has no end, so each range gets one more write, and every watcher must
+ * receive that within the recovery time: first a new one on each node, from the oldest revision that the store has, and
+ * then the clients whose streams have stayed open since the faults.
+ */
+
+import { touchesKey } from '../../history/declarations/keys-and-values.ts';
+import {
+  continueWatch,
+  type FeedEvent,
+  feedItemsOf,
+  isFeedEvent,
+  isWatchAnswer,
+  startRevisionOf,
+} from '../../history/declarations/watches.ts';
+import type { Invocation } from '../../history/operation.ts';
+import { MS } from '../../history/time-units.ts';
+import type { NodeId } from '../../world/world.ts';
+import { buildJudgeOptions } from '../verdict/judging.ts';
+import type { TrialClient, TrialContext } from './clients.ts';
+import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
+import type { FinalReads } from './final-reads.ts';
+import { type AnsweredCall, PROBE_PAUSE_NS, runProbe } from './probe.ts';
+
+const PAUSE_NS = { first: 10 * MS, max: 1000 * MS };
+/** A node that fails this many watches in a row, and has answered none, does not serve them. */
+const FAILURES_MAX = 3;
+
+export interface FollowedWatch {
+  /** `unserved`: no watch succeeded. `late`: the time ran out. */
+  readonly end: 'arrived' | 'malformed' | 'unserved' | 'late';
+  readonly last: AnsweredCall;
+  /** The revision of the write's event, if that has arrived. */
+  readonly revision?: number;
+}
+
+/** Repeats a watch until the write's event arrives. `observe` sees each answer, and returns true to give up. */
+export function* followWatch(
+  { spec, system, clients }: TrialContext,
+  client: TrialClient,
+  first: Invocation,
+  write: Invocation,
+  observe = (_: AnsweredCall): boolean => false,
+): Coroutine<FollowedWatch> {
+  const { clock } = system.world;
+  const isWanted = ([, key, value]: FeedEvent): boolean => key === write.key && value === write.value;
+  // A watcher that is catching up gets its full time again. A store that sends events without end does not.
+  let eventsLeft = clients.invoked;
+  let deadline = clock.now() + spec.recoveryMs * MS;
+  let invocation = first;
+  let hasAnswered = false;
+  for (let idleTries = 0, failures = 0; ; ) {
+    const isLast = clock.now() > deadline;
+    const last = { invocation, answer: yield* clients.runFaultFree(client, invocation, failures) };
+    const { outcome, result } = last.answer;
+    if (observe(last) || (outcome === 'ok' && !isWatchAnswer(result))) return { end: 'malformed', last };
+    hasAnswered ||= outcome === 'ok';
+    failures = outcome === 'ok' ? 0 : failures + 1;
+    if (failures >= FAILURES_MAX && !hasAnswered) return { end: 'unserved', last };
+    const events = feedItemsOf(result).filter(isFeedEvent);
+    const [revision] = events.find(isWanted) ?? [];
+    if (revision !== undefined) return { end: 'arrived', last, revision };
+    if (outcome === 'ok') invocation = continueWatch(invocation, result);
+    eventsLeft -= events.length;
+    if (events.length > 0 && eventsLeft >= 0) {
+      deadline = clock.now() + spec.recoveryMs * MS;
+      idleTries = 0;
+    } else if (isLast) return { end: 'late', last };
+    else yield* sleep(clock, Math.min(PAUSE_NS.first * 2 ** idleTries++, PAUSE_NS.max));
+  }
+}
+
+/** Writes a new value into the range of `key`, through any of the nodes. Returns the last try. */
+export function* writeThroughAnyNode(
+  trial: TrialContext,
+  client: TrialClient,
+  nodes: readonly NodeId[],
+  key: string,
+): Coroutine<AnsweredCall> {
+  const { spec, system, workload, clients } = trial;
+  const { clock } = system.world;
+  const deadline = clock.now() + spec.recoveryMs * MS;
+  for (let tries = 0; ; tries++) {
+    workload.useProbeKey(key);
+    const round = Math.floor(tries / nodes.length);
+    const exchange = (yield* runProbe(trial, client, workload.kinds().changes[0] ?? '', round)) as AnsweredCall;
+    if (exchange.answer.outcome === 'ok' || (round > 0 && clock.now() > deadline)) return exchange;
+    if (round > 0) yield* sleep(clock, PROBE_PAUSE_NS);
+    clients.moveTo(client, nodes[tries % nodes.length]);
+  }
+}
+
+export function* runFinalWatches(trial: TrialContext, nodes: readonly NodeId[]): Coroutine<FinalReads> {
+  const { spec, workload, clients } = trial;
+  const lastRoundStart = clients.invoked;
+  const judgeOptions = buildJudgeOptions(spec);
+  const changedKeys = [...clients.changedKeys];
+  const watches = workload.finalOperations().filter((watch) => changedKeys.some((key) => touchesKey(watch, key)));
+  const result = { lastRoundStart, keysRead: watches.length, unreadable: null, judgeOptions };
+  for (const watch of watches) {
+    const write = yield* writeThroughAnyNode(trial, clients.all[0] as TrialClient, nodes, watch.key as string);
+    if (write.answer.outcome !== 'ok') return { ...result, unreadable: write, judgeOptions: null };
+    const followed = yield* catchUp(trial, nodes, watch, write.invocation);
+    // The checker accuses only a watch that follows the last change of the history, so nothing more is written.
+    if (followed.some(({ end, last }) => end === 'late' && last.answer.outcome === 'ok'))
+      return { ...result, judgeOptions: { ...judgeOptions, waitedMs: spec.recoveryMs } };
+    // The recovery has checked that enough nodes serve watches.
+    const failed = followed.every(({ end }) => end === 'unserved')
+      ? followed[0]
+      : followed.find(({ end }) => end === 'late');
+    if (failed !== undefined) return { ...result, unreadable: failed.last, judgeOptions: null };
+  }
+  return result;
+}
+
+function* catchUp(
+  trial: TrialContext,
+  nodes: readonly NodeId[],
+  watch: Invocation,
+  write: Invocation,
+): Coroutine<FollowedWatch[]> {
+  const { clients } = trial;
+  const followed: FollowedWatch[] = [];
+  function* follow(client: TrialClient, first: Invocation): Coroutine {
+    followed.push(yield* followWatch(trial, client, first, write));
+  }
+  yield* clients.visitNodes(nodes, (client) => follow(client, watch));
+  const revision = Math.min(...followed.flatMap((one) => one.revision ?? []));
+  if (followed.some(({ end }) => end === 'late') || revision === Infinity) return followed;
+  const isBehind = (open: Invocation): boolean => open.key === watch.key && startRevisionOf(open) < revision;
+  yield* runConcurrently(
+    clients.all.flatMap((client) => {
+      const { openWatch, home } = client;
+      return openWatch !== undefined && isBehind(openWatch) && nodes.includes(home) ? [follow(client, openWatch)] : [];
+    }),
+  );
+  return followed;
+}
