@@ -9,8 +9,9 @@ import type { Json } from '../../history/operation.ts';
 import { type Client, type ClientAccess, type Node, NotDone } from '../define/system.ts';
 import { ConnectionRefused, decodeValue, encodeValue, fromBase64, requestGateway, toBase64 } from './gateway.ts';
 import { acquireLease } from './leases.ts';
+import { Watcher } from './watch.ts';
 
-type ClientNode = Pick<Node, 'id' | 'url' | 'nodes' | 'options' | 'trial'> & ClientAccess;
+type ClientNode = Pick<Node, 'id' | 'url' | 'nodes' | 'options' | 'trial' | 'workload'> & ClientAccess;
 
 /** Each element of a set or queue has its own key: the collection's key, this separator, and a name. */
 const ELEMENT_SEPARATOR = '\0';
@@ -30,6 +31,7 @@ interface EtcdResponse {
 /** If `isSerializable` is set, nodes serve reads from local state, which etcd documents as possibly stale. */
 export function createEtcdClient(node: ClientNode, isSerializable: boolean, leaseSeconds = 0): Client {
   let isClosed = false;
+  const watcher = new Watcher(node);
   const range = async (request: object): Promise<readonly Entry[]> => {
     const body = { ...request, serializable: isSerializable };
     return (await requestAnyMember<{ readonly kvs?: readonly Entry[] }>(node, 'kv/range', body)).kvs ?? [];
@@ -75,9 +77,10 @@ export function createEtcdClient(node: ClientNode, isSerializable: boolean, leas
     if (exactMatch !== undefined) return decodeValue(exactMatch.value);
     return entries.length === 0 ? null : entries.map(({ value }) => decodeValue(value));
   };
-  const write = async (key: string, value: Json): Promise<null> => {
-    await put(key, value);
-    return null;
+  const write = async (key: string, value: Json): Promise<Json> => {
+    const { header } = await put(key, value);
+    // Other models would report a revision as an answer that they have not judged.
+    return node.workload === 'watch' ? { revision: Number(header.revision) } : null;
   };
   return {
     read,
@@ -123,7 +126,12 @@ export function createEtcdClient(node: ClientNode, isSerializable: boolean, leas
     release: async (key: string, owner: string) =>
       (await runTxn(ifEquals(key, owner), { requestDeleteRange: { key: toBase64(key) } })) !== false,
     generate: async () => Number((await put(`${node.trial}-ids`, null)).header.revision),
+    watch: (from: string, to: string, after: number, wantsProgress?: boolean) => {
+      node.turnsTo(node.id);
+      return watcher.watch(from, to, after, wantsProgress);
+    },
     close: () => {
+      watcher.close();
       isClosed = true;
     },
   };

@@ -60,16 +60,59 @@ function loadCredentials({ options }: EtcdEndpoint): Credentials {
 }
 
 /** Throws NotDone if the request definitely had no effect. */
-export async function requestGateway<Answer>(
+export function requestGateway<Answer>(
   endpoint: EtcdEndpoint,
   path: string,
   request: object,
   timeoutMs = DEFAULT_TIMEOUT_MS,
 ): Promise<Answer> {
+  return withLogin(endpoint, timeoutMs, (settings) => post(`${endpoint.url}/v3/${path}`, request, settings));
+}
+
+/** Sends the requests of a stream at once, and passes on each response. Rejects when the stream ends. */
+export function streamGateway<Answer>(
+  endpoint: EtcdEndpoint,
+  path: string,
+  requests: readonly object[],
+  onResponse: (response: Answer) => void,
+  signal: AbortSignal,
+): Promise<never> {
+  const { origin, pathname } = new URL(`${endpoint.url}/v3/${path}`);
+  const lines = requests.map((request) => JSON.stringify(request)).join('\n');
+  return withLogin(endpoint, DEFAULT_TIMEOUT_MS, async ({ agent, headers = {} }) => {
+    let rest = '';
+    try {
+      // A stream may be idle for any time.
+      const request = { origin, path: pathname, method: 'POST', body: lines, headers, bodyTimeout: 0, signal } as const;
+      for await (const chunk of (await agent.request(request)).body) {
+        const received = `${rest}${chunk}`.split('\n');
+        rest = received.pop() ?? '';
+        for (const line of received) onResponse(parseStreamLine(line));
+      }
+    } catch (error) {
+      throw translateError(error as Error);
+    }
+    if (rest !== '') parseStreamLine(rest);
+    throw new Error('the stream has ended');
+  });
+}
+
+function parseStreamLine<Answer>(line: string): Answer {
+  if (!line.startsWith('{')) throw new Error(line.trim().slice(0, 200));
+  const { result, error, message } = JSON.parse(line);
+  if (result === undefined) throw new Error(error?.message ?? message ?? String(error));
+  return result;
+}
+
+async function withLogin<Answer>(
+  endpoint: EtcdEndpoint,
+  timeoutMs: number,
+  send: (settings: RequestSettings) => Promise<Answer>,
+): Promise<Answer> {
   const { url } = endpoint;
   const { agent, login, tokens } = loadCredentials(endpoint);
   const settings = { agent: await agent, timeoutMs };
-  if (login === null) return post(`${url}/v3/${path}`, request, settings);
+  if (login === null) return send(settings);
   const token =
     tokens.get(url) ??
     post<{ readonly token: string }>(`${url}/v3/auth/authenticate`, login, settings).then(
@@ -81,7 +124,7 @@ export async function requestGateway<Answer>(
     );
   tokens.set(url, token);
   try {
-    return await post(`${url}/v3/${path}`, request, { ...settings, headers: { authorization: await token } });
+    return await send({ ...settings, headers: { authorization: await token } });
   } catch (error) {
     // The next request logs in again.
     if (STALE_TOKEN.test((error as Error).message) && tokens.get(url) === token) tokens.delete(url);

@@ -11,8 +11,9 @@ import type { NemesisContext } from '../../../nemesis/fault.ts';
 import { changeVoters } from '../../../nemesis/targets/voters.ts';
 import { NotDone } from '../../../systems/define/system.ts';
 import { etcd } from '../../../systems/etcd/etcd.ts';
-import { requestGateway } from '../../../systems/etcd/gateway.ts';
+import { encodeValue, requestGateway, toBase64 } from '../../../systems/etcd/gateway.ts';
 import { acquireLease } from '../../../systems/etcd/leases.ts';
+import { Watcher } from '../../../systems/etcd/watch.ts';
 import { requireInstalledServer } from '../../../systems/installed-server.ts';
 import type { ClientAnswer, SystemRun } from '../../../systems/running-system.ts';
 import { chooseDefaultFaults } from '../../../trial/spec/possible-faults.ts';
@@ -144,6 +145,26 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
 
   it('supports the operations of the workloads', async () => {
     expect(await runOperations(run.system)).toEqual(EXPECTED);
+  });
+
+  it('keeps a watch open, and reports a compacted revision', async () => {
+    const endpoint = { url: `http://127.0.0.1:${(run.system.world as ProcessesWorld).place('n1').port}`, options: {} };
+    const change = async (route: string, body: object): Promise<number> =>
+      Number((await requestGateway<{ header: { revision: string } }>(endpoint, route, body)).header.revision);
+    const watcher = new Watcher(endpoint);
+    const collect = (after: number) =>
+      until(async () => {
+        const answer = await watcher.watch('w-a', 'w-z', after);
+        return JSON.stringify(answer) !== '[]' && answer;
+      }, 'an event');
+    const key = toBase64('w-b');
+    const written = await change('kv/put', { key, value: encodeValue(7) });
+    expect(await collect(written - 1)).toEqual([[written, 'w-b', 7]]);
+    const deleted = await change('kv/deleterange', { key });
+    expect(await collect(written)).toEqual([[deleted, 'w-b', null]]);
+    await change('kv/compaction', { revision: deleted, physical: true });
+    expect(await collect(written - 1)).toEqual({ compacted: deleted - 1 });
+    watcher.close();
   });
 
   it('renews a lease through another member, until it has expired', async () => {
