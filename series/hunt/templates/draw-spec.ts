@@ -16,6 +16,7 @@ import { drawRoundFaults, drawRoundSchedule } from '../rounds/schedule.ts';
 import { drawClientCrashes } from '../scenarios/draw-scenario.ts';
 import type { HuntTarget } from '../target.ts';
 import { drawReplicaExamination } from './examination.ts';
+import { drawCompactions, followsFeed, weighFeeds } from './feeds.ts';
 import { drawLoad } from './load.ts';
 import { drawFaultSequence } from './schedule.ts';
 import {
@@ -65,7 +66,7 @@ export function drawSpecFromTemplate(
   const defaultPpm = DEFAULT_PPM[template.rounds ? 'rounds' : 'other'];
   const workload = pick(
     draw('workload'),
-    chance(draw('isFirstWorkload'), defaultPpm.workload) ? workloads.slice(0, 1) : workloads,
+    chance(draw('isFirstWorkload'), defaultPpm.workload) ? workloads.slice(0, 1) : weighFeeds(workloads),
   );
   const nodes = pick(draw('size'), chance(draw('isFirstSize'), defaultPpm.size) ? sizes.slice(0, 1) : sizes);
   const baseFields = { ...target, seed, world, workload, nodes, bugs, startMs, recoveryMs };
@@ -173,7 +174,10 @@ function drawTemplateFaults(seed: number, template: ScenarioTemplate, choices: F
   // The pattern of delays changes from one period of the trial to the next.
   const periods = kinds.length === 0 ? 5 : 2;
   const delays = hasDelays ? drawDelays({ ...context, kind: delayFault, periods, delayMaxMs }) : [];
-  const schedule = [...delays, ...drawFaultSequence(context, kinds, timing)].sort((a, b) => a.at - b.at);
+  const compactions = followsFeed(baseSpec.workload) ? drawCompactions(context, possible, kinds) : [];
+  const schedule = [...delays, ...compactions, ...drawFaultSequence(context, kinds, timing)].sort(
+    (a, b) => a.at - b.at,
+  );
   return { schedule, timeMs, spares, delayMaxMs };
 }
 
