@@ -16,6 +16,7 @@ export const WORKLOADS = [
   'unique-ids',
   'list-append',
   'lease',
+  'watch',
 ] as const;
 export type Workload = (typeof WORKLOADS)[number];
 

@@ -326,14 +326,14 @@ function fitWorkload(drawn: Case): Case {
   const wanted = drawn.flaws.includes('grants-all') ? 'lease' : drawn.workload;
   const isPossible = alsoOffers === null && (!isMaelstrom || OF_MAELSTROM.includes(wanted));
   const needsDelete = drawn.flaws.includes('ignores-deletes');
-  const workload = isPossible && !needsDelete ? wanted : 'register';
+  const workload = isPossible && (!needsDelete || wanted === 'watch') ? wanted : 'register';
   const hasOnlyRegisters = workload === 'register' && alsoOffers === null;
   const model = hasOnlyRegisters ? drawn.model : null;
   // The oracle proves answers wrong only by linearizability.
   const expect = hasOnlyRegisters && model === null && drawn.flaws.length === 0 ? drawn.expect : null;
   const needsEveryNode = READ_AT_EVERY_NODE.includes(alsoOffers ?? workload);
   const quirks = drawn.quirks.filter((quirk) => quirk !== 'only-primary-serves' || !needsEveryNode);
-  const offersDelete = (drawn.offersDelete || needsDelete) && workload === 'register' && !isMaelstrom;
+  const offersDelete = (drawn.offersDelete || needsDelete) && ['register', 'watch'].includes(workload) && !isMaelstrom;
   return { ...drawn, workload, alsoOffers, offersDelete, model, expect, quirks };
 }
 

@@ -35,6 +35,21 @@ export const SIMULATED_NODES: FoundCases = {
     outcome: 'violation',
     says: /Acknowledged write not found/,
   },
+  'a feed that compacts, with deletes and kills': {
+    fields: { ...SIMULATED, workload: 'watch', offersDelete: true, quirks: ['slow'], faults: ['kill'], nodes: 2 },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
+  'a feed that loses writes': {
+    fields: { ...SIMULATED, workload: 'watch', flaws: ['loses'], flawedAfter: 40 },
+    outcome: 'violation',
+    says: /Change without an event/,
+  },
+  'a feed that ignores deletes': {
+    fields: { ...SIMULATED, workload: 'watch', flaws: ['ignores-deletes'], flawedAfter: 40 },
+    outcome: 'violation',
+    says: /Change without an event/,
+  },
   'garbage beside a contradiction': {
     fields: { ...SIMULATED, workload: 'counter', flaws: ['invents', 'garbage'] },
     outcome: 'violation',

@@ -22,7 +22,12 @@ export class Refusal extends Error {}
 /** Returns the response as it is, unless the client has a mistake. */
 export async function call(url: string, client: string, f: string, given: readonly Json[]): Promise<unknown> {
   const [key = null, ...values] = typeof given[0] === 'string' ? given : [null, ...given];
-  const request: Request = { client, f, key: key as string | null, value: f === 'cas' ? values : (values[0] ?? null) };
+  const request: Request = {
+    client,
+    f,
+    key: key as string | null,
+    value: ['cas', 'watch'].includes(f) ? values : (values[0] ?? null),
+  };
   // This client reports a dropped write with false, instead of throwing.
   if (
     ['write', 'put', 'enqueue'].includes(f) &&

@@ -95,6 +95,8 @@ function writtenBy({ f, value, result }: Answer): Json | undefined {
   return f === 'cas' && result === true ? listIn(value)[1] : undefined;
 }
 
+const listWrittenValues = ({ result }: Answer): Json[] => listIn(result).flatMap((event) => listIn(event)[2] ?? []);
+
 /** `others` are the other answers about the same key. */
 type Rule = (answer: Placed, others: readonly Placed[]) => boolean;
 
@@ -121,6 +123,16 @@ const RULES: Readonly<Record<Workload, Rule>> = {
   // Reads may be stale, but none will ever show this element.
   'g-set': ({ isLost }) => isLost,
   'unique-ids': isGivenTwice,
+  watch(answer, others) {
+    if (answer.f === 'watch') return hasDuplicates(listWrittenValues(answer));
+    // A watch from the beginning has reached a later write, and so has passed the lost one.
+    const later = others.filter((other) => other.f === 'write' && precedes(answer, other));
+    const passesIt = (watch: Placed): boolean =>
+      listIn(watch.value)[1] === 0 &&
+      later.some(({ value }) => listWrittenValues(watch).includes(listIn(value)[1] ?? null));
+    const watches = others.filter((other) => other.f === 'watch' && hasArrived(other));
+    return answer.f === 'write' && answer.isLost && watches.some(passesIt);
+  },
   // Two holders cannot be proved without a clock, but one token for two owners can.
   lease: (answer, others) =>
     typeof answer.result === 'number' &&

@@ -2,6 +2,7 @@
 
 import type { Invocation, Json } from '../../../history/operation.ts';
 import type { Workload } from '../case.ts';
+import { applyToFeed, isFeedRequest, withInventedEvent } from './feed.ts';
 import { applyToLease } from './lease.ts';
 
 export const METHODS: Readonly<Record<Workload, readonly string[]>> = {
@@ -15,6 +16,7 @@ export const METHODS: Readonly<Record<Workload, readonly string[]>> = {
   'unique-ids': ['generate'],
   'list-append': ['txn'],
   lease: ['acquire', 'release'],
+  watch: ['write', 'watch'],
 };
 
 /** No workload writes these. */
@@ -27,11 +29,12 @@ type Applied = readonly [state: Json, result: Json];
 export const listIn = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
 
 /** Whether the operation returns values that others have stored. */
-export const showsData = (f: string): boolean => ['read', 'get', 'poll', 'dequeue', 'txn'].includes(f);
+export const showsData = (f: string): boolean => ['read', 'get', 'poll', 'dequeue', 'watch', 'txn'].includes(f);
 
 export function apply(state: Json, request: Invocation): Applied {
   const { f, key, value } = request;
   const list = listIn(state);
+  if (isFeedRequest(request)) return applyToFeed(list, request);
   switch (f) {
     case 'read':
     case 'get':
@@ -85,6 +88,7 @@ function transact(state: Json, steps: readonly TransactionStep[]): Applied {
 /** A state of the same form, with a value that nobody wrote. */
 export function withInvented(state: Json): Json {
   if (state === null) return null;
+  if (Array.isArray(listIn(state)[0])) return withInventedEvent(listIn(state), INVENTED);
   if (typeof state === 'string') return `${INVENTED} ${state}`;
   if (typeof state !== 'object') return INVENTED;
   if (Array.isArray(state)) return [INVENTED, ...state.slice(1)];
@@ -94,6 +98,7 @@ export function withInvented(state: Json): Json {
 /** The workload that an operation gives away. A `read` gives away none. */
 export function workloadOf({ f, key, value }: Invocation): Workload | null {
   if (f === 'read') return null;
+  if (isFeedRequest({ key })) return 'watch';
   if (f === 'add') return key === null ? 'g-set' : 'set';
   if (f === 'append') return typeof value === 'string' ? 'kv' : 'log';
   return (Object.keys(METHODS) as Workload[]).find((workload) => METHODS[workload].includes(f)) ?? null;

@@ -1,6 +1,7 @@
 /** A node of the tiny store. It forwards each request to the primary, and writes down the faults that it feels. */
 
 import type { Fault, Quirk } from '../case.ts';
+import { toFeedRequest } from './feed.ts';
 import { note, type Request } from './journal.ts';
 import type { Content, Machine, Message, Reply } from './machine.ts';
 import { Primary } from './primary.ts';
@@ -80,7 +81,8 @@ export class Replica {
 
   #execute(id: string, request: Request, reply: (reply: Reply) => void): void {
     const timed = thisCase.workload === 'lease' ? { ...request, atMs: this.#machine.nowMs() } : request;
-    if (this.#primary !== null) this.#primary.execute(id, timed, reply);
+    if (this.#primary !== null)
+      this.#primary.execute(id, thisCase.workload === 'watch' ? toFeedRequest(timed) : timed, reply);
     else {
       this.#forwarded.set(id, reply);
       this.#send(this.#machine.nodes[0] as string, { type: 'forward', id, request });
