@@ -9,7 +9,7 @@ import { delimiter, join } from 'node:path';
 import { z } from 'zod';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
-import { ensureCondaPackage, type Installation } from './install.ts';
+import { ensureCondaPackage, ensureDebianPackage, type Installation } from './install.ts';
 import type { ServerUnderTest } from './rows.ts';
 
 const ORDEAL = join(ordealDirectory(), 'bin/ordeal.mjs');
@@ -41,8 +41,9 @@ export function loadSavedHunt(folder: string): HuntOutput | null {
 
 interface HuntOptions {
   readonly budget: string;
+  readonly keepsGoing?: boolean | undefined;
   readonly from: number;
-  /** Where conda-forge's packages are installed. */
+  /** Where other versions are installed. */
   readonly servers: string;
   /** Gets the hunt's output, trials and reports. */
   readonly folder: string;
@@ -50,14 +51,16 @@ interface HuntOptions {
 
 /** The hunt of a published row, which names no workload or fault. */
 export function huntServer(
-  { system, nodes, set = [], conda }: ServerUnderTest,
-  { budget, from, servers, folder }: HuntOptions,
+  { system, nodes, set = [], conda, debian }: ServerUnderTest,
+  { budget, keepsGoing, from, servers, folder }: HuntOptions,
 ): HuntOutput {
-  const PATH = [...(conda ? [join(ensureCondaPackage(conda, servers), 'bin')] : []), process.env.PATH].join(delimiter);
+  const prefix = conda ? ensureCondaPackage(conda, servers) : debian && ensureDebianPackage(debian, servers);
+  const PATH = [...(prefix ? [join(prefix, 'bin')] : []), process.env.PATH].join(delimiter);
   const args = [
     ...['hunt', '--system', system, ...(nodes === undefined ? [] : ['--nodes', String(nodes)])],
     ...set.flatMap((setting) => ['--set', setting]),
     ...['--budget', budget, '--from', String(from), '--no-shrink'],
+    ...(keepsGoing ? ['--keep-going'] : []),
   ];
   return runHunt(args, { cwd: ordealDirectory(), env: { ...process.env, PATH } }, folder);
 }

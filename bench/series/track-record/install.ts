@@ -8,7 +8,7 @@ import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { DebianPackages } from '../../../scripts/debian-packages.ts';
 import { findProgram } from '../../../systems/installed-server.ts';
 import type { PinnedStore } from './findings/stores.ts';
-import type { CondaPackage } from './rows.ts';
+import type { CondaPackage, DebianPackage } from './rows.ts';
 
 /** Where and how to run a command that uses an installed store. */
 export interface Installation {
@@ -27,6 +27,21 @@ export function ensureCondaPackage({ name, version }: CondaPackage, servers: str
   if (!['bin', 'lib'].some((folder) => existsSync(join(prefix, folder))))
     runInstaller('micromamba', [...create, `${name}==${version}`], servers, home);
   return prefix;
+}
+
+/** Returns the package's prefix. Its dependencies must be installed already. */
+export function ensureDebianPackage(debian: DebianPackage, servers: string): string {
+  const root = join(servers, `${debian.name}-${debian.version}`);
+  if (!existsSync(join(root, 'usr'))) unpackDebianPackage(debian, root);
+  return join(root, 'usr');
+}
+
+function unpackDebianPackage({ name, version, release }: DebianPackage, root: string): void {
+  requireProgram('apt-get');
+  const aptState = join(root, 'apt');
+  rmSync(aptState, { recursive: true, force: true });
+  new DebianPackages(aptState, release, 'amd64').unpackVersion(name, version, root);
+  rmSync(aptState, { recursive: true });
 }
 
 /** Copies the descriptions, and installs the store unless the same versions are already there. */
@@ -58,12 +73,7 @@ function buildRoot({ debian, conda, links = {} }: PinnedStore, root: string, ser
   rmSync(root, { recursive: true, force: true });
   mkdirSync(join(root, 'usr/bin'), { recursive: true });
   const prefix = conda ? ensureCondaPackage(conda, servers) : root;
-  if (debian) {
-    requireProgram('apt-get');
-    const aptState = join(root, 'apt');
-    new DebianPackages(aptState, debian.release, 'amd64').unpackVersion(debian.name, debian.version, root);
-    rmSync(aptState, { recursive: true });
-  }
+  if (debian) unpackDebianPackage(debian, root);
   for (const [link, target] of Object.entries(links)) {
     const file = resolve(prefix, target);
     if (!existsSync(file)) throw new Error(`${file} is missing; install it`);

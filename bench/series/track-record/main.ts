@@ -66,8 +66,9 @@ function loadOrRunHunts(row: TrackRecordRow, side: RowSide): HuntOutput[] {
     const name = `${row.name}/${side}/${round + 1}`;
     const folder = join(results, name);
     const saved = loadSavedHunt(folder);
+    const { budget, keepsGoing } = row;
     const hunt =
-      saved ?? huntServer(row[side], { budget: row.budget, from: randomInt(1, FIRST_SEED_MAX), servers, folder });
+      saved ?? huntServer(row[side], { budget, keepsGoing, from: randomInt(1, FIRST_SEED_MAX), servers, folder });
     console.error(`${name}${saved ? ' (kept)' : ''}: ${describeHunt(row, hunt)}`);
     return hunt;
   });

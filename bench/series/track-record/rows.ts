@@ -10,6 +10,12 @@ export interface CondaPackage {
   readonly version: string;
 }
 
+export interface DebianPackage {
+  readonly name: string;
+  readonly version: string;
+  readonly release: string;
+}
+
 /** A server and its setting. There is no field for a workload, fault or rate: the hunt must choose them. */
 export interface ServerUnderTest {
   /** A built-in system, or a file of this repository. */
@@ -17,8 +23,9 @@ export interface ServerUnderTest {
   readonly nodes?: number;
   /** The values of `--set`. */
   readonly set?: readonly string[];
-  /** Without it, the server is the one that Debian installed. */
+  /** Without either, the server is the one that Debian installed. */
   readonly conda?: CondaPackage;
+  readonly debian?: DebianPackage;
 }
 
 export const SIDES = ['flawed', 'fixed'] as const;
@@ -35,6 +42,8 @@ export interface TrackRecordRow extends Readonly<Record<RowSide, ServerUnderTest
   readonly remedy: string;
   readonly credit: string;
   readonly budget: string;
+  /** The flawed server has other bugs too, so its hunt does not stop at the first find. */
+  readonly keepsGoing?: true;
 }
 
 /** How a read from an old state shows, in each workload. */
@@ -78,6 +87,24 @@ const serializablePostgres = (version: string): ServerUnderTest => ({
   conda: { name: 'postgresql', version },
 });
 
+/** A hunt finds watch bugs in every etcd that Debian 12 or conda-forge has. */
+const FIXED_ETCD: ServerUnderTest = {
+  system: 'etcd',
+  debian: { name: 'etcd-server', version: '3.5.30-2', release: 'sid' },
+};
+
+const etcdWatchBug = (issue: number) =>
+  ({
+    store: 'etcd 3.4.23',
+    cause: 'bug',
+    flawed: { system: 'etcd' },
+    fixed: FIXED_ETCD,
+    remedy: 'version 3.5.30',
+    credit: `[etcd](https://github.com/etcd-io/etcd/issues/${issue})`,
+    budget: '10m',
+    keepsGoing: true,
+  }) as const;
+
 export const ROWS: readonly TrackRecordRow[] = [
   {
     name: 'postgres-skew',
@@ -98,10 +125,22 @@ export const ROWS: readonly TrackRecordRow[] = [
     cause: 'bug',
     anomalies: LOST_WRITE_ANOMALIES,
     flawed: { system: 'etcd', nodes: 1, conda: { name: 'etcd', version: '3.4.16' } },
-    fixed: { system: 'etcd', nodes: 1 },
+    fixed: { ...FIXED_ETCD, nodes: 1 },
     remedy: 'version 3.4.21 or later',
     credit: 'hasethuraman, [etcd](https://github.com/etcd-io/etcd/issues/14370)',
     budget: '2m',
+  },
+  {
+    name: 'etcd-watch-delete',
+    finding: 'a watch that starts at the compacted revision drops a delete',
+    anomalies: ['skipped-event', 'missing-event'],
+    ...etcdWatchBug(18089),
+  },
+  {
+    name: 'etcd-watch-progress',
+    finding: 'a progress notification overtakes events',
+    anomalies: ['early-progress'],
+    ...etcdWatchBug(15220),
   },
   {
     name: 'mariadb-snapshots',
@@ -143,7 +182,7 @@ export const ROWS: readonly TrackRecordRow[] = [
     finding: 'serializable reads are stale',
     cause: 'setting',
     anomalies: STALE_READ_ANOMALIES,
-    ...contrastSettings({ system: 'etcd' }, 'reads=serializable', 'reads=linearizable'),
+    ...contrastSettings(FIXED_ETCD, 'reads=serializable', 'reads=linearizable'),
     credit: 'its manual',
     budget: '2m',
   },

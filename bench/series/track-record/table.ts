@@ -39,7 +39,7 @@ export function formatTableRow(
     row.finding,
     CAUSES[row.cause],
     formatShare(found, flawed),
-    formatMedianTime(found),
+    formatMedianTime(row.keepsGoing ? [] : found),
     row.remedy,
     formatShare(passed, fixed),
     row.credit,
