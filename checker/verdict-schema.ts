@@ -151,6 +151,24 @@ const isolationSchema = z.object({
   ),
 });
 
+/** What the store got in place of the history's short keys and small numbers. */
+const sentShapesSchema = z.object({
+  keyPrefixBytes: count.exactOptional(),
+  /** The least and the greatest length. */
+  keyBytes: z.tuple([count, count]).exactOptional(),
+  valueBytes: z.tuple([count, count]).exactOptional(),
+  bulk: z.object({ written: count, deleted: count }).exactOptional(),
+  /** The lengths of an anomaly's key and values. `culprit` identifies the anomaly. */
+  examples: list(
+    z.object({
+      culprit: count.nullable(),
+      key: z.string(),
+      keyBytes: count.exactOptional(),
+      values: list(z.object({ value: z.number(), bytes: count })),
+    }),
+  ),
+});
+
 /** What a trial exercised, so that a report can say what a pass does not cover. */
 const coverageSchema = z.object({
   /** Null if no node ever said that it leads. */
@@ -178,9 +196,9 @@ const coverageSchema = z.object({
   uncalledMethods: list(z.string()).exactOptional(),
   /** Why no delete was sent, although the client has one. */
   noDeletes: z.string().exactOptional(),
-  /** The size to which values were padded on their way to the store. */
+  /** The greatest size to which values were padded on their way to the store. */
   valueBytes: z.number().exactOptional(),
-  /** Why values were not padded, although the spec asked for it. */
+  /** Which of the spec's long keys, long values and bulk keys the store did not get, and why. */
   noLargeValues: z.string().exactOptional(),
   /** The crash sites that simulated servers came to: in the preflight (`routine`), and only later (`other`). */
   sites: seenSitesSchema.exactOptional(),
@@ -299,6 +317,8 @@ export const verdictSchema = z
     isolation: isolationSchema.exactOptional(),
     /** Present for a trial that reached its faults. */
     coverage: coverageSchema.exactOptional(),
+    /** For a violation with long keys, long values or bulk keys: their lengths and their number. */
+    shapes: sentShapesSchema.exactOptional(),
     /** What the user's workload declared about its operations. */
     declarations: declarationsSchema.exactOptional(),
     /** Present for a trial of Maelstrom nodes that ran to its end. */

@@ -23,6 +23,7 @@ export type CheckStatistics = VerdictField<'statistics'>;
 export type IsolationVerdict = VerdictField<'isolation'>;
 /** What a trial put to the test. */
 export type Coverage = VerdictField<'coverage'>;
+export type SentShapes = VerdictField<'shapes'>;
 /** How well the nodes did their work, measured as in Maelstrom. */
 export type PerformanceFigures = VerdictField<'figures'>;
 

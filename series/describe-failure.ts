@@ -1,7 +1,9 @@
 /** Words a trial's result for the terminal, with the name and the sentence that its report has. */
 
+import { diagnose } from '../diagnosis/diagnose.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { BRIEF_STEPS_MAX, formatScriptSteps } from '../reports/trial/script-steps.ts';
+import { describeShapes } from '../reports/trial/sentence/shapes.ts';
 import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { describeShrunkAnomaly } from '../trial/shrunk.ts';
@@ -25,8 +27,8 @@ export interface ShrunkDescription {
   readonly briefSteps: readonly string[];
   /** Set if the smaller trial shows another anomaly, or may do so. */
   readonly change: string | null;
-  /** Set if it still has large values. */
-  readonly valueBytes?: number | undefined;
+  /** Says so if it still has long keys, long values or bulk keys. */
+  readonly shapeNote?: string | undefined;
 }
 
 const NO_GDB =
@@ -38,7 +40,7 @@ export function describeShrunkTrial(database: ResultsDatabase, id: string): Shru
     sentence: describeStoredResult(data),
     steps: formatScriptSteps(data),
     briefSteps: formatScriptSteps(data, BRIEF_STEPS_MAX),
-    valueBytes: data.verdict.coverage?.valueBytes,
+    shapeNote: describeShapes(data.verdict, diagnose(data).primary).join(' '),
     change: describeShrunkAnomaly(database, id) ?? (data.verdict.anomalies[0]?.facts.lacksGdb ? NO_GDB : null),
   };
 }

@@ -20,13 +20,16 @@ import { findNondeterminism, type TrialIdentity, toComparedRun } from './determi
 import { distrustFailuresWithoutSpace, watchDisk } from './disk-watch.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { selectIoEvents } from './io/select.ts';
-import { withPlainValues } from './large-values/padding.ts';
 import { maskEventStacks, maskIoEvents } from './masking/io-events.ts';
 import { maskNodeFiles } from './masking/node-files.ts';
+import type { Driver } from './phases/driver.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { saveMessages } from './save-messages.ts';
+import { fitSpec, type StoreLimits } from './shapes/limits.ts';
+import { runShapePreflight } from './shapes/preflight.ts';
+import { shapesOf, withShapes } from './shapes/shapes.ts';
 import { type SimulatedTrial, simulateTrial } from './simulate.ts';
 import { systemOf } from './spec/definitions.ts';
 import { isFileName } from './spec/file-name.ts';
@@ -72,10 +75,10 @@ export interface ReplayInput extends Pick<SimulatedTrial, 'traceHash'> {
   readonly isPreflight?: boolean;
 }
 
-/** A run may have had plain values in place of large ones, or another network. Its record and its replay must too. */
-function toSpecAsRun(given: CompleteSpec, { verdict, network }: SimulatedTrial): CompleteSpec {
-  const spec = network === undefined ? given : { ...given, network };
-  return verdict.coverage?.noLargeValues === undefined ? spec : withPlainValues(spec);
+/** A run may have had smaller shapes of data, or another network. Its record and its replay must too. */
+function toSpecAsRun(given: CompleteSpec, { fittedSpec, network }: SimulatedTrial): CompleteSpec {
+  const spec = fittedSpec === undefined ? given : withShapes(given, shapesOf(fittedSpec));
+  return network === undefined ? spec : { ...spec, network };
 }
 
 /** Undefined unless the run has noted its native code, as simulated servers do in a run with details. */
@@ -105,6 +108,8 @@ export interface TrialResult {
 type FinishedRun = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks' | 'methods'> & {
   /** Runs once the verdict is stored. */
   readonly tidyUp?: () => void;
+  /** What the store takes, after a preflight of shapes. */
+  readonly limits?: StoreLimits | undefined;
 };
 
 /**
@@ -140,7 +145,9 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   let ended: FinishedRun;
   try {
     ended =
-      spec.world === 'simulator' ? await runInSimulator(spec, id, options) : await runOnProcesses(spec, id, options);
+      spec.world === 'simulator'
+        ? await runInSimulator(spec, id, options)
+        : await runWithSuitableShapes(spec, id, options);
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') {
       store.deleteTrial(id);
@@ -197,8 +204,30 @@ async function compareWithOtherRun(spec: CompleteSpec, trial: SimulatedTrial, op
   return findNondeterminism(spec, toComparedRun(rerun), toComparedRun(trial));
 }
 
+/** The preflight of shapes gets a system of its own. If it shows a violation, it is stored in place of the trial. */
+async function runWithSuitableShapes(given: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
+  const { store, signal, onPreflightError, replDriver } = options;
+  if (shapesOf(given) === undefined || replDriver !== undefined) return runOnProcesses(given, id, options);
+  const faultFree = { ...given, faults: [], schedule: [] };
+  const preflight = await runOnProcesses(faultFree, id, { store, signal, onPreflightError }, true);
+  if (preflight.verdict.outcome === 'violation') {
+    options.onStopped?.();
+    return preflight;
+  }
+  rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
+  const { spec, gaps } = fitSpec(given, preflight.limits);
+  if (spec !== given) store.saveSpec(id, spec as unknown as Json);
+  const trial = await runOnProcesses(spec, id, options);
+  return { ...trial, verdict: reviseVerdict(trial.verdict, { refusedShapes: gaps }) };
+}
+
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
-async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
+async function runOnProcesses(
+  spec: CompleteSpec,
+  id: string,
+  options: RunOptions,
+  isShapePreflight = false,
+): Promise<FinishedRun> {
   const { store, replDriver } = options;
   // A write error ends the trial, because clients must not continue unrecorded.
   const onError = (error: unknown): void => {
@@ -206,7 +235,7 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
     if (!trialRun.failures.some((failure) => failure.reason.text === reason.text))
       trialRun.observer.failure(reason, isDiskFullError(error) ? { spoilsHistory: true } : null);
   };
-  const memory = options.storesOnlyFailure ? new MemoryRecorder() : null;
+  const memory = options.storesOnlyFailure || isShapePreflight ? new MemoryRecorder() : null;
   const recorder: Recorder = memory ?? startRecorder(store.file, id, { onError });
   const nodeDirectory = nodeFilesOf(store.directory, id);
   const paths = new RelativePaths(spec, nodeDirectory);
@@ -221,7 +250,7 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
     if (systemRun.system.version !== undefined)
       store.addProvenance(id, { systemVersion: maskSecrets(systemRun.system.version) });
     await (replDriver === undefined
-      ? trialRun.drive(systemRun, options)
+      ? trialRun.drive(systemRun, options, isShapePreflight ? startShapePreflight : undefined)
       : trialRun.driveRepl(systemRun, replDriver, options));
     if (replDriver !== undefined) store.addProvenance(id, replDriver.provenance());
     durationNs = systemRun.system.world.clock.now();
@@ -240,12 +269,24 @@ async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOption
   options.onStopped?.();
   const operations = memory?.recording().operations ?? [...store.readOperations(id)];
   const verdict = paths.rewriteData(await trialRun.conclude(operations, options.signal?.aborted ?? false));
-  const isKept = memory === null || !['pass', 'vacuous'].includes(verdict.outcome);
+  const hasFailed = isShapePreflight ? verdict.outcome === 'violation' : !['pass', 'vacuous'].includes(verdict.outcome);
+  const isKept = memory === null || hasFailed;
   if (memory !== null)
     store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...memory.recording().faults] });
   const tidyUp = (): void => {
     if (isKept) saveMessages(store, id, nodeDirectory, operations, verdict);
   };
   const methods = summarizeClientMethods(systemRun?.system.operations, operations);
-  return { verdict, traceHash: null, marks: {}, methods, durationNs, recordingNs: recorder.busyNs, tidyUp };
+  return {
+    verdict,
+    traceHash: null,
+    marks: {},
+    methods,
+    durationNs,
+    recordingNs: recorder.busyNs,
+    tidyUp,
+    limits: trialRun.result?.shaped?.limits,
+  };
 }
+
+const startShapePreflight = (driver: Driver): void => driver.startPreflightOnly(runShapePreflight);

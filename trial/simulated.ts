@@ -57,6 +57,8 @@ export interface SimulatedTrial {
   readonly inherited?: EnvVariables;
   /** Set if the nodes could not start in the spec's network, and so ran in this one. */
   readonly network?: CompleteSpec['network'];
+  /** Set if the store did not take all of the spec's shapes, and so ran with this spec. */
+  readonly fittedSpec?: CompleteSpec;
   /** The trial found nothing, but the fault-free run before it failed. The verdict and the record are of that run. */
   readonly onlyPreflightFailed?: boolean;
   /** Set if the record and `nativeCode` are those of a preflight: what `replayPreflight` needs, and must give. */

@@ -23,6 +23,7 @@ import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
 import { PollRecord } from './polls.ts';
 import type { ReplDriver } from './repl/driver.ts';
+import { summarizeShapes } from './shapes/summary.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { requireSupportedScript } from './spec/script.ts';
@@ -33,6 +34,7 @@ import { conclude, type TrialFailure, toInvariantAnomaly } from './verdict/concl
 import { CoverageCounter } from './verdict/coverage.ts';
 import { buildUnfinishedJudgeOptions } from './verdict/judging.ts';
 import { judgeLastProbes } from './verdict/last-probes.ts';
+import { reviseVerdict } from './verdict/revisions.ts';
 import { toSanitizerAnomaly } from './verdict/sanitizer-reports.ts';
 import { TermRegressionCheck } from './verdict/term-regression.ts';
 
@@ -252,9 +254,17 @@ export class TrialRun {
         ? undefined
         : this.#coverage.summarize(spec, withoutLateReplies, observed.faults, drive);
     const { unconnected } = this.#coverage;
-    return maskVerdict(
-      conclude({ spec, ...observed, drive, interrupted, coverage, unconnected, obstacles: this.#obstacles }),
-    );
+    const verdict = conclude({
+      spec,
+      ...observed,
+      drive,
+      interrupted,
+      coverage,
+      unconnected,
+      obstacles: this.#obstacles,
+    });
+    const shaped = verdict.outcome === 'violation' ? drive?.shaped : undefined;
+    return maskVerdict(reviseVerdict(verdict, { shapes: shaped && summarizeShapes(verdict, operations, shaped) }));
   }
 
   #createDriverRecorder(): DriverRecorder {

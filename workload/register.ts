@@ -20,6 +20,7 @@ export const register = {
   traits: {
     ...DEFAULT_TRAITS,
     isRegister: true,
+    takesShapes: true,
     allowsManyClients: true,
     deletePercent: 25,
     writeOnceFunction: 'write',

@@ -24,7 +24,7 @@ export const scan = {
   model: 'ordered-map',
   needs: ['write', 'scan'],
   keys: 2,
-  traits: { ...DEFAULT_TRAITS, deletePercent: 35, isOptional: true },
+  traits: { ...DEFAULT_TRAITS, deletePercent: 35, isOptional: true, takesShapes: true },
   next({ draw, key, unique }) {
     const group = groupOfKey(key());
     const position = draw(LETTERS.length);

@@ -17,6 +17,11 @@ export interface WorkloadTraits {
   readonly pollsPastEnd: boolean;
   /** It reads and overwrites single values. A key's history is then quick to check, however long it is. */
   readonly isRegister: boolean;
+  /**
+   * A trial may lengthen its keys and values on their way to the store (trial/shapes/). It writes only numbers, its
+   * keys begin with "k" and have at most 10 bytes, and its model knows `read` and `write`.
+   */
+  readonly takesShapes: boolean;
   /** Checking stays fast with many clients on a key. If false, it can take exponential time in their number. */
   readonly allowsManyClients: boolean;
   /** The share of a key's changes that become deletes, if the trial deletes that key. */
@@ -52,6 +57,7 @@ export const DEFAULT_TRAITS: WorkloadTraits = {
   statesAgreeTime: false,
   pollsPastEnd: false,
   isRegister: false,
+  takesShapes: false,
   allowsManyClients: false,
   deletePercent: 0,
   writeOnceFunction: null,

@@ -9,7 +9,7 @@ import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peer
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
-import { describeValueSize } from '../../reports/trial/sentence/verdict.ts';
+import { NO_SHAPES_ADVICE } from '../../reports/trial/sentence/shapes.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { pluralize, truncate } from '../../runtime/text.ts';
@@ -30,7 +30,6 @@ import { formatTrialName, purposeOf } from '../../series/purposes.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort, Tally } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { paddedBytesOf } from '../../trial/large-values/padding.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { plantedBugs } from '../../trial/spec/choices.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -201,7 +200,7 @@ function listFinds(result: HuntResult, flags: HuntFlags): Result[] {
     const shrunk = stored?.shrunk;
     const sentence =
       shrunk?.sentence ?? (flags.verbose ? stored?.sentence : stored?.shortSentence) ?? describeFailure(find);
-    const padding = describeValueSize(shrunk ? shrunk.valueBytes : find.spec && paddedBytesOf(find.spec)).join(' ');
+    const { shapeNote = '' } = shrunk ?? find;
     const others = alike.length > 1 ? ` Also in ${pluralize(alike.length - 1, 'other trial')}.` : '';
     return {
       headline: `${formatTrialName(find)}: ${sentence}${others}`,
@@ -210,7 +209,7 @@ function listFinds(result: HuntResult, flags: HuntFlags): Result[] {
         ...describeRefusedCalls(find.reasons).map((text): Row => ['note', !sentence.includes(text) && text]),
         ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],
         ['note', stored?.isReproduced === false && NOT_REPRODUCED_MESSAGE],
-        ['note', !sentence.includes(padding) && padding],
+        ['note', !sentence.includes(NO_SHAPES_ADVICE) && shapeNote !== '' && shapeNote],
         ['shrunk', shrunk && describeReduction(shrunk)],
       ],
       details: [['before', shrunk && `${stored.trial.id}: ${stored.sentence}`]],

@@ -5,6 +5,7 @@
 
 import { nameOfModel } from '../../checker/models/user/user-model.ts';
 import type { Anomaly, PerformanceFigures, Verdict } from '../../checker/verdict.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
 import { findMostCommonError } from '../../history/common-error.ts';
 import { INDEPENDENT_NODES } from '../../history/reasons/peers.ts';
 import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
@@ -17,9 +18,9 @@ import { BRIEF_STEPS_MAX, formatScriptSteps } from '../../reports/trial/script-s
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describePowerLoss, UNSEEN_CALLS_WARNING } from '../../reports/trial/sentence/power-loss.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
+import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import {
   describeMalformedAnswer,
-  describePadding,
   describeTrialVerdict,
   describeUndecidedKeys,
 } from '../../reports/trial/sentence/verdict.ts';
@@ -153,7 +154,7 @@ function listCaveats(data: TrialData): string[] {
       ...describeRefusedCalls(reasonsOf(verdict)),
       verdict.worlds?.text,
       ...describeMalformedAnswer(verdict),
-      ...describePadding(verdict),
+      ...describeShapes(verdict, diagnose(data).primary),
       describePowerLoss(data).find((sentence) => sentence === UNSEEN_CALLS_WARNING),
     );
   return caveats.filter((caveat) => typeof caveat === 'string');

@@ -205,6 +205,8 @@ export const SENTENCES = {
     `"flip" damaged ${damage}, and nothing shows that the other nodes can serve without it: ${failure}`,
   'final-read-failed': ({ failure }: StringFields<'failure'>) =>
     `convergence needs a final read of every node, but ${failure}`,
+  'bulk-unchecked': ({ unchecked, written }: { readonly unchecked: number; readonly written: number }) =>
+    `${unchecked} of the ${written} bulk keys could not be read in time, so they may be lost`,
 
   // Too little was tested
   'no-operations': () => 'no operation was recorded',

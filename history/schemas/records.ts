@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { count, json, someOf } from './fields.ts';
 
 export const operationSchema = z.object({
-  /** The operation's zero-based position in invocation order. */
+  /** The operation's zero-based position in invocation order. Those of bulk keys are added later. */
   index: count,
   /** Identifies a client that runs one operation at a time. After an `info` outcome, the number is never used again. */
   process: z.number(),

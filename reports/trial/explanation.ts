@@ -26,12 +26,12 @@ import { renderLogExcerpt } from './log/quote.ts';
 import { describeAnomaly, displayedKindOf } from './sentence/anomaly-sentence.ts';
 import { describeKeyGroup, isElement, type ReportContext, type SentenceContext } from './sentence/context.ts';
 import { chooseAnomalyScale } from './sentence/precision.ts';
+import { describeShapes } from './sentence/shapes.ts';
 import { describeMinorityLeader } from './sentence/situation.ts';
 import {
   anomalyTitleOf,
   buildHeadedAnomaly,
   describeMalformedAnswer,
-  describePadding,
   describeUndecidedKeys,
 } from './sentence/verdict.ts';
 import { renderSystemAnomaly } from './system-anomaly.ts';
@@ -55,7 +55,7 @@ export function renderExplanation(context: SentenceContext): Markup | null {
       ? data.verdict.reasons.map((note) => renderParagraph(`Note: ${note}`, 'meaning'))
       : [
           ...describeMalformedAnswer(data.verdict),
-          ...describePadding(data.verdict),
+          ...describeShapes(data.verdict, anomaly),
           ...describeUndecidedKeys(data.verdict),
         ].map((note) => renderParagraph(note, 'meaning')),
     anomaly.core.length === 0 ? renderSystemAnomaly(data, anomaly) : renderProofSteps(data, anomaly, core),

@@ -20,6 +20,7 @@ import { formatClient } from '../wording.ts';
 import { describeCrashMoment } from './faults/crash-points.ts';
 import { explainRestart, faultNameOf } from './faults/describe.ts';
 import { describeLeaders } from './nodes/describe.ts';
+import { listShapeSteps } from './sentence/shapes.ts';
 import type { TrialData } from './trial-data.ts';
 
 interface TimedStep {
@@ -48,8 +49,9 @@ export function formatScriptSteps(data: TrialData, max = Infinity): readonly str
     note: `${isScriptedCall(data, operation.index) ? '' : ' (added by Ordeal)'}${operation.index === anomaly?.culprit ? '  ← wrong' : ''}`,
   }));
   const finding = anomaly?.core.length === 0 ? String(anomaly.facts.summary ?? anomaly.argument[0]?.text) : null;
-  const valueBytes = data.verdict.coverage?.valueBytes;
-  const padding = valueBytes ? `; pad each value below to a text of ${pluralize(valueBytes, 'byte')}` : '';
+  const padding = listShapeSteps(data.verdict)
+    .map((step) => `; ${step}`)
+    .join('');
   const steps: (TimedStep & { readonly note?: string; readonly isFault?: boolean })[] = [
     {
       at: 0,

@@ -19,7 +19,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--model <name>': 'the model to check against',
   '--expect <level>': 'the consistency or isolation level that is required to pass',
   '--no-deletes': 'keeps clients from deleting keys',
-  '--no-large-values': 'keeps all values small',
+  '--no-large-values': 'keeps keys and values short and few',
   '--no-invariants': "judges only what clients saw, not the nodes' own state",
   '--bug <names>': 'plants bugs in the built-in cluster',
   '--config <file>': "the project's `ordeal.yaml`",

@@ -1,6 +1,6 @@
 /** A trial reports one run, but its preflight may have failed too. Expecting one failure must not hide the other. */
 
-import { describePadding } from '../../reports/trial/sentence/verdict.ts';
+import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { RelativePaths } from '../../trial/relative-paths.ts';
 import type { SimulatedTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -19,7 +19,7 @@ export async function examineDisplaced(
   const displaced = identified.map((run) => {
     const { oracle, summary, symptoms } = summarizeTrial(spec, run);
     const fingerprints = listAllFingerprints(spec, buildRunData(spec, run));
-    const sentence = [summary, ...describePadding(run.verdict)].join(' ');
+    const sentence = [summary, ...describeShapes(run.verdict)].join(' ');
     return { oracle, symptoms, fingerprints, summary: new RelativePaths(spec, null).rewriteText(sentence) };
   });
   return displaced.length > 0 ? { displaced } : {};

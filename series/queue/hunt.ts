@@ -115,6 +115,7 @@ const summarySchema = z.object({
   uncalledMethods: z.array(nameSchema).optional(),
   purpose: z.enum(['seed', 'rerun']).exactOptional(),
   noLargeValues: z.string().optional(),
+  shapeNote: z.string().optional(),
   bundle: z.string().optional(),
 });
 

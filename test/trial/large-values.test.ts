@@ -2,12 +2,12 @@ import { fileURLToPath } from 'node:url';
 import { deflateSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { MS } from '../../history/time-units.ts';
-import { describePadding } from '../../reports/trial/sentence/verdict.ts';
+import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { runStored, withScratchDatabase } from '../../series/executors/stored-run.ts';
 import { simulateUnrecorded } from '../../series/executors/unrecorded-run.ts';
 import { KnownFailures } from '../../series/nightly/failures/known-failures.ts';
 import { Tally } from '../../series/tally.ts';
-import { padValue, restoreValue } from '../../trial/large-values/padding.ts';
+import { DataEncoding, padValue } from '../../trial/shapes/encoding.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
@@ -24,10 +24,11 @@ it('a padded value has its size, hardly compresses, and is restored only if it i
   const padded = padValue('k1', 7, 1001);
   expect(padded).toHaveLength(1001);
   expect(deflateSync(padded).length).toBeGreaterThan(700);
-  expect(restoreValue('k1', padded, 1001)).toBe(7);
+  const encoding = new DataEncoding({ valueBytes: [1001] });
+  expect(encoding.decodeValue('k1', padded)).toBe(7);
   const changed = [...padded].map((_, at) => `${padded.slice(0, at)}\0${padded.slice(at + 1)}`);
   for (const damaged of [...changed, padded.slice(0, -1), `${padded}x`, padValue('k2', 7, 1001), 7, '', [padded]])
-    expect(restoreValue('k1', damaged, 1001)).toMatch(/damaged|cut off/);
+    expect(encoding.decodeValue('k1', damaged)).toMatch(/damaged|cut off/);
 });
 
 it('a store that takes large values passes, and the history has small ones', async () => {
@@ -36,16 +37,16 @@ it('a store that takes large values passes, and the history has small ones', asy
   expect(recording.operations.filter(({ value, result }) => typeof (value ?? result) === 'string')).toEqual([]);
 });
 
-it.each(['parses', 'truncates', 'refuses', 'hangs'])(
+it.each(['parses', 'refuses', 'hangs'])(
   'a store that %s passes with plain values, and the pass says so',
   async (flaw) => {
     const { outcome, coverage } = (await simulate(flaw)).verdict;
     expect({ outcome, valueBytes: coverage?.valueBytes }).toEqual({ outcome: 'pass', valueBytes: undefined });
-    expect(coverage?.allowedGaps?.join()).toContain('no large values (with 2000 bytes each');
+    expect(coverage?.allowedGaps?.join()).toContain('no large values (with');
   },
 );
 
-it.each(['unsynced', 'drops', 'exits', 'overflows', 'sticks'])(
+it.each(['truncates', 'unsynced', 'drops', 'exits', 'overflows', 'sticks'])(
   'a violation that needs large values stands: %s',
   async (flaw) => {
     expect((await simulate(flaw)).verdict).toMatchObject({ outcome: 'violation', coverage: { valueBytes: 2000 } });
@@ -85,7 +86,7 @@ it('an expected violation of the trial does not hide a crash in the preflight', 
 });
 
 it('a violation says how to run without large values, and the store then passes', async () => {
-  expect(describePadding((await simulate('exits')).verdict).join()).toContain('--no-large-values');
+  expect(describeShapes((await simulate('exits')).verdict).join()).toContain('--no-large-values');
   expect((await simulate('exits', 'prompt', { largeValues: false })).verdict.outcome).toBe('pass');
 });
 

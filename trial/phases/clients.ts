@@ -4,6 +4,7 @@
  * reply that arrives after the timeout can still complete that operation.
  */
 
+import { toRecordedCompletion } from '../../checker/models/mismatch.ts';
 import type { UserModel } from '../../checker/models/user/user-model.ts';
 import { isUnconditionalUpdate } from '../../checker/refusals.ts';
 import { keysOf } from '../../history/declarations/keys-and-values.ts';
@@ -14,7 +15,9 @@ import { MS } from '../../history/time-units.ts';
 import type { ClientAnswer, ClientIdentity, Connection, RunningSystem } from '../../systems/running-system.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
-import { paddedBytesOf, withPaddedValues } from '../large-values/padding.ts';
+import { DataEncoding, withEncoding } from '../shapes/encoding.ts';
+import type { ShapeFindings } from '../shapes/findings.ts';
+import { shapesOf } from '../shapes/shapes.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -24,6 +27,9 @@ import { awaitCallback, type Coroutine, runConcurrently } from './coroutine.ts';
 import { LeaseHolders } from './lease-holders.ts';
 
 export type DriverRecorder = Pick<Recorder, 'invoke' | 'complete' | 'fault' | 'overloaded'>;
+
+/** An operation that ran without being recorded. */
+export type SideCall = Omit<Operation, 'index'>;
 
 /** What all phases of a trial work with. */
 export interface TrialContext {
@@ -80,6 +86,8 @@ export class Clients {
   readonly unrecorded: MutableOperation[] = [];
   /** The operations that a late reply has completed, by index, as they were when their clients gave up. */
   readonly timedOut = new Map<number, Operation>();
+  /** Undefined if the trial's data is plain. */
+  readonly shaped: ShapeFindings | undefined;
   readonly #trial: Omit<TrialContext, 'clients'>;
   readonly #model: string | UserModel;
   readonly #keepsHistory: boolean;
@@ -91,6 +99,8 @@ export class Clients {
   constructor(trial: Omit<TrialContext, 'clients'>) {
     this.#trial = trial;
     this.#model = modelOf(trial.spec);
+    const shapes = shapesOf(trial.spec);
+    this.shaped = shapes && { encoding: new DataEncoding(shapes) };
     this.nodes = systemOf(trial.spec).roles
       ? clientNodesOf(trial.spec)
       : trial.system.world.nodes.slice(0, trial.spec.nodes);
@@ -184,12 +194,38 @@ export class Clients {
       done(answer);
       this.#notifyIfIdle();
     };
-    const request: Invocation = isUnconditionalUpdate(this.#model, invocation)
-      ? { ...invocation, isUnconditional: true }
-      : invocation;
-    client.connection.invoke(request, timeoutNs, onAnswer, (answer) => {
+    client.connection.invoke(this.#toRequest(invocation), timeoutNs, onAnswer, (answer) => {
       if (recorded !== null) this.#completeLate(client, recorded, toRecord(answer));
     });
+  }
+
+  /** Like `runFaultFree`, but nothing is recorded or counted unless the call is passed to `recordLate`. */
+  runAside(client: TrialClient, invocation: Invocation, failures = 0) {
+    const { clock } = this.#trial.system.world;
+    const { f, key, value } = invocation;
+    return awaitCallback<{ readonly call: SideCall; readonly answer: ClientAnswer }>((done) => {
+      if (this.#stopped) return;
+      const invokedAt = Math.max(clock.now(), client.completedAt + 1);
+      client.connection.invoke(this.#toRequest(invocation), this.faultFreeTimeoutNs(failures), (answer) => {
+        if (this.#stopped) return;
+        const { outcome, result, error } = toRecordedCompletion(f, answer);
+        const completedAt = Math.max(clock.now(), invokedAt);
+        const { process } = client;
+        client.completedAt = completedAt;
+        if (outcome === 'info') this.reconnect(client);
+        const call = { process, f, key, value, invokedAt, outcome, result, error, completedAt, node: answer.node };
+        done({ call, answer });
+      });
+    });
+  }
+
+  /** Adds earlier operations to the history, which must have no later ones of their keys or their processes. */
+  recordLate(calls: readonly SideCall[]): void {
+    for (const call of calls.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
+      const { process, f, key, value, invokedAt, node } = call;
+      this.#trial.recorder.invoke({ process, f, key, value, invokedAt, node });
+      this.#record({ ...call, index: this.invoked++ });
+    }
   }
 
   /**
@@ -227,10 +263,13 @@ export class Clients {
   }
 
   #connect(identity: ClientIdentity): Connection {
-    const { spec, system } = this.#trial;
+    const { system } = this.#trial;
     const connection = system.connect(identity);
-    const bytes = paddedBytesOf(spec);
-    return bytes === undefined ? connection : withPaddedValues(connection, bytes, system.world);
+    return this.shaped === undefined ? connection : withEncoding(connection, this.shaped.encoding, system.world);
+  }
+
+  #toRequest(invocation: Invocation): Invocation {
+    return isUnconditionalUpdate(this.#model, invocation) ? { ...invocation, isUnconditional: true } : invocation;
   }
 
   #record(operation: Operation): void {

@@ -1,7 +1,7 @@
 /**
  * Takes a started system through the phases of a trial:
  * 1. start: all clients connect.
- * 2. preflight: without faults, each kind of operation must work.
+ * 2. preflight: without faults, each kind of operation must work. Then any bulk keys are loaded (../shapes/bulk.ts).
  * 3. main phase: the workload runs while the nemesis injects faults.
  * 4. recovery: after healing, the system must serve again.
  * 5. final reads: acknowledged data must still be readable. A restart or a failover may follow (final-faults.ts), and
@@ -23,6 +23,8 @@ import type { ElectionTiming, RunningSystem } from '../../systems/running-system
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { FaultHook, NodeId } from '../../world/world.ts';
+import { BulkKeys } from '../shapes/bulk.ts';
+import type { ShapeFindings } from '../shapes/findings.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { mayDelete } from '../spec/deletes.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
@@ -125,6 +127,7 @@ export interface DriveResult {
   readonly elections?: ElectionTiming | undefined;
   /** Why the main phase ended before its time. The later phases ran as usual. */
   readonly stoppedEarly?: 'contradiction' | 'outage';
+  readonly shaped?: ShapeFindings;
   /** The trial was aborted, so missing results prove nothing. */
   readonly abandoned: boolean;
 }
@@ -137,6 +140,7 @@ export class Driver {
   /** Stops the world's background faults. */
   readonly #stopBackgroundFaults: () => void;
   readonly #result: { -readonly [field in keyof DriveResult]: DriveResult[field] };
+  #bulk: BulkKeys | undefined;
   #sentBefore = 0;
   #isSharded = false;
   #outageBeganAt = Infinity;
@@ -245,6 +249,7 @@ export class Driver {
     const obstacleInSpec = findObstacleInSpec(this.#trial);
     if (obstacleInSpec !== null) result.renewalObstacle = obstacleInSpec;
     this.#trial.workload.renews = result.renewalObstacle === null;
+    if (!spec.idle && !result.neverServed) yield* this.#loadBulkKeys();
     const { traffic } = system;
     if (traffic !== undefined) yield* awaitCallback((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
@@ -311,6 +316,21 @@ export class Driver {
     Object.assign(this.#result, yield* preflight(this.#trial, this.onPreflightError), { isClientUnproven: false });
   }
 
+  *#loadBulkKeys(): Coroutine {
+    const { shaped } = this.#trial.clients;
+    const count = shaped?.encoding.shapes.bulkKeys;
+    if (shaped === undefined || count === undefined) return;
+    this.#bulk = new BulkKeys(this.#trial);
+    shaped.bulk = this.#bulk.result;
+    yield* this.#bulk.load(count);
+  }
+
+  *#checkBulkKeys(): Coroutine {
+    const { finalReads, recoveredAfterNs } = this.#result;
+    if (this.#bulk === undefined || finalReads?.unreadable !== null || recoveredAfterNs === null) return;
+    this.#result.finalReads = { ...finalReads, unreadable: yield* this.#bulk.check(this.#currentMembers()) };
+  }
+
   *#recoverAndRead(): Coroutine {
     const { workload, clients } = this.#trial;
     // A workload's own rules may forbid writing a key again.
@@ -322,6 +342,7 @@ export class Driver {
     this.#phase = 'final reads';
     clients.beginFinalReads();
     yield* this.#readReplicas();
+    yield* this.#checkBulkKeys();
     if (this.#provesByConnecting() || this.#result.finalReads?.unreadable || this.#result.recoveredAfterNs === null)
       return;
     if (!workload.readsInPieces) this.#countTraffic(true);
@@ -448,6 +469,9 @@ export class Driver {
     if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();
     if (this.#mainPhase.crashSites) this.#result.crashSites = this.#mainPhase.crashSites.result;
     if (system.elections !== undefined) this.#result.elections = system.elections();
+    if (clients.shaped !== undefined) this.#result.shaped = clients.shaped;
+    // The preflight of shapes goes on after the client has worked.
+    if (clients.shaped?.limits !== undefined) this.#result.isClientUnproven = false;
     if (clients.timedOut.size > 0) this.#result.timedOut = clients.timedOut;
     clients.stop();
     this.#mainPhase.stop();

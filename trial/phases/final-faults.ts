@@ -44,9 +44,10 @@ export class FinalFaults {
     this.#trial = trial;
     this.#earlier = earlier;
     this.#nextIndex = earlier.nextFaultIndex;
-    const hadAbruptFault = !trial.spec.schedule.every(delaysMessages);
+    // Bulk keys are worth a restart by themselves, because the store must then read them all from its files.
+    const isWorthwhile = !trial.spec.schedule.every(delaysMessages) || trial.clients.shaped?.bulk !== undefined;
     // A cluster that has lost a node may be unable to spare another, and a lost node is never restarted.
-    const isWanted = examinesReplicas(trial) && hadAbruptFault && earlier.lostNodes.lost.size === 0;
+    const isWanted = examinesReplicas(trial) && isWorthwhile && earlier.lostNodes.lost.size === 0;
     this.#kill = isWanted ? findSupportedKill(trial) : undefined;
   }
 

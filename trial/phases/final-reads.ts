@@ -183,7 +183,7 @@ function mayHoldChange(read: Invocation, changedKeys: ReadonlySet<string | null>
 }
 
 /** After the quick tries, goes on through `nodes` for the spec's recovery time, and then once more through each. */
-function* readWithRetries(
+export function* readWithRetries(
   trial: TrialContext,
   client: TrialClient,
   invocation: Invocation,

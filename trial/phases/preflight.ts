@@ -56,7 +56,7 @@ const NEVER_READ_BACK =
 export function* runPreflight(trial: TrialContext, onError?: (error: string) => void): Coroutine<PreflightResult> {
   const retries = new PreflightRetries(trial, onError);
   const initialMembers = trial.clients.nodes;
-  const isTrusted = systemOf(trial.spec).hasTrustedClient === true;
+  const isTrusted = systemOf(trial.spec).hasTrustedClient === true || hasProvenClient(trial);
   if (isTrusted) yield* awaitFirstChange(trial, initialMembers, retries);
   const clientMismatch = isTrusted ? null : yield* tryOperations(trial, initialMembers, retries);
   if (clientMismatch !== null) return { clientMismatch };
@@ -77,6 +77,13 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
     ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }),
   };
 }
+
+/**
+ * The preflight of shapes has tried the client with plain data. A wrong answer about long keys or values is then the
+ * store's. Specs with `valueBytes` try the client again, so that they keep their traces.
+ */
+const hasProvenClient = ({ spec, clients }: TrialContext): boolean =>
+  spec.shapes !== undefined && Object.keys(clients.shaped?.encoding.shapes ?? {}).length > 0;
 
 /**
  * The nodes may have to elect a leader first. If they never take a change, the trial goes on, and is vacuous at best.

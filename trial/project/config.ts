@@ -233,7 +233,7 @@ export const configSchema = z.strictObject({
       largeValues: z
         .boolean()
         .optional()
-        .describe('If false, no seed writes large values, as with `--no-large-values`.'),
+        .describe('If false, no seed has long keys, long values or bulk keys, as with `--no-large-values`.'),
       finds: z
         .number()
         .int()

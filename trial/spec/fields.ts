@@ -114,7 +114,7 @@ export const FIELDS = {
   },
   largeValues: {
     flag: '--no-large-values',
-    help: 'never pad values (default: some seeds of a hunt of simulated servers do, and so does a spec with valueBytes)',
+    help: 'keep keys and values short and few (default: some seeds of a hunt have long ones, and thousands of keys)',
     toField: (largeValues: boolean) => (largeValues ? undefined : false),
     print: (largeValues: boolean, flag) => (largeValues ? [] : [flag]),
   },

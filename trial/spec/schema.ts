@@ -17,6 +17,7 @@ import { WORLD_KINDS } from '../../world/traits.ts';
 import { environmentSchema } from '../environment/schema.ts';
 import { DATE_ADVICE, isValidDate } from './date.ts';
 import type { Definitions, WithDefinitions } from './definitions.ts';
+import { shapesSchema } from './shapes.ts';
 import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.ts';
 
 export const DEFAULT_RATE = 400;
@@ -180,11 +181,13 @@ export const specSchema = z.strictObject({
    */
   renewals: z.boolean().optional(),
   /**
-   * In the workloads `register` and `lin-kv`, the store gets each value as a text of this many bytes. The history keeps
-   * the small numbers. A simulated trial without a script uses plain values if the store refuses these in a preflight.
+   * The store gets long keys, long values and many keys, as far as a preflight shows that it takes them. The history
+   * keeps short keys and small numbers. A user's workload is left as it is.
    */
+  shapes: shapesSchema.optional(),
+  /** In the workloads `register` and `lin-kv`, each value is a text of this many bytes, unless `shapes` is set. */
   valueBytes: z.number().int().min(64).max(500_000).optional(),
-  /** If false, values are never padded, whatever `valueBytes` says. */
+  /** If false, keys and values stay short and few, whatever `shapes` and `valueBytes` say. */
   largeValues: z.boolean().optional(),
   /** The fault schedule; null to generate it from the seed. */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),

@@ -9,6 +9,20 @@ import { trialTraits } from './traits.ts';
 /** The preflight, the recovery and the final reads may each take `recoveryMs`. */
 const WAITING_PHASES = 3;
 
+/** The usual limit for a stage of loading bulk keys, and how long their check may take beyond the recovery time. */
+export const BULK_LOAD_MS = 10_000;
+export const BULK_CHECK_MS = 30_000;
+/** The preflight's writes, and the trial's writes, deletes and reads. */
+const CALLS_PER_BULK_KEY = 3.5;
+/** Those of the preflight's lengths, and of its spare keys. */
+const SHAPE_PREFLIGHT_CALLS = 500;
+
+/** About how many calls a spec's shapes add to its trial. */
+export const countShapeCalls = ({ shapes, largeValues }: CompleteSpec): number =>
+  shapes === undefined || largeValues === false
+    ? 0
+    : SHAPE_PREFLIGHT_CALLS + Math.ceil(CALLS_PER_BULK_KEY * (shapes.bulkKeys ?? 0));
+
 /** Each has a downtime, a recovery and final reads of its own. */
 const countFinalFaults = ({ examineReplicas = {} }: CompleteSpec): number =>
   Object.values(examineReplicas).filter(Boolean).length;
@@ -52,7 +66,11 @@ export function forcedWaitsMs(spec: CompleteSpec): number {
 export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
   const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec);
-  return startMs + mainMs + (1 + countFinalFaults(spec)) * WAITING_PHASES * spec.recoveryMs + spec.check.timeMs;
+  const hasShapes = (spec.shapes ?? spec.valueBytes) !== undefined;
+  const shapesMs = hasShapes ? startMs + 10 * BULK_LOAD_MS + BULK_CHECK_MS + 2 * WAITING_PHASES * spec.recoveryMs : 0;
+  return (
+    startMs + shapesMs + mainMs + (1 + countFinalFaults(spec)) * WAITING_PHASES * spec.recoveryMs + spec.check.timeMs
+  );
 }
 
 const SLACK_MS = 180_000;
@@ -65,7 +83,8 @@ export function trialTimeLimitMs(spec: CompleteSpec): number {
   const { hasRealTime, simulatesServers } = trialTraits(spec);
   if (hasRealTime) return longestTrialMs(spec) + SLACK_MS;
   if (simulatesServers) {
-    const operations = Math.ceil(((spec.ratePerSecond || SERVERS.fullRate) * spec.timeMs) / 1000);
+    const operations =
+      Math.ceil(((spec.ratePerSecond || SERVERS.fullRate) * spec.timeMs) / 1000) + countShapeCalls(spec);
     const starts = spec.nodes * (1 + spec.schedule.length + countFinalFaults(spec));
     const virtualMs = longestTrialMs(spec) + crashPointWaitsMs(spec);
     return SERVERS.slowdown * virtualMs + operations * SERVERS.operationMs + starts * SERVERS.startMs;

@@ -13,8 +13,8 @@ import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DatagramCounts, NodeId, World } from '../../world/world.ts';
-import { paddedBytesOf } from '../large-values/padding.ts';
 import type { DriveResult } from '../phases/driver.ts';
+import { shapesOf } from '../shapes/shapes.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { supportsDelete } from '../spec/deletes.ts';
 import { isFileName } from '../spec/file-name.ts';
@@ -123,14 +123,15 @@ export class CoverageCounter {
     // A built-in client has the methods of all workloads.
     const userMethods = isFileName(spec.system) ? [...this.methods] : [];
     const uncalled = userMethods.filter((name) => !called.has(name) && (!isDelete({ f: name }) || noDeletes === null));
-    const valueBytes = paddedBytesOf(spec);
+    const valueLengths = shapesOf(spec)?.valueBytes;
+    const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
     const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes);
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.mainBeganAt).length,
       restarts: this.#restarts,
       okDuringFaults: countOkDuringFaults(effective, operations),
-      keysRead: drive.finalReads?.keysRead ?? 0,
+      keysRead: (drive.finalReads?.keysRead ?? 0) + written - unchecked,
       unsyncedDropped: effective.some(this.#killLosesUnsynced ? crashesNodes : dropsUnsynced),
       peersConnected: this.#peersConnected,
       ...(this.#areIndependent && { independentNodes: true }),
@@ -140,7 +141,7 @@ export class CoverageCounter {
       ...(spread !== null && { writesSpread: spread }),
       ...(skipped.length > 0 && { skippedOperations: skipped }),
       ...(uncalled.length > 0 && { uncalledMethods: uncalled }),
-      ...(valueBytes !== undefined && { valueBytes }),
+      ...(valueLengths && { valueBytes: Math.max(...valueLengths) }),
       ...(drive.seenSites && { sites: drive.seenSites }),
       ...(noDeletes !== null && { noDeletes }),
       ...(this.#dependantExits.size > 0 && { dependantExits: Object.fromEntries(this.#dependantExits) }),

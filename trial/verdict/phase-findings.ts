@@ -55,7 +55,9 @@ export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFin
 function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const unreadable = drive.finalReads?.unreadable ?? null;
   if (unreadable !== null) return assessUnreadableData(spec, drive, unreadable);
-  if (drive.recoveredAfterNs !== null) return {};
+  const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
+  if (drive.recoveredAfterNs !== null)
+    return unchecked === 0 ? {} : { doubt: because('bulk-unchecked', { unchecked, written }) };
   const { nodes = [], exchange = null } = drive.outage ?? {};
   if (exchange === null) {
     const summary = nodes.length === 0 ? 'no client was served' : `${joinWithAnd(nodes)} did not become ready again`;

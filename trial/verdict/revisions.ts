@@ -3,7 +3,7 @@
  * may make to that verdict afterwards. A revision keeps the outcome or makes it unknown, so none can give a pass.
  */
 
-import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
+import type { CrossWorldResult, SentShapes, Verdict } from '../../checker/verdict.ts';
 import { ADD_NAMESPACES } from '../../history/reasons/peers.ts';
 import { buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts';
@@ -12,8 +12,10 @@ import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts
 export interface Revision {
   /** For a failed preflight that stands in for its trial: the verdict of that trial. */
   readonly replacedTrial?: Verdict;
-  /** Why the preflight ruled out large values. */
-  readonly noLargeValues?: string;
+  /** The shapes of data that the preflight ruled out, and why. */
+  readonly refusedShapes?: readonly string[];
+  /** The lengths of keys and values, which the history does not show. */
+  readonly shapes?: SentShapes | undefined;
   /** The nodes could not start on one host, so the trial ran again with a host for each. */
   readonly gotOwnHosts?: boolean;
   /** A variable that the recorded trial needed is unset here. */
@@ -37,11 +39,12 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
     if (replacedTrial.outcome === 'vacuous') return markAlsoVacuous(replacedTrial);
     return hasReason(verdict, 'also-vacuous') && { reasons: [], codedReasons: [] };
   },
-  ({ coverage }, { noLargeValues }) => {
-    if (!coverage || !noLargeValues) return false;
-    const allowedGaps = [...(coverage.allowedGaps ?? []), `no large values (${noLargeValues})`];
-    return { coverage: { ...coverage, noLargeValues, allowedGaps } };
+  ({ coverage }, { refusedShapes = [] }) => {
+    if (!coverage || refusedShapes.length === 0) return false;
+    const allowedGaps = [...(coverage.allowedGaps ?? []), ...refusedShapes];
+    return { coverage: { ...coverage, noLargeValues: refusedShapes.join('; '), allowedGaps } };
   },
+  (_, { shapes }) => shapes && { shapes },
   ({ coverage }, { gotOwnHosts }) =>
     coverage &&
     gotOwnHosts && { coverage: { ...coverage, allowedGaps: [...(coverage.allowedGaps ?? []), OWN_HOSTS_GAP] } },

@@ -20,6 +20,7 @@ import { createSentenceContext, describeKeyGroup } from './context.ts';
 import { describeCrashPlace } from './crash-place.ts';
 import { CONSISTENCY_NAMES } from './levels.ts';
 import { describeRefusedCalls } from './refused-calls.ts';
+import { describeShapes } from './shapes.ts';
 
 export { anomalyTitleOf };
 
@@ -54,7 +55,7 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
       const clues = [
         ...describeFurtherEvidence(data, first),
         ...describeMalformedAnswer(verdict),
-        ...describePadding(verdict),
+        ...describeShapes(verdict, first),
       ]
         .map((clue) => ` ${clue}`)
         .join('');
@@ -94,16 +95,6 @@ export function explainBrokenOutcome(verdict: Verdict): string {
 export function describeMalformedAnswer(verdict: Verdict): string[] {
   const reason = reasonsOf(verdict).find(({ code }) => code === 'answer-malformed');
   return reason === undefined ? [] : [`There was also a malformed answer: ${truncate(reason.text, 300)}.`];
-}
-
-export const describePadding = ({ coverage }: Verdict): string[] => describeValueSize(coverage?.valueBytes);
-
-export function describeValueSize(bytes: number | undefined): string[] {
-  if (bytes === undefined) return [];
-  return [
-    `The store got each value padded to a text of ${pluralize(bytes, 'byte')}.`,
-    'If it or its client is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false).',
-  ];
 }
 
 export function describeUndecidedKeys(verdict: Verdict): string[] {

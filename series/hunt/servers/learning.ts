@@ -1,6 +1,6 @@
 /** Gives each seed of a hunt of simulated servers what earlier seeds have learned (learned.ts). */
 
-import { withPlainValues } from '../../../trial/large-values/padding.ts';
+import { withShapes } from '../../../trial/shapes/shapes.ts';
 import { isCounted } from '../../purposes.ts';
 import type { JobExecutor } from '../../series.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -43,6 +43,7 @@ export function withLearning(
 function addSpec(trial: TrialSummary, hunt: Hunt, learned: Learned): TrialSummary {
   if (!isCounted(trial) || trial.outcome === 'pass') return trial;
   const { crashCounts: _, ...drawn } = buildSeedSpec(trial.seed, hunt, learned);
-  const spec = trial.noLargeValues === undefined ? drawn : withPlainValues(drawn);
+  // Of several lengths, the store may have taken some. A rerun's preflight finds the same ones.
+  const spec = trial.noLargeValues === undefined || drawn.shapes ? drawn : withShapes(drawn, undefined);
   return { ...trial, spec: { ...spec, schedule: (trial.crashSites ?? spec).schedule } };
 }

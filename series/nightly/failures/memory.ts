@@ -6,8 +6,8 @@
 import type { ExpectedFailure, NightlyItem, NightlyRun } from '../../../history/store/nightly-run.ts';
 import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
 import { selectRunsOfStores } from '../../../reports/nightly/systems.ts';
-import { paddedBytesOf } from '../../../trial/large-values/padding.ts';
 import type { Config } from '../../../trial/project/config.ts';
+import { shapesOf } from '../../../trial/shapes/shapes.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { hashTarget, withoutDefaults } from '../../hunt/next-seed.ts';
 import type { HuntTarget } from '../../hunt/target.ts';
@@ -63,7 +63,7 @@ export function recallFailures(plan: NightlyPlan, { config, earlier, shard, toda
     open,
     expected: config.expectedFailures.map((entry) => ({ ...entry, hasExpired: entry.until < today })),
     isStillTested(finder, spec) {
-      if (config.hunt.largeValues === false && paddedBytesOf(spec) !== undefined) return false;
+      if (config.hunt.largeValues === false && shapesOf(spec) !== undefined) return false;
       // `check` is a hash of what an item tests. It is not enough for a matrix trial: it omits the consistency model,
       // and the trial's cell may not be in this plan.
       if (plan.items.some(({ kind, check }) => kind !== 'trial' && check === finder.check)) return true;

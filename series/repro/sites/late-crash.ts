@@ -25,6 +25,7 @@ export function isLateCrash({ shape, at, facts }: Anomaly, { operations, nodeEve
   const writes = operations.filter((call) => !isReadOnlyOperation(call) && call.invokedAt <= at);
   return (
     verdict.coverage?.valueBytes !== undefined ||
+    verdict.shapes !== undefined ||
     writes.length > EARLY.writesMax ||
     at - (latest?.at ?? 0) > EARLY.servingNsMax
   );

@@ -3,7 +3,7 @@
  * A drawn operation changes its kind, key and time when earlier ones are removed. A frozen one stays as it is.
  */
 
-import type { Anomaly } from '../../../checker/verdict.ts';
+import type { Anomaly, SentShapes } from '../../../checker/verdict.ts';
 import { keysOf } from '../../../history/declarations/keys-and-values.ts';
 import { isPoll, isReadOnlyOperation } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
@@ -30,6 +30,8 @@ export interface FrozenRun {
   readonly faults: readonly FrozenFault[];
   /** The most promising first. */
   readonly proofs: readonly FrozenProof[];
+  /** The lengths that the first anomaly's key and values had in the store. */
+  readonly lengths?: SentShapes['examples'][number] | undefined;
 }
 
 export interface FrozenCall {
@@ -86,6 +88,7 @@ export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | 
     ),
     faults: faults.flatMap((record) => freezeFault(record, spec, drive) ?? []).sort((a, b) => a.fault.at - b.fault.at),
     proofs: proofs.sort((a, b) => costOf(a) - costOf(b) || a.toNs - b.toNs).slice(0, PROOFS_MAX),
+    lengths: verdict.shapes?.examples[0],
   };
 }
 

@@ -5,7 +5,6 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { paramsOf, withParams } from '../../../nemesis/scheduling/params.ts';
-import { withPlainValues } from '../../../trial/large-values/padding.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 import {
@@ -46,9 +45,6 @@ export function proposePlainFinalReads({ spec }: FailingRun): CompleteSpec[] {
   const milder = resetEach(spec.examineReplicas, { restart: undefined, failover: undefined });
   return [undefined, ...milder].map((examineReplicas) => ({ ...spec, examineReplicas }));
 }
-
-export const proposePlainValues = ({ spec }: FailingRun): CompleteSpec[] =>
-  spec.valueBytes === undefined ? [] : [withPlainValues(spec)];
 
 export function proposeNoBackgroundFaults({ spec }: FailingRun): CompleteSpec[] {
   return [null, spec.simulation && { ...spec.simulation, ...FAULT_FREE }]

@@ -24,9 +24,9 @@ import {
   proposeFewerNodes,
   proposeNoBackgroundFaults,
   proposePlainFinalReads,
-  proposePlainValues,
 } from './settings.ts';
 import { proposeShorterWaits } from './shorter-waits.ts';
+import { proposePlainData, proposeSimplerShapes } from './simpler-shapes.ts';
 import type { ShrinkStep } from './step.ts';
 import { proposeWithoutOneFault, proposeWithoutOutages } from './unneeded-faults.ts';
 
@@ -40,12 +40,15 @@ const ONCE = {};
 /** Removing a fault is worth a larger loss of the failure rate than any other change. */
 const OFTEN = { failures: 3, keeps: 0.45 };
 const NEARLY_AS_OFTEN = { failures: 5, keeps: 0.85 };
+/** A length or a number of keys usually causes its failure every time. */
+const TWICE = { failures: 2, keeps: 0.85 };
 const MILDER = { load: { limit: 3 }, script: { limit: 3 } };
 
 export const SHRINK_STEPS: readonly ShrinkStep[] = [
   step('named message types', proposeNamedMessageTypes, { quick: ONCE }),
   step('fewer rounds', proposeFewerRounds, { load: ONCE }),
-  step('plain values', proposePlainValues, { load: { seeds: 1 }, script: { shifts: 1 } }),
+  step('plain data', proposePlainData, { quick: ONCE, load: { seeds: 1 }, script: { shifts: 1 }, flaky: TWICE }),
+  step('simpler data', proposeSimplerShapes, { quick: ONCE, load: ONCE, script: ONCE, flaky: TWICE }),
   step('a script', proposeFirstScripts, { load: { shifts: 2 } }),
   step('an earlier crash', proposeEarlierCrashes, { load: { limit: 12 }, script: ONCE }),
   step('an earlier end', proposeEarlierEnds, { quick: ONCE, load: ONCE, flaky: NEARLY_AS_OFTEN }),

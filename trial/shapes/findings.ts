@@ -1,0 +1,20 @@
+import type { DataEncoding } from './encoding.ts';
+import type { StoreLimits } from './limits.ts';
+
+export interface BulkResult {
+  /** The acknowledged writes and deletes. */
+  written: number;
+  deleted: number;
+  /** How many keys had a wrong answer. */
+  wrong: number;
+  /** How many written keys the last check did not read. Undefined before that check. */
+  unchecked?: number;
+}
+
+/** What a run with shapes has sent and found so far. It is filled in as the run goes, because that may end early. */
+export interface ShapeFindings {
+  readonly encoding: DataEncoding;
+  bulk?: BulkResult;
+  /** Set by the preflight of shapes, once the client has worked with plain data. */
+  limits?: StoreLimits;
+}

@@ -1,0 +1,69 @@
+/** What a store takes, as its preflight has found, and the shapes that a trial gets within that. */
+
+import { formatCount } from '../../runtime/text.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+import type { Shapes } from '../spec/shapes.ts';
+import { PLAIN_KEY_BYTES_MAX, shapesOf, withShapes } from './shapes.ts';
+
+export interface Limit {
+  /** The most that has worked. */
+  taken: number;
+  /** What happened beyond that. */
+  refusal?: string;
+}
+
+export interface StoreLimits {
+  readonly keyBytes: Limit;
+  readonly valueBytes: Limit;
+  readonly keys: Limit;
+}
+
+const UNTRIED: Limit = { taken: 0 };
+const NOTHING_TAKEN: StoreLimits = { keyBytes: UNTRIED, valueBytes: UNTRIED, keys: UNTRIED };
+
+/** A store that the bulk keys had filled would refuse the workload's keys, and seem to be down. */
+const HEADROOM = { keys: 500, factor: 3 };
+/** A fitted spec must pass its own preflight again, although the store is then a little slower. */
+const FITTED_SHARE = 0.8;
+
+export const addHeadroom = (bulkKeys: number): number =>
+  Math.min(bulkKeys + HEADROOM.keys, Math.max(HEADROOM.factor * bulkKeys, HEADROOM.keys / 2));
+
+function fitBulkKeys(wanted: number, room: number): number {
+  if (addHeadroom(wanted) <= room) return wanted;
+  const usable = FITTED_SHARE * room;
+  const fitting = Math.floor(Math.max(usable - HEADROOM.keys, usable / HEADROOM.factor));
+  return addHeadroom(fitting) <= room ? Math.min(wanted, fitting) : 0;
+}
+
+/** `gaps` has a clause for each thing that the store does not get. */
+export function fitShapes(wanted: Shapes, limits: StoreLimits): { readonly shapes: Shapes; readonly gaps: string[] } {
+  const { keyPrefixBytes = 0, valueBytes = [], bulkKeys = 0, bulkKeyBytes = [] } = wanted;
+  const shapes = {
+    keyPrefixBytes: Math.min(keyPrefixBytes, Math.max(0, limits.keyBytes.taken - PLAIN_KEY_BYTES_MAX)),
+    valueBytes: valueBytes.filter((bytes) => bytes <= limits.valueBytes.taken),
+    bulkKeys: bulkKeys && fitBulkKeys(bulkKeys, limits.keys.taken),
+    bulkKeyBytes: bulkKeyBytes.filter((bytes) => bytes <= limits.keyBytes.taken),
+  };
+  const describe = (gap: string, { refusal = 'the preflight did not get that far' }: Limit) => `${gap} (${refusal})`;
+  const longestKey = Math.max(...shapes.bulkKeyBytes, shapes.keyPrefixBytes && limits.keyBytes.taken);
+  const longestValue = Math.max(0, ...shapes.valueBytes);
+  const gaps = [
+    (shapes.keyPrefixBytes < keyPrefixBytes || shapes.bulkKeyBytes.length < bulkKeyBytes.length) &&
+      describe(longestKey ? `no keys over ${formatCount(longestKey)} bytes` : 'no long keys', limits.keyBytes),
+    shapes.valueBytes.length < valueBytes.length &&
+      describe(
+        longestValue ? `no values over ${formatCount(longestValue)} bytes` : 'no large values',
+        limits.valueBytes,
+      ),
+    shapes.bulkKeys < bulkKeys &&
+      describe(`${shapes.bulkKeys ? `only ${formatCount(shapes.bulkKeys)}` : 'no'} bulk keys`, limits.keys),
+  ];
+  return { shapes, gaps: gaps.filter((gap) => gap !== false) };
+}
+
+/** Returns the very same spec if the store takes all of it. */
+export function fitSpec(spec: CompleteSpec, limits = NOTHING_TAKEN): { spec: CompleteSpec; gaps: string[] } {
+  const { shapes, gaps } = fitShapes(shapesOf(spec) ?? {}, limits);
+  return { spec: gaps.length === 0 ? spec : withShapes(spec, shapes), gaps };
+}
