@@ -14,7 +14,7 @@ import type { Tally } from '../tally.ts';
 import { withCutoff } from './budget.ts';
 import { buildSeedSpec, formatHuntCommand, formatSeedRerun, type Hunt, slowPlanOf } from './hunt.ts';
 import { SeedOrder } from './processes/seed-order.ts';
-import { estimateMainPhaseMs } from './processes/trial-length.ts';
+import { computePlannedMs } from './processes/trial-length.ts';
 import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
 import { withLearning } from './servers/learning.ts';
 import { hasPlainRounds } from './servers/scenario.ts';
@@ -96,7 +96,7 @@ function applyCutoff(
   const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
   return withCutoff(executor, {
     cutoff,
-    plannedMs: ({ from }) => (slowPlanOf(hunt) ? estimateMainPhaseMs(buildSeedSpec(from, hunt), tally.overheadMs) : 0),
+    plannedMs: ({ from }) => (slowPlanOf(hunt) ? computePlannedMs(buildSeedSpec(from, hunt), tally.overheadMs) : 0),
     onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, offset) => from + offset)),
     overdue({ from, count }, seconds) {
       const command = count === 1 ? formatSeedRerun(hunt, firstSeed, from) : formatHuntCommand(hunt, from, count);

@@ -1,13 +1,15 @@
 /**
  * Chooses the next seed of a hunt on real processes, which has time for only a few trials. The trial of a seed is
  * fixed, so that it can be tried again, but the order is free. Within a window of upcoming seeds, the standard
- * scenarios (standard/) go first, then a cluster's first rounds, and then seeds with a fault or workload that is still
- * untested. A seed is skipped if it cannot end within the budget, or would only wait again for a store to close.
+ * scenarios (standard/) go first, then a cluster's first rounds, a trial with many keys, and then seeds with a fault or
+ * workload that is still untested. A seed is skipped if it cannot end within the budget, or would only wait again for a
+ * store to close.
  */
 
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { stopsCleanly } from '../../../nemesis/lookup.ts';
 import { isRoundStep, qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
+import { SWEEP_KEYS } from '../../../trial/shapes/shapes.ts';
 import type { Tally } from '../../tally.ts';
 import { UNTESTED_EXTRA_MS } from '../budget.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
@@ -47,6 +49,7 @@ export class SeedOrder {
   readonly #timesPreferred = new Map<string, number>();
   #overheadsMs: number[] = [];
   #hasChosenRounds = false;
+  #hasChosenShapes = false;
 
   constructor(hunt: Hunt, tally: Tally, range: SeedRange) {
     this.#hunt = hunt;
@@ -80,6 +83,7 @@ export class SeedOrder {
     const trial =
       chooseStandardTrial(this.#waiting, [...this.#running.values()], this.#tally) ??
       this.#chooseFirstRounds() ??
+      this.#chooseFirstShapes() ??
       this.#choosePreferringUntested() ??
       (isFirst ? drawn.sort((a, b) => lengthOf(a) - lengthOf(b))[0] : undefined);
     if (trial === undefined) return null;
@@ -123,6 +127,13 @@ export class SeedOrder {
     return this.#waiting.find(
       ({ spec: { schedule } }) => schedule.some(isRoundStep) && !schedule.some(({ round }) => round?.writes),
     );
+  }
+
+  #chooseFirstShapes(): SeedTrial | undefined {
+    if (this.#hasChosenShapes) return undefined;
+    this.#hasChosenShapes = true;
+    const shaped = this.#waiting.filter(({ spec }) => spec.shapes !== undefined);
+    return shaped.find(({ spec }) => (spec.shapes?.bulkKeys ?? 0) > SWEEP_KEYS) ?? shaped[0];
   }
 
   #choosePreferringUntested(): SeedTrial | undefined {

@@ -5,7 +5,21 @@
 
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { crashPointWaitsMs, serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
+import { BULK_LOAD_MS, countShapeCalls, crashPointWaitsMs, serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
+import { trialTraits } from '../../../trial/spec/traits.ts';
+
+/** The wall time of a call for a spec's shapes. In the simulator it is for each node, and nothing limits the sum. */
+const SHAPE_CALL_MS = { simulated: 10, real: 1 };
+/** A slow store may need this many times as long for them, without having hung. */
+const SHAPES_SLOWDOWN = 4;
+
+function estimateShapesMs(spec: CompleteSpec, overheadMs: number): number {
+  const calls = countShapeCalls(spec);
+  if (calls === 0) return 0;
+  // Their preflight starts the system once more.
+  if (trialTraits(spec).hasRealTime) return overheadMs + Math.min(calls * SHAPE_CALL_MS.real, 2 * BULK_LOAD_MS);
+  return overheadMs + calls * SHAPE_CALL_MS.simulated * spec.nodes;
+}
 
 /** `overheadMs` is the time that a trial takes beyond its main phase. About half of that is a start of the system. */
 export function estimateMainPhaseMs(spec: CompleteSpec, overheadMs: number): number {
@@ -14,6 +28,14 @@ export function estimateMainPhaseMs(spec: CompleteSpec, overheadMs: number): num
   const failoverWaitMs = Math.min(spec.overtimeMs ?? 0, 2 * (failoverMs ?? Infinity));
   // After a restart, the old leader's lease may have to run out.
   return (
-    spec.timeMs + failoverWaitMs + crashPointWaitsMs(spec) + serviceWaitsMs(spec, overheadMs / 2 + (failoverMs ?? 0))
+    spec.timeMs +
+    estimateShapesMs(spec, overheadMs) +
+    failoverWaitMs +
+    crashPointWaitsMs(spec) +
+    serviceWaitsMs(spec, overheadMs / 2 + (failoverMs ?? 0))
   );
 }
+
+/** How long a trial may run by design. Only the time beyond this can make it overdue. */
+export const computePlannedMs = (spec: CompleteSpec, overheadMs: number): number =>
+  estimateMainPhaseMs(spec, overheadMs) + (SHAPES_SLOWDOWN - 1) * estimateShapesMs(spec, overheadMs);

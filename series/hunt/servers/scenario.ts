@@ -19,6 +19,7 @@ import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { allowsDelaysOnly, drawSpecFromTemplate, type PlannedHunt } from '../templates/draw-spec.ts';
+import { drawShapes, listShapedWorkloads } from '../templates/shapes.ts';
 import { chooseTemplate, hasPeers } from '../templates/template.ts';
 import { isRegister } from '../workloads.ts';
 import { type CrashSeries, drawCrashSchedule, RUSH_NS } from './crash-schedule.ts';
@@ -45,9 +46,11 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learne
   const template = adaptRounds(turn.template, hunt, learned);
   // Only registers take large values.
   const registers = template.valueBytes ? hunt.plan.workloads.filter(isRegister) : [];
+  const shaped = template.shapes ? listShapedWorkloads(template.shapes, hunt.target, hunt.plan) : [];
   const plan = {
     ...hunt.plan,
     ...(registers.length > 0 && { workloads: registers }),
+    ...(shaped.length > 0 && { workloads: shaped }),
     ...(template.rounds && learned.trials === 0 && { sizes: hunt.plan.sizes.slice(0, 1) }),
   };
   const spec = drawSpecFromTemplate(seed, { ...turn, template }, { ...hunt, plan });
@@ -58,6 +61,7 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learne
     ...spec,
     ...(series ? drawCrashFields(spec, series, plan, learned) : adaptDrawnFaults(spec, template, plan)),
     ...(valueBytes && { valueBytes }),
+    ...(template.shapes && shaped.length > 0 && drawShapes(template.shapes, spec, learned.trials === 0)),
     ...(learned.trials > 0 && { crashCounts: learned.crashCounts }),
     stopsEarly: true,
   });

@@ -8,6 +8,7 @@ import { blocksLinks, compactsLogs, crashesAbruptly, losesMessages, stopsCleanly
 import type { ProcessPlan } from '../processes/plan.ts';
 import { SNAPSHOT_WRITES } from '../rounds/schedule.ts';
 import { drawStragglerDelays, drawUnevenDelays } from '../templates/schedule.ts';
+import type { ShapeKind } from '../templates/shapes.ts';
 import { MIXED_KIND_COUNTS, type ScenarioTemplate } from '../templates/template.ts';
 import type { CrashSeries } from './crash-schedule.ts';
 
@@ -18,6 +19,8 @@ export interface ServerTemplate extends ScenarioTemplate {
   readonly crashSeries?: (trial: { readonly nodes: number; readonly isPatient: boolean }) => CrashSeries;
   /** The size to which values are padded. */
   readonly valueBytes?: number | undefined;
+  /** Gives the trial long keys and values, and bulk keys. */
+  readonly shapes?: ShapeKind;
 }
 
 const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(crashesAbruptly);
@@ -222,9 +225,13 @@ const straggler: ServerTemplate = {
   readPercents: [75, 85],
 };
 
+/** A race has no crashes, so it stays cheap with thousands of keys. The restart at its end recovers them once. */
+const manyKeys: ServerTemplate = { ...hotKeyRace, shapes: 'many keys' };
+const variedLengths: ServerTemplate = { ...sequentialFaults, shapes: 'lengths' };
+
 // biome-ignore format: one turn of the cycle
-export const SINGLE_NODE_ROTATION: readonly ServerTemplate[] = [longOutage, hotKeyRace, crashes, cleanStops, singleNodeTimers, lossyDatagrams, compactions, largeValues, sequentialFaults, timers, faultPairs, crashes, singleNodeTimers, sequentialFaults];
+export const SINGLE_NODE_ROTATION: readonly ServerTemplate[] = [longOutage, manyKeys, crashes, cleanStops, singleNodeTimers, lossyDatagrams, compactions, largeValues, variedLengths, timers, faultPairs, crashes, singleNodeTimers, sequentialFaults];
 
 /** A cluster's even seeds take these. The odd ones have plain rounds, so that every hunt begins with rounds. */
 // biome-ignore format: one turn of the cycle
-export const CLUSTER_ROTATION: readonly ServerTemplate[] = [sequentialFaults, hotKeyRace, cleanStops, lossyDatagrams, longLogRounds, variedRounds, crashes, straggler, largeValueRounds, sequentialFaults, compactions, hotKeyRace, variedRounds, crashes, sequentialFaults, largeValues, timers];
+export const CLUSTER_ROTATION: readonly ServerTemplate[] = [sequentialFaults, manyKeys, cleanStops, lossyDatagrams, longLogRounds, variedRounds, crashes, straggler, largeValueRounds, variedLengths, compactions, hotKeyRace, variedRounds, crashes, sequentialFaults, largeValues, timers];

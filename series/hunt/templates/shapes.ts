@@ -1,0 +1,70 @@
+/** Draws the shapes of a seed's data (trial/shapes/): the lengths of its keys and values, and its bulk keys. */
+
+import { namedDraws, pick } from '../../../seed/draw.ts';
+import { SWEEP_KEYS } from '../../../trial/shapes/shapes.ts';
+import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { trialTraits } from '../../../trial/spec/traits.ts';
+import type { ProcessPlan } from '../processes/plan.ts';
+import type { HuntTarget } from '../target.ts';
+
+/** Both have long keys and values. `many keys` also loads thousands of keys. */
+export type ShapeKind = 'lengths' | 'many keys';
+
+/** A length field gets a further byte, or a record no longer fits a page. A store may add quotes or a terminator. */
+const around = (boundary: number): number[] => [boundary - 2, boundary - 1, boundary, boundary + 1];
+const sorted = (lengths: readonly number[]): number[] => lengths.toSorted((a, b) => a - b);
+
+/** The round numbers are common limits, up to which a store that refuses more is still tested. */
+const KEY_BYTES = sorted([
+  9,
+  15,
+  16,
+  17,
+  32,
+  33,
+  64,
+  65,
+  100,
+  250,
+  512,
+  1000,
+  1024,
+  4096,
+  ...[128, 256].flatMap(around),
+]);
+const VALUE_BYTES = sorted([
+  ...[31, 32, 63, 64, 100, 250, 512, 1000, 1024, 2048, 8192, 32_767, 32_768],
+  ...[128, 256, 4096, 16_384, 65_536].flatMap(around),
+]);
+/** With the workload's own keys, the lengths lie on both sides of a boundary. */
+const KEY_PREFIX_BYTES = [6, 14, 30, 62, 125, 253, 253, 300];
+/** Just beyond the powers of two and the round numbers at which tables grow. Simulated calls are expensive. */
+const BULK_KEYS = { simulated: [2200, 2200, 4300], real: [5200, 10_500, 17_000] };
+
+/** The workloads for a seed with these shapes. Empty if the hunt has none: a `--time` leaves no room. */
+export function listShapedWorkloads(kind: ShapeKind, target: HuntTarget, plan: ProcessPlan): string[] {
+  if (target.largeValues === false || plan.timeMs !== null) return [];
+  return plan.workloads.filter((workload) => {
+    const { takesShapes, isRegister } = workloadOf({ ...target, workload }).traits;
+    return takesShapes && (isRegister || kind === 'lengths');
+  });
+}
+
+export function drawShapes(kind: ShapeKind, spec: CompleteSpec, isFirstTurn: boolean): Pick<CompleteSpec, 'shapes'> {
+  const { runsPrograms, existingCluster } = systemOf(spec);
+  // Maelstrom's protocol has numbers for keys and values.
+  if (runsPrograms) return {};
+  const draw = namedDraws(spec.seed, 'hunt.shapes', ['prefix', 'bulk']);
+  const counts = BULK_KEYS[trialTraits(spec).simulatesServers ? 'simulated' : 'real'];
+  // An existing cluster would keep the keys of all trials.
+  const hasMany = kind === 'many keys' && existingCluster === undefined;
+  return {
+    shapes: {
+      keyPrefixBytes: pick(draw('prefix'), KEY_PREFIX_BYTES),
+      valueBytes: VALUE_BYTES,
+      bulkKeys: hasMany ? pick(draw('bulk'), isFirstTurn ? counts.slice(0, 1) : counts) : SWEEP_KEYS,
+      bulkKeyBytes: KEY_BYTES,
+    },
+  };
+}

@@ -1,0 +1,135 @@
+import { fileURLToPath } from 'node:url';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import type { Invocation, Json } from '../../history/operation.ts';
+import { MS } from '../../history/time-units.ts';
+import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
+import { drawShapes } from '../../series/hunt/templates/shapes.ts';
+import { searchSmallest } from '../../series/shrink/search.ts';
+import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
+import { DataEncoding, withEncoding } from '../../trial/shapes/encoding.ts';
+import { simulateTrial } from '../../trial/simulate.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import type { World } from '../../world/world.ts';
+import { addFile, ownSpec } from '../own-definitions.ts';
+
+const system = fileURLToPath(new URL('stores/sized.mjs', import.meta.url));
+await addFile('system', system);
+
+const schedule = [{ kind: 'kill', at: 500 * MS, durationNs: 10 * MS, asked: { target: 'all', order: ['n1'] } }];
+const LOAD = { clients: 4, keys: 4, ratePerSecond: 50, timeMs: 1500, recoveryMs: 2000, deletes: true };
+const BASE = { seed: 1, world: 'simulator', system, schedule, simulation: null, ...LOAD } as const;
+const HUNTED = drawShapes('lengths', ownSpec(BASE), true).shapes;
+const buildSpec = (options: CompleteSpec['options'], bulkKeys = 128, fields = {}) =>
+  ownSpec({ ...BASE, options, shapes: { ...HUNTED, bulkKeys }, ...fields });
+const simulate = (...args: Parameters<typeof buildSpec>) => simulateTrial(buildSpec(...args));
+
+it('encoded keys keep their order, and decode to themselves', () => {
+  const key = fc.stringMatching(/^k\d{1,5}(-[a-z])?$/);
+  fc.assert(
+    fc.property(key, key, fc.integer({ min: 1, max: 300 }), (a, b, keyPrefixBytes) => {
+      const encoding = new DataEncoding({ keyPrefixBytes });
+      expect(encoding.encodeKey(a) < encoding.encodeKey(b)).toBe(a < b);
+      expect(encoding.decodeKey(encoding.encodeKey(a))).toBe(a);
+    }),
+  );
+});
+
+it('the end of a range is encoded, and the keys and values of its answer are decoded', () => {
+  const encoding = new DataEncoding({ keyPrefixBytes: 20, valueBytes: [100] });
+  const [a, b, c] = ['k3-a', 'k3-b', 'k3-c'].map((key) => encoding.encodeKey(key)) as [string, string, string];
+  const value = encoding.encodeValue('k3-a', 7);
+  const rows: Json = [
+    [a, value],
+    [b, value],
+    [c.slice(1), null],
+  ];
+  const seen: Json[] = [];
+  const invoke: Connection['invoke'] = (sent, _timeoutNs, done) => {
+    seen.push(sent.key, sent.value);
+    done({ outcome: 'ok', result: rows, error: null, node: 'n1' });
+  };
+  const traits = { role: 'asks', argument: 'end', answer: [['key', 'value']] } as const;
+  const range: Invocation = { f: 'range', key: 'k3-a', value: 'k3-c', traits };
+  withEncoding({ invoke } as Connection, encoding, {} as World).invoke(range, 0, ({ result }: ClientAnswer) =>
+    seen.push(result),
+  );
+  expect(seen).toEqual([
+    a,
+    c,
+    [
+      ['k3-a', 7],
+      ['k3-b', '7, the value of k3-a'],
+      ['damaged key of 23 bytes: x…k3-c', null],
+    ],
+  ]);
+});
+
+it.each(['none', 'drops-replies'])('a correct store passes, and its history has no bulk key: %s', async (quirk) => {
+  const { verdict, recording, drive } = await simulate({ quirk }, 400);
+  expect(verdict).toMatchObject({ outcome: 'pass', coverage: { valueBytes: 65_537 } });
+  expect(drive?.shaped?.bulk).toMatchObject({ wrong: 0, unchecked: 0 });
+  expect(drive?.shaped?.bulk?.deleted).toBeGreaterThan(20);
+  expect(recording.operations.filter(({ key }) => /^(x|k8\d{5})/.test(String(key)))).toEqual([]);
+});
+
+it.each([
+  [{ keyMax: 16 }, /^no keys over 16 bytes \(with 17 bytes, a write failed with "key too long"\)$/],
+  [{ keyMax: 250, valueMax: 4096 }, /^no keys over 250 bytes .*; no values over 4,096 bytes/],
+  [{ quirk: 'only-numbers' }, /^no large values/],
+  [{ quirk: 'parses-keys' }, /^no long keys \(with 8 bytes, a read returned/],
+  [{ room: 1000 }, /^only 2\d\d bulk keys \(after \d+, writes failed with "full"\)$/],
+  [{ quirk: 'slow' }, /^no bulk keys \(the store took \d+ within 10 s\)$/],
+])('a store with the limits %j passes, and the pass names them', async (options, gap) => {
+  const { verdict, fittedSpec } = await simulate(options, 1200, { ratePerSecond: 8, timeMs: 6000 });
+  expect(verdict.coverage?.noLargeValues).toMatch(gap);
+  expect(verdict.reasons.filter((reason) => !reason.includes('overlap'))).toEqual([]);
+  expect((await simulateTrial(fittedSpec as CompleteSpec)).fittedSpec).toBeUndefined();
+});
+
+it.each<readonly [CompleteSpec['options'], RegExp]>([
+  ...[8, 16, 32, 64, 255].map((at) => [{ flaw: 'confuses-keys', at }, /the key k\d+ had \d+ bytes/] as const),
+  [{ flaw: 'confuses-keys', at: 32, keyMax: 64, valueMax: 100 }, /the key k\d+ had \d+ bytes/],
+  ...[128, 256].map((at) => [{ flaw: 'loses-key', at }, new RegExp(`the key k\\d+ had ${at} bytes`)] as const),
+  ...[127, 4096, 16_384, 65_536].map(
+    (at) => [{ flaw: 'loses-value', at }, new RegExp(`the value \\d+ had ${at.toLocaleString('en')} bytes`)] as const,
+  ),
+  [{ flaw: 'cuts-values', at: 65_535 }, /the value \d+ had 65,53[67] bytes/],
+])('the flaw %j is a violation that names the length', async (options, length) => {
+  const { verdict, onlyPreflightFailed } = await simulate(options);
+  expect({ outcome: verdict.outcome, onlyPreflightFailed }).toEqual({ outcome: 'violation' });
+  expect(describeShapes(verdict).join(' ')).toMatch(length);
+  expect(describeShapes(verdict).join(' ')).toContain('--no-large-values');
+});
+
+it.each(['drops-rows', 'revives', 'hides-row'])('a flaw among many keys has a short history: %s', async (flaw) => {
+  const { verdict, recording } = await simulate({ flaw, at: 700 }, 1000);
+  expect(verdict.outcome).toBe('violation');
+  expect(describeShapes(verdict).join(' ')).toContain('1,000 bulk keys');
+  expect(recording.operations.length).toBeLessThan(200);
+  expect((await simulate({ flaw, at: 700 }, 1000, { largeValues: false })).verdict.outcome).toBe('pass');
+});
+
+it('a trial whose bulk keys were not all read does not pass', async () => {
+  const { verdict } = await simulate({ quirk: 'slow-after-restart' }, 1000, { ratePerSecond: 8 });
+  expect(verdict).toMatchObject({ outcome: 'vacuous', codedReasons: [{ code: 'bulk-unchecked' }] });
+});
+
+it.each([
+  [{ flaw: 'loses-value', at: 128 }, { valueBytes: [128] }],
+  [{ flaw: 'confuses-keys', at: 16 }, { keyPrefixBytes: 16 }],
+  [{ flaw: 'drops-rows', at: 200 }, { bulkKeys: 256 }],
+])('shrinking keeps only the shapes that %j needs', async (options, shapes) => {
+  const { best } = await searchSmallest(
+    { spec: buildSpec(options, 400, { shapes: { ...HUNTED, keyPrefixBytes: 62, bulkKeys: 400 } }) },
+    async (candidates, { name }) => {
+      for (const spec of name.endsWith(' data') ? candidates : []) {
+        const { verdict, onlyPreflightFailed } = await simulateTrial(spec);
+        if (verdict.outcome === 'violation' && !onlyPreflightFailed) return { spec };
+      }
+      return null;
+    },
+    new AbortController().signal,
+  );
+  expect(best.spec.shapes).toEqual(shapes);
+});
