@@ -48,6 +48,7 @@ export const QUIRKS = [
   'plain-text',
   'independent',
   'changes-role',
+  'limits-sizes',
   ...PROCESS_QUIRKS,
   ...NETWORK_QUIRKS,
 ] as const;
@@ -83,6 +84,7 @@ export const FLAWS = [
   'skips-syncs',
   'aborts-in-checkpoint',
   'forgets-in-checkpoint',
+  'loses-long-keys',
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
 
@@ -165,6 +167,9 @@ export const CLUSTER_OF: { readonly [mistake in Mistake]?: Cluster } = {
 
 /** Only values of this size bring the store to a checkpoint, or make a client fall out of step. */
 export const LARGE_VALUE_BYTES = 1000;
+
+/** The quirk `limits-sizes` refuses longer keys and values. The flaw `loses-long-keys` begins below that. */
+export const SIZE_LIMITS = { keyBytes: 64, valueBytes: 100, lostKeyBytes: 32 };
 
 /** `jam` is a fault of the system file's own. */
 export const FAULTS = ['kill', 'pause', 'partition', 'jam', 'membership', 'power', 'clean-stop'] as const;
@@ -290,6 +295,9 @@ export const simulatesServers = ({ description, world }: Case): boolean =>
   world === 'simulator' && (description === 'javascript' || description === 'yaml');
 
 export const hasCheckpointFlaw = ({ flaws }: Case): boolean => flaws.some((flaw) => flaw.endsWith('-in-checkpoint'));
+
+export const hasShapes = ({ flaws, quirks }: Case): boolean =>
+  flaws.includes('loses-long-keys') || quirks.includes('limits-sizes');
 
 export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power') ?? false;
 

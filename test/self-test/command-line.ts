@@ -6,6 +6,7 @@ import {
   type Case,
   type Command,
   hasCheckpointFlaw,
+  hasShapes,
   LABELS,
   LARGE_VALUE_BYTES,
   needsOwnHost,
@@ -96,6 +97,8 @@ function nightOf(attempt: Attempt): object {
   };
 }
 
+const SHAPES = { keyPrefixBytes: 100, valueBytes: [31, 100, 128], bulkKeys: 16, bulkKeyBytes: [16, 33, 64, 65] };
+
 export function specOf(attempt: Attempt): object {
   const { seed, nodes, world, faults } = attempt;
   const times = { timeMs: timeMsOf(attempt), recoveryMs: recoveryMsOf(attempt) };
@@ -108,6 +111,7 @@ export function specOf(attempt: Attempt): object {
     ...LOAD,
     ratePerSecond: rateOf(attempt),
     network: networkOf(attempt),
+    ...(hasShapes(attempt) && { shapes: SHAPES }),
     ...(hasLargeValues(attempt) && { valueBytes: LARGE_VALUE_BYTES }),
   };
 }

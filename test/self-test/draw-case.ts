@@ -20,6 +20,7 @@ import {
   FLAWS,
   HABITS,
   hasCheckpointFlaw,
+  hasShapes,
   INVARIANT_STYLES,
   LEASES,
   MISTAKES,
@@ -98,6 +99,7 @@ export function fitted(drawn: Case): Case {
   return [
     withRoomForMistake,
     withRoomForCheckpoint,
+    withRoomForShapes,
     fitToDescription,
     fitCleanStop,
     fitNetwork,
@@ -145,12 +147,29 @@ function withRoomForMistake(drawn: Case): Case {
   return one;
 }
 
+/** Only a spec asks for long keys and values. The other flaws and the mistakes work only on numbers. */
+function withRoomForShapes(drawn: Case): Case {
+  if (!hasShapes(drawn)) return drawn;
+  if (drawn.mistake !== null) return { ...drawn, quirks: drawn.quirks.filter((quirk) => quirk !== 'limits-sizes') };
+  return {
+    ...drawn,
+    flaws: drawn.flaws.filter((flaw) => flaw === 'loses-long-keys'),
+    flawedTrial: null,
+    description: drawn.description === 'hooks' || drawn.description === 'maelstrom' ? 'javascript' : drawn.description,
+    command: 'run-spec',
+    workload: 'register',
+    alsoOffers: null,
+    model: null,
+    expect: null,
+  };
+}
+
 /** A checkpoint needs a spec with large values. The other flaws work only on numbers. */
 function withRoomForCheckpoint(drawn: Case): Case {
   if (!hasCheckpointFlaw(drawn)) return drawn;
   return {
     ...drawn,
-    flaws: drawn.flaws.slice(-1),
+    flaws: drawn.flaws.filter((flaw) => flaw.endsWith('-in-checkpoint')).slice(-1),
     flawedTrial: null,
     // A supervisor would hide an abort, and a fault would explain it.
     quirks: drawn.quirks.filter((quirk) => ['busy', 'slow', 'needs-own-host'].includes(quirk)),

@@ -126,6 +126,16 @@ export const SIMULATED_NODES: FoundCases = {
     outcome: 'violation',
     says: /--no-large-values/,
   },
+  'a store that refuses long keys and values': {
+    fields: { ...SIMULATED, quirks: ['limits-sizes', 'slow'] },
+    outcome: 'pass',
+    says: /no keys over 64 bytes.*no values over 100 bytes/,
+  },
+  'a store that loses some of the long keys that it takes': {
+    fields: { ...SIMULATED, flaws: ['loses-long-keys'], quirks: ['limits-sizes'] },
+    outcome: 'violation',
+    says: /the key k\d+ had \d+ bytes/,
+  },
   'a find that does not repeat': {
     fields: { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
     outcome: 'broken',

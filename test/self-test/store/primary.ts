@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../../history/operation.ts';
-import { type Flaw, LARGE_VALUE_BYTES } from '../case.ts';
+import { type Flaw, LARGE_VALUE_BYTES, SIZE_LIMITS } from '../case.ts';
 import { apply, GARBAGE, showsData, withInvented, workloadOf } from './data-types.ts';
 import { claimTrialNumber, note, type Request, recordAnswer, type Status, TRIAL_ZERO } from './journal.ts';
 import { freed } from './lease.ts';
@@ -88,7 +88,9 @@ export class Primary {
     const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
     if (isWrong) this.#wrongAnswers++;
     const status = this.#status;
-    const times = hasBegun && isChange ? this.#flawedTimes(request) : 1;
+    const isDropped =
+      isChange && String(request.key).length > SIZE_LIMITS.lostKeyBytes && this.#misbehaves('loses-long-keys');
+    const times = isDropped ? 0 : hasBegun && isChange ? this.#flawedTimes(request) : 1;
     if (isChange) {
       if (before === null) this.#hiddenKeys.clear();
       else this.#hiddenKeys.delete(request.key);

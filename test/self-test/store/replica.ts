@@ -1,6 +1,6 @@
 /** A node of the tiny store. It forwards each request to the primary, and writes down the faults that it feels. */
 
-import type { Fault, Quirk } from '../case.ts';
+import { type Fault, type Quirk, SIZE_LIMITS } from '../case.ts';
 import { note, type Request } from './journal.ts';
 import type { Content, Machine, Message, Reply } from './machine.ts';
 import { Primary } from './primary.ts';
@@ -15,6 +15,10 @@ const EVERY = { refusal: 13, droppedReply: 97 };
 const DROPPED_REPLIES_MAX = 2;
 
 const has = (quirk: Quirk): boolean => thisCase.quirks.includes(quirk);
+
+const isTooLong = ({ key, value }: Request): boolean =>
+  String(key).length > SIZE_LIMITS.keyBytes ||
+  [value].flat().some((part) => String(part).length > SIZE_LIMITS.valueBytes);
 
 export class Replica {
   requests = 0;
@@ -52,7 +56,12 @@ export class Replica {
   request(request: Request, reply: (reply: Reply) => void): void {
     const number = ++this.requests;
     const isBusy = has('busy') && number % EVERY.refusal === 0;
-    if (this.#isStarting || isBusy || (has('only-primary-serves') && this.#primary === null)) {
+    if (
+      this.#isStarting ||
+      isBusy ||
+      (has('limits-sizes') && isTooLong(request)) ||
+      (has('only-primary-serves') && this.#primary === null)
+    ) {
       reply({ refused: true });
       return;
     }
