@@ -19,7 +19,7 @@ await addFile('system', system);
 const schedule = [{ kind: 'kill', at: 500 * MS, durationNs: 10 * MS, asked: { target: 'all', order: ['n1'] } }];
 const LOAD = { clients: 4, keys: 4, ratePerSecond: 50, timeMs: 1500, recoveryMs: 2000, deletes: true };
 const BASE = { seed: 1, world: 'simulator', system, schedule, simulation: null, ...LOAD } as const;
-const HUNTED = drawShapes('lengths', ownSpec(BASE), true).shapes;
+const HUNTED = drawShapes('lengths', ownSpec(BASE), { faults: [] }, true).shapes;
 const buildSpec = (options: CompleteSpec['options'], bulkKeys = 128, fields = {}) =>
   ownSpec({ ...BASE, options, shapes: { ...HUNTED, bulkKeys }, ...fields });
 const simulate = (...args: Parameters<typeof buildSpec>) => simulateTrial(buildSpec(...args));

@@ -42,5 +42,7 @@ export function buildProcessSpec(
     world: 'processes',
   } as const;
   const spec = drawSpecFromTemplate(seed, turn, hunt);
-  return kind && workloads.length > 0 ? { ...spec, ...drawShapes(kind, spec, seed < STANDARD_SEED_PERIOD) } : spec;
+  return kind && workloads.length > 0
+    ? { ...spec, ...drawShapes(kind, spec, plan, seed < STANDARD_SEED_PERIOD) }
+    : spec;
 }

@@ -61,7 +61,7 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learne
     ...spec,
     ...(series ? drawCrashFields(spec, series, plan, learned) : adaptDrawnFaults(spec, template, plan)),
     ...(valueBytes && { valueBytes }),
-    ...(template.shapes && shaped.length > 0 && drawShapes(template.shapes, spec, learned.trials === 0)),
+    ...(template.shapes && shaped.length > 0 && drawShapes(template.shapes, spec, plan, learned.trials === 0)),
     ...(learned.trials > 0 && { crashCounts: learned.crashCounts }),
     stopsEarly: true,
   });

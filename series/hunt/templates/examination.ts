@@ -12,6 +12,7 @@ const FAILOVER_PPM = 500_000;
 export function drawReplicaExamination(
   spec: CompleteSpec,
   faults: readonly string[],
+  alwaysRestarts = false,
 ): Pick<CompleteSpec, 'examineReplicas'> {
   if (!trialTraits(spec).recoversSlowly) return {};
   const draw = namedDraws(spec.seed, 'hunt.examination', ['restart', 'failover']);
@@ -19,7 +20,7 @@ export function drawReplicaExamination(
   const allowsKills = faults.includes(findBuiltInFault(crashesOnly).name);
   return {
     examineReplicas: {
-      ...(allowsKills && chance(draw('restart'), RESTART_PPM) && { restart: true }),
+      ...(allowsKills && (alwaysRestarts || chance(draw('restart'), RESTART_PPM)) && { restart: true }),
       ...(allowsKills && spec.nodes > 1 && chance(draw('failover'), FAILOVER_PPM) && { failover: true }),
     },
   };

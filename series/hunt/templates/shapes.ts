@@ -7,6 +7,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import type { HuntTarget } from '../target.ts';
+import { drawReplicaExamination } from './examination.ts';
 
 /** Both have long keys and values. `many keys` also loads thousands of keys. */
 export type ShapeKind = 'lengths' | 'many keys';
@@ -51,7 +52,12 @@ export function listShapedWorkloads(kind: ShapeKind, target: HuntTarget, plan: P
   });
 }
 
-export function drawShapes(kind: ShapeKind, spec: CompleteSpec, isFirstTurn: boolean): Pick<CompleteSpec, 'shapes'> {
+export function drawShapes(
+  kind: ShapeKind,
+  spec: CompleteSpec,
+  { faults }: Pick<ProcessPlan, 'faults'>,
+  isFirstTurn: boolean,
+): Pick<CompleteSpec, 'shapes' | 'examineReplicas'> {
   const { runsPrograms, existingCluster } = systemOf(spec);
   // Maelstrom's protocol has numbers for keys and values.
   if (runsPrograms) return {};
@@ -60,6 +66,8 @@ export function drawShapes(kind: ShapeKind, spec: CompleteSpec, isFirstTurn: boo
   // An existing cluster would keep the keys of all trials.
   const hasMany = kind === 'many keys' && existingCluster === undefined;
   return {
+    // A length that was encoded wrongly often shows only when the store reads its files.
+    ...drawReplicaExamination(spec, faults, true),
     shapes: {
       keyPrefixBytes: pick(draw('prefix'), KEY_PREFIX_BYTES),
       valueBytes: VALUE_BYTES,

@@ -12,7 +12,7 @@ import { BUILT_IN_DEFINITIONS, namedSystem } from '../../../trial/spec/definitio
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 
-async function seedsOf(target: HuntTarget, timeMs: number | null = null, length = 120) {
+async function seedsOf(target: HuntTarget, timeMs: number | null = null, length = 180) {
   const plan = await withRunner({}, (runner) => planHunt(target, runner, { tally: new Tally(), timeMs }, 'simulator'));
   const hunt: Hunt = { kind: 'servers', world: 'simulator', target, bugs: [], plan };
   return { hunt, plan, specs: Array.from({ length }, (_, seed) => buildSeedSpec(seed, hunt)) };
