@@ -5,7 +5,7 @@
 
 import { isInRange, type KeyRange } from '../../../history/declarations/keys-and-values.ts';
 import { type FeedEvent, feedItemsOf, isFeedEvent, writtenRevisionOf } from '../../../history/declarations/watches.ts';
-import { countLeading, groupByKey } from '../../../history/lists.ts';
+import { countLeading, groupByKey, pushToGroup } from '../../../history/lists.ts';
 import { endTimeOf, isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { toMapKey } from '../../explain/detection.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
@@ -34,6 +34,8 @@ export interface Feed {
   readonly deletes: readonly Operation[];
   /** For each rank, the entry from there on that was the first known to have taken effect. */
   readonly firstKnownFrom: readonly FeedEntry[];
+  /** For each rank, a time by which some entry from there on had taken effect. */
+  readonly firstDoneFrom: readonly number[];
   /** For each rank, when the last cause up to there began. */
   readonly lastBeginUpTo: readonly number[];
 }
@@ -47,8 +49,8 @@ export const latestEffectOf = (change: Operation): number => (change.outcome ===
 export const knownSince = (entry: FeedEntry): number => endTimeOf(witnessOf(entry));
 
 /** The highest entry that had taken effect before the change began. */
-export const findEntryBefore = ({ entries, firstKnownFrom }: Feed, change: Operation): FeedEntry | undefined =>
-  entries[countLeading(firstKnownFrom, (entry) => knownSince(entry) < change.invokedAt) - 1];
+export const findEntryBefore = ({ entries, firstDoneFrom }: Feed, change: Operation): FeedEntry | undefined =>
+  entries[countLeading(firstDoneFrom, (doneAt) => doneAt < change.invokedAt) - 1];
 
 /** The lowest entry whose cause began after the change was acknowledged. */
 export const findEntryAfter = ({ entries, lastBeginUpTo }: Feed, change: Operation): FeedEntry | undefined =>
@@ -77,21 +79,41 @@ export function reconstructFeed(
       if (conflict !== null) return conflict;
     }
   const entries = [...builder.byRevision.values()].sort((a, b) => a.revision - b.revision);
-  let firstKnown = entries.at(-1) as FeedEntry;
   const deletes = changes.filter(({ f, outcome }) => f === 'delete' && outcome !== 'fail');
   return {
     entries,
     unplacedWrites: writes.filter((write) => write.outcome === 'ok' && !builder.byWrite.has(write)),
     deletes,
-    firstKnownFrom: entries
-      .toReversed()
-      .map((entry) => {
-        if (knownSince(entry) < knownSince(firstKnown)) firstKnown = entry;
-        return firstKnown;
-      })
-      .reverse(),
+    firstKnownFrom: findEarliestFromEach(entries, knownSince),
+    firstDoneFrom: findEarliestFromEach(listDoneTimes(entries, deletes), (doneAt) => doneAt),
     lastBeginUpTo: assignCauses(entries, deletes),
   };
+}
+
+/** For each position, the earliest item from there on. */
+function findEarliestFromEach<Item>(items: readonly Item[], timeOf: (item: Item) => number): Item[] {
+  let earliest = items.at(-1) as Item;
+  return items
+    .toReversed()
+    .map((item) => {
+      if (timeOf(item) < timeOf(earliest)) earliest = item;
+      return earliest;
+    })
+    .reverse();
+}
+
+/** A delete event has also taken effect once every delete that may have caused it has ended. */
+function listDoneTimes(entries: readonly FeedEntry[], deletes: readonly Operation[]): number[] {
+  const ended = new Map<string | null, { readonly invokedAt: number; readonly allEndedAt: number }[]>();
+  for (const call of deletes.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
+    const allEndedAt = Math.max(ended.get(call.key)?.at(-1)?.allEndedAt ?? -Infinity, latestEffectOf(call));
+    pushToGroup(ended, call.key, { invokedAt: call.invokedAt, allEndedAt });
+  }
+  return entries.map((entry) => {
+    const calls = entry.write === null ? (ended.get(entry.key) ?? []) : [];
+    const last = calls[countLeading(calls, ({ invokedAt }) => invokedAt <= knownSince(entry)) - 1];
+    return Math.min(knownSince(entry), last?.allEndedAt ?? Infinity);
+  });
 }
 
 /** Sets the cause of each delete event. Returns `lastBeginUpTo`. */

@@ -136,13 +136,23 @@ it('accuses no correct feed, however late, compacted or unanswered', async () =>
   expect(await compare({ hasDeletes: true, isFlawed: false })).toMatchObject({ violations: 0, missed: 0 });
 });
 
-// Deletes of one key cannot be told apart, and the model does not try every way to match them with their events.
-it.each([
-  ['exactly the histories', false, 0],
-  ['with deletes, nearly all histories', true, 0.01],
-])('rejects %s that no feed explains', async (_, hasDeletes, missedShare) => {
+it.each([false, true])('rejects exactly the histories that no feed explains (deletes: %s)', async (hasDeletes) => {
   const { violations, missed, kinds } = await compare({ hasDeletes, isFlawed: true });
   expect(violations).toBeGreaterThan(RUNS / 20);
-  expect(missed).toBeLessThanOrEqual(missedShare * violations);
-  expect(kinds.size).toBe(8);
+  expect({ missed, kinds: kinds.size }).toEqual({ missed: 0, kinds: 8 });
+});
+
+it('finds no room for a write before the event of an earlier delete', async () => {
+  const calls = [
+    { f: 'delete', key: 'b', value: null, result: null },
+    { f: 'write', key: 'b', value: 1, result: null },
+    { f: 'watch', key: 'a', value: ['z', 100], result: [[200, 'b', null]] },
+    { f: 'write', key: 'b', value: 4, result: null },
+    { f: 'watch', key: 'a', value: ['z', 200], result: [[300, 'b', 4]] },
+  ];
+  const history = calls.map((call, index): Operation => {
+    const times = { invokedAt: 10 * index, completedAt: 10 * index + 5 };
+    return { ...call, ...times, index, process: index, outcome: 'ok', error: null, node: null };
+  });
+  expect((await judge(history, { model: 'watch' })).anomalies[0]?.shape).toBe('missing-event');
 });
