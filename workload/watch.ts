@@ -15,6 +15,7 @@ import {
   writtenRevisionOf,
 } from '../history/declarations/watches.ts';
 import type { Json } from '../history/operation.ts';
+import { groupOfKey } from './rotating-keys.ts';
 import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 import type { Step, Turn } from './workload.ts';
 
@@ -58,7 +59,6 @@ const NEW_RANGE: RangeProgress = { recent: [], compacted: 0, backlog: 0, changed
 
 const readProgress = (seen: Json): FeedProgress =>
   (seen as FeedProgress | null) ?? { changes: 0, ranges: {}, streams: {} };
-const groupOf = (key: string): string => key.replace(/-.*/, '');
 
 const buildWatch = (group: string, after: number, wantsProgress = false): Step => ({
   f: 'watch',
@@ -106,14 +106,14 @@ export const watch = {
   traits: { ...DEFAULT_TRAITS, followsFeed: true, isOptional: true, allowsManyClients: true, deletePercent: 35 },
   next(turn) {
     const { draw, key, unique } = turn;
-    const group = groupOf(key());
+    const group = groupOfKey(key());
     if (draw(100) < WATCH_PERCENT) return drawWatch(turn, group);
     return { f: 'write', key: `${group}-${LETTERS[draw(LETTERS.length)]}`, value: unique(group) };
   },
   sees(operation, result, before, client) {
     const progress = readProgress(before);
     const { ranges, streams } = progress;
-    const group = groupOf(operation.key as string);
+    const group = groupOfKey(operation.key as string);
     const range = ranges[group];
     if (operation.f !== 'watch') {
       const changes = progress.changes + 1;
@@ -134,5 +134,5 @@ export const watch = {
     const stream = { group, after, wantsProgress: (operation.value as readonly Json[])[2] === true };
     return { ...progress, ranges: { ...ranges, [group]: known }, streams: { ...streams, [client]: stream } };
   },
-  last: (keys) => [...new Set(keys.map(groupOf))].map((group) => buildWatch(group, 0)),
+  last: (keys) => [...new Set(keys.map(groupOfKey))].map((group) => buildWatch(group, 0)),
 } satisfies BuiltInWorkload;

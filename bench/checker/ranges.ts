@@ -15,7 +15,9 @@ import { countLeading, pushToGroup } from '../../history/lists.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { register } from '../../workload/register.ts';
+import { groupOfKey } from '../../workload/rotating-keys.ts';
 import { WorkloadRun } from '../../workload/run.ts';
+import { scan } from '../../workload/scan.ts';
 import type { BuiltInWorkload } from '../../workload/traits.ts';
 import { watch } from '../../workload/watch.ts';
 
@@ -33,6 +35,8 @@ interface Subject {
 /** The first is the baseline. */
 const SUBJECTS: readonly Subject[] = [
   { workload: register, createStore: createRegisters },
+  { workload: scan, createStore: createOrderedMap },
+  { workload: { ...scan, name: 'snapshot-scan', model: 'ordered-map-snapshot' }, createStore: createOrderedMap },
   { workload: watch, createStore: createFeed },
 ];
 
@@ -45,13 +49,26 @@ function createRegisters(): (invocation: Invocation) => Json {
   };
 }
 
+function createOrderedMap(): (invocation: Invocation) => Json {
+  const groups = new Map<string, Map<string, Json>>();
+  return ({ f, key: given, value }) => {
+    const key = given as string;
+    const values = groups.get(groupOfKey(key)) ?? new Map<string, Json>();
+    groups.set(groupOfKey(key), values);
+    if (f === 'write') values.set(key, value);
+    if (f === 'delete') values.delete(key);
+    if (f !== 'scan') return null;
+    return [...values].filter(([name]) => name >= key && name < String(value)).sort(([a], [b]) => (a < b ? -1 : 1));
+  };
+}
+
 /** It never compacts, and its writes return no revisions, which leaves the most to the checker. */
 function createFeed(): (invocation: Invocation) => Json {
   const eventsByRange = new Map<string, FeedEvent[]>();
   let revision = 0;
   return (invocation) => {
     const key = invocation.key as string;
-    const range = key.replace(/-.*/, '');
+    const range = groupOfKey(key);
     if (invocation.f !== 'watch') {
       pushToGroup(eventsByRange, range, [++revision, key, invocation.value]);
       return null;

@@ -17,6 +17,7 @@ export const WORKLOADS = [
   'list-append',
   'lease',
   'watch',
+  'scan',
 ] as const;
 export type Workload = (typeof WORKLOADS)[number];
 

@@ -335,6 +335,7 @@ function fitCluster(drawn: Case): Case {
   };
 }
 
+const READS_RANGES: readonly Workload[] = ['watch', 'scan'];
 const OF_MAELSTROM: readonly Workload[] = ['register', 'g-set', 'unique-ids', 'list-append'];
 /** These promise that every node can be read in the end. */
 const READ_AT_EVERY_NODE: readonly Workload[] = ['g-set', 'log'];
@@ -345,14 +346,15 @@ function fitWorkload(drawn: Case): Case {
   const wanted = drawn.flaws.includes('grants-all') ? 'lease' : drawn.workload;
   const isPossible = alsoOffers === null && (!isMaelstrom || OF_MAELSTROM.includes(wanted));
   const needsDelete = drawn.flaws.includes('ignores-deletes');
-  const workload = isPossible && (!needsDelete || wanted === 'watch') ? wanted : 'register';
+  const workload = isPossible && (!needsDelete || READS_RANGES.includes(wanted)) ? wanted : 'register';
   const hasOnlyRegisters = workload === 'register' && alsoOffers === null;
   const model = hasOnlyRegisters ? drawn.model : null;
   // The oracle proves answers wrong only by linearizability.
   const expect = hasOnlyRegisters && model === null && drawn.flaws.length === 0 ? drawn.expect : null;
   const needsEveryNode = READ_AT_EVERY_NODE.includes(alsoOffers ?? workload);
   const quirks = drawn.quirks.filter((quirk) => quirk !== 'only-primary-serves' || !needsEveryNode);
-  const offersDelete = (drawn.offersDelete || needsDelete) && ['register', 'watch'].includes(workload) && !isMaelstrom;
+  const offersDelete =
+    (drawn.offersDelete || needsDelete) && ['register', ...READS_RANGES].includes(workload) && !isMaelstrom;
   return { ...drawn, workload, alsoOffers, offersDelete, model, expect, quirks };
 }
 

@@ -35,6 +35,21 @@ export const SIMULATED_NODES: FoundCases = {
     outcome: 'violation',
     says: /Acknowledged write not found/,
   },
+  'scans with deletes and kills': {
+    fields: { ...SIMULATED, workload: 'scan', offersDelete: true, quirks: ['slow'], faults: ['kill'], nodes: 2 },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
+  'scans of a store that forgets its data in a kill': {
+    fields: { ...SIMULATED, workload: 'scan', flaws: ['forgets-on-restart'], faults: ['kill'] },
+    outcome: 'violation',
+    says: /Acknowledged write (lost|not found)/,
+  },
+  'scans that show deleted keys': {
+    fields: { ...SIMULATED, workload: 'scan', flaws: ['ignores-deletes'], flawedAfter: 40 },
+    outcome: 'violation',
+    says: /scan of k\d+-[a-e].*delete/,
+  },
   'a feed that compacts, with deletes and kills': {
     fields: { ...SIMULATED, workload: 'watch', offersDelete: true, quirks: ['slow'], faults: ['kill'], nodes: 2 },
     outcome: 'pass',

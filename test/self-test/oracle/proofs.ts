@@ -133,6 +133,20 @@ const RULES: Readonly<Record<Workload, Rule>> = {
     const watches = others.filter((other) => other.f === 'watch' && hasArrived(other));
     return answer.f === 'write' && answer.isLost && watches.some(passesIt);
   },
+  // A scan reads each key of its range. A delete that timed out on its way may excuse a missing key.
+  scan(answer, others) {
+    if (answer.f !== 'scan') return false;
+    const [from, to] = answer.value as [string, string];
+    const found = new Map(answer.result as [string, Json][]);
+    const changes = others.filter(({ f }) => f !== 'scan');
+    const keys = new Set(changes.map(({ value }) => String(listIn(value)[0])));
+    return [...keys].some((key) => {
+      if (key < from || key >= to || (!found.has(key) && changes.some(({ f }) => f === 'delete'))) return false;
+      const ofKey = changes.filter(({ value }) => listIn(value)[0] === key);
+      const plain = ofKey.map((change) => ({ ...change, value: listIn(change.value)[1] ?? null }));
+      return RULES.register({ ...answer, f: 'read', result: found.get(key) ?? null }, plain);
+    });
+  },
   // Two holders cannot be proved without a clock, but one token for two owners can.
   lease: (answer, others) =>
     typeof answer.result === 'number' &&

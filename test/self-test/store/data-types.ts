@@ -4,6 +4,7 @@ import type { Invocation, Json } from '../../../history/operation.ts';
 import type { Workload } from '../case.ts';
 import { applyToFeed, isFeedRequest, withInventedEvent } from './feed.ts';
 import { applyToLease } from './lease.ts';
+import { applyToMap, isMapRequest } from './ordered-map.ts';
 
 export const METHODS: Readonly<Record<Workload, readonly string[]>> = {
   register: ['read', 'write', 'cas'],
@@ -17,6 +18,7 @@ export const METHODS: Readonly<Record<Workload, readonly string[]>> = {
   'list-append': ['txn'],
   lease: ['acquire', 'release'],
   watch: ['write', 'watch'],
+  scan: ['write', 'scan'],
 };
 
 /** No workload writes these. */
@@ -29,12 +31,13 @@ type Applied = readonly [state: Json, result: Json];
 export const listIn = (value: Json | undefined): readonly Json[] => (Array.isArray(value) ? value : []);
 
 /** Whether the operation returns values that others have stored. */
-export const showsData = (f: string): boolean => ['read', 'get', 'poll', 'dequeue', 'watch', 'txn'].includes(f);
+export const showsData = (f: string): boolean => ['read', 'get', 'poll', 'dequeue', 'watch', 'scan', 'txn'].includes(f);
 
 export function apply(state: Json, request: Invocation): Applied {
   const { f, key, value } = request;
   const list = listIn(state);
   if (isFeedRequest(request)) return applyToFeed(list, request);
+  if (isMapRequest(request)) return applyToMap(state, request);
   switch (f) {
     case 'read':
     case 'get':
@@ -99,6 +102,7 @@ export function withInvented(state: Json): Json {
 export function workloadOf({ f, key, value }: Invocation): Workload | null {
   if (f === 'read') return null;
   if (isFeedRequest({ key })) return 'watch';
+  if (isMapRequest({ key })) return 'scan';
   if (f === 'add') return key === null ? 'g-set' : 'set';
   if (f === 'append') return typeof value === 'string' ? 'kv' : 'log';
   return (Object.keys(METHODS) as Workload[]).find((workload) => METHODS[workload].includes(f)) ?? null;

@@ -4,6 +4,7 @@ import { type Fault, type Quirk, SIZE_LIMITS } from '../case.ts';
 import { toFeedRequest } from './feed.ts';
 import { note, type Request } from './journal.ts';
 import type { Content, Machine, Message, Reply } from './machine.ts';
+import { toMapRequest } from './ordered-map.ts';
 import { Primary } from './primary.ts';
 import { thisCase } from './this-case.ts';
 
@@ -20,6 +21,12 @@ const has = (quirk: Quirk): boolean => thisCase.quirks.includes(quirk);
 const isTooLong = ({ key, value }: Request): boolean =>
   String(key).length > SIZE_LIMITS.keyBytes ||
   [value].flat().some((part) => String(part).length > SIZE_LIMITS.valueBytes);
+
+/** The primary keeps one state for each key, so the keys of a range must share one. */
+function toPrimaryRequest(request: Request): Request {
+  if (thisCase.workload === 'watch') return toFeedRequest(request);
+  return thisCase.workload === 'scan' ? toMapRequest(request) : request;
+}
 
 export class Replica {
   requests = 0;
@@ -90,8 +97,7 @@ export class Replica {
 
   #execute(id: string, request: Request, reply: (reply: Reply) => void): void {
     const timed = thisCase.workload === 'lease' ? { ...request, atMs: this.#machine.nowMs() } : request;
-    if (this.#primary !== null)
-      this.#primary.execute(id, thisCase.workload === 'watch' ? toFeedRequest(timed) : timed, reply);
+    if (this.#primary !== null) this.#primary.execute(id, toPrimaryRequest(timed), reply);
     else {
       this.#forwarded.set(id, reply);
       this.#send(this.#machine.nodes[0] as string, { type: 'forward', id, request });
