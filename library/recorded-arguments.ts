@@ -1,6 +1,7 @@
 /** Turns the arguments of a recorded call into the operation's key and value. */
 
 import { isUtf8 } from 'node:buffer';
+import { operationTraitsOf } from '../history/declarations/built-in.ts';
 import { actsOn, declaresRole, isCompareAndSet } from '../history/declarations/questions.ts';
 import { encodeBigInt } from '../history/large-integers.ts';
 import type { Json } from '../history/operation.ts';
@@ -88,6 +89,7 @@ export function buildCallValue(f: string, args: readonly RecordedArgument[], isU
 /** How many arguments after the key the built-in models expect for `f`. */
 function countModelArguments(f: string, actualCount: number): number {
   if (isCompareAndSet({ f })) return 2;
+  if (operationTraitsOf({ f }).spreads) return actualCount;
   if (takesAtMostOne({ f }) || actsOn({ f }, 'set')) return 1;
   return takesNone({ f }) ? 0 : actualCount;
 }
