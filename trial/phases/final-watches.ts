@@ -6,6 +6,7 @@
 
 import { touchesKey } from '../../history/declarations/keys-and-values.ts';
 import {
+  compactedRevisionOf,
   continueWatch,
   type FeedEvent,
   feedItemsOf,
@@ -23,7 +24,7 @@ import type { FinalReads } from './final-reads.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS, runProbe } from './probe.ts';
 
 const PAUSE_NS = { first: 10 * MS, max: 1000 * MS };
-/** A node that fails this many watches in a row, and has answered none, does not serve them. */
+/** A node that fails this many watches, and has sent nothing, does not serve them. */
 const FAILURES_MAX = 3;
 
 export interface FollowedWatch {
@@ -54,8 +55,11 @@ export function* followWatch(
     const last = { invocation, answer: yield* clients.runFaultFree(client, invocation, failures) };
     const { outcome, result } = last.answer;
     if (observe(last) || (outcome === 'ok' && !isWatchAnswer(result))) return { end: 'malformed', last };
-    hasAnswered ||= outcome === 'ok';
-    failures = outcome === 'ok' ? 0 : failures + 1;
+    // A client may return nothing while it opens a stream that the node then refuses.
+    const hasContent = outcome === 'ok' && (feedItemsOf(result).length > 0 || compactedRevisionOf(result) !== null);
+    hasAnswered ||= hasContent;
+    if (outcome !== 'ok') failures++;
+    else if (hasAnswered) failures = 0;
     if (failures >= FAILURES_MAX && !hasAnswered) return { end: 'unserved', last };
     const events = feedItemsOf(result).filter(isFeedEvent);
     const [revision] = events.find(isWanted) ?? [];

@@ -32,6 +32,10 @@ function defineFeed(habit: string) {
           // Events take a moment to arrive.
           return [];
         }
+        if (habit === 'n2-refuses-late' && id === 'n2') {
+          stream.after = -1;
+          throw new Error('ask the leader');
+        }
         const hasStopped =
           (habit === 'stops' && log.length > FLAWED_FROM) ||
           (habit === 'stops-on-n2' && id === 'n2' && log.length > FLAWED_FROM) ||
@@ -63,7 +67,7 @@ async function runFeed(habit: string) {
   return (await runVirtualStore({ ...spec, recoveryMs: 3000 }, defineFeed(habit))).verdict;
 }
 
-it.each(['none', 'compacts', 'only-n3'])('a correct feed passes: %s', async (habit) => {
+it.each(['none', 'compacts', 'only-n3', 'n2-refuses-late'])('a correct feed passes: %s', async (habit) => {
   const { outcome, reasons, anomalies } = await runFeed(habit);
   expect({ outcome, reasons, anomalies }).toEqual({ outcome: 'pass', reasons: [], anomalies: [] });
 });
