@@ -92,7 +92,15 @@ export function rangeOf(call: DeclaredCall): KeyRange | null {
   return typeof to === 'string' ? { from: call.key, to } : null;
 }
 
-export const isInRange = (key: string, { from, to }: KeyRange): boolean => key >= from && key < to;
+/** Orders keys by their bytes in UTF-8, that is, by code points. JavaScript's own order differs beyond U+FFFF. */
+export function compareKeys(a: string, b: string): number {
+  let at = 0;
+  while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
+  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
+}
+
+export const isInRange = (key: string, { from, to }: KeyRange): boolean =>
+  compareKeys(key, from) >= 0 && compareKeys(key, to) < 0;
 
 /** Whether the call names the key, or reads a range that holds it. */
 export function touchesKey(call: DeclaredCall, key: string | null): boolean {

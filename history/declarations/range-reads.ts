@@ -4,7 +4,7 @@ import type { Json } from '../json.ts';
 import { countLeading } from '../lists.ts';
 import type { Operation } from '../operation.ts';
 import { REGISTER_READ } from './built-in.ts';
-import { type KeyRange, listReads, rangeOf } from './keys-and-values.ts';
+import { compareKeys, type KeyRange, listReads, rangeOf } from './keys-and-values.ts';
 import { actsOn } from './questions.ts';
 
 export type RangeEntry = readonly [key: string, value: Json];
@@ -30,8 +30,8 @@ export function indexKeys(operations: readonly Operation[]): (range: KeyRange) =
     if (!isRangeRead(operation)) known.add(operation.key);
     else if (isEntryList(operation.result)) for (const [key] of operation.result) known.add(key);
   }
-  const keys = [...known].filter((key) => key !== null).sort();
-  const countBefore = (bound: string): number => countLeading(keys, (key) => key < bound);
+  const keys = [...known].filter((key) => key !== null).sort(compareKeys);
+  const countBefore = (bound: string): number => countLeading(keys, (key) => compareKeys(key, bound) < 0);
   return ({ from, to }) => keys.slice(countBefore(from), countBefore(to));
 }
 

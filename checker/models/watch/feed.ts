@@ -60,14 +60,18 @@ export const findEntryAfter = ({ entries, lastBeginUpTo }: Feed, change: Operati
 export const rankAbove = (entries: readonly FeedEntry[], revision: number): number =>
   countLeading(entries, (entry) => entry.revision <= revision);
 
+/** The latest entry of each write, in any range. Ranges that overlap must agree on its revision. */
+export type PlacedWrites = Map<Operation, FeedEntry>;
+
 /** Returns the first contradiction if the answers do not fit one feed. */
 export function reconstructFeed(
   range: KeyRange,
   changes: readonly Operation[],
   watches: readonly Operation[],
+  placedWrites: PlacedWrites,
 ): Feed | Finding {
   const writes = changes.filter(({ f }) => f === 'write');
-  const builder = new FeedBuilder(range, writes);
+  const builder = new FeedBuilder(range, writes, placedWrites);
   for (const write of writes) {
     const revision = write.outcome === 'ok' ? writtenRevisionOf(write.result) : null;
     const conflict = revision === null ? null : builder.add(write, [revision, write.key as string, write.value]);
@@ -135,7 +139,10 @@ class FeedBuilder {
   readonly #range: KeyRange;
   readonly #writesByKey = new Map<string | null, Map<Json, Operation>>();
 
-  constructor(range: KeyRange, writes: readonly Operation[]) {
+  readonly #placedWrites: PlacedWrites;
+
+  constructor(range: KeyRange, writes: readonly Operation[], placedWrites: PlacedWrites) {
+    this.#placedWrites = placedWrites;
     this.#range = range;
     for (const write of writes) {
       const byValue = this.#writesByKey.get(write.key) ?? new Map<Json, Operation>();
@@ -155,14 +162,14 @@ class FeedBuilder {
       return buildWatchFinding('unexplained-event', { read, other: write ?? read }, { key, value }, { revision, why });
     let entry = this.byRevision.get(revision);
     if (entry === undefined) {
-      const twin = write && this.byWrite.get(write);
-      if (twin) {
+      const twin = write && this.#placedWrites.get(write);
+      if (twin && twin.revision !== revision) {
         const facts = { revision, otherRevision: twin.revision };
         return buildWatchFinding('duplicate-event', { read, other: twin.shownBy }, twin, facts);
       }
       entry = { revision, key, value, write: write ?? null, cause: null, shownBy: read, isDelivered: false };
       this.byRevision.set(revision, entry);
-      if (write) this.byWrite.set(write, entry);
+      if (write) for (const entries of [this.byWrite, this.#placedWrites]) entries.set(write, entry);
     }
     if (entry.key !== key || entry.write !== write) {
       const facts = { revision, rival: describeChange(entry) };

@@ -4,10 +4,10 @@
  * it can be judged without knowing which calls shared a stream, and a call that timed out claims nothing.
  *
  * feed.ts reconstructs a range's feed from all answers, and order.ts and gaps.ts compare each operation with it. Events
- * may be late, and a compacted revision may be refused. Each range is judged by itself, so its revisions may have gaps.
+ * may be late, and a compacted revision may be refused. A range's revisions may have gaps.
  */
 
-import { type KeyRange, rangeOf } from '../../../history/declarations/keys-and-values.ts';
+import { compareKeys, type KeyRange, rangeOf } from '../../../history/declarations/keys-and-values.ts';
 import {
   isRevision,
   isWatchAnswer,
@@ -21,7 +21,7 @@ import { createOperationError, createUnknownFunctionError, shortJson } from '../
 import { ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import type { Finding } from '../user/user-model.ts';
 import { buildVerdictFromFindings, type KeyCheckResult, type WholeModel } from '../whole/whole-model.ts';
-import { reconstructFeed } from './feed.ts';
+import { type PlacedWrites, reconstructFeed } from './feed.ts';
 import { findMissingEvent, findSkippedEvents, findStalledWatch, hasDeliveredLastWrite } from './gaps.ts';
 import { findReorderedChange, findReorderedEvent, findUnexplainedDelete } from './order.ts';
 
@@ -59,19 +59,20 @@ export const watchModel: WholeModel = {
     const changes = operations.filter(({ f }) => f !== 'watch');
     const quiescentAt = changes.reduce((last, change) => Math.max(last, endTimeOf(change)), -Infinity);
     const changesByKey = groupByKey(changes);
-    const keys = ([...changesByKey.keys()] as string[]).sort();
+    const keys = ([...changesByKey.keys()] as string[]).sort(compareKeys);
     const unwatched = new Set(changes.filter(isAcknowledgedWrite).map(({ key }) => key));
     const watchesByRange = groupBy(
       operations.filter(({ f }) => f === 'watch'),
       ({ key, value }) => `${key}\0${(value as readonly string[])[0]}`,
     );
+    const placedWrites: PlacedWrites = new Map();
     const results = [...watchesByRange.values()].map((watches) => {
       const range = rangeOf(watches[0] as Operation) as KeyRange;
-      const rankOf = (bound: string): number => countLeading(keys, (key) => key < bound);
+      const rankOf = (bound: string): number => countLeading(keys, (key) => compareKeys(key, bound) < 0);
       const inRange = keys.slice(rankOf(range.from), rankOf(range.to));
       for (const key of inRange) unwatched.delete(key);
       const rangeChanges = inRange.flatMap((key) => changesByKey.get(key) ?? []);
-      return checkRange(range, rangeChanges, watches, quiescentAt, options);
+      return checkRange(range, rangeChanges, watches, { quiescentAt, placedWrites }, options);
     });
     if (unwatched.size > 0) results.push(NEVER_DELIVERED);
     // A trial has waited only if a watcher did not catch up, which need not be provable.
@@ -97,11 +98,11 @@ function checkRange(
   range: KeyRange,
   changes: readonly Operation[],
   watches: readonly Operation[],
-  quiescentAt: number,
+  { quiescentAt, placedWrites }: { readonly quiescentAt: number; readonly placedWrites: PlacedWrites },
   { waitedMs }: JudgeOptions,
 ): KeyCheckResult {
   const answered = watches.filter(({ outcome }) => outcome === 'ok');
-  const feed = reconstructFeed(range, changes, answered);
+  const feed = reconstructFeed(range, changes, answered, placedWrites);
   if (!('entries' in feed)) return [feed];
   const reordered = new Map(answered.flatMap((watch) => findReorderedEvent(watch) ?? []).map(byCulprit));
   const skipped = findSkippedEvents(

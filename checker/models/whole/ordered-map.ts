@@ -5,7 +5,7 @@
  * 3. If the store promises snapshots, each scan as one transaction.
  */
 
-import { isInRange, type KeyRange, rangeOf } from '../../../history/declarations/keys-and-values.ts';
+import { compareKeys, isInRange, type KeyRange, rangeOf } from '../../../history/declarations/keys-and-values.ts';
 import {
   ENTRIES_FORM,
   indexKeys,
@@ -31,6 +31,10 @@ const ROLES: OperationRoles = { ...REGISTER, scan: 'asks' };
 const FUNCTIONS = Object.keys(ROLES);
 /** A sentence names no more of a core's other operations than this. */
 const PREMISES_MAX = 6;
+
+/** A scan counts as a read of each key that its range ever held, so wide scans would make the work quadratic. */
+const READS_MAX = { always: 1_000_000, perOperation: 8 };
+const TOO_MANY_READS = 'the scans cover too many keys: judge a shorter history, or scan smaller ranges';
 
 const isAnsweredScan = ({ f, outcome }: Operation): boolean => f === 'scan' && outcome === 'ok';
 const entriesOf = ({ result }: Operation) => result as readonly RangeEntry[];
@@ -65,6 +69,8 @@ function judgeOrderedMap(
   for (const operation of operations) validate(operation, model);
   const findings = findWrongListings(operations);
   if (findings.length > 0) return buildVerdictFromFindings(model, operations, [findings], startedMs, options);
+  if (hasTooManyReads(operations))
+    return buildVerdictFromFindings(model, operations, [TOO_MANY_READS], startedMs, options);
   let verdict = judgeEachKey(operations, judgeAs);
   const { overlappingPairs } = verdict.statistics;
   if (needsSnapshots && verdict.outcome === 'pass') {
@@ -78,6 +84,15 @@ function judgeOrderedMap(
     model,
     statistics: { ...verdict.statistics, ...countHistory(operations), overlappingPairs, ms },
   };
+}
+
+function hasTooManyReads(operations: readonly Operation[]): boolean {
+  const listKeys = indexKeys(operations);
+  let readsLeft = READS_MAX.always + READS_MAX.perOperation * operations.length;
+  return operations.some((scan) => {
+    if (isAnsweredScan(scan)) readsLeft -= listKeys(rangeOf(scan) as KeyRange).length;
+    return readsLeft < 0;
+  });
 }
 
 /** The search needs an index for each operation, so the reads that a scan is split into get new ones. */
@@ -138,7 +153,7 @@ function findWrongListing(scan: Operation, changesOf: (key: string) => readonly 
       const text = `${listed} is not in the range from ${range.from} up to ${range.to}.`;
       return { text, operations: [scan], found: classifyAs('key-outside-range', roles, facts) };
     }
-    if (previous !== undefined && listed <= previous) {
+    if (previous !== undefined && compareKeys(listed, previous) <= 0) {
       const text = `${listed} may not follow ${previous}.`;
       return { text, operations: [scan], found: classifyAs('unsorted-range', roles, { ...facts, previous }) };
     }

@@ -156,3 +156,19 @@ it('finds no room for a write before the event of an earlier delete', async () =
   });
   expect((await judge(history, { model: 'watch' })).anomalies[0]?.shape).toBe('missing-event');
 });
+
+it.each([
+  [5, undefined],
+  [7, 'duplicate-event'],
+])('watchers of overlapping ranges must agree on a revision: 5 and %i', async (revision, shape) => {
+  const calls = [
+    { f: 'write', key: 'b', value: 1, result: null },
+    { f: 'watch', key: 'a', value: ['z', 0], result: [[5, 'b', 1]] },
+    { f: 'watch', key: 'b', value: ['c', 0], result: [[revision, 'b', 1]] },
+  ];
+  const history = calls.map((call, index): Operation => {
+    const times = { invokedAt: 10 * index, completedAt: 10 * index + 5 };
+    return { ...call, ...times, index, process: index, outcome: 'ok', error: null, node: null };
+  });
+  expect((await judge(history, { model: 'watch' })).anomalies[0]?.shape).toBe(shape);
+});

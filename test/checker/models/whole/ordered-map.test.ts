@@ -119,3 +119,24 @@ it.each([
   const verdict = judgeOrError(history, { model: 'ordered-map' });
   expect(verdict instanceof Error ? verdict : verdict.anomalies[0]?.shape).toBe(shape);
 });
+
+it.each([
+  { what: 'keys are ordered by their bytes', keys: ['\uff21', '\u{1f600}'], scans: 1, outcome: 'pass' },
+  {
+    what: 'very wide scans are refused',
+    keys: Array.from({ length: 1100 }, (_, at) => `k${1000 + at}`),
+    scans: 1100,
+    outcome: 'unknown',
+  },
+])('$what', ({ keys, scans, outcome }) => {
+  const scan = { f: 'scan', key: '', value: '\u{10ffff}', result: keys.map((key) => [key, 1]) };
+  const calls = [
+    ...keys.map((key) => ({ f: 'write', key, value: 1, result: null })),
+    ...Array.from({ length: scans }, () => scan),
+  ];
+  const history = calls.map((call, index): Operation => {
+    const times = { invokedAt: 2 * index, completedAt: 2 * index + 1 };
+    return { ...call, ...times, index, process: 0, outcome: 'ok', error: null, node: null };
+  });
+  expect(judgeOrError(history, { model: 'ordered-map' })).toMatchObject({ outcome });
+});
