@@ -195,6 +195,9 @@ export const SENTENCES = {
   'ended-early': () => 'the trial was ended before its time',
   'recovery-refused': ({ failure }: StringFields<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,
+  'store-may-be-full': ({ failure }: StringFields<'failure'>) =>
+    `after long keys and values, the store serves reads, but ${failure}. ` +
+    'If it is only full, use --no-large-values (in a nightly run, hunt.largeValues: false)',
   'change-unfinished': ({ problem, failure }: StringFields<'problem' | 'failure'>) =>
     `after the faults, ${failure}. But ${problem}, so check "admin" and how a member starts when it joins`,
   'nodes-outside': ({ nodes, named }: StringFields<'nodes' | 'named'>) =>

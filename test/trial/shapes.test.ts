@@ -15,6 +15,8 @@ import { addFile, ownSpec } from '../own-definitions.ts';
 
 const system = fileURLToPath(new URL('stores/sized.mjs', import.meta.url));
 await addFile('system', system);
+const NUMERIC_CAS = fileURLToPath(new URL('stores/numeric-cas.mjs', import.meta.url));
+await addFile('system', NUMERIC_CAS);
 
 const schedule = [{ kind: 'kill', at: 500 * MS, durationNs: 10 * MS, asked: { target: 'all', order: ['n1'] } }];
 const LOAD = { clients: 4, keys: 4, ratePerSecond: 50, timeMs: 1500, recoveryMs: 2000, deletes: true };
@@ -132,4 +134,20 @@ it.each([
     new AbortController().signal,
   );
   expect(best.spec.shapes).toEqual(shapes);
+});
+
+it.each([128, 4096])('a value of %i bytes that is acknowledged and cannot be read is no limit', async (at) => {
+  const { verdict } = await simulate({ flaw: 'hides-value', at });
+  expect(verdict.anomalies.map(({ shape }) => shape)).toEqual(['unreadable']);
+});
+
+it('a store that runs out of space is not accused, and does not pass', async () => {
+  const { verdict } = await simulate({ roomBytes: 200_000 }, 128, { schedule: [] });
+  expect(verdict).toMatchObject({ outcome: 'unknown', codedReasons: [{ code: 'store-may-be-full' }] });
+});
+
+it('a compare-and-set that suits only numbers keeps the values plain', async () => {
+  const { verdict } = await simulate({}, 128, { system: NUMERIC_CAS, schedule: [] });
+  expect(verdict.anomalies).toEqual([]);
+  expect(verdict.coverage?.noLargeValues).toMatch(/no large values .*a compare-and-set returned false/);
 });

@@ -8,7 +8,7 @@
  */
 
 import { shortJson } from '../../checker/models/history-model.ts';
-import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
+import { isCompareAndSet, isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { truncate } from '../../runtime/text.ts';
@@ -133,6 +133,12 @@ function* fillStore(trial: TrialContext, shaped: ShapeFindings, count: number, l
 const describeAnswer = ({ outcome, result, error }: ClientAnswer): string =>
   escapeToOneLine(truncate(outcome === 'ok' ? `returned ${shortJson(result)}` : `failed with "${error}"`, 120));
 
+interface LengthRefusal {
+  readonly text: string;
+  /** The write was acknowledged, and a later call failed. */
+  readonly wasWritten: boolean;
+}
+
 class LengthProber {
   /** The store has stopped taking plain writes too. It may be stuck in a checkpoint, which the trial must judge. */
   isStuck = false;
@@ -150,17 +156,40 @@ class LengthProber {
 
   /** Raises the limit through these lengths, until one is refused. */
   *climb(limit: Limit, steps: readonly number[], toLengths: (bytes: number) => Lengths): Coroutine {
+    /** The longest length that has worked, although a shorter one has not. */
+    let proved = 0;
     for (const [step, bytes] of steps.entries()) {
-      const refusal = this.isStuck ? null : yield* this.#tryWithRetries(toLengths(bytes), step === 0);
-      limit.taken = refusal === null ? bytes : (steps.findLast((shorter) => shorter < bytes) ?? 0);
-      if (refusal === null) continue;
-      limit.refusal = `with ${bytes} bytes, ${refusal}`;
+      const isSkipped = this.isStuck || bytes <= proved;
+      const refusal = isSkipped ? null : yield* this.#tryWithRetries(toLengths(bytes), step === 0);
+      if (refusal?.wasWritten && step > 0) proved = yield* this.#findLongerThatWorks(steps, bytes, toLengths);
+      const isLimit = refusal !== null && bytes > proved;
+      limit.taken = isLimit ? (steps.findLast((shorter) => shorter < bytes) ?? 0) : bytes;
+      if (!isLimit) continue;
+      limit.refusal = `with ${bytes} bytes, ${refusal.text}`;
       return;
     }
   }
 
+  /**
+   * A client may be unable to take a long answer. But if a longer one works, the store has acknowledged something that
+   * it cannot read, which the trial must judge. Returns 0 if none of a few works.
+   */
+  *#findLongerThatWorks(
+    steps: readonly number[],
+    bytes: number,
+    toLengths: (bytes: number) => Lengths,
+  ): Coroutine<number> {
+    const longer = steps.filter((other) => other > bytes);
+    for (const candidate of new Set([longer[0], longer[longer.length >> 1], longer.at(-1)])) {
+      if (candidate === undefined) continue;
+      this.#trial.clients.reconnect(this.#client);
+      if ((yield* this.#writeAndRead(toLengths(candidate), false)) === null) return candidate;
+    }
+    return 0;
+  }
+
   /** Returns what kept failing, or null. */
-  *#tryWithRetries(lengths: Lengths, isShortest: boolean): Coroutine<string | null> {
+  *#tryWithRetries(lengths: Lengths, isShortest: boolean): Coroutine<LengthRefusal | null> {
     for (let tries = 1; ; tries++) {
       const refusal = yield* this.#writeAndRead(lengths, isShortest);
       if (refusal === null) return null;
@@ -172,23 +201,32 @@ class LengthProber {
   }
 
   /** Reads twice, because a client may leave part of a long answer unread, and take it for the next one. */
-  *#writeAndRead(lengths: Lengths, isShortest: boolean): Coroutine<string | null> {
+  *#writeAndRead(lengths: Lengths, isShortest: boolean): Coroutine<LengthRefusal | null> {
     // Only a second key shows that the store takes all keys of an unknown form for the same.
     const keys = Array.from({ length: isShortest ? 2 : 1 }, () => this.#createKey(lengths));
     for (const key of keys) {
       const answer = yield* key.write(this.#client);
-      if (answer.outcome !== 'ok') return `a write ${describeAnswer(answer)}`;
+      if (answer.outcome !== 'ok') return { text: `a write ${describeAnswer(answer)}`, wasWritten: false };
     }
     for (const key of [...keys, ...keys]) {
       const answer = yield* key.read(this.#client);
       const isWrong = key.wrongResult !== undefined;
-      if (answer.outcome !== 'ok' || (isWrong && isShortest)) return `a read ${describeAnswer(answer)}`;
+      if (answer.outcome !== 'ok' || (isWrong && isShortest))
+        return { text: `a read ${describeAnswer(answer)}`, wasWritten: true };
       if (!isWrong) continue;
       if (!this.hasSeenWrongAnswer) this.#trial.clients.recordLate(key.takeUnrecorded());
       this.hasSeenWrongAnswer = true;
-      break;
+      return null;
     }
-    return null;
+    return yield* this.#tryCompareAndSet(keys[0] as SideKey);
+  }
+
+  /** A client may send the expected value in a way that suits only numbers. */
+  *#tryCompareAndSet(key: SideKey): Coroutine<LengthRefusal | null> {
+    if (!this.#trial.workload.kinds().changes.some((f) => isCompareAndSet({ f }))) return null;
+    const answer = yield* key.replace(this.#client);
+    const hasWorked = answer.outcome === 'ok' && answer.result !== false;
+    return hasWorked ? null : { text: `a compare-and-set ${describeAnswer(answer)}`, wasWritten: true };
   }
 
   #createKey(lengths: Lengths): SideKey {

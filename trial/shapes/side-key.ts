@@ -45,6 +45,12 @@ export class SideKey {
     return this.#change(client, buildDelete(this.key), null);
   }
 
+  /** A compare-and-set from the written value to another. The key must not be read afterwards. */
+  *replace(client: TrialClient): Coroutine<ClientAnswer> {
+    const call = { f: 'cas', key: this.key, value: [this.#value, this.#value + 1] };
+    return (yield* this.#clients.runAside(client, call)).answer;
+  }
+
   *read(client: TrialClient, failures = 0): Coroutine<ClientAnswer> {
     const { call, answer } = yield* this.#clients.runAside(client, this.readCall, failures);
     if (answer.outcome === 'ok' && !this.#possible.includes(answer.result)) {

@@ -141,6 +141,7 @@ const PRECEDENCE: readonly Rule[] = [
     outcome: 'unknown',
     applies: ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && [],
   },
+  { outcome: 'unknown', applies: ({ doubt }) => doubt?.code === 'store-may-be-full' && [doubt] },
   { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
   { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
   { outcome: 'unknown', applies: ({ judged }) => judged.outcome === 'unknown' && [] },

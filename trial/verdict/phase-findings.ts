@@ -5,13 +5,14 @@
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { observesState, updatesState } from '../../history/declarations/questions.ts';
+import { isReadOnlyOperation, observesState, updatesState } from '../../history/declarations/questions.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd } from '../../runtime/text.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import type { AnsweredCall } from '../phases/probe.ts';
+import { shapesOf } from '../shapes/shapes.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
@@ -75,6 +76,10 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
     return {
       doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
     };
+  // Reads are probed first, so they work. No preflight can tell how many bytes a store has room for.
+  const isRefusedChange = !isReadOnlyOperation(exchange.invocation) && !exchange.answer.error?.startsWith('timeout');
+  if (isRefusedChange && spec.shapes !== undefined && shapesOf(spec) !== undefined)
+    return { doubt: because('store-may-be-full', { failure: describeFailedCall(exchange) }) };
   const summary = `no ${f} succeeded through ${joinWithAnd(nodes)} (${escapeToOneLine(exchange.answer.error ?? '')})`;
   return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, exchange) };
 }

@@ -7,17 +7,28 @@ export default defineNode({
   nodes: 1,
   options: {
     // A flaw shows at the length or the count `at`.
-    flaw: ['none', 'confuses-keys', 'loses-value', 'loses-key', 'cuts-values', 'drops-rows', 'revives', 'hides-row'],
+    flaw: [
+      'none',
+      'confuses-keys',
+      'loses-value',
+      'loses-key',
+      'cuts-values',
+      'drops-rows',
+      'revives',
+      'hides-row',
+      'hides-value',
+    ],
     at: 0,
     // Ways in which a correct store is awkward.
     quirk: ['none', 'only-numbers', 'parses-keys', 'drops-replies', 'slow', 'slow-after-restart'],
     keyMax: 100_000,
     valueMax: 1_000_000,
     room: 1_000_000,
+    roomBytes: 1e12,
   },
   operations: ['read', 'write', 'delete'],
   start(host) {
-    const { flaw, at, quirk, keyMax, valueMax, room } = host.options;
+    const { flaw, at, quirk, keyMax, valueMax, room, roomBytes } = host.options;
     const text = Buffer.from(host.disk.read('log') ?? []).toString();
     host.disk.truncate('log', text.lastIndexOf('\n') + 1);
     const changes = text
@@ -28,6 +39,7 @@ export default defineNode({
     const hasRestarted = changes.length > 0;
     let changeCount = 0;
     let idleAt = 0;
+    let usedBytes = 0;
 
     function slotOf(key) {
       if (quirk === 'parses-keys') return Number(key.slice(1));
@@ -42,6 +54,8 @@ export default defineNode({
       if (value?.length > valueMax) return reply.notDone('value too long');
       if (quirk === 'only-numbers' && typeof value === 'string') return reply.notDone('not a number');
       if (rows.size >= room && !rows.has(slotOf(key))) return reply.notDone('full');
+      usedBytes += String(value).length;
+      if (usedBytes > roomBytes) return reply.notDone('no space');
       // Of the changes without a reply, every other one takes effect.
       const turn = quirk === 'drops-replies' ? ++changeCount % 40 : -1;
       if (turn === 0) return;
@@ -57,6 +71,7 @@ export default defineNode({
       if (key.length > keyMax) return reply.notDone('key too long');
       if (f !== 'read') return change(key, f === 'write' ? value : null, reply);
       if (flaw === 'hides-row' && hasRestarted && [...rows.keys()][at] === key) return reply.notDone('bad page');
+      if (flaw === 'hides-value' && rows.get(key)?.length === at) return reply.notDone('bad record');
       reply.ok(rows.get(slotOf(key)) ?? null);
     }
     return {
