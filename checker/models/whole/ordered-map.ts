@@ -25,6 +25,7 @@ import { createOperationError, createUnknownFunctionError } from '../history-mod
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
+import { findTornRange } from './torn-ranges.ts';
 import { buildVerdictFromFindings, type JudgeLinearizable, type WholeModel } from './whole-model.ts';
 
 const ROLES: OperationRoles = { ...REGISTER, scan: 'asks' };
@@ -74,6 +75,8 @@ function judgeOrderedMap(
   let verdict = judgeEachKey(operations, judgeAs);
   const { overlappingPairs } = verdict.statistics;
   if (needsSnapshots && verdict.outcome === 'pass') {
+    const torn = findTornRange(operations);
+    if (torn !== null) return buildVerdictFromFindings(model, operations, [[torn]], startedMs, options);
     const together = judgeAs('kv', toTransactions(operations));
     const anomalies = together.anomalies.map((anomaly) => toSnapshotAnomaly(anomaly, operations));
     verdict = { ...together, anomalies, keys: together.keys.filter(({ valid }) => valid === 'unknown') };
