@@ -76,6 +76,7 @@ it.each([
   { scan: 'prefix', operations: '{}', outcome: 'pass' },
   { scan: 'range', operations: "{ scan: { readOnly: true, argument: 'end' } }", outcome: 'pass' },
   { scan: 'range', operations: '{}', outcome: 'unknown' },
+  { scan: 'range', operations: "{ scan: { argument: { to: 'end' } } }", outcome: 'unknown' },
 ])("a user's own scan by $scan with $operations is $outcome", async ({ scan, operations, outcome }) => {
   const root = projectWith({ 'system.mjs': describeSystem(scan), 'own.mjs': describeWorkload(operations) });
   const { out } = await ordealIn(root, 'run', ...BRIEF, '--workload', './own.mjs', '--seed', '1');

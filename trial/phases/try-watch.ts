@@ -5,7 +5,7 @@
  */
 
 import { shortJson } from '../../checker/models/history-model.ts';
-import { touchesKey } from '../../history/declarations/keys-and-values.ts';
+import { rangeOf, touchesKey } from '../../history/declarations/keys-and-values.ts';
 import {
   continueWatch,
   feedItemsOf,
@@ -42,7 +42,9 @@ export function* tryWatch(trial: TrialContext): Coroutine<WatchMismatch | null> 
     return yield* followWatch(trial, client, first, written.invocation, isWrong);
   }
   function explain({ last }: FollowedWatch, { invocation: { key, value } }: AnsweredCall): WatchMismatch {
-    const expected = findMistake(last, writes) ?? `the event [revision, "${key}", ${shortJson(value)}] to arrive`;
+    const expected =
+      findMistake(last, writes) ??
+      `the event [revision, "${key}", ${shortJson(value)}] to arrive, on a stream that stays open between calls`;
     return { ...last, expected };
   }
 
@@ -58,6 +60,8 @@ export function* tryWatch(trial: TrialContext): Coroutine<WatchMismatch | null> 
 
   const { home } = client;
   yield* write(otherWatch);
+  // No watch covers the end of the range, so that write stays out of the history.
+  yield* clients.runAside(writer, { ...first.invocation, key: rangeOf(watch)?.to ?? null });
   const second = yield* write(watch);
   if (second.answer.outcome !== 'ok') return second;
   // The same watch first continues the stream, and then opens a new one, because the stream has moved on.
@@ -77,7 +81,7 @@ function findMistake({ invocation, answer }: AnsweredCall, writes: readonly Answ
   if (!isWatchAnswer(answer.result)) return WATCH_ANSWER_FORM;
   const after = startRevisionOf(invocation);
   for (const [revision, key, value] of feedItemsOf(answer.result).filter(isFeedEvent)) {
-    if (!touchesKey(invocation, key)) return 'only keys of the range, as they were written';
+    if (!touchesKey(invocation, key)) return 'only keys of the range, without its end, as they were written';
     if (revision <= after) return `only events after revision ${after}`;
     if (typeof value !== typeof writes[0]?.invocation.value) return 'each value as it was written, a number';
     const source = writes.find((write) => write.invocation.key === key && write.invocation.value === value);

@@ -3,7 +3,8 @@
  * workload has declared it. Otherwise the store acts on another key than the history says, and is not to blame.
  */
 
-import { operationTraitsOf } from '../../history/declarations/built-in.ts';
+import { CONVENTIONAL_OPERATIONS, operationTraitsOf } from '../../history/declarations/built-in.ts';
+import { replaceInArgument } from '../../history/declarations/keys-and-values.ts';
 import { collectScalars, isRecord, type Json, type Operation } from '../../history/operation.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { systemOf } from '../spec/definitions.ts';
@@ -16,14 +17,17 @@ const listTexts = (json: Json): string[] => [
   ...(isRecord(json) ? Object.keys(json) : []),
 ];
 
-/** Null unless an undeclared operation's argument holds what looks like a key. */
+/** Null unless an undeclared part of an argument holds what looks like a key. */
 export function explainUnprefixedKeys(spec: CompleteSpec, operations: readonly Operation[]): Reason | null {
   if (!systemOf(spec).prefixesKeys) return null;
   const keys = new Set(operations.map(({ key }) => key));
   for (const operation of operations) {
-    const { role, target, argument } = operationTraitsOf(operation);
-    if (role !== undefined || target !== undefined || argument !== undefined) continue;
-    const key = listTexts(operation.value).find((text) => keys.has(text) || GENERATED_KEY.test(text));
+    const { argument } = operationTraitsOf(operation);
+    if (Object.hasOwn(CONVENTIONAL_OPERATIONS, operation.f) || argument === null) continue;
+    // What does not fit the declared layout is left over.
+    const rest =
+      argument === undefined ? operation.value : replaceInArgument(operation, { key: () => '', value: () => null });
+    const key = listTexts(rest).find((text) => keys.has(text) || GENERATED_KEY.test(text));
     if (key !== undefined) return because('key-undeclared', { name: operation.f, key });
   }
   return null;

@@ -41,7 +41,11 @@ function defineFeed(habit: string) {
           (habit === 'stops-on-n2' && id === 'n2' && log.length > FLAWED_FROM) ||
           (habit === 'old-streams-stop' && log.length > stream.openedAt + FLAWED_FROM);
         if (hasStopped || habit === 'silent') return [];
-        const events = log.slice(stream.sent).filter(([, key]) => habit === 'any-key' || (key >= from && key < to));
+        const events = log
+          .slice(stream.sent)
+          .filter(
+            ([, key]) => habit === 'any-key' || (key >= from && key < to) || (habit === 'with-end' && key === to),
+          );
         if (habit !== 'keeps-buffer') stream.sent = Math.max(stream.sent, log.length);
         stream.after = events.at(-1)?.[0] ?? after;
         if (habit === 'objects') return events.map(([revision, key, value]) => ({ revision, key, value }));
@@ -84,6 +88,7 @@ it.each([
   ['texts', /as it was written/],
   ['starts-early', /only events after revision/],
   ['keeps-buffer', /only events after revision/],
+  ['with-end', /without its end/],
   ['any-key', /only keys of the range/],
   ['other-revision', /which the write returned/],
 ])("a client's mistake is broken in the preflight: %s", async (habit, expected) => {
