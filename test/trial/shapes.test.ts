@@ -142,7 +142,7 @@ it.each([128, 4096])('a value of %i bytes that is acknowledged and cannot be rea
 });
 
 it('a store that runs out of space is not accused, and does not pass', async () => {
-  const { verdict } = await simulate({ roomBytes: 200_000 }, 128, { schedule: [] });
+  const { verdict } = await simulate({ roomBytes: 3000 }, 128, { schedule: [] });
   expect(verdict).toMatchObject({ outcome: 'unknown', codedReasons: [{ code: 'store-may-be-full' }] });
 });
 

@@ -5,6 +5,8 @@ import { expect, it } from 'vitest';
 import { checkHistory } from '../../../checker/files/check-history.ts';
 import { createRandom } from '../../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../../checker/judge.ts';
+import { touchesKey } from '../../../history/declarations/keys-and-values.ts';
+import { startRevisionOf } from '../../../history/declarations/watches.ts';
 import { readHistory } from '../../../history/files/read-history.ts';
 import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
@@ -41,6 +43,9 @@ async function historyOf(workload: KnownWorkload, seed: number): Promise<readonl
       read: list,
       append: list.length,
       send: list.length,
+      watch: history
+        .filter((one) => one.f === 'write' && touchesKey(asked, one.key) && one.index >= startRevisionOf(asked))
+        .map((write) => [write.index + 1, write.key, write.value]),
       poll: [...list.entries()].slice(Number(value)),
     };
     const answer = run.onCompleted(0, asked, { outcome: 'ok', result: results[f] ?? null, error: null });

@@ -35,6 +35,8 @@ it.each([...ALL, SNAPSHOT_SCANS])('$name is decided with up to 200 timeouts on a
       // `lock-or-lease` has found a contradiction, and leaves it to the user whether locks may expire.
       const outcome = hasReason(verdict, 'expiry-unstated') ? 'violation' : verdict.outcome;
       const allowed = flaw === null ? ['pass'] : ['pass', 'violation'];
+      // A feed may be late, so a stale last answer leaves its last changes unjudged.
+      if (flaw !== null && workload.traits.followsFeed) allowed.push('unknown');
       expect(allowed, JSON.stringify([outage, verdict.reasons])).toContain(outcome);
       if (outcome === 'violation') violations++;
     }

@@ -44,6 +44,12 @@ const orderedMap: StoreStateMachine = (state, { f, key, value }) => {
   return [state, entries.sort(([a], [b]) => (a < b ? -1 : 1))];
 };
 
+const feed: StoreStateMachine = (state, { f, key, value }) => {
+  const events = listIn(state);
+  if (f === 'watch') return [state, events.slice(Number(listIn(value)[1]))];
+  return [[...events, [events.length + 1, key, value]], null];
+};
+
 export const BANK_TOTAL = 80_000;
 
 const bank: StoreStateMachine = (state, { f, value }) => {
@@ -93,6 +99,7 @@ export const STORES: { readonly [model: string]: StoreStateMachine } = {
   echo: (state, { value }) => [state, value],
   'ordered-map': orderedMap,
   'ordered-map-snapshot': orderedMap,
+  watch: feed,
   lease,
   bank,
   log,

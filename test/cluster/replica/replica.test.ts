@@ -147,7 +147,7 @@ test('an invalid request gets one clear error', () => {
   });
   expect(wrong({ kind: 'command', session, sequence: 1, command: { f: 'push', key: 'k' } })).toMatchObject({
     message:
-      'f must be get, put, cas, append, delete, add, increment, enqueue, dequeue, acquire, release or txn, not "push"',
+      'f must be get, scan, put, cas, append, delete, add, increment, enqueue, dequeue, acquire, release or txn, not "push"',
   });
   expect(wrong({ kind: 'read', command: { f: 'put', key: 'k', value: 1 } })).toMatchObject({
     message: 'a read may only get',

@@ -17,7 +17,8 @@ import { simulateSpec } from '../../../reports/simulated.ts';
 
 const system = fileURLToPath(new URL('system.mjs', import.meta.url));
 const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
-const cannotSimulate = (await lacksPtrace()) || lacks('python3');
+
+const isUntraceable = await lacksPtrace();
 
 describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s', (world) => {
   const runTrial = async (options: object, limitNs = 60_000 * MS) => {
@@ -27,7 +28,7 @@ describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s
     const spec = parseSpec({ system, definitions, world, seed: 1, options, schedule, ...load });
     return withRunner({ max: 1 }, (runner) => runner.run(spec, { purpose: 'seed', tally: new Tally() }));
   };
-  const test = it.skipIf(world === 'simulator' ? cannotSimulate : lacks('linux', 'python3'));
+  const test = it.skipIf((world === 'simulator' && isUntraceable) || lacks('linux', 'python3'));
 
   test('takes effect on a sound store, whatever its exit code', async () => {
     expect(await runTrial({})).toMatchObject({ outcome: 'pass', tested: expect.arrayContaining(['clean-stop']) });
@@ -55,7 +56,7 @@ describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s
   });
 });
 
-describe.skipIf(cannotSimulate)('a simulated hunt', () => {
+describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated hunt', () => {
   const buildSpec = (closing: string) => {
     const plan = { workloads: ['register'], sizes: [1], faults: ['kill', 'clean-stop'], timeMs: null, leftOut: {} };
     const target = { system, definitions, options: { closing } };
