@@ -6,7 +6,6 @@
 export type { CheckedFile } from './checker/files/checked-file.ts';
 export type { Finding, Judge, Model } from './checker/models/user/user-model.ts';
 export type { Verdict } from './checker/verdict.ts';
-export type { DataLayout, OperationDeclaration } from './history/declarations/declaration.ts';
 export { type ReadHistoryOptions, readHistory } from './history/files/read-history.ts';
 export type { ReadHistory } from './history/formats/file-history.ts';
 export { HistoryError } from './history/formats/format.ts';
