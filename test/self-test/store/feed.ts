@@ -23,7 +23,8 @@ export function applyToFeed(state: Json, { f, value }: Invocation): [state: Json
   const gone = Math.max(0, changes.length - (changes.length % COMPACTION.every) - COMPACTION.keeps);
   const events = changes.map((change, at) => [REVISION_STEP * (at + 1), ...(change as Json[])]);
   const compacted = REVISION_STEP * gone;
-  const result = after < compacted ? { compacted } : events.slice(Math.floor(after / REVISION_STEP));
+  const due = events.slice(Math.floor(after / REVISION_STEP)).filter(([, key]) => key !== (value as Json[])[0]);
+  const result = after < compacted ? { compacted } : due;
   return [state, result];
 }
 
