@@ -111,8 +111,13 @@ function resolveOptions(model: HistoryModel | WholeModel, requested: JudgeOption
 function judgeWholeHistory(model: WholeModel, operations: readonly Operation[], options: JudgeOptions): Verdict {
   const namedOptions = { ...options, model: model.name };
   const startedMs = performance.now();
-  const judgeAs: JudgeLinearizable = (name, rewritten) =>
-    judgeLinearizable(resolveLinearizableModel(name, rewritten), rewritten, { ...options, model: name }, startedMs);
+  const judgeAs: JudgeLinearizable = (name, rewritten, changes) =>
+    judgeLinearizable(
+      resolveLinearizableModel(name, rewritten),
+      rewritten,
+      { ...options, ...changes, model: name },
+      startedMs,
+    );
   if (options.nilReads !== 'any') return model.judge(operations, namedOptions, judgeAs);
   return withReason(model.judge(operations.filter(isNotNilRead), namedOptions, judgeAs), NIL_READS_IGNORED_NOTE);
 }

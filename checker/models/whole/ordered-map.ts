@@ -35,6 +35,7 @@ const PREMISES_MAX = 6;
 
 /** A scan counts as a read of each key that its range ever held, so wide scans would make the work quadratic. */
 const READS_MAX = { always: 1_000_000, perOperation: 8 };
+const BRIEF_STEPS_PER_OPERATION = 50;
 const TOO_MANY_READS = 'the scans cover too many keys: judge a shorter history, or scan smaller ranges';
 
 const isAnsweredScan = ({ f, outcome }: Operation): boolean => f === 'scan' && outcome === 'ok';
@@ -72,9 +73,12 @@ function judgeOrderedMap(
   if (findings.length > 0) return buildVerdictFromFindings(model, operations, [findings], startedMs, options);
   if (hasTooManyReads(operations))
     return buildVerdictFromFindings(model, operations, [TOO_MANY_READS], startedMs, options);
-  let verdict = judgeEachKey(operations, judgeAs);
+  // One order of all operations proves the second check too, and most histories have one that is quick to find.
+  const brief = { onlyPass: true, stepsMax: BRIEF_STEPS_PER_OPERATION * operations.length };
+  const quick = needsSnapshots ? judgeAs('kv', toTransactions(operations), brief) : null;
+  let verdict = quick?.outcome === 'pass' ? quick : judgeEachKey(operations, judgeAs);
   const { overlappingPairs } = verdict.statistics;
-  if (needsSnapshots && verdict.outcome === 'pass') {
+  if (needsSnapshots && verdict !== quick && verdict.outcome === 'pass') {
     const torn = findTornRange(operations);
     if (torn !== null) return buildVerdictFromFindings(model, operations, [[torn]], startedMs, options);
     const together = judgeAs('kv', toTransactions(operations));

@@ -22,7 +22,7 @@ export interface WholeModel extends NamedModel {
 }
 
 /** Checks a rewritten history against the named model of a linearizable object, within the same limits. */
-export type JudgeLinearizable = (model: string, operations: readonly Operation[]) => Verdict;
+export type JudgeLinearizable = (model: string, operations: readonly Operation[], changes?: JudgeOptions) => Verdict;
 
 /**
  * What the check of one key returns:
