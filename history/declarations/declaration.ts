@@ -57,7 +57,18 @@ export interface OperationTraits extends Omit<OperationDeclaration, 'readOnly'> 
   /** Its argument is a list, whose items a client's method gets one by one. */
   readonly spreads?: true;
   /** What it acts on. A `register` is the key's value as a whole, and a `range` is many of those. */
-  readonly target?: 'register' | 'range' | 'version' | 'text' | 'set' | 'queue' | 'log' | 'offsets' | 'lock' | 'job' | 'feed';
+  readonly target?:
+    | 'register'
+    | 'range'
+    | 'version'
+    | 'text'
+    | 'set'
+    | 'queue'
+    | 'log'
+    | 'offsets'
+    | 'lock'
+    | 'job'
+    | 'feed';
   /** It takes away the key's value, an element or a hold. */
   readonly removes?: true;
   /** What sentences call it, if not by its name. */
