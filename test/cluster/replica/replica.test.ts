@@ -150,7 +150,7 @@ test('an invalid request gets one clear error', () => {
       'f must be get, scan, put, cas, append, delete, add, increment, enqueue, dequeue, acquire, release or txn, not "push"',
   });
   expect(wrong({ kind: 'read', command: { f: 'put', key: 'k', value: 1 } })).toMatchObject({
-    message: 'a read may only get',
+    message: 'a read may only get or scan',
   });
   const large = { f: 'put', key: 'k', value: 'x'.repeat(2000) };
   expect(wrong({ kind: 'command', session, sequence: 1, command: large })).toMatchObject({
