@@ -4,6 +4,7 @@
  * affects the outcome of the whole series.
  */
 
+import { WORKLOADS } from '../workload/registry.ts';
 import type { Purpose, TrialSummary } from './summary.ts';
 
 /**
@@ -70,9 +71,12 @@ const UNFIT_REASONS = [
   ...SIMULATOR_REFUSALS,
 ];
 
-export function classifyResult({ outcome, oracle, reasons }: TrialSummary): ResultClass {
+export function classifyResult({ outcome, oracle, reasons, purpose, tested }: TrialSummary): ResultClass {
   if (outcome === 'pass' || outcome === 'vacuous') return 'clean';
   if (outcome === 'violation') return oracle?.violation === 'liveness' ? 'outage' : 'violation';
+  // A method with another meaning can break a trial in any way, for example by calling an argument as a function.
+  const isGuess = purpose === 'planning' && WORKLOADS.get(tested[0] ?? '')?.traits.isOptional;
+  if (isGuess && outcome === 'broken') return 'unfit';
   return reasons.some(({ code }) => UNFIT_REASONS.includes(code)) ? 'unfit' : 'spoiled';
 }
 

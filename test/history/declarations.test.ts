@@ -12,6 +12,7 @@ import {
 } from '../../history/declarations/keys-and-values.ts';
 import { isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import type { Json } from '../../history/operation.ts';
+import { buildCallValue } from '../../library/recorded-arguments.ts';
 
 const OWN: OperationDeclarations = {
   list: { readOnly: true, argument: 'end', answer: [{ name: 'key', data: 'value' }] },
@@ -54,4 +55,12 @@ it('a declaration adds to what a usual name means', () => {
   expect(expectedValueOf(cas)).toBe(1);
   expect(isReadOnlyOperation(call('list', 'a', 'b'))).toBe(true);
   expect(isReadOnlyOperation(call('batch', null, []))).toBe(false);
+});
+
+it('a recorded watch keeps both arguments after its key', () => {
+  const args = [
+    { type: 'string', json: 'z' },
+    { type: 'number', json: 7 },
+  ] as const;
+  expect(buildCallValue('watch', args, false)).toEqual(['z', 7]);
 });

@@ -82,3 +82,10 @@ it.each([
   const { out } = await ordealIn(root, 'run', ...BRIEF, '--workload', './own.mjs', '--seed', '1');
   expect(JSON.parse(out).outcome, out).toBe(outcome);
 });
+
+it('a hunt passes a client whose watch takes a callback', async () => {
+  const watch = 'watch: (key, callback) => void Promise.resolve(key).then((name) => callback(name)),';
+  const root = projectWith({ 'system.mjs': describeSystem('range').replace(/scan: call.*?\)/, watch) });
+  const { outcome, plan } = JSON.parse((await ordealIn(root, 'hunt', ...BRIEF, '--seeds', '1')).out);
+  expect({ outcome, workloads: plan.workloads }).toEqual({ outcome: 'pass', workloads: ['register'] });
+});

@@ -144,10 +144,10 @@ async function discoverWorkloads(
   const unfit = new Map<string, TrialSummary>();
   async function checkWorkload(workload: string): Promise<void> {
     const first = await runPlanningTrial(workload, false);
-    if (first === null || !isUnfit(workload, first)) return;
+    if (first === null || classifyResult(first) !== 'unfit') return;
     // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
     const second = isRegister(workload) ? null : await runPlanningTrial(workload, false);
-    if (second !== null && isUnfit(workload, second)) unfit.set(workload, first);
+    if (second !== null && classifyResult(second) === 'unfit') unfit.set(workload, first);
     else tally.addSpoiled(first);
   }
   await Promise.all(fitting.map(checkWorkload));
@@ -159,7 +159,3 @@ async function discoverWorkloads(
   for (const name of fitting) if (unfit.has(name)) leftOut[name] = unfit.get(name)?.summary ?? '';
   return fitting.filter((name) => !unfit.has(name));
 }
-
-/** A method with another meaning can break a trial in any way, for example by calling an argument as a function. */
-const isUnfit = (workload: string, trial: TrialSummary): boolean =>
-  classifyResult(trial) === 'unfit' || (isOptional(workload) && trial.outcome === 'broken');
