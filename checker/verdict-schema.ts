@@ -291,6 +291,22 @@ export const worldsSchema = z.object({
   text: z.string(),
 });
 
+/** What reruns with fewer and milder faults have shown about the anomaly that a trial's report opens with. */
+const blameSchema = z.object({
+  /** The faults without which it did not recur. Empty if it recurred without any fault. */
+  needs: list(
+    z.object({
+      /** The mildest kind that was enough. It may be "kill" although the trial had only power cuts. */
+      kind: z.string(),
+      /** The crash site, if a crash at another time was not enough. */
+      site: z.string().exactOptional(),
+      /** The index of the trial's own fault that it stands for, if the reruns singled one out. */
+      index: count.exactOptional(),
+    }),
+  ),
+  runs: count,
+});
+
 export const verdictSchema = z
   .object({
     outcome: outcomeSchema,
@@ -327,6 +343,8 @@ export const verdictSchema = z
     clues: list(clueSchema).exactOptional(),
     /** Present if a simulated program failed without any fault, or after a refused call. */
     worlds: worldsSchema.exactOptional(),
+    /** Present for a simulated violation, if an experiment has shown which faults it needs. */
+    blame: blameSchema.exactOptional(),
     /** Present for a trial that failed its preflight. */
     misunderstanding: preflightFailureSchema.exactOptional(),
     /**

@@ -10,6 +10,7 @@ export type Verdict = Readonly<z.output<typeof verdictSchema>>;
 type VerdictField<Field extends keyof Verdict> = Readonly<NonNullable<Verdict[Field]>>;
 
 /** Whether a failure in the simulator also occurs on real processes. */
+export type Blame = NonNullable<Verdict['blame']>;
 export type CrossWorldResult = VerdictField<'worlds'>;
 /** The model and options with which the history was judged. */
 export type Judging = VerdictField<'judging'>;
