@@ -30,3 +30,11 @@ export const fileOfSite = (site: string): string | undefined => (isSendSite(site
 /** No checkpoint or compaction can do without one of these calls. */
 export const isRewritingSite = (site: string): boolean =>
   ['overwrite', 'truncate', 'rename', 'remove'].includes(callOfSite(site));
+
+/** The file call before the site's own. Its file is named only if it is another one. */
+export function previousCallOfSite(site: string): { call: string; file: string | undefined } | undefined {
+  const [call, file] = withoutPhase(site)
+    .split(' ')
+    .slice(isSendSite(site) ? 2 : 3);
+  return call === undefined ? undefined : { call, file };
+}

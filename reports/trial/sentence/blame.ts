@@ -1,0 +1,61 @@
+/** Words what reruns have shown about the faults that a failure needs. No other sentence may blame a fault. */
+
+import type { Blame } from '../../../checker/verdict.ts';
+import { callOfSite, fileOfSite, phaseOfSite, previousCallOfSite } from '../../../history/crash-sites.ts';
+import { groupBy } from '../../../history/lists.ts';
+import { blocksLinks, faultTraits, strikesRepeatedly } from '../../../nemesis/lookup.ts';
+import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
+import { truncateMiddle } from '../../wording.ts';
+
+type Need = Blame['needs'][number];
+
+const BACKGROUND_NAMES = new Map([
+  ['background:network', 'an unreliable network'],
+  ['background:disk', 'a slow or unreliable disk'],
+  ['background:process', 'random crashes or stalls'],
+  ['background:clock', 'inexact clocks'],
+]);
+const CALL_NOUNS = new Map([
+  ['truncate', 'truncation'],
+  ['allocate', 'allocation'],
+  ['create', 'creation'],
+  ['remove', 'removal'],
+]);
+const SPECIAL_FILES = new Map([
+  ['.', 'the data folder'],
+  ['*', 'a file'],
+  ['(deleted)', 'a deleted file'],
+]);
+const PHASE_CLAUSES = { recovery: ' during recovery', service: '', closing: ' during shutdown' };
+
+/** "no fault", "a kill at a sync of wal-#.log", "2 kills and a partition". */
+export function describeNeeds({ needs }: Pick<Blame, 'needs'>): string {
+  const groups = [...groupBy(needs, ({ kind, site }) => `${kind} ${site}`).values()];
+  return joinWithAnd(groups.map((same) => describeNeed(same[0] as Need, same.length))) || 'no fault';
+}
+
+function describeNeed({ kind, site }: Need, count: number): string {
+  const background = BACKGROUND_NAMES.get(kind);
+  if (background !== undefined) return background;
+  const [name = kind, role] = truncate(kind, 60).split(':');
+  const isPartition = blocksLinks(name) && !strikesRepeatedly(name);
+  const noun = faultTraits(name).words?.noun ?? (isPartition ? 'partition' : `${name} fault`);
+  const faults = count === 1 ? addArticle(noun) : pluralize(count, noun);
+  return `${faults}${role === undefined ? '' : ` (${role})`}${site === undefined ? '' : ` at ${describeSite(site)}`}`;
+}
+
+/** "a rename to manifest that follows a sync of manifest.tmp". */
+function describeSite(site: string): string {
+  const previous = previousCallOfSite(site);
+  const order = previous === undefined ? '' : ` that follows ${describeCall(previous.call, previous.file)}`;
+  return describeCall(callOfSite(site), fileOfSite(site)) + order + PHASE_CLAUSES[phaseOfSite(site)];
+}
+
+function describeCall(call: string, file: string | undefined): string {
+  const noun = addArticle(CALL_NOUNS.get(call) ?? call);
+  if (file === undefined) return noun;
+  const preposition = call === 'write' || call === 'rename' ? 'to' : 'of';
+  return `${noun} ${preposition} ${SPECIAL_FILES.get(file) ?? truncateMiddle(file, 60)}`;
+}
+
+const addArticle = (noun: string): string => `${/^[aeiou]/.test(noun) ? 'an' : 'a'} ${noun}`;
