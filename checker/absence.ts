@@ -45,7 +45,7 @@ export function describeRecoveryWait({
   shape: anomalyKind,
   facts: { waitedMs },
 }: Pick<Anomaly, 'shape' | 'facts'>): string | null {
-  if (typeof waitedMs !== 'number') return null;
+  if (waitedMs === undefined) return null;
   if (anomalyKind === 'job-never-done' || anomalyKind === 'stalled-watch')
     return `Ordeal had waited ${waitedMs / 1000} s (--recovery-time).`;
   const isLoss = LOSS_KINDS.includes(anomalyKind) || anomalyKind === 'lost-commit';

@@ -13,6 +13,7 @@ import { OUTCOMES } from '../history/trial-records.ts';
 import { EXPECTATIONS, isIsolationExpectation, WEAK_CONSISTENCY_MODELS } from './expectations.ts';
 import { KIND_OF_ISOLATION_ANOMALY } from './explain/kinds/isolation-names.ts';
 import { type AnomalyKindName, STORED_KIND_NAMES } from './explain/kinds.ts';
+import type { AnomalyFacts } from './facts-schema.ts';
 import { type AnomalyName, LEVEL_NAMES } from './isolation/src/index.ts';
 
 export const VIOLATION_KINDS = ['linearizability', 'invariant', 'liveness', 'crash'] as const;
@@ -91,7 +92,7 @@ const anomalySchema = z
      * Inputs to the anomaly's sentence: operations by role, and other details. For stale-read: `{read, overwrittenBy,
      * write, staleByNs}`.
      */
-    facts: z.record(z.string(), json),
+    facts: z.record(z.string(), json) as z.ZodType<AnomalyFacts>,
   })
   .meta({ id: 'Anomaly' });
 

@@ -71,11 +71,11 @@ export function chooseDiagramFocus(record: TrialRecord, first: Findings | undefi
   return {
     anomaly,
     at,
-    sinceAt: typeof facts.sinceAt === 'number' ? facts.sinceAt : null,
+    sinceAt: facts.sinceAt ?? null,
     nodes: nodes.length > 0 ? nodes : record.trial.nodes,
     operations,
     elections: elections.slice(0, ELECTIONS_MAX),
-    logIndex: typeof index === 'number' ? index : null,
+    logIndex: index ?? null,
     clues: cluesOf(record, anomaly),
   };
 }
@@ -85,8 +85,8 @@ export function chooseDiagramFocus(record: TrialRecord, first: Findings | undefi
  * because the diagram already has a row for the anomaly.
  */
 export function cluesOf({ verdict }: TrialRecord, { at, facts }: Anomaly): RaftClue[] {
-  const anomalyClue = Array.isArray(facts.messages) ? [{ text: '', at, nodes: [], messages: facts.messages }] : [];
-  return [...(anomalyClue as RaftClue[]), ...(verdict.clues ?? [])];
+  const anomalyClue = facts.messages ? [{ text: '', at, nodes: [], messages: facts.messages }] : [];
+  return [...anomalyClue, ...(verdict.clues ?? [])];
 }
 
 /** The times around which the diagram needs the messages. */

@@ -31,8 +31,7 @@ export interface TrialRecord {
   readonly io?: IoRecord | undefined;
 }
 
-/** `index` may be any fact of an anomaly. */
-export function findOperation({ operations }: TrialRecord, index: Json | undefined): Operation | undefined {
+export function findOperation({ operations }: TrialRecord, index: number | null | undefined): Operation | undefined {
   if (typeof index !== 'number') return undefined;
   const found = operations[countLeading(operations, (operation) => operation.index < index)];
   return found?.index === index ? found : undefined;
@@ -47,7 +46,7 @@ const narrowed = new WeakMap<Operation, Map<string, Operation>>();
 export function findInAnomaly(
   record: TrialRecord,
   { key, facts }: Anomaly,
-  index: Json | undefined,
+  index: number | null | undefined,
 ): Operation | undefined {
   const operation = findOperation(record, index);
   if (operation === undefined || key === null || facts.wholeRange === true || !isRangeRead(operation)) return operation;
@@ -91,6 +90,6 @@ export const listFailingNodes = ({ facts: { nodes, detail } }: Anomaly): string[
 
 /** The steps of a transaction that the anomaly is about: their positions, each with the value that matters. */
 export function findRelevantSteps({ index }: Operation, { facts }: Anomaly): ReadonlyMap<number, Json> {
-  const steps: [transaction: number, step: number, value: Json][] = Array.isArray(facts.steps) ? facts.steps : [];
+  const { steps = [] } = facts;
   return new Map(steps.filter(([transaction]) => transaction === index).map(([, step, value]) => [step, value]));
 }

@@ -46,14 +46,14 @@ export interface MissingChange {
 export function parseStaleAnswer(record: TrialRecord, { facts, at }: Anomaly): StaleAnswer | null {
   if (facts.invariant !== 'current reads') return null;
   const { key, answer, wouldBe, appliedIndex, committedBefore, nodes, operation } = facts;
-  const node = Array.isArray(nodes) ? nodes[0] : undefined;
-  if (typeof key !== 'string' || typeof node !== 'string' || answer === undefined) return null;
-  if (typeof appliedIndex !== 'number' || typeof committedBefore !== 'number') return null;
+  const node = nodes?.[0];
+  if (key === undefined || node === undefined || answer === undefined) return null;
+  if (appliedIndex === undefined || committedBefore === undefined) return null;
   const pendingRead = findOperation(record, operation);
   return {
     node,
-    role: typeof facts.role === 'string' ? facts.role : null,
-    term: typeof facts.term === 'number' ? facts.term : null,
+    role: facts.role ?? null,
+    term: facts.term ?? null,
     key,
     answer,
     correctAnswer: wouldBe,
@@ -65,7 +65,7 @@ export function parseStaleAnswer(record: TrialRecord, { facts, at }: Anomaly): S
 
 function parseMissingChange(record: TrialRecord, facts: Anomaly['facts'], key: string): MissingChange | null {
   const { change, changeIndex, changeBy, changeTerm } = facts;
-  if (typeof changeIndex !== 'number' || !isRecord(change)) return null;
+  if (changeIndex === undefined || !isRecord(change)) return null;
   const { f, expected, value } = change;
   if (typeof f !== 'string') return null;
   const argument = isCompareAndSet({ f }) ? [expected ?? null, value ?? null] : (value ?? null);
@@ -79,8 +79,8 @@ function parseMissingChange(record: TrialRecord, facts: Anomaly['facts'], key: s
   );
   return {
     index: changeIndex,
-    committedBy: typeof changeBy === 'string' && changeBy !== '' ? changeBy : null,
-    term: typeof changeTerm === 'number' ? changeTerm : null,
+    committedBy: changeBy || null,
+    term: changeTerm ?? null,
     operation: another === undefined ? (operation ?? null) : null,
     f,
     value: argument,

@@ -45,7 +45,7 @@ export function formatWatchLabel(watch: Operation): string {
 export function trimToRelevantEvents(operation: Operation, { facts }: Anomaly): Operation {
   const { result } = operation;
   const items = isWatch(operation) && isWatchAnswer(result) ? feedItemsOf(result) : [];
-  if (items.length <= 1 || typeof facts.revision !== 'number') return operation;
+  if (items.length <= 1 || facts.revision === undefined) return operation;
   const find = (wanted: Json | undefined): number => items.findLastIndex(([revision]) => revision === wanted);
   const candidates = [facts.next, facts.revision, facts.otherRevision];
   const isOther = operation.index === facts.other && operation.index !== facts.read;

@@ -13,10 +13,11 @@ import { isReplTrial } from './repl/record.ts';
 import type { WithDefinitions } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { parseSpec } from './spec/spec.ts';
+import { parseStoredFacts } from './verdict/stored-facts.ts';
 
-/** A stored verdict as it is, with nothing stripped; null if it is missing or invalid. */
+/** A stored verdict as it is, apart from facts of a wrong type; null if it is missing or invalid. */
 export function asVerdict(stored: unknown): Verdict | null {
-  return verdictSchema.safeParse(stored).success ? (stored as Verdict) : null;
+  return verdictSchema.safeParse(stored).success ? parseStoredFacts(stored as Verdict) : null;
 }
 
 /** Validates a trial that is read from a bundle (an exported trial). Throws StoreError. */

@@ -113,7 +113,7 @@ export class TrialRun {
         this.#onProblem();
       },
       clue: ({ invariant: rule, summary: text, at, nodes, facts }) =>
-        this.#clues.push({ rule, text, at, nodes, messages: facts.messages as RaftClue['messages'] }),
+        this.#clues.push({ rule, text, at, nodes, messages: facts.messages ?? [] }),
       operationOf: (client) => this.#operationOf(client),
       invariantBroken: (violation, client) => {
         if (this.#isSealed) return;

@@ -10,6 +10,7 @@
 import { mentionProcess, type Notation, replaceProcessMentions } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { boundsOf, type IsolationExpectation } from '../expectations.ts';
+import type { AnomalyFacts } from '../facts-schema.ts';
 import {
   type Anomaly,
   type EdgeKind,
@@ -89,12 +90,12 @@ export const addSentences = (
 
 /** Describes an acknowledged append that no later read saw. */
 export const describeLostAppend = (
-  { read, other, overwrittenBy, of: key = null, missing = null }: { readonly [fact: string]: Json },
+  { read, other, overwrittenBy, of: key = null, missing = null }: AnomalyFacts,
   operationAt: OperationAt,
   formatDuration: (gapNs: number) => string,
 ): string => {
-  const reader = operationAt(Number(read));
-  const writer = operationAt(Number(other ?? overwrittenBy));
+  const reader = operationAt(read ?? -1);
+  const writer = operationAt(other ?? overwrittenBy ?? -1);
   const gapNs = Math.max(0, (reader?.invokedAt ?? 0) - (writer?.completedAt ?? 0));
   return `${mentionProcess(reader?.process)} read ${formatKey(key)} without the append of ${missing} by ${mentionProcess(writer?.process)}, acknowledged ${formatDuration(gapNs)} before${other === undefined ? '' : ', and nobody found it later'}`;
 };

@@ -10,9 +10,9 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
+import type { AnomalyFacts } from '../facts-schema.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { toCanonicalJson } from '../porcupine-ts/src/value.ts';
-import type { AnomalyFacts } from './kinds/kind.ts';
 import { ANOMALY_KINDS, type AnomalyKindName, type RolesOf } from './kinds.ts';
 
 /** One input type for all built-in models. Each operation has `f` and some of the other fields. */
@@ -66,10 +66,10 @@ export interface ClassifiedAnomaly {
  * Builds an anomaly of the given kind. `roles` gives the id of each operation that the kind's sentence mentions, such
  * as `{ read: 7, overwrittenBy: 4 }`, and `facts` the sentence's other details.
  */
-export function classifyAs<Name extends AnomalyKindName>(
+export function classifyAs<Name extends AnomalyKindName, Facts extends AnomalyFacts>(
   kind: Name,
   roles: { readonly [role in RolesOf<Name>]: number },
-  facts: AnomalyFacts = {},
+  facts?: Facts & { readonly [misspelt in Exclude<keyof Facts, keyof AnomalyFacts>]: never },
   proof?: readonly CheckedCall[],
 ): ClassifiedAnomaly {
   const [first] = ANOMALY_KINDS[kind].roles as readonly RolesOf<Name>[];
@@ -89,9 +89,6 @@ export function withPremises(
   const premises = [...new Set(operations.map(({ id }) => id))].filter((id) => !mentioned.includes(id));
   return premises.length === 0 ? anomaly : { ...anomaly, facts: { ...anomaly.facts, premises } };
 }
-
-export const premisesIn = ({ premises }: AnomalyFacts): number[] =>
-  Array.isArray(premises) ? premises.map(Number) : [];
 
 /** The operation's invocation time. */
 export const startOf = ({ call: invokedAt }: CheckedCall): number => invokedAt;

@@ -18,13 +18,7 @@ import type { Rejection } from '../porcupine-ts/src/explain/violation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Impasse, Violation } from '../porcupine-ts/src/outcome.ts';
 import type { Anomaly } from '../verdict.ts';
-import {
-  type CheckedCall,
-  type ClassifiedAnomaly,
-  formatBriefly,
-  premisesIn,
-  type RejectedPartition,
-} from './detection.ts';
+import { type CheckedCall, type ClassifiedAnomaly, formatBriefly, type RejectedPartition } from './detection.ts';
 import { ANOMALY_KINDS } from './kinds.ts';
 import { type CheckedModel, findSmallCore, searchBriefly, tryEveryOrder } from './proof.ts';
 import type { Swap } from './registers.ts';
@@ -161,8 +155,8 @@ function buildAnomaly(
   const { core, about, startsFrom, confirmedBy, minimal, longest, stuckAt } = violation;
   // Failed and later operations are not part of the core, but the sentence mentions them.
   const roles =
-    classified === null ? [] : ANOMALY_KINDS[classified.kind].roles.map((role) => Number(classified.facts[role]));
-  const shownIds = new Set([...core, ...roles, ...premisesIn(classified?.facts ?? {})]);
+    classified === null ? [] : ANOMALY_KINDS[classified.kind].roles.flatMap((role) => classified.facts[role] ?? []);
+  const shownIds = new Set([...core, ...roles, ...(classified?.facts.premises ?? [])]);
   // If only one operation could come next, it is the culprit.
   const [blocked, another] = longest[0]?.blocked ?? [];
   const isOnlyOne = blocked !== undefined && another === undefined;

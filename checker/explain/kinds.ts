@@ -1,7 +1,8 @@
 /** The table of all anomaly kinds, each with its title, meaning and sentence. */
 
+import type { AnomalyFacts } from '../facts-schema.ts';
 import { ISOLATION_KINDS } from './kinds/isolation.ts';
-import { type AnomalyFacts, type AnomalyKind, defineKind } from './kinds/kind.ts';
+import { type AnomalyKind, defineKind } from './kinds/kind.ts';
 import { LOG_KINDS } from './kinds/logs.ts';
 import { OBJECT_KINDS } from './kinds/objects.ts';
 import { RANGE_KINDS } from './kinds/ranges.ts';
@@ -77,7 +78,6 @@ export function kindOf({ shape, facts }: { readonly shape: string; readonly fact
   const entry: AnomalyKind = ANOMALY_KINDS[toCurrentKindName(shape)] as AnomalyKind;
   if (shape === 'double-cas' && facts.hasSwap === true) return { ...entry, ...REPLACED_TWICE };
   const { invariant } = facts;
-  const known =
-    typeof invariant === 'string' && Object.hasOwn(INVARIANTS, invariant) ? INVARIANTS[invariant] : undefined;
+  const known = invariant !== undefined && Object.hasOwn(INVARIANTS, invariant) ? INVARIANTS[invariant] : undefined;
   return shape === 'invariant' && known !== undefined ? { ...entry, ...known } : entry;
 }

@@ -114,7 +114,7 @@ function confirmLoss(
   const read = write === impossible ? null : impossible;
   const heldBy =
     shape === 'lost-message'
-      ? findMessageElsewhere(history.byKey.get(impossible.key) ?? [], impossible, Number(facts.offset))
+      ? findMessageElsewhere(history.byKey.get(impossible.key) ?? [], impossible, facts.offset ?? -1)
       : history.surviving.get(write);
   const isLost =
     read === null ||
@@ -123,7 +123,7 @@ function confirmLoss(
   if (!isLost && heldBy !== undefined) return { ...UNKNOWN_FATE, fate: 'not-spread', heldBy };
   if (!isLost || !isAcknowledgedWrite(write)) return UNKNOWN_FATE;
   // Of logs, jobs and queues, only the verdict knows how many are missing.
-  const countMin = isSetOrListWrite(write) ? 0 : Number(facts.lost ?? Number(facts.more ?? 0) + 1);
+  const countMin = isSetOrListWrite(write) ? 0 : (facts.lost ?? (facts.more ?? 0) + 1);
   return buildLoss(history, { write, read, isOfRegister: false }, countMin);
 }
 

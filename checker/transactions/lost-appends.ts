@@ -38,10 +38,10 @@ export const addLostAppends = (verdict: Verdict, operations: readonly Operation[
 };
 
 /** In a history that was cut short, the append may not be lost for good, so the anomaly is reported as a stale read. */
-const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): Anomaly => ({
+const asStaleRead = ({ facts: { other, ...facts }, ...lost }: Anomaly): Anomaly => ({
   ...lost,
   shape: 'stale-read',
-  facts: { ...facts, overwrittenBy: other },
+  facts: { ...facts, ...(other !== undefined && { overwrittenBy: other }) },
 });
 
 /**

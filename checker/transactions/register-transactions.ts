@@ -41,7 +41,7 @@ export const classifyRegisterAnomaly = (anomaly: Anomaly, operations: readonly O
   const key = [...keys].sort().join(', ');
   if (match === null) return { ...anomaly, key };
   // A kind's roles are the names of the facts that hold an operation's index.
-  const mentioned = ANOMALY_KINDS[match.kind].roles.map((role) => Number(match.facts[role]));
+  const mentioned = ANOMALY_KINDS[match.kind].roles.flatMap((role) => match.facts[role] ?? []);
   return {
     ...anomaly,
     key,

@@ -7,6 +7,7 @@
  * To add an invariant, write a factory of its hooks (invariant.ts) and add it to one of the lists below.
  */
 
+import type { InvariantFacts } from '../../checker/facts-schema.ts';
 import type { Json } from '../../history/operation.ts';
 import { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import { leaderAppendOnly } from '../../world/raft-rules/leader-append-only.ts';
@@ -177,12 +178,7 @@ export class InvariantChecker implements InvariantWatch, InvariantContext {
     return node === undefined ? undefined : this.nodes[node.index];
   }
 
-  reportViolation(
-    invariant: string,
-    summary: string,
-    nodes: readonly RaftNodeId[],
-    facts: { readonly [name: string]: Json },
-  ): void {
+  reportViolation(invariant: string, summary: string, nodes: readonly RaftNodeId[], facts: InvariantFacts): void {
     this.simulator.reportViolation({
       invariant,
       kind: 'safety',

@@ -7,6 +7,7 @@
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator.
  */
 
+import type { InvariantFacts } from '../../checker/facts-schema.ts';
 import type { Json } from '../../history/operation.ts';
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import type { KvCommand } from '../kv/command.ts';
@@ -18,12 +19,7 @@ export function currentReads(context: InvariantContext, history: CommittedHistor
    * Describes the effect on the client: the answer it got, the correct answer, and the last change that the read
    * missed.
    */
-  const buildStaleReadFacts = (
-    command: KvCommand,
-    answer: Json,
-    from: number,
-    to: number,
-  ): { readonly [name: string]: Json } => {
+  const buildStaleReadFacts = (command: KvCommand, answer: Json, from: number, to: number): InvariantFacts => {
     if (command.f !== 'get') return {};
     const missed = findMissedChanges(context.nodes, command.key, answer, from, to);
     const last = missed?.changes.at(-1);

@@ -33,7 +33,7 @@ export function renderAnomalyCounts({ verdict }: TrialData): Markup | null {
 /** Renders the anomaly's transactions as a standalone history for a bug report. That history gets the same verdict. */
 export function renderStandaloneHistory({ verdict, operations }: TrialData, anomaly: Anomaly): Markup | null {
   // `facts.example` is an index into the isolation checker's own list of anomalies.
-  const isolationAnomaly = verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
+  const isolationAnomaly = verdict.isolation?.anomalies[anomaly.facts.example ?? -1];
   const history = isolationAnomaly === undefined ? null : extractSmallHistory(isolationAnomaly, operations, verdict);
   if (history === null) return null;
   const text = [...writeNdjson(history)].join('');

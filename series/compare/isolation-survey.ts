@@ -125,7 +125,7 @@ function summarizeLevel(
     for (const anomaly of strictVerdict.anomalies) {
       const { shape: kind } = anomaly;
       // `facts.example` is an index into the isolation checker's own list of anomalies.
-      const example = strictVerdict.isolation?.anomalies[Number(anomaly.facts.example)];
+      const example = strictVerdict.isolation?.anomalies[anomaly.facts.example ?? -1];
       const before = found.get(kind);
       found.set(kind, {
         ...(before ?? { kind, ...writeExampleReport(anomaly, { ...data, verdict: strictVerdict }, spec, out) }),

@@ -7,12 +7,10 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import { CRASH_DIGESTS, type CrashDigests } from '../../history/crashes/digest.ts';
 import { parseLegacyReason } from '../../history/reasons/legacy-sentences.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
-import { reasonSchema } from '../../history/schemas/reason.ts';
 import type { Fingerprint } from '../../history/store/nightly-run.ts';
 
 /** Why a node crashed. Earlier releases stored only the sentence. */
-export const crashReasonOf = ({ facts }: Anomaly): Reason =>
-  reasonSchema.safeParse(facts.codedReason).data ?? parseLegacyReason(String(facts.reason ?? ''));
+export const crashReasonOf = ({ facts }: Anomaly): Reason => facts.codedReason ?? parseLegacyReason(facts.reason ?? '');
 
 export const crashDigestsOf = (anomaly: Anomaly): CrashDigests =>
   ({ ...anomaly.facts, ...crashReasonOf(anomaly).data }) as CrashDigests;

@@ -52,7 +52,7 @@ function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operatio
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
   // For transactions, `facts.example` is an index into the isolation checker's anomalies.
-  const example = verdict.isolation?.anomalies[Number(anomaly.facts.example)];
+  const example = verdict.isolation?.anomalies[anomaly.facts.example ?? -1];
   if (example !== undefined) {
     const small = extractSmallHistory(example, operations, verdict);
     if (small !== null) return [...small];

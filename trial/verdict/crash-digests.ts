@@ -3,7 +3,6 @@
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { CRASH_DIGESTS, type CrashDigests, computeDigest } from '../../history/crashes/digest.ts';
 import { formatCrashText, formatSanitizerText } from '../../history/crashes/text.ts';
-import { reasonSchema } from '../../history/schemas/reason.ts';
 
 export function addCrashDigests(
   verdict: Verdict,
@@ -18,7 +17,7 @@ export function addCrashDigests(
 
 /** Sanitizers' reports, and crashes that have no digest yet, are identified by their text. Call it before masking. */
 export function digestCrashText({ shape, facts }: Anomaly): CrashDigests | undefined {
-  const reason = shape === 'crash' ? reasonSchema.safeParse(facts.codedReason).data : undefined;
+  const reason = shape === 'crash' ? facts.codedReason : undefined;
   if (CRASH_DIGESTS.some((name) => name in { ...facts, ...reason?.data })) return undefined;
   const text = shape === 'sanitizer-report' ? formatSanitizerText(facts) : reason && formatCrashText(reason);
   return text ? { messageDigest: computeDigest(text) } : undefined;

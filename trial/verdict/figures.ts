@@ -102,7 +102,12 @@ export function checkAvailability(operations: readonly Operation[], drive: Drive
       culprit: null,
       at: first.completedAt ?? first.invokedAt,
       argument: [{ text, operations: [] }],
-      facts: { invariant: 'availability', summary, nodes: [first.node], operation: first.index },
+      facts: {
+        invariant: 'availability',
+        summary,
+        nodes: first.node === null ? [] : [first.node],
+        operation: first.index,
+      },
     },
   ];
 }

@@ -39,7 +39,7 @@ export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFin
   const { anomaly } = findings;
   const { unhealedHook, damaged = [], servingNodeCounts = new Map<string, number>() } = drive;
   if (anomaly === undefined) return findings;
-  const failure = String(anomaly.facts.summary);
+  const failure = anomaly.facts.summary ?? '';
   if (unhealedHook) return { doubt: because('healing-unproved', { ...UNDO_CALLS[unhealedHook], failure }) };
   if (drive.unfinishedChange)
     return { doubt: because('change-unfinished', { problem: drive.unfinishedChange, failure }) };

@@ -70,7 +70,7 @@ export function logMatching<Entry extends ObservedEntry>(
           'log matching',
           `entry ${index} of term ${entry.term} at ${node.id} differs from the one ${first.node === node.id ? 'that it held before' : `at ${first.node}`}`,
           [first.node, node.id],
-          { index, term: entry.term, entry: entry as unknown as Json, other: first.entry as unknown as Json },
+          { index, term: entry.term, entry: entry as unknown as Json, otherEntry: first.entry as unknown as Json },
         );
       previousTerm = entry.term;
     }

@@ -4,7 +4,7 @@
  * by them.
  */
 
-import type { Json } from '../../history/operation.ts';
+import type { InvariantFacts } from '../../checker/facts-schema.ts';
 import type { NodeId } from '../world.ts';
 import type { ObservedNode } from './observed-node.ts';
 
@@ -31,12 +31,7 @@ export interface ViolationReporter {
    * The facts `term`, `index` and `sinceAt` (the time of the earlier of two conflicting events) select the messages
    * that a report shows.
    */
-  reportViolation(
-    rule: string,
-    summary: string,
-    nodes: readonly NodeId[],
-    facts: { readonly [name: string]: Json },
-  ): void;
+  reportViolation(rule: string, summary: string, nodes: readonly NodeId[], facts: InvariantFacts): void;
 }
 
 export interface RaftGroup extends ViolationReporter {

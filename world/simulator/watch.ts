@@ -3,7 +3,7 @@
  * reports.
  */
 
-import type { Json } from '../../history/operation.ts';
+import type { InvariantFacts } from '../../checker/facts-schema.ts';
 import type { NodeResponse, PeerFrame } from '../hosted-node.ts';
 import type { NodeId } from '../world.ts';
 import type { OpenRequest, SimulatedNode } from './node.ts';
@@ -20,7 +20,7 @@ export interface InvariantViolation {
   readonly event: number | null;
   /** Virtual nanoseconds. */
   readonly at: number;
-  readonly facts: { readonly [name: string]: Json };
+  readonly facts: InvariantFacts;
 }
 
 /** Called by the world; must not change anything. */

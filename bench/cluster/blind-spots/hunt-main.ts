@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { hasReason, type Reason } from '../../../history/reasons/reason.ts';
+import { hasReason } from '../../../history/reasons/reason.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { describeOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
@@ -19,9 +19,7 @@ async function hunt(seeds: number): Promise<EditedHuntResult> {
     const { verdict, traceHash } = await simulateTrial(spec, { details: false });
     const oracle = oracleOf(verdict);
     const detail = `seed ${seed}: ${oracle === null ? verdict.outcome : describeOracle(oracle)}`;
-    const hasLooped = verdict.anomalies.some(
-      ({ facts }) => (facts.codedReason as Reason | undefined)?.code === 'node-looped',
-    );
+    const hasLooped = verdict.anomalies.some(({ facts }) => facts.codedReason?.code === 'node-looped');
     if (hasLooped || hasReason(verdict, 'code-looped')) return { end: 'hung', detail };
     if (verdict.outcome === 'broken' || oracle?.violation === 'crash') return { end: 'broken', detail };
     if (verdict.outcome === 'violation') return { end: 'violation', detail };

@@ -1,6 +1,7 @@
 /** Anomaly kinds that only the isolation checker reports. */
 
-import { type AnomalyFacts, defineKind } from './kind.ts';
+import type { AnomalyFacts } from '../../facts-schema.ts';
+import { defineKind } from './kind.ts';
 
 /** A placeholder: the report writes the real sentence from the anomaly's example (describe-isolation.ts). */
 const sentence = (_phrases: object, _facts: AnomalyFacts): string => 'transactions contradict each other';

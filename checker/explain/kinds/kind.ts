@@ -1,6 +1,6 @@
 /** The type of an entry in the anomaly table, and the phrases that its sentence is built from. */
 
-import type { Json } from '../../../history/operation.ts';
+import type { AnomalyFacts, AnomalyRole } from '../../facts-schema.ts';
 
 /**
  * Phrases that describe an operation. They come from `reports/trial/sentence/phrases.ts`, which has the times, nodes
@@ -28,11 +28,6 @@ export interface OperationPhrases {
   acknowledgedBefore(other: OperationPhrases): string;
 }
 
-/** What a detector stored about an anomaly: the index of the operation in each role, and details for the sentence. */
-export interface AnomalyFacts {
-  readonly [name: string]: Json;
-}
-
 /** One kind of anomaly. A new kind needs a table entry and code that detects it (see README.md). */
 export interface AnomalyKind<Role extends string = string> {
   /** Two or three words, in standard terminology. */
@@ -43,7 +38,7 @@ export interface AnomalyKind<Role extends string = string> {
    * Names the facts that hold the operations mentioned in the sentence. The first operation is the one with the
    * impossible result.
    */
-  readonly roles: readonly Role[];
+  readonly roles: readonly (Role & AnomalyRole)[];
   /** Describes what happened, with no initial capital or full stop. */
   readonly sentence: (phrases: { readonly [role in Role]: OperationPhrases }, facts: AnomalyFacts) => string;
   /** A shorter sentence for the top of a report, if leaving out times and roles is not enough. */
@@ -51,7 +46,7 @@ export interface AnomalyKind<Role extends string = string> {
 }
 
 /** Returns the entry unchanged. It lets the compiler infer the roles that `sentence` may use. */
-export const defineKind = <Role extends string>(entry: AnomalyKind<Role>): AnomalyKind<Role> => entry;
+export const defineKind = <Role extends AnomalyRole>(entry: AnomalyKind<Role>): AnomalyKind<Role> => entry;
 
 /** What a result has or lacks: "with 5", "without 5". */
 export interface ResultExcerpt {

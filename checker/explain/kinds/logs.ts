@@ -1,6 +1,7 @@
 /** Anomalies of append-only logs. In each, one operation shows a message at an offset, and another contradicts it. */
 
-import { type AnomalyFacts, defineKind } from './kind.ts';
+import type { AnomalyFacts } from '../../facts-schema.ts';
+import { defineKind } from './kind.ts';
 
 /** The sentence states the problem, and then the two operations that show it. */
 const defineLogKind = (title: string, meaning: string, describeProblem: (facts: AnomalyFacts, log: string) => string) =>

@@ -4,7 +4,8 @@
  * stored.
  */
 
-import { type AnomalyFacts, defineKind, type OperationPhrases, type ResultExcerpt } from './kind.ts';
+import type { AnomalyFacts } from '../../facts-schema.ts';
+import { defineKind, type OperationPhrases, type ResultExcerpt } from './kind.ts';
 
 /** Names the relevant part of a text or list, as in "with b" or "without 5 and 12 more". */
 export const buildExcerpt = (
@@ -12,10 +13,10 @@ export const buildExcerpt = (
   { piece: substring, element, more: otherCount }: AnomalyFacts,
 ): ResultExcerpt | undefined => {
   const item = substring ?? element;
-  if (typeof item !== 'string') return undefined;
+  if (item === undefined) return undefined;
   return {
     isLacking: preposition === 'without',
-    text: `${preposition} ${item}${typeof otherCount === 'number' ? ` and ${otherCount} more` : ''}`,
+    text: `${preposition} ${item}${otherCount !== undefined ? ` and ${otherCount} more` : ''}`,
   };
 };
 
@@ -105,7 +106,7 @@ export const REGISTER_KINDS = {
     meaning: 'An append takes effect at most once, even if its client never got an answer. This one was applied again.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, facts) =>
-      `${read.answered(buildExcerpt('with', facts))} ${Number(facts.times) > 1 ? `${facts.times} times` : 'once more'}, although ${other.name} can have taken effect only once`,
+      `${read.answered(buildExcerpt('with', facts))} ${(facts.times ?? 0) > 1 ? `${facts.times} times` : 'once more'}, although ${other.name} can have taken effect only once`,
   }),
   'append-out-of-order': defineKind({
     title: 'Append out of order',

@@ -4,7 +4,8 @@
  * for each role (kind.ts), and the facts that the detector stored.
  */
 
-import { type AnomalyFacts, defineKind, type OperationPhrases } from './kind.ts';
+import type { AnomalyFacts } from '../../facts-schema.ts';
+import { defineKind, type OperationPhrases } from './kind.ts';
 
 const describeNoOrder = ({ read }: { readonly read: OperationPhrases }, { summary, rule }: AnomalyFacts): string =>
   `${read.answered()}, but no order explains this and ${rule}: ${summary}`;

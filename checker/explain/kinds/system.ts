@@ -3,7 +3,8 @@
  * `facts.summary`.
  */
 
-import { type AnomalyFacts, defineKind } from './kind.ts';
+import type { AnomalyFacts } from '../../facts-schema.ts';
+import { defineKind } from './kind.ts';
 
 const describeFromSummary = (_: unknown, { summary, reason, message }: AnomalyFacts): string =>
   String(summary ?? reason ?? message ?? 'no details were recorded').replace(/[.\s]+$/, '');

@@ -4,7 +4,8 @@
  * and the detector's facts: `of` is a key, `found` the value read from it, and `circle` a dependency cycle.
  */
 
-import { type AnomalyFacts, defineKind } from './kind.ts';
+import type { AnomalyFacts } from '../../facts-schema.ts';
+import { defineKind } from './kind.ts';
 
 /** Formats a key and the value read from it, as in "x = 1". */
 const formatRead = ({ of: key, found: value }: AnomalyFacts): string => `${key} = ${value}`;
@@ -73,6 +74,6 @@ export const TRANSACTION_KINDS = {
       'Transactions must appear to run one at a time. The reads of these transactions imply a cycle: each must come before the next, and the last before the first.',
     roles: ['read'],
     sentence: ({ read }, facts) =>
-      `by what was read, ${Array.isArray(facts.circle) ? facts.circle.length : 'several'} transactions must each come before the next, and the last before the first; one of them is ${read.call}`,
+      `by what was read, ${facts.circle?.length ?? 'several'} transactions must each come before the next, and the last before the first; one of them is ${read.call}`,
   }),
 };

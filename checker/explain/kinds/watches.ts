@@ -1,6 +1,7 @@
 /** Anomalies of change feeds. `change` names an event, as in "the delete of k1-a". */
 
-import { type AnomalyFacts, defineKind, type OperationPhrases } from './kind.ts';
+import type { AnomalyFacts } from '../../facts-schema.ts';
+import { defineKind, type OperationPhrases } from './kind.ts';
 
 /** The change that a watch left out. `other` is its write, or another watch that delivered it. */
 const describeSkipped = (other: OperationPhrases, { change, revision, isShownByWrite }: AnomalyFacts): string =>

@@ -95,7 +95,7 @@ function reportLostCommit(commit: Operation, listing: Operation): Finding {
   return {
     text: `Offset ${commit.value} was committed, but the last listing of ${listing.node ?? mentionProcess(listing.process)} has ${listing.result ?? 'none'}.`,
     operations: [commit, listing],
-    found: classifyAs('lost-commit', { read: listing.index, other: commit.index }, { offset: commit.value }),
+    found: classifyAs('lost-commit', { read: listing.index, other: commit.index }, { offset: Number(commit.value) }),
     isAbsence: true,
   };
 }

@@ -14,9 +14,9 @@ import {
   splitRangeReads,
 } from '../../../history/declarations/range-reads.ts';
 import { groupByKey } from '../../../history/lists.ts';
-import { isAfter, isRecord, type Operation } from '../../../history/operation.ts';
+import { isAfter, type Operation } from '../../../history/operation.ts';
 import { type OperationRoles, REGISTER } from '../../../history/operation-names.ts';
-import { classifyAs, premisesIn, withPremises } from '../../explain/detection.ts';
+import { classifyAs, withPremises } from '../../explain/detection.ts';
 import { kindOf } from '../../explain/kinds.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { countHistory } from '../../statistics.ts';
@@ -117,7 +117,7 @@ function judgeEachKey(operations: readonly Operation[], judgeAs: JudgeLinearizab
 function renumberAnomaly(anomaly: Anomaly, renumber: (index: number) => number): Anomaly {
   const { core, culprit, argument, facts } = anomaly;
   const { premises, startsFrom } = facts;
-  const roles = kindOf(anomaly).roles.map((role) => [role, renumber(Number(facts[role]))]);
+  const roles = kindOf(anomaly).roles.map((role) => [role, renumber(facts[role] ?? -1)]);
   return {
     ...anomaly,
     core: core.map(renumber).sort((a, b) => a - b),
@@ -126,8 +126,8 @@ function renumberAnomaly(anomaly: Anomaly, renumber: (index: number) => number):
     facts: {
       ...facts,
       ...Object.fromEntries(roles),
-      ...(premises && { premises: premisesIn(facts).map(renumber) }),
-      ...(isRecord(startsFrom) && { startsFrom: { ...startsFrom, operation: renumber(Number(startsFrom.operation)) } }),
+      ...(premises && { premises: premises.map(renumber) }),
+      ...(startsFrom && { startsFrom: { ...startsFrom, operation: renumber(startsFrom.operation) } }),
     },
   };
 }

@@ -68,7 +68,7 @@ const BOXES_MAX = 36;
 /** Null unless the isolation checker found this anomaly. */
 export function buildTransactionGraph({ data }: ReportContext, anomaly: Anomaly): TransactionGraph | null {
   // `facts.example` is an index into the isolation checker's anomalies. Those named 'no-order' have no cycle to draw.
-  const isolationAnomaly = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
+  const isolationAnomaly = data.verdict.isolation?.anomalies[anomaly.facts.example ?? -1];
   if (isolationAnomaly === undefined || isolationAnomaly.name === 'no-order') return null;
   const relevantSteps = listRelevantSteps(isolationAnomaly, (index) => findOperation(data, index));
   const edges = findEdges(isolationAnomaly, relevantSteps);

@@ -36,7 +36,7 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
     .toSorted((a, b) => Number(b.isWrong) - Number(a.isWrong))
     .flatMap(({ from, to }) => [to ?? from, from]);
   const bounds = [...markTimes, ...context.faults.relevant.map(({ startedAt }) => startedAt)];
-  if (!hasProof) bounds.push(Math.max(0, Math.min(anomaly.at - LEAD_IN_NS, Number(anomaly.facts.sinceAt ?? Infinity))));
+  if (!hasProof) bounds.push(Math.max(0, Math.min(anomaly.at - LEAD_IN_NS, anomaly.facts.sinceAt ?? Infinity)));
   const from = Math.min(...bounds);
   const to = Math.max(...bounds);
   const isShown = (at: number | null): at is number => at !== null && at >= from && at <= to;
@@ -69,8 +69,8 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
 /** Marks a crash or a broken invariant at its time, and an outage for as long as Ordeal waited, on the nodes named. */
 function listFindingMarks(data: TrialData, anomaly: Anomaly): LaneMark[] {
   const { healedAt, waitedNs, sinceNs, withinNs, invariant } = anomaly.facts;
-  const from = Number(healedAt ?? sinceNs ?? anomaly.at);
-  const to = from + Number(waitedNs ?? withinNs ?? 0);
+  const from = healedAt ?? sinceNs ?? anomaly.at;
+  const to = from + (waitedNs ?? withinNs ?? 0);
   const involved = listFailingNodes(anomaly);
   // An invariant names the node that broke it first, and then its witnesses. Of two leaders, neither is more to blame.
   const hasWitnesses = anomaly.shape === 'invariant' && invariant !== 'election safety';

@@ -94,7 +94,7 @@ export function describeRelatedExceptions(data: TrialData, anomaly: Anomaly): st
   const [node] = listFailingNodes(anomaly);
   const last = findAllThrown(data).findLast((thrown) => thrown.node === node && thrown.isOfLastIncarnation);
   // The reason quotes the exception already, unless many lines followed it.
-  if (last === undefined || String(facts.reason).includes(last.error)) return [];
+  if (last === undefined || facts.reason?.includes(last.error)) return [];
   return [describeException({ ...last, times: 1, nodes: [last.node] })];
 }
 

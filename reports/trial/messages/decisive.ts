@@ -7,7 +7,6 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { DiagramFocus } from '../../../diagnosis/focus.ts';
 import type { LogExcerpt, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
-import { logsOf } from '../raft/logs.ts';
 import type { TrialData } from '../trial-data.ts';
 import { contentOf, termOf, timeOf } from './content.ts';
 
@@ -31,7 +30,7 @@ export function findDecisiveMessages(data: TrialData, focus: DiagramFocus): Map<
     if (isNamed) decisive.set(message, { note: '', isOfSender: true });
   }
   if (anomaly?.shape !== 'invariant' || decisive.size > 0) return decisive;
-  const noted = ELECTION_INVARIANTS.includes(String(anomaly.facts.invariant))
+  const noted = ELECTION_INVARIANTS.includes(anomaly.facts.invariant ?? '')
     ? findDecisiveVotes(data, anomaly, elections)
     : [];
   for (const { message, note } of noted.length > 0 ? noted : findMessagesAtViolation(data, anomaly))
@@ -53,7 +52,7 @@ function findDecisiveVotes({ messages }: TrialData, anomaly: Anomaly, elections:
   const votes = elections
     .filter((election) => election.term === term)
     .flatMap((election) => findGrantedVotes(election, messages));
-  const logs = new Map(logsOf(anomaly).map((log) => [log.node, log]));
+  const logs = new Map(anomaly.facts.logs?.map((log) => [log.node, log]));
   const illegalVotes = votes.flatMap((vote): NotedMessage[] => {
     const other = votes.find(({ from, to }) => from === vote.from && to !== vote.to);
     const note =
@@ -118,7 +117,7 @@ function findLogEndAsCandidate({
 
 /** What the named nodes were handling when the rule broke, or else what they sent at that instant. */
 function findMessagesAtViolation({ messages }: TrialData, { at, facts }: Anomaly): NotedMessage[] {
-  const isNamed = (node: string): boolean => Array.isArray(facts.nodes) && facts.nodes.includes(node);
+  const isNamed = (node: string): boolean => facts.nodes?.includes(node) ?? false;
   const handled = messages.findLast(({ to, arrivedAt }) => arrivedAt === at && isNamed(to));
   if (handled !== undefined)
     return [{ message: handled, note: `the rule breaks as ${handled.to} handles this message` }];

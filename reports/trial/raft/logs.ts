@@ -13,20 +13,12 @@ const NODES_MAX = 9;
 
 export const termClassOf = (term: number | null): string => (term ? `term-${term % TERM_COLOURS}` : 'term-none');
 
-/**
- * Empty unless the simulator could see the logs. Their shape is checked, because an imported trial may hold anything
- * here.
- */
-export function logsOf({ facts: { logs } }: Anomaly): readonly LogExcerpt[] {
-  const isLog = (log: Partial<LogExcerpt> | null): boolean =>
-    typeof log?.node === 'string' && typeof log.from === 'number' && Array.isArray(log.terms);
-  return Array.isArray(logs) && logs.every(isLog) ? (logs as LogExcerpt[]) : [];
-}
-
 export function renderRaftLogs(anomaly: Anomaly): Markup | null {
   const { index: violatingIndex, nodes } = anomaly.facts;
-  const [violatingNode] = Array.isArray(nodes) ? nodes : [];
-  const logs = logsOf(anomaly).filter(({ node }, position) => position < NODES_MAX || node === violatingNode);
+  const [violatingNode] = nodes ?? [];
+  const logs = (anomaly.facts.logs ?? []).filter(
+    ({ node }, position) => position < NODES_MAX || node === violatingNode,
+  );
   const [{ from: firstIndex = 1 } = {}] = logs;
   // Equal logs show nothing, unless the invariant names one of their entries.
   const areEqual = logs.length > 1 && new Set(logs.map(({ terms, commit }) => `${terms} ${commit}`)).size === 1;

@@ -18,7 +18,7 @@ import { isStall } from '../../../diagnosis/faults/periods.ts';
 import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { isPlainRead } from '../../../history/declarations/questions.ts';
-import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
@@ -199,7 +199,7 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
   const hasAllRoles = roles.length > 0 && roles.every((role) => phrases[role] !== undefined);
   const { summary } = anomaly.facts;
   const facts =
-    typeof summary === 'string'
+    summary !== undefined
       ? { ...anomaly.facts, summary: nameProcessesAsClients(summary, data.notation) }
       : anomaly.facts;
   if (hasAllRoles) {
@@ -214,7 +214,7 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
       circumstance: describeFaultsDuringAnswer(context),
     };
   }
-  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return { lead: String(facts.summary), circumstance: '' };
+  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return { lead: facts.summary ?? '', circumstance: '' };
   const opening = `The anomaly appears at ${formatTime(anomaly.at, scale)}`;
   return {
     lead: describeImpasse(context, scale, detail) ?? describeUnorderable(context, scale, detail),
@@ -229,10 +229,10 @@ function buildSystemStatement({ anomaly, data, faults }: SentenceContext, detail
   const { at } = faults.nearby;
   // A fault may have covered only the earlier part of an overrun time bound.
   const needsRange = boundNs && faults.nearby.active.some(({ endedAt }) => endedAt !== null && endedAt < at);
-  const when = `${needsRange ? `from ${formatTime(Math.max(0, at - Number(boundNs)))} to` : 'at'} ${formatTime(at)}`;
-  const formatDeadline = (ns: Json | undefined, since: string): string =>
-    typeof ns === 'number' ? ` within ${formatDuration(ns)} after ${since}` : `, ${when}`;
-  if (typeof healedAt === 'number')
+  const when = `${needsRange ? `from ${formatTime(Math.max(0, at - boundNs))} to` : 'at'} ${formatTime(at)}`;
+  const formatDeadline = (ns: number | undefined, since: string): string =>
+    ns !== undefined ? ` within ${formatDuration(ns)} after ${since}` : `, ${when}`;
+  if (healedAt !== undefined)
     return detail === 'full'
       ? {
           lead: lead + formatDeadline(waitedNs, `healing had ended at ${formatTime(healedAt)}`),
@@ -245,7 +245,7 @@ function buildSystemStatement({ anomaly, data, faults }: SentenceContext, detail
   const timed = lead + formatDeadline(withinNs, formatTime(at));
   if (detail === 'full') return { lead: timed + buildCircumstanceClause(faults), circumstance: '' };
   const circumstance = describeFaultsAt(faults, `This was ${when}`);
-  return { lead: typeof withinNs === 'number' ? timed : lead, circumstance };
+  return { lead: withinNs !== undefined ? timed : lead, circumstance };
 }
 
 const LOCATIONS_MAX = 6;
@@ -266,7 +266,7 @@ function describeIsolationAnomaly(
 ): string | null {
   const operationAt = (index: number): Operation | undefined => findOperation(data, index);
   // `facts.example` is an index into the isolation checker's anomalies, and `circle` is the dependency cycle.
-  const isolationAnomaly = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
+  const isolationAnomaly = data.verdict.isolation?.anomalies[anomaly.facts.example ?? -1];
   if (isolationAnomaly !== undefined && isolationAnomaly.name !== 'no-order') {
     const sentence = describeExample(isolationAnomaly, operationAt, formatInterval);
     const { length } = isolationAnomaly.circle;
@@ -311,14 +311,13 @@ const STATE_CHARACTERS_MAX = 80;
 function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Detail): string | null {
   const { facts, culprit } = context.anomaly;
   const operation = findInAnomaly(context.data, context.anomaly, culprit);
-  if (operation === undefined || !Array.isArray(facts.possibleStates)) return null;
+  if (operation === undefined || facts.possibleStates === undefined) return null;
   const { outcome, result } = operation;
   const hasResult = result !== null || isPlainRead(operation);
   const formatAnswer = detail === 'full' ? formatWholeAnswer : formatValue;
   const answer = outcome !== 'ok' ? 'was refused' : hasResult ? `returned ${formatAnswer(result)}` : 'was acknowledged';
   const states = facts.possibleStates
     .slice(0, detail === 'full' ? STATES_MAX : 1)
-    .map(String)
     .map((state, _, shown) => shortenDistinctly(state, shown, STATE_CHARACTERS_MAX));
   const { call } = buildPhrases(context, scale, operation, detail);
   return `${call} ${answer}, the first answer that no order explains; possible states there include ${states.join(' and ')}`;

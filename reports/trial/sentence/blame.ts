@@ -39,7 +39,7 @@ function describeNeed({ kind, site }: Need, count: number): string {
   if (background !== undefined) return background;
   const [name = kind, role] = truncate(kind, 60).split(':');
   const isPartition = blocksLinks(name) && !strikesRepeatedly(name);
-  const noun = faultTraits(name).words?.noun ?? (isPartition ? 'partition' : `${name} fault`);
+  const noun = faultTraits(name).words?.noun ?? (isPartition ? name : `${name} fault`);
   const faults = count === 1 ? addArticle(noun) : pluralize(count, noun);
   return `${faults}${role === undefined ? '' : ` (${role})`}${site === undefined ? '' : ` at ${describeSite(site)}`}`;
 }

@@ -2,6 +2,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { dropSignalHandler, selectOwnFrames } from '../../../diagnosis/io/own-frames.ts';
+import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { findFailingFrame } from '../../../history/crashes/digest.ts';
 import { MS } from '../../../history/time-units.ts';
 import { truncate } from '../../../runtime/text.ts';
@@ -13,10 +14,10 @@ import type { TrialData } from '../trial-data.ts';
 const EXIT_DELAY_NS_MAX = 100 * MS;
 
 /** One sentence, or none if the anomaly is no crash with a stack. */
-export function describeCrashPlace({ io }: TrialData, { shape, at, facts }: Anomaly): string[] {
+export function describeCrashPlace({ io }: TrialData, anomaly: Anomaly): string[] {
+  const { shape, at } = anomaly;
   if (shape !== 'crash') return [];
-  // The detail's schema would load zod into the fast start of `check`.
-  const { node } = (facts.detail ?? {}) as { readonly node?: unknown };
+  const node = listFailingNodes(anomaly).at(-1);
   const ends = io?.nativeStacks?.crashes.filter(
     (end) => end.node === node && Math.abs(end.at - at) <= EXIT_DELAY_NS_MAX,
   );

@@ -4,7 +4,6 @@
  * writes.
  */
 
-import { premisesIn } from '../../../checker/explain/detection.ts';
 import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
@@ -21,7 +20,7 @@ import { buildPhrases, type Detail, type Phrases } from './phrases.ts';
 const NAMED_MAX = 3;
 
 export const premisesOf = ({ anomaly, data }: SentenceContext): Operation[] =>
-  premisesIn(anomaly.facts).flatMap((index) => findInAnomaly(data, anomaly, index) ?? []);
+  (anomaly.facts.premises ?? []).flatMap((index) => findInAnomaly(data, anomaly, index) ?? []);
 
 /**
  * A loss is described by the lost write and a read that returned an older write's value. If the two writes overlap,

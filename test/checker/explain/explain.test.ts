@@ -90,7 +90,7 @@ test('every explanation is self-contained: its core has no order, and its steps 
         expect(hasOrder(core)).toBe(false);
         const named = [anomaly.culprit, ...anomaly.argument.flatMap((step) => step.operations)];
         for (const index of named) expect(operations.some((o) => o.index === index)).toBe(true);
-        for (const role of ['read', 'write', 'overwrittenBy', 'newer', 'lost', 'first', 'second'])
+        for (const role of ['read', 'write', 'overwrittenBy', 'newer', 'lost', 'first', 'second'] as const)
           if (anomaly.facts[role] !== undefined) expect(anomaly.core).toContain(anomaly.facts[role]);
       }
     }),

@@ -24,7 +24,7 @@ it('a transaction is cut to the steps and the elements that matter', () => {
     [0, 0, 3],
     [1, 1, 1],
     [0, 2, 9],
-  ];
+  ] as const;
   expect(trimToRelevantSteps(whole, anomaly(1, { facts: { steps } })).result).toEqual([
     ['r', 'x', ['…', 2, 3, 4, '…']],
     ['r', 'z', ['…', 4, 5]],

@@ -1,0 +1,17 @@
+/** Checks the facts of a stored verdict once, so that readers can trust their types. */
+
+import { factsSchema } from '../../checker/facts-schema.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import { keepValidFields } from '../../history/schemas/fields.ts';
+
+/** Earlier versions stored a log entry as an invariant's `other`. Invariants have no roles, so it does no harm. */
+const storedFactsSchema = factsSchema.omit({ other: true });
+
+/** Leaves out the facts of a wrong type, which an edited bundle may have. */
+export function parseStoredFacts(verdict: Verdict): Verdict {
+  const anomalies = verdict.anomalies.map((anomaly) => ({
+    ...anomaly,
+    facts: keepValidFields(storedFactsSchema, anomaly.facts),
+  }));
+  return { ...verdict, anomalies };
+}
