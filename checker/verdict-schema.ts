@@ -224,6 +224,8 @@ const coverageSchema = z.object({
   lateReplies: count.exactOptional(),
   /** Present if simulated servers used UDP. Datagrams to the outside were dropped; the first addresses are listed. */
   datagrams: z.object({ betweenNodes: count, toOutside: count, outsideAddresses: list(z.string()) }).exactOptional(),
+  /** A node had several threads or processes, which the simulator switches only at system calls. */
+  simulatedThreads: z.boolean().exactOptional(),
   /** What the machine that ran the trial could not do, as sentences. */
   platformGaps: list(z.string()).exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */

@@ -1,7 +1,7 @@
 /**
  * Collects the coverage gaps that are printed with a passing series. An uncovered gap, such as a node that served no
- * operation, remains only if every passing trial has it. An allowed gap is something that a trial had to assume, and
- * remains if any passing trial has it.
+ * operation, remains only if every pass and every violation has it. An allowed gap is something that a trial had to
+ * assume, and remains if any passing trial has it.
  */
 
 import { describeGaps, intersectGaps, kindOfGap, type SharedGaps } from '../reports/shared-gaps.ts';
@@ -18,16 +18,17 @@ export class CoverageGaps {
 
   /** `countsAsPass` may be true for a vacuous rerun of a failure, if it is enough to show that the failure is gone. */
   add(
-    { methods, gaps, silentNodes, uncalledMethods, originallyIneffective, tested }: TrialSummary,
+    { outcome, methods, gaps, silentNodes, uncalledMethods, originallyIneffective, tested }: TrialSummary,
     countsAsPass: boolean,
   ): void {
     for (const name of methods?.offered ?? []) this.offered.add(name);
+    const { uncovered = [], allowed = [] } = gaps ?? {};
+    const trialGaps = { silentNodes, uncalledMethods, gaps: uncovered };
+    if (countsAsPass || (outcome === 'violation' && gaps !== undefined))
+      this.#uncovered = intersectGaps(this.#uncovered ?? trialGaps, trialGaps);
     if (!countsAsPass) return;
     this.#passes++;
     for (const name of methods?.succeeded ?? []) this.#succeeded.add(name);
-    const { uncovered = [], allowed = [] } = gaps ?? {};
-    const trialGaps = { silentNodes, uncalledMethods, gaps: uncovered };
-    this.#uncovered = intersectGaps(this.#uncovered ?? trialGaps, trialGaps);
     const ineffectiveFaults = originallyIneffective?.filter((name) => !tested.includes(name)) ?? [];
     for (const text of [
       ...allowed,
@@ -51,6 +52,6 @@ export class CoverageGaps {
   }
 
   get sentences(): string[] {
-    return describeGaps(this.shared);
+    return this.#passes === 0 ? [] : describeGaps(this.shared);
   }
 }

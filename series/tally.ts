@@ -100,6 +100,10 @@ export class Tally {
   overheadMs = 0;
   /** In a hunt of simulated servers: what its trials have shown of the store. */
   learned = NOTHING_LEARNED;
+  /** In a hunt in both worlds: the lower seeds were simulated. */
+  firstProcessSeed = Infinity;
+  /** Why the simulator could not run a seed, and so left the rest of the hunt to processes. */
+  simulatorRefusal: string | undefined;
   readonly gaps = new CoverageGaps();
   /** The simulated seeds that were vacuous because too little succeeded. */
   #unservedSeeds = 0;

@@ -189,7 +189,7 @@ export class TrialRun {
     listening.abort();
     this.#refusals = run.simulated?.refusals?.() ?? [];
     this.#obstacles = run.simulated?.obstacles?.() ?? [];
-    this.#coverage.countDatagrams(run);
+    this.#coverage.inspectSimulator(run);
     this.#liveJudge?.stop();
     if (this.#driveResult === null)
       throw new Error('the trial ended without a result: the world stopped before the driver');

@@ -64,6 +64,7 @@ async function measureHunt(name: string, command: string, from: number): Promise
   const flags = positionals.length > 0 ? positionals : ['--system', 'etcd'];
   const args = [
     'hunt',
+    '--world=processes',
     ...flags,
     '--budget',
     values.budget,

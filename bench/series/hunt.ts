@@ -42,6 +42,7 @@ const RUNS_AT_ONCE = 3;
 async function hunt(store: string, budget: string, from: number): Promise<void> {
   const output = await runOrdeal<HuntOutput>(
     'hunt',
+    '--world=processes',
     ...systemFlags(store),
     '--budget',
     budget,

@@ -23,7 +23,10 @@ function checkRegression(bug: string): boolean {
     spawnSync(process.execPath, [COMMAND, ...line.split(' ')], { cwd, stdio: 'inherit' }).status;
 
   applyBugPatch();
-  if (runOrdeal(`hunt --faults ${FAULTS[bug]} --seed 1 --budget 5m --no-shrink --threads 1 --quiet`) !== 1)
+  if (
+    runOrdeal(`hunt --world processes --faults ${FAULTS[bug]} --seed 1 --budget 5m --no-shrink --threads 1 --quiet`) !==
+    1
+  )
     return false;
   if (runOrdeal('corpus add latest') !== 0) return false;
   applyBugPatch('--reverse');

@@ -84,10 +84,10 @@ const EXAMPLES: readonly HelpExample[] = [
   { command: 'ordeal hunt --system ./my-node.js', explanation: 'Test your own node, written with defineNode' },
   { command: 'ordeal hunt --node ./raft.py', explanation: 'Test a Maelstrom node in any language' },
   { command: 'ordeal hunt --node ./kv --set env.LOG=debug', explanation: 'Set an environment variable for the nodes' },
-  { command: 'ordeal hunt --system ./my-store.js', explanation: 'Test your own store, on real processes' },
+  { command: 'ordeal hunt --system ./my-store.js', explanation: 'Test your own store' },
   {
-    command: 'ordeal hunt --system etcd --world simulator',
-    explanation: 'Run real servers in the simulator, where a failure reproduces exactly',
+    command: 'ordeal hunt --system etcd --world processes',
+    explanation: 'Spend the whole budget on real processes',
   },
   {
     command: 'ordeal hunt --system redis --faults kill',
@@ -103,6 +103,9 @@ const HELP_NOTES = `
 Each seed picks a random scenario: cluster size, faults, latencies, timeouts, clients and trial length. In the simulator
 the same seed and --date give the same trial, event by event. In some seeds a fault has no effect; that is normal. The
 hunt is "vacuous" unless each fault that you name took effect in a seed that passed.
+
+Servers and programs run in the simulator, and for about the last fifth of the hunt on processes. They run on processes
+alone if they cannot be simulated, as do servers with less than 30s or 10 seeds.
 
 On processes, the standard scenarios run first: full speed, the leader cut off, a restart of all nodes, a power cut.
 
@@ -127,7 +130,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
   addSpecFlags(command, {
     timeMs:
       'maximum time per trial (default: 5s; for a Raft program, 14 election timeouts; for servers, longer for failovers)',
-    world: 'processes or simulator (default: processes for servers, both for a Maelstrom node, otherwise simulator)',
+    world: 'processes or simulator (default: the simulator where it works, then processes)',
     date: true,
     system: true,
     node: true,
@@ -230,6 +233,7 @@ async function planHunt(
     recoveryMs,
     timeMs: timeMs ?? null,
     budgetMs: flags.budget,
+    seedsMax: flags.seeds,
     tally,
     signal,
   });
@@ -237,7 +241,10 @@ async function planHunt(
   // If the system did not start, its workloads are not known, and the first trial will say why.
   if (!signal.aborted && tally.brokenOrUnknown.length === 0)
     requireHoldTimeUsed(target, [...listPlannedWorkloads(parts.main)]);
-  const plannedFaults = listPlannedFaults(parts.main);
+  const plannedFaults = listPlannedFaults(parts.onProcesses ?? parts.main);
+  const impossible = target.faults?.find((name) => !parts.main.target.faults?.includes(name));
+  if (impossible !== undefined && parts.unsimulated !== undefined && tally.finds.size === 0)
+    throw new InputError(`the fault "${impossible}" needs the simulator here, but ${parts.unsimulated}`);
   return {
     parts,
     requested: listRequestedNames({

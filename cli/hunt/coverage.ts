@@ -2,8 +2,8 @@
 
 import { pluralize } from '../../runtime/text.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
-import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
-import { describeLeftOut, findOmissions, UNNAMED_FAULT } from '../../series/hunt/untested.ts';
+import { describeLeftOut, findOmissions, listUntestedScenarios, UNNAMED_FAULT } from '../../series/hunt/untested.ts';
+import type { HuntParts } from '../../series/hunt/worlds.ts';
 import type { Tally } from '../../series/tally.ts';
 import { selfTestOf } from '../../trial/spec/choices.ts';
 import { labelRows, type Row } from '../output/result.ts';
@@ -13,17 +13,21 @@ const VACUOUS_CAUSES_MAX = 3;
 const listNames = (heading: string, names: readonly string[]): string | false =>
   names.length > 0 && `${heading}: ${names.join(', ')}`;
 
-export function listHuntGaps(hunt: Hunt, tally: Tally): string[] {
+export function listHuntGaps(parts: HuntParts, tally: Tally): string[] {
+  const hunt = parts.main;
   const { untested, untestedMethods, leftOut, gaps } = findOmissions(hunt, tally);
-  const { missed = [], inconclusive = [] } = computeStandardCoverage(hunt, tally) ?? {};
+  const inFailures = new Set(
+    [...tally.finds.keys()].flatMap(({ tested, methods }) => [...tested, ...(methods?.succeeded ?? [])]),
+  );
+  const isInNoFailure = (name: string): boolean => !inFailures.has(name);
   const { outcomes, stopped, overloaded } = tally;
   const unreached = listUnreachedStates(hunt, tally).length;
   const leftOutNames = Object.entries(leftOut).map(([name, why]) =>
     why === UNNAMED_FAULT ? 'faults not in --faults' : name,
   );
   return [
-    listNames('untested', [...missed, ...inconclusive, ...untested]),
-    listNames('untested client methods', untestedMethods),
+    listNames('untested', [...listUntestedScenarios(parts, tally), ...untested.filter(isInNoFailure)]),
+    listNames('untested client methods', untestedMethods.filter(isInNoFailure)),
     listNames('left out', [...new Set(leftOutNames)]),
     ...gaps,
     unreached > 0 && `${pluralize(unreached, 'rare state')} not reached`,

@@ -139,11 +139,11 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
         ...(tally.outcome === 'vacuous' ? listVacuousCauses(tally).slice(0, 1) : []),
         ['sites', hasCoverage && sites && describeSiteCoverage(sites)],
         ['warning', hasCoverage && sites?.onlyAppends && ONLY_APPENDS_WARNING],
-        ['note', unsimulated && describeNotSimulated(unsimulated)],
+        ['note', !tally.gaveUp && unsimulated && describeNotSimulated(unsimulated)],
         ['note', tally.peersConnected === false ? NO_PEER_CONNECTED : tally.independentNodes && INDEPENDENT_NODES],
         ['hint', suggestRemedy(result, flags)],
       ],
-      gaps: hasCoverage ? listHuntGaps(main, tally) : [],
+      gaps: hasCoverage ? listHuntGaps(result, tally) : [],
       details: [
         ...(hasRunToEnd ? explainHuntGaps(main, tally) : []),
         ...listSeedDetails(result, flags),
@@ -187,7 +187,12 @@ function listSeedDetails({ tally, main, onProcesses, finds, brokenOrUnknown }: H
     ],
     ['worlds', onProcesses && `${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`],
     ...listPairRows(tally),
-    ...tally.stopped.map((seed): Row => ['stopped', formatSeedCommand({ seed }, onProcesses ?? main, flags)]),
+    ...tally.stopped.map(
+      (seed): Row => [
+        'stopped',
+        formatSeedCommand({ seed }, seed < tally.firstProcessSeed ? main : (onProcesses ?? main), flags),
+      ],
+    ),
   ];
 }
 
@@ -343,7 +348,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     purposes: Object.fromEntries(tally.purposes),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     ...findOmissions(main, tally),
-    classics: computeStandardCoverage(main, tally),
+    classics: computeStandardCoverage(lastPart, tally),
     crashSites: computeSiteCoverage(main, tally),
     pairs: Object.fromEntries(tally.pairs),
     silentNodes: tally.gaps.shared.silentNodes ?? [],

@@ -104,7 +104,7 @@ export function describePlan(plan: NightlyPlan, shard: Shard | null): string {
   const lines = plan.items.map((item) => {
     const { id, system, estimateMs } = item;
     const worlds =
-      item.kind === 'hunt' && item.mayUseBothWorlds ? ', on processes and, if possible, in the simulator' : '';
+      item.kind === 'hunt' && item.mayUseBothWorlds ? ', in the simulator if possible, and then on processes' : '';
     const length = item.kind === 'trial' && item.isShortened ? `, shortened to ${item.spec.timeMs / 1000} s` : '';
     const estimate = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
     return `  ${escapeToOneLine(id).padEnd(64)} ${estimate.padStart(12)}  ${escapeToOneLine(system)}${worlds}${length}`;

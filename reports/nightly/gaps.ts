@@ -42,14 +42,15 @@ const NO_HUNT_REASONS = {
 const itemsOf = (run: NightlyRun, system: string): NightlyItem[] =>
   run.items.filter((item) => systemOfItem(run, item) === system);
 
-/** The gaps that all passes of a system have in common. Null if it has no pass. */
+/** The gaps that all passes and violations of a system have in common. Null if it has neither a pass nor a hunt. */
 function findSharedGaps(run: NightlyRun, system: string): SharedGaps | null {
-  // A corpus item reruns one saved failing trial, so it covers too little to count. A hunt that failed does count,
-  // since it carries the gaps of its passing trials.
-  const passes: SharedGaps[] = itemsOf(run, system).filter(
-    ({ kind, outcome, gaps }) => kind !== 'corpus' && gaps !== undefined && (outcome === 'pass' || gaps.length > 0),
-  );
-  return passes.length === 0 ? null : passes.reduce(intersectGaps);
+  // An item that recorded no coverage has an empty list of gaps too.
+  const hasCoverage = ({ outcome, gaps, silentNodes }: NightlyItem): boolean =>
+    gaps !== undefined && (outcome === 'pass' || gaps.length > 0 || silentNodes !== undefined);
+  // A corpus item reruns one saved failing trial, so it covers too little to count.
+  const items = itemsOf(run, system).filter((item) => item.kind !== 'corpus' && hasCoverage(item));
+  const first = items.find(({ kind, outcome }) => outcome === 'pass' || kind === 'hunt');
+  return first === undefined ? null : items.reduce<SharedGaps>(intersectGaps, first);
 }
 
 /** Names the nodes that answered no client in this run, but did in an earlier one. */

@@ -79,6 +79,7 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
     [hasState && !coverage.unsyncedDropped, 'unsynced data was not dropped'],
     [traits.finalReads !== 'none' && coverage.keysRead === 0, 'nothing was read at the end'],
     [coverage.noDeletes !== undefined, `no key was deleted (${coverage.noDeletes})`],
+    [coverage.simulatedThreads === true, 'no thread was interrupted between system calls (only processes do that)'],
   ];
   return [
     ...(coverage.allowedGaps ?? []),

@@ -1,9 +1,10 @@
 /**
  * Runs a planned hunt: a search that tries one seed after another until a trial shows a violation (a "find"). If the
- * hunt has a part in the simulator and one on real processes, this divides the seeds and the time between them. It
- * serves `ordeal hunt`, nightly runs, canaries and queue workers.
+ * hunt has a part in the simulator and one on real processes, handover.ts divides the seeds and the time between them.
+ * It serves `ordeal hunt`, nightly runs, canaries and queue workers.
  */
 
+import { chooseFirstProcessSeed, planSimulatorShare } from './handover.ts';
 import type { Hunt } from './hunt.ts';
 import { findNextSeed } from './next-seed.ts';
 import type { SeedExecutor } from './seed-executor.ts';
@@ -22,8 +23,6 @@ export interface HuntOptions extends Omit<HuntLimits, 'onProgress'> {
   readonly onProgress?: ((hunt: Hunt) => void) | undefined;
 }
 
-/** The share of real processes in a hunt that also uses the simulator. Servers gain less speed from simulation. */
-const PROCESS_SHARE = { ofTime: 0.2, ofTimeForServers: 0.5, ofSeeds: 0.01 };
 /** If planning has used up the budget, the first trials may still begin. */
 const BUDGET_LEFT_MIN_MS = 1000;
 /**
@@ -45,20 +44,18 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
     await runPart(main, { from, seedsMax }, 1, options);
     return;
   }
-  const { simulated, real } = splitSeeds(seedsMax);
-  const processShare = main.kind === 'servers' ? PROCESS_SHARE.ofTimeForServers : PROCESS_SHARE.ofTime;
-  const shouldContinue = await runPart(main, { from, seedsMax: simulated }, 1 - processShare, options);
-  if (!shouldContinue || signal?.aborted || real === 0) return;
+  const simulated = planSimulatorShare(main, onProcesses, options);
+  const shouldContinue = await runPart(main, { from, seedsMax: simulated.seedsMax }, simulated.timeShare, {
+    ...options,
+    createExecutor: async (hunt, share) => simulated.limit(await options.createExecutor(hunt, share)),
+  });
+  const next = findNextSeed(from, tally);
+  const seedsLeft = seedsMax === null ? null : from + seedsMax - next;
+  if (!shouldContinue || signal?.aborted || seedsLeft === 0) return;
   // A broken simulated trial may mean a runaway program, which must not run unconfined on the real machine.
   if (tally.brokenOrUnknown.some(({ outcome }) => outcome === 'broken')) return;
-  const next = simulated === null ? findNextSeed(from, tally) : from + simulated;
-  await runPart(onProcesses, { from: next, seedsMax: real }, 1, options);
-}
-
-function splitSeeds(seeds: number | null) {
-  if (seeds === null) return { simulated: null, real: null };
-  const real = Math.min(seeds - 1, Math.ceil(seeds * PROCESS_SHARE.ofSeeds));
-  return { simulated: seeds - real, real };
+  tally.firstProcessSeed = chooseFirstProcessSeed(onProcesses, next, seedsLeft);
+  await runPart(onProcesses, { from: tally.firstProcessSeed, seedsMax: seedsLeft }, 1, options);
 }
 
 /** Hunts in one world, for a share of the time that is left. Resolves to whether the hunt goes on. */

@@ -15,7 +15,9 @@ import { listRoleFaultNames } from '../../trial/spec/system-faults.ts';
 import type { WorldMark } from '../../world/simulator/marks.ts';
 import type { Tally } from '../tally.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
+import { computeStandardCoverage } from './processes/standard/progress.ts';
 import { findSupportedWorkloads, isOtherLock, isWeakerVariant } from './workloads.ts';
+import type { HuntParts } from './worlds.ts';
 
 /** Why a fault is left out if the user chose others. */
 export const UNNAMED_FAULT = 'not among the faults that were named';
@@ -47,8 +49,19 @@ export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
     untested: findUntested(hunt, tally),
     leftOut: Object.fromEntries(reasons.filter(([name]) => !hasHappened(name))),
     untestedMethods: tally.gaps.untestedMethods.filter((name) => offered.has(name)),
-    gaps: [...explainUntestedStops(hunt, tally), ...describeGaps({ ...tally.gaps.shared, uncalledMethods: [] })],
+    gaps: [
+      ...(tally.simulatorRefusal === undefined ? [] : [`the hunt left the simulator early: ${tally.simulatorRefusal}`]),
+      ...explainUntestedStops(hunt, tally),
+      ...describeGaps({ ...tally.gaps.shared, uncalledMethods: [] }),
+    ],
   };
+}
+
+/** The simulator has scenarios like the standard ones, except for full speed. */
+export function listUntestedScenarios({ main, onProcesses = main }: HuntParts, tally: Tally): string[] {
+  const { missed = [], inconclusive = [] } = computeStandardCoverage(onProcesses, tally) ?? {};
+  const hasSimulated = tally.counted > tally.onProcesses;
+  return [...missed, ...inconclusive].filter((name) => !hasSimulated || name === 'full speed');
 }
 
 /** A store that never closes may still pass. A longer hunt would not help, so the pass says what happened. */

@@ -1,40 +1,37 @@
 /**
  * Plans a hunt (a search for violations through many seeds) and chooses its world: the deterministic simulator, real
- * processes, or both. driver.ts runs the result. Unless the user gives `--world`, the kind of system decides:
+ * processes, or both. driver.ts runs the result. Unless the user gives `--world`, one rule decides:
  *
- * - Hosted nodes, which do all I/O through Ordeal, run in the simulator.
- * - Maelstrom programs run in the simulator and then on processes, because the simulator cannot show a race between two
- *   of their system calls. If they fail the determinism check, they run only on processes.
- * - Servers and all other systems run on processes. A nightly run treats servers like Maelstrom programs.
+ * A hunt uses the simulator where that works. It then goes on to processes, because only they interrupt a thread
+ * between two system calls; hosted nodes have no threads, and skip that. If the simulator does not work for the system,
+ * or not within the hunt's limits, the hunt says why and uses processes alone.
  *
  * With `--world simulator` there is no fallback, so a failed determinism check is an error.
  */
 
 import { InputError } from '../../trial/input-error.ts';
 import { chooseDate } from '../../trial/spec/date.ts';
-import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
+import { namedSystem, type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { faultsOf, isRuledOutByFirewall } from '../../trial/spec/system-faults.ts';
+import { WORKLOADS } from '../../workload/registry.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import type { CalibrationOptions } from '../confirm/calibration.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
 import { defaultProgramTimeMs } from './programs/scenario.ts';
-import { planServerHunt } from './servers/plan.ts';
+import { planServerHunt, type ServerPlanOptions } from './servers/plan.ts';
 import type { HuntTarget } from './target.ts';
 
 export interface HuntPartsOptions extends HuntPlanOptions {
   /** The value of `--world`, if the user gave one. */
   readonly world?: WorldKind | undefined;
-  /** Whether servers are hunted in both worlds, unless `world` is given. */
-  readonly maySimulateServers?: boolean | undefined;
   /** The planted bugs to enable. */
   readonly bugs: readonly string[];
   readonly budgetMs?: number | undefined;
+  readonly seedsMax?: number | undefined;
 }
 
 export interface HuntParts {
@@ -53,93 +50,111 @@ export class NotRepeatable extends Error {
 
 /** The default virtual length of a trial of hosted nodes. */
 export const HOSTED_TRIAL_MS = 5000;
+const CALIBRATION_MIN_MS = GRACE_MS - 1000;
+/** If the hunt can fall back to processes, calibration must leave them most of the budget. */
+const CALIBRATION_SHARE = 0.4;
+
+/**
+ * Calibration and each simulated seed of servers take seconds, and those seeds cannot be ordered by what is untested.
+ * So a shorter hunt tests more on processes.
+ */
+export const SIMULATED_SERVERS_MIN = { budgetMs: 30_000, seeds: 10 };
+
+/** Whether a hunt without `--world` tries the simulator, and then processes. */
+export function hasBothWorlds(target: SpecNames): boolean {
+  const { runsPrograms = false, runsServers = false, worlds } = systemOf(withParsedOptions(target));
+  return (runsPrograms || runsServers) && worlds.simulator !== undefined;
+}
+
+/** An option may change what a system can do, as `urls` does. */
+const withParsedOptions = <T extends SpecNames>(target: T) => ({
+  ...target,
+  options: namedSystem(target).options.safeParse(target.options ?? {}).data,
+});
 
 /** May run a few trials. Throws InputError. */
-export async function planHuntParts(
-  { date, ...target }: HuntTarget,
-  runner: Runner,
-  options: HuntPartsOptions,
-): Promise<HuntParts> {
-  // All simulated seeds and their planning get one date, however long the hunt takes.
-  const dated = { ...target, date: chooseDate(date) };
-  const { world, bugs, timeMs = null } = options;
-  const planOnProcesses = async (realTarget = target): Promise<Hunt & { readonly kind: 'processes' }> => {
-    const plan = await planHunt(realTarget, runner, options);
-    return { kind: 'processes', world: 'processes', target: realTarget, bugs, plan };
-  };
-  const { runsPrograms = false, runsServers = false } = namedSystem(target);
-  const usesBothWorlds = world === undefined && (runsPrograms || (runsServers && options.maySimulateServers === true));
-  if (!usesBothWorlds && (world ?? chooseDefaultWorld(target)) === 'processes')
-    return { main: await planOnProcesses() };
-  const limitMs = computeCheckLimitMs(options.budgetMs ?? Infinity, usesBothWorlds);
-  if (runsServers && usesBothWorlds)
-    return addSimulatedServers(await planOnProcesses(withoutSimulatorFaults(target)), dated, runner, {
-      ...options,
-      limitMs,
-    });
-  if (runsServers) {
-    const { plan, refusal } = await planServerHunt(dated, runner, { ...options, limitMs });
+export async function planHuntParts(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
+  if (options.world === undefined && hasBothWorlds(target)) return planBothWorlds(target, runner, options);
+  const { world = chooseDefaultWorld(target), bugs, timeMs, budgetMs = Infinity } = options;
+  if (world === 'processes') return { main: await planOnProcesses(target, runner, options) };
+  const { date: _, ...undated } = target;
+  const { runsPrograms, runsServers } = namedSystem(target);
+  // Parsed only for validation: this throws if the system or its settings do not suit the simulator.
+  if (!runsServers) parseSpec({ ...undated, seed: 0, world }, (field) => (field === 'world' ? '--world' : field));
+  if (runsPrograms || runsServers) {
+    // Calibration need only end before the hunt is cut off.
+    const { hunt, refusal } = await planTraced(target, runner, { ...options, limitMs: budgetMs + CALIBRATION_MIN_MS });
     requireSimulator(refusal, options);
-    return { main: { kind: 'servers', world: 'simulator', target: dated, bugs, plan } };
+    return { main: hunt };
   }
-  if (!usesBothWorlds) {
-    // Parsed only for validation: this throws if the system or its settings do not suit the simulator.
-    parseSpec({ ...target, seed: 0, world: world ?? 'simulator' }, (field) => (field === 'world' ? '--world' : field));
-    if (!runsPrograms && (options.startMs ?? options.recoveryMs) !== undefined)
-      throw new InputError('--start-time and --recovery-time need --world processes');
-  }
-  if (!runsPrograms) return { main: createHostedHunt(target, bugs, timeMs ?? HOSTED_TRIAL_MS) };
-
-  const processHunt = usesBothWorlds ? await planOnProcesses() : undefined;
-  const { plan, refusal } = await planProgramHunt(dated, runner, { ...options, limitMs });
-  if (processHunt === undefined) requireSimulator(refusal, options);
-  else if (refusal !== null) return { main: processHunt, unsimulated: refusal };
-  const main: Hunt = {
-    kind: 'programs',
-    world: 'simulator',
-    target: dated,
-    bugs,
-    plan,
-    timeMs: timeMs ?? defaultProgramTimeMs(plan),
-  };
-  return processHunt === undefined ? { main } : { main, onProcesses: processHunt };
+  if ((options.startMs ?? options.recoveryMs) !== undefined)
+    throw new InputError('--start-time and --recovery-time need --world processes');
+  return { main: createHostedHunt(undated, bugs, timeMs ?? HOSTED_TRIAL_MS) };
 }
 
-/** For the part on processes of a hunt in both worlds: leaves out the named faults that namespaces rule out there. */
-export function withoutSimulatorFaults(target: HuntTarget): HuntTarget {
-  if (target.faults === undefined) return target;
-  const system = systemOf({ ...target, options: namedSystem(target).options.safeParse(target.options ?? {}).data });
-  const ruledOut = [...faultsOf(system, 'processes').values()].filter((fault) =>
-    isRuledOutByFirewall(fault, system, 'processes'),
-  );
-  return { ...target, faults: target.faults.filter((name) => !ruledOut.some((fault) => fault.name === name)) };
+async function planOnProcesses({ date: _, ...target }: HuntTarget, runner: Runner, options: HuntPartsOptions) {
+  const plan = await planHunt(target, runner, options);
+  return { kind: 'processes', world: 'processes', target, bugs: options.bugs, plan } as const;
 }
 
-/** Puts a hunt in the simulator before the one on processes, if the servers run there. */
-async function addSimulatedServers(
-  onProcesses: Hunt & { readonly kind: 'processes' },
-  target: HuntTarget,
+/** Plans the simulated part for programs or servers. `refusal` says why the simulator does not suit them. */
+async function planTraced(
+  undated: HuntTarget,
   runner: Runner,
-  options: CalibrationOptions,
-): Promise<HuntParts> {
-  const { bugs } = onProcesses;
-  const possible = listPossibleFaults({ ...target, world: 'simulator' }, target.faults);
-  const simulatedTarget = {
-    ...target,
-    ...(target.faults && { faults: target.faults.filter((name) => name === 'all' || possible.includes(name)) }),
-  };
+  options: HuntPartsOptions & ServerPlanOptions,
+): Promise<{ readonly hunt: Hunt; readonly refusal: string | null }> {
+  // All simulated seeds and their planning get one date, however long the hunt takes.
+  const target = { ...undated, date: chooseDate(undated.date) };
+  const shared = { world: 'simulator', target, bugs: options.bugs } as const;
+  if (namedSystem(target).runsServers) {
+    const { plan, refusal } = await planServerHunt(target, runner, options);
+    return { hunt: { kind: 'servers', ...shared, plan }, refusal };
+  }
+  const { plan, refusal } = await planProgramHunt(target, runner, options);
+  return { hunt: { kind: 'programs', ...shared, plan, timeMs: options.timeMs ?? defaultProgramTimeMs(plan) }, refusal };
+}
+
+async function planBothWorlds(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
+  const { budgetMs = Infinity, tally } = options;
+  const onProcesses = await planOnProcesses(withoutSimulatorFaults(target), runner, options);
+  const needsSimulator = onProcesses.target.faults?.length !== target.faults?.length;
+  // The first seed will show what is wrong with the system's file.
+  if (tally.outcome === 'broken') return { main: onProcesses };
+  const tooShort = namedSystem(target).runsServers && !needsSimulator ? whyTooShort(options) : null;
+  if (tooShort !== null) return { main: onProcesses, unsimulated: tooShort };
+  const { workloads, leftOut } = onProcesses.plan;
   try {
-    const { plan, refusal } = await planServerHunt(simulatedTarget, runner, {
+    const { hunt, refusal } = await planTraced(target, runner, {
       ...options,
-      workloads: onProcesses.plan.workloads,
+      workloads,
+      unfitWorkloads: Object.fromEntries(Object.entries(leftOut).filter(([name]) => WORKLOADS.has(name))),
+      mayFallBack: true,
+      limitMs: Math.max(CALIBRATION_MIN_MS, needsSimulator ? budgetMs : budgetMs * CALIBRATION_SHARE),
     });
-    if (refusal !== null) return { main: onProcesses, unsimulated: refusal };
-    return { main: { kind: 'servers', world: 'simulator', target: simulatedTarget, bugs, plan }, onProcesses };
+    return refusal === null ? { main: hunt, onProcesses } : { main: onProcesses, unsimulated: refusal };
   } catch (error) {
-    // The same settings are valid on processes, so it is the simulator that does not support them.
+    // Processes have accepted these settings, so it is the simulator that lacks something, such as a named fault.
     if (!(error instanceof InputError)) throw error;
     return { main: onProcesses, unsimulated: error.message };
   }
+}
+
+function whyTooShort({ budgetMs = Infinity, seedsMax = Infinity }: HuntPartsOptions): string | null {
+  const least = SIMULATED_SERVERS_MIN;
+  if (budgetMs < least.budgetMs) return `the hunt has less than ${least.budgetMs / 1000} s`;
+  return seedsMax < least.seeds ? `the hunt has fewer than ${least.seeds} seeds` : null;
+}
+
+/** For the part on processes of a hunt in both worlds: leaves out the named faults that only the simulator has. */
+export function withoutSimulatorFaults(target: HuntTarget): HuntTarget {
+  const { faults } = target;
+  if (faults === undefined) return target;
+  const isPossible = (name: string, world: WorldKind): boolean =>
+    listPossibleFaults({ ...withParsedOptions(target), world }, faults).includes(name);
+  return {
+    ...target,
+    faults: faults.filter((name) => isPossible(name, 'processes') || !isPossible(name, 'simulator')),
+  };
 }
 
 /** Throws if the determinism check gave a reason (`refusal`) why the system cannot be simulated. */
@@ -147,15 +162,6 @@ function requireSimulator(refusal: string | null, { tally }: HuntPartsOptions): 
   // If the check's own trials found a failure, the hunt must go on to report it.
   const hasFailed = tally.finds.size > 0 || tally.brokenOrUnknown.some(({ worlds }) => worlds !== undefined);
   if (refusal !== null && !hasFailed) throw new NotRepeatable(`--world simulator: ${refusal}`);
-}
-
-/**
- * The time limit of the determinism check. If the hunt can fall back to processes, half of the budget is left for them.
- * Otherwise the check need only end before the hunt is cut off.
- */
-function computeCheckLimitMs(budgetMs: number, mayFallBack: boolean): number {
-  const shortestMs = GRACE_MS - 1000;
-  return mayFallBack ? Math.max(shortestMs, budgetMs / 2) : budgetMs + shortestMs;
 }
 
 /** The part of a hunt that a trial belongs to. */

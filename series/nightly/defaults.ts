@@ -6,11 +6,17 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Config, configSchema, type Matrix } from '../../trial/project/config.ts';
 import { listExtraMatrices } from '../../trial/project/default-trials.ts';
-import { withoutUndefined } from '../../trial/project/project.ts';
+import { specFieldsOf, withoutUndefined } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
+import { hasBothWorlds } from '../hunt/worlds.ts';
+import { sumEstimatesMs } from './budget.ts';
+import { resolveMainTarget } from './build-items.ts';
 import { type MatrixCell, sortMatrices } from './matrix.ts';
+import { shortenCell } from './trial-items.ts';
 
-const HUNT_SHARE = { usual: 0.25, builtIn: 0.6 };
+const HUNT_SHARE = { least: 0.25, simulated: 0.75, builtIn: 0.6 };
 
 const isBuiltIn = (target: Parameters<typeof namedSystem>[0]): boolean => namedSystem(target).selfTest !== undefined;
 
@@ -23,8 +29,15 @@ export function resolveMatrices(config: Config): readonly Matrix[] {
   return sortMatrices(isDefault ? schema.parse([{}, ...listExtraMatrices(config)]) : config.matrices);
 }
 
-/** The built-in cluster runs many simulated seeds in the time of one trial on processes, so it mostly hunts. */
+/** A hunt that can use the simulator gets most of the budget, but leaves time to try each combination once. */
 export function resolveHuntShare(config: Config, cells: readonly MatrixCell[]): number {
-  const isAllBuiltIn = [config, ...cells.map(({ spec }) => spec)].every(isBuiltIn);
-  return config.hunt.share ?? (isAllBuiltIn ? HUNT_SHARE.builtIn : HUNT_SHARE.usual);
+  const { share, world = 'simulator' } = config.hunt;
+  if (share !== undefined) return share;
+  if ([config, ...cells.map(({ spec }) => spec)].every(isBuiltIn)) return HUNT_SHARE.builtIn;
+  const target = specFieldsOf(resolveMainTarget(config));
+  const canSimulate = hasBothWorlds(target) || traitsOf({ world: chooseDefaultWorld(target) }).isDeterministic;
+  if (!canSimulate || traitsOf({ world }).hasRealTime) return HUNT_SHARE.least;
+  const freeShare = 1 - sumEstimatesMs(cells.map(shortenCell)) / config.budget;
+  // Rounded down, so that the last combination still fits.
+  return Math.max(HUNT_SHARE.least, Math.min(HUNT_SHARE.simulated, Math.ceil(100 * freeShare - 1) / 100));
 }

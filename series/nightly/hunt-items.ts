@@ -15,6 +15,7 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import { listFaultsOfAll } from '../../trial/spec/possible-faults.ts';
 import { chooseDefaultWorld } from '../hunt/processes/plan.ts';
 import { chooseHostedWorkloads } from '../hunt/workloads.ts';
+import { hasBothWorlds, SIMULATED_SERVERS_MIN } from '../hunt/worlds.ts';
 import { runsSlowly } from '../slow-trials.ts';
 import { QUICK_HUNT_MS } from './budget.ts';
 import { listMainMatrices } from './build-items.ts';
@@ -22,8 +23,6 @@ import { hashOf } from './hash.ts';
 import { parseConfiguredSpec } from './matrix.ts';
 import type { HuntItem } from './plan-item.ts';
 
-/** In a shorter hunt of servers, the determinism check would leave too little time for the seeds of either world. */
-export const BOTH_WORLDS_MIN_MS = 60_000;
 /** Estimates for the shortest hunt whose seeds take seconds. */
 const SHORTEST_HUNT = { planningMs: 3000, trialMs: 3000, failovers: 3 };
 
@@ -105,10 +104,9 @@ function buildHunt(
   };
   const input = { ...fields, workload, world, timeMs: time ?? undefined, seed: 0, bugs: [...given.bugs] };
   const faultFree = parseConfiguredSpec('the hunt', { ...input, faults: [] });
-  const { runsPrograms, runsServers, worlds, failoverMs = 0 } = systemOf(faultFree);
-  const maySimulateServers =
-    runsServers && worlds.simulator !== undefined && given.share * config.budget >= BOTH_WORLDS_MIN_MS;
-  const mayUseBothWorlds = config.hunt.world === undefined && (runsPrograms || maySimulateServers);
+  const { runsServers, failoverMs = 0 } = systemOf(faultFree);
+  const isTooShort = runsServers && given.share * config.budget < SIMULATED_SERVERS_MIN.budgetMs;
+  const mayUseBothWorlds = config.hunt.world === undefined && hasBothWorlds(faultFree) && !isTooShort;
   // With namespaces, some faults are possible only in the simulated part of the hunt.
   const faultWorld = mayUseBothWorlds && faultFree.network === 'namespaces' ? 'simulator' : world;
   const spec = parseConfiguredSpec('the hunt', { ...input, world: faultWorld });

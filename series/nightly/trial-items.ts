@@ -104,13 +104,19 @@ function shortenToFit(cells: readonly RankedCell[], roomMs: number): RankedCell[
   let excessMs = sumEstimatesMs(cells) - roomMs;
   const shorten = (cell: RankedCell): RankedCell => {
     if (excessMs <= 0 || cell.spec.timeMs !== undefined) return cell;
-    const { failoverMs = 0 } = systemOf(parseSpec({ ...cell.spec, seed: 0 }));
-    const spec = { ...cell.spec, timeMs: Math.max(SHORT_TRIAL.minMs, Math.ceil(SHORT_TRIAL.failovers * failoverMs)) };
-    const estimateMs = estimateTrialMs(parseSpec({ ...spec, seed: 0 }));
-    excessMs -= cell.estimateMs - estimateMs;
-    return { ...cell, spec, estimateMs, isShortened: true };
+    const shortened = shortenCell(cell);
+    excessMs -= cell.estimateMs - shortened.estimateMs;
+    return { ...cell, ...shortened, isShortened: true };
   };
   return cells.toReversed().map(shorten).reverse();
+}
+
+/** The cell with the shortest trial that its matrix allows. */
+export function shortenCell(cell: MatrixCell): MatrixCell {
+  if (cell.spec.timeMs !== undefined) return cell;
+  const { failoverMs = 0 } = systemOf(parseSpec({ ...cell.spec, seed: 0 }));
+  const spec = { ...cell.spec, timeMs: Math.max(SHORT_TRIAL.minMs, Math.ceil(SHORT_TRIAL.failovers * failoverMs)) };
+  return { ...cell, spec, estimateMs: estimateTrialMs(parseSpec({ ...spec, seed: 0 })) };
 }
 
 function buildTrialItem(cell: RankedCell, day: number, round: number): TrialItem {

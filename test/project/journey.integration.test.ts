@@ -50,7 +50,10 @@ it.skipIf(lacks('git'))('a bug goes from a red night to a laptop, is fixed, and 
   expect(await laptop('repro ordeal-nightly', 1)).toContain('violation, the same as before');
   await laptop(`corpus add ${bundle} --name hidden-values --tries 2`, 0);
   await laptop(`shrink ${bundle} --threads 1 --budget 2s`, 1);
-  await laptop('hunt --seeds 100 --workload register --no-shrink --threads 1 --nodes 3 --faults none --time 1s', 1);
+  await laptop(
+    'hunt --world processes --seeds 100 --workload register --no-shrink --threads 1 --nodes 3 --faults none --time 1s',
+    1,
+  );
 
   edit(clone, 'my-node.js', FLAW, '');
   const fixed = commit(clone);

@@ -2,6 +2,7 @@
 
 import { STANDARD_SCENARIO_NAMES } from '../../series/hunt/processes/standard/scenarios.ts';
 import { STANDARD_SEED_PERIOD } from '../../series/hunt/processes/standard/seeds.ts';
+import { SIMULATED_SERVERS_MIN } from '../../series/hunt/worlds.ts';
 import {
   type Case,
   type Command,
@@ -93,7 +94,9 @@ function nightOf(attempt: Attempt): object {
     budget: hunts ? `${15 * patience}s` : '10m',
     corpus: null,
     matrices: [{ faults: [faults], nodes: [nodes], seeds: hunts ? 1 : trials, time, world, ...load }],
-    hunt: hunts ? { share: 0.5, world, time, finds: 1 } : { share: 0 },
+    hunt: hunts
+      ? { share: 0.5, world: world ?? usualWorldOf({ ...attempt, command: 'hunt' }), time, finds: 1 }
+      : { share: 0 },
   };
 }
 
@@ -157,7 +160,13 @@ function commandOf(attempt: Attempt): string[] {
         time: null,
         seed: STANDARD_SEED_PERIOD * seed + 1 + (seed % STANDARD_SCENARIO_NAMES.length),
       };
-      return ['hunt', ...flags({ ...trial, ...classics, world, seeds, ...(!isCheap && recovery) }), ...shrink];
+      // With more seeds, a hunt of servers would simulate them, and such a case means processes.
+      const huntWorld = seeds < SIMULATED_SERVERS_MIN.seeds || isCheap ? world : world || usualWorld;
+      return [
+        'hunt',
+        ...flags({ ...trial, ...classics, world: huntWorld, seeds, ...(!isCheap && recovery) }),
+        ...shrink,
+      ];
     }
     case 'run-spec':
       return ['run', '--spec', SPEC_FILE];

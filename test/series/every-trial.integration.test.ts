@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { lapsingProject } from './lapsing-store.ts';
 
-const HUNT = 'hunt --seeds 1 --time 500ms --threads 1 --no-shrink'.split(' ');
+const HUNT = 'hunt --world processes --seeds 1 --time 500ms --threads 1 --no-shrink'.split(' ');
 
 it('a hunt keeps a violation that only its planning saw', async () => {
   const folder = lapsingProject('wrong');

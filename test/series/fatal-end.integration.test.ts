@@ -28,7 +28,7 @@ it.each([
   ['run', 'process.exit(0)', /process\.exit\(0\) at fatal\.mjs:2:/],
   ['run', 'for (;;);', /fatal\.mjs:2:\d+ loops/],
   ['run', CRASH, /crashed \(signal SIGSEGV\)/],
-  ['hunt --seeds 100 --workload register --threads 1', CRASH, /crashed \(signal SIGSEGV\)/],
+  ['hunt --world processes --seeds 100 --workload register --threads 1', CRASH, /crashed \(signal SIGSEGV\)/],
 ])('%s stores a trial as broken if its client does %s', async (command, statement, words) => {
   const folder = projectWhoseClientDoes(statement);
   const ended = await ordealIn(folder, ...`${command} --system ./fatal.mjs --faults none`.split(' '));
@@ -73,7 +73,7 @@ it('a hunt that is broken at every seed stops, and says why once', async () => {
   writeSolo(folder, 'Math.random();');
   const { code, out } = await ordealInProcess(
     folder,
-    ...'hunt --system ./solo.mjs --budget 1h --threads 1 --keep-going'.split(' '),
+    ...'hunt --system ./solo.mjs --world processes --budget 1h --threads 1 --keep-going'.split(' '),
   );
   expect(code).toBe(4);
   expect(out.match(/Math\.random/g)).toEqual(['Math.random']);

@@ -214,7 +214,7 @@ export const configSchema = z.strictObject({
         .max(1)
         .optional()
         .describe(
-          'The share of the budget that is reserved for hunting; 0 for no hunt. Default: 0.25; 0.6 for the built-in cluster.',
+          'The share of the budget that is reserved for hunting; 0 for no hunt. Default: up to 0.75 if the hunt can use the simulator, otherwise 0.25; 0.6 for the built-in cluster.',
         ),
       time: duration
         .optional()

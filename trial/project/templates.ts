@@ -37,7 +37,7 @@ export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkM
   const { runsPrograms, runsServers, worlds } = systemOf(spec);
   const worldsNote =
     runsPrograms || (runsServers && worlds.simulator !== undefined)
-      ? '# It runs on processes and, if possible, in the simulator. To use only one, set its "world".\n'
+      ? '# It runs in the simulator if possible, and then on processes. To use only one, set its "world".\n'
       : '';
   return `# yaml-language-server: $schema=./${SCHEMA_FILE}
 # What every command tests, unless a flag says otherwise: system (or node), set, workload, model. Files are relative to this one.
@@ -64,7 +64,7 @@ ${canaries === undefined ? '# canaries:\n#   - { set: { OPTION: UNSAFE-VALUE }, 
 
 # Hunting with random trials: at least this share of the budget.
 ${worldsNote}hunt:
-  ${systemOf(spec).selfTest === undefined ? 'share: 0.25' : '# share: 0.6'}
+  ${systemOf(spec).selfTest === undefined ? `# share: ${worlds.simulator === undefined ? 0.25 : 0.75}` : '# share: 0.6'}
   finds: 3
 
 # How many past nightly runs to compare with, and for how many of them to keep passing trials.

@@ -41,6 +41,7 @@ export class CoverageCounter {
   #peersConnected: boolean | null = null;
   #areIndependent = false;
   #unwatchedNodes: readonly NodeId[] = [];
+  #hasSimulatedThreads = false;
   #datagrams: DatagramCounts | undefined;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
   unconnected: readonly NodeId[] = [];
@@ -67,8 +68,9 @@ export class CoverageCounter {
     this.#killLosesUnsynced = killLosesUnsynced(world);
   }
 
-  countDatagrams({ simulated }: SystemRun): void {
+  inspectSimulator({ simulated }: SystemRun): void {
     this.#datagrams = simulated?.datagrams?.();
+    this.#hasSimulatedThreads = simulated?.hasThreads?.() ?? false;
   }
 
   /** Call this at the end of a trial, before the world stops. */
@@ -149,6 +151,7 @@ export class CoverageCounter {
       ...(drive.timedOut && { lateReplies: drive.timedOut.size }),
       ...(untargetedRoles && { sparedRoles: untargetedRoles.map(({ name }) => name), unconnected: this.unconnected }),
       ...(this.#datagrams && { datagrams: this.#datagrams }),
+      ...(this.#hasSimulatedThreads && { simulatedThreads: true }),
       ...(platformGaps.length > 0 && { platformGaps }),
       load: {
         asked: spec.idle || hasPickedOperations(spec) ? 0 : plannedOperations,

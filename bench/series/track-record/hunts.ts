@@ -57,7 +57,7 @@ export function huntServer(
   const prefix = conda ? ensureCondaPackage(conda, servers) : debian && ensureDebianPackage(debian, servers);
   const PATH = [...(prefix ? [join(prefix, 'bin')] : []), process.env.PATH].join(delimiter);
   const args = [
-    ...['hunt', '--system', system, ...(nodes === undefined ? [] : ['--nodes', String(nodes)])],
+    ...['hunt', '--world=processes', '--system', system, ...(nodes === undefined ? [] : ['--nodes', String(nodes)])],
     ...set.flatMap((setting) => ['--set', setting]),
     ...['--budget', budget, '--from', String(from), '--no-shrink'],
     ...(keepsGoing ? ['--keep-going'] : []),

@@ -47,6 +47,8 @@ export interface HuntPlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 's
   readonly signal?: AbortSignal;
   /** The client's workloads, if the plan for another world has already found them. */
   readonly workloads?: string[];
+  /** Those that it has left out, each with the reason. */
+  readonly unfitWorkloads?: ProcessPlan['leftOut'];
 }
 
 export const OPT_IN_FAULT_REASON = 'this kind of system gets it only if --faults names it';
@@ -73,7 +75,7 @@ export async function planHunt(
   const workload = target.workload ?? (definition && listSupportedWorkloads(definition)[0]);
   const baseSpec = parseSpec({ ...target, workload, startMs, recoveryMs, seed: 0, world });
   requireHostSupport(baseSpec);
-  const leftOut: Record<string, string> = {};
+  const leftOut: Record<string, string> = { ...options.unfitWorkloads };
   const workloads = isWorkloadFixed(target, baseSpec)
     ? [baseSpec.workload]
     : (options.workloads ?? (await discoverWorkloads(baseSpec, runner, options, leftOut)));

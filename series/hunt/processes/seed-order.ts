@@ -3,7 +3,7 @@
  * fixed, so that it can be tried again, but the order is free. Within a window of upcoming seeds, the standard
  * scenarios (standard/) go first, then a cluster's first rounds, a trial with many keys, and then seeds with a fault or
  * workload that is still untested. A seed is skipped if it cannot end within the budget, or would only wait again for a
- * store to close.
+ * store to close. After a part in the simulator, what that could not test goes before all these.
  */
 
 import type { TrialOutcome } from '../../../history/trial-records.ts';
@@ -48,6 +48,7 @@ export class SeedOrder {
   readonly #running = new Map<number, RunningTrial>();
   readonly #timesPreferred = new Map<string, number>();
   #overheadsMs: number[] = [];
+  #chosenCount = 0;
   #hasChosenRounds = false;
   #hasChosenShapes = false;
 
@@ -81,12 +82,15 @@ export class SeedOrder {
     // If no seed fits the budget, the shortest still runs, because a hunt without any trial would be useless.
     const isFirst = first === undefined && onProcesses === 0 && this.#running.size === 0;
     const trial =
+      this.#chooseAfterSimulator() ??
       chooseStandardTrial(this.#waiting, [...this.#running.values()], this.#tally) ??
       this.#chooseFirstRounds() ??
       this.#chooseFirstShapes() ??
-      this.#choosePreferringUntested() ??
+      this.#chooseUntested((name) => !tested.has(name)) ??
+      this.#waiting[0] ??
       (isFirst ? drawn.sort((a, b) => lengthOf(a) - lengthOf(b))[0] : undefined);
     if (trial === undefined) return null;
+    this.#chosenCount++;
     this.#waiting = this.#waiting.filter((candidate) => candidate !== trial);
     this.#running.set(trial.spec.seed, { ...trial, began: performance.now() });
     return trial.spec.seed;
@@ -120,6 +124,16 @@ export class SeedOrder {
     return stops.some(({ kind }) => ineffectiveFaults.has(kind) && !tested.has(kind));
   }
 
+  /** After the scenario of full speed: the faults that a pass needs, and the highest load in every other trial. */
+  #chooseAfterSimulator(): SeedTrial | undefined {
+    const { trials, onProcesses, untested } = this.#tally;
+    if (trials === onProcesses || this.#chosenCount === 0) return undefined;
+    const required = this.#chooseUntested((name) => untested.includes(name));
+    if (required !== undefined || this.#chosenCount % 2 === 0) return required;
+    const rateOf = ({ spec }: SeedTrial): number => spec.ratePerSecond || Number.MAX_SAFE_INTEGER;
+    return this.#waiting.toSorted((a, b) => rateOf(b) - rateOf(a))[0];
+  }
+
   #chooseFirstRounds(): SeedTrial | undefined {
     if (this.#hasChosenRounds) return undefined;
     this.#hasChosenRounds = true;
@@ -136,16 +150,14 @@ export class SeedOrder {
     return shaped.find(({ spec }) => (spec.shapes?.bulkKeys ?? 0) > SWEEP_KEYS) ?? shaped[0];
   }
 
-  #choosePreferringUntested(): SeedTrial | undefined {
+  #chooseUntested(isUntested: (name: string) => boolean): SeedTrial | undefined {
     const underWay = new Set([...this.#running.values()].flatMap(listWorkloadAndFaults));
     const isWanted = (name: string): boolean =>
-      !this.#tally.tested.has(name) &&
-      !underWay.has(name) &&
-      (this.#timesPreferred.get(name) ?? 0) < PREFERRED_TIMES_MAX;
+      isUntested(name) && !underWay.has(name) && (this.#timesPreferred.get(name) ?? 0) < PREFERRED_TIMES_MAX;
     const trial = this.#waiting.find((candidate) => listWorkloadAndFaults(candidate).some(isWanted));
     for (const name of trial === undefined ? [] : listWorkloadAndFaults(trial).filter(isWanted))
       this.#timesPreferred.set(name, (this.#timesPreferred.get(name) ?? 0) + 1);
-    return trial ?? this.#waiting[0];
+    return trial;
   }
 }
 

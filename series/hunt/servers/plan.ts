@@ -5,6 +5,7 @@
  */
 
 import { findBuiltInFault, losesMessages } from '../../../nemesis/lookup.ts';
+import { findLeftoverFile } from '../../../trial/determinism.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -30,11 +31,16 @@ const GOSSIP_TRIAL = { timeMs: 10_000, ratePerSecond: 5 };
 /** The determinism check's default limit for a start on processes suits only small programs. */
 const REAL_START_MS = 30_000;
 
+export interface ServerPlanOptions extends CalibrationOptions {
+  /** Whether the hunt goes on to processes after a refusal. */
+  readonly mayFallBack?: boolean;
+}
+
 /** `refusal` says why the simulator does not suit the servers, and is null if it does. Throws InputError. */
 export async function planServerHunt(
   target: HuntTarget,
   runner: Runner,
-  options: CalibrationOptions,
+  options: ServerPlanOptions,
 ): Promise<{ readonly plan: ProcessPlan; readonly refusal: string | null }> {
   const plan = await planHunt(target, runner, options, 'simulator');
   const { workloads, sizes, startMs, recoveryMs } = plan;
@@ -42,6 +48,9 @@ export async function planServerHunt(
   const check = new Calibration(runner, options);
   try {
     const trial = await check.requireDeterminism(spec);
+    // If the simulator is not the cause, the first seed on processes will be broken too.
+    if (trial?.outcome === 'broken' && options.mayFallBack)
+      throw new CannotSimulateError((findLeftoverFile(trial) ?? trial.reasons[0])?.text);
     // Only a broken trial is compared with real processes. Any other has shown that the servers work, even if followers
     // refuse most requests.
     if (trial?.outcome === 'broken')

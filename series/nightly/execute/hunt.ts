@@ -15,24 +15,22 @@ import { traitsOf } from '../../../world/traits.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
 import { canBeKept } from '../../hunt/keep-finds.ts';
-import { computeStandardCoverage, describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
+import { describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
 import { computeSiteCoverage, describeSiteCoverage, ONLY_APPENDS_WARNING } from '../../hunt/servers/site-coverage.ts';
-import { describeOmissions, describeUntested } from '../../hunt/untested.ts';
+import { describeOmissions, describeUntested, listUntestedScenarios } from '../../hunt/untested.ts';
 import {
   describeNotSimulated,
   HARDLY_SERVED_MESSAGE,
   type HuntParts,
   huntPartOf,
   planHuntParts,
-  withoutSimulatorFaults,
 } from '../../hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
 import { HUNG_AFTER_MS } from '../budget.ts';
 import { fingerprintOfReason } from '../fingerprint.ts';
-import { BOTH_WORLDS_MIN_MS } from '../hunt-items.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
 import { HuntFinds, keepFind, SHRINK_MS } from './hunt-finds.ts';
@@ -55,11 +53,8 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
   const cutoff = abortAfter(budgetMs + HUNG_AFTER_MS);
   const shrinkingEnds = abortAfter(context.limitMs, signal);
-  const maySimulateServers = budgetMs >= BOTH_WORLDS_MIN_MS;
-  const target = item.mayUseBothWorlds && !maySimulateServers ? withoutSimulatorFaults(item.hunted) : item.hunted;
-  const planned = await planHuntParts(target, runner, {
+  const planned = await planHuntParts(item.hunted, runner, {
     world: item.mayUseBothWorlds ? undefined : item.world,
-    maySimulateServers,
     bugs: item.bugs,
     timeMs: item.timeMs,
     budgetMs,
@@ -155,15 +150,16 @@ const countVacuous = ({ outcomes, finds }: Tally): number =>
   outcomes.vacuous + [...finds.keys()].filter(isCounted).filter(isAlsoVacuous).length;
 
 /** Short phrases for the run's "not tested" line. The hunt's sentence explains them. */
-function listHuntOmissions({ main, unsimulated }: HuntParts, tally: Tally): string[] {
-  const { missed = [], inconclusive = [] } = computeStandardCoverage(main, tally) ?? {};
-  const scenarios = missed.length + inconclusive.length;
+function listHuntOmissions(parts: HuntParts, tally: Tally): string[] {
+  const { main, unsimulated } = parts;
+  const scenarios = listUntestedScenarios(parts, tally).length;
   return [
     tally.peersConnected === false && 'traffic between the nodes (none connected to another)',
     scenarios > 0 && `${pluralize(scenarios, 'standard scenario')} of the hunt`,
     computeSiteCoverage(main, tally)?.onlyAppends === true && 'checkpoints (the store only appended to its files)',
     tally.hardlyServed && 'most simulated seeds (the program hardly served)',
-    unsimulated !== undefined && 'a hunt in the simulator',
+    tally.stopped.length > 0 && `${pluralize(tally.stopped.length, 'seed')} that did not end in time`,
+    (unsimulated ?? tally.simulatorRefusal) !== undefined && 'a hunt in the simulator',
   ].filter((phrase) => phrase !== false);
 }
 

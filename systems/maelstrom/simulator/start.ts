@@ -112,6 +112,7 @@ export async function startSimulated(
     },
     simulated: {
       ...createSimulatedRun(world),
+      hasThreads: () => site.threadedNodes.size > 0,
       refusals: () => site.refusals.list(),
       loadedFiles: () => readLoadedFiles(site.tracer.folder),
     },

@@ -39,6 +39,7 @@ it.each<{ change: Partial<Coverage>; nodes?: number; gap: string | null }>([
   { change: { unsyncedDropped: false }, gap: 'unsynced' },
   { change: { keysRead: 0 }, gap: 'nothing was read' },
   { change: { allowedGaps: ['allowed'] }, gap: 'allowed' },
+  { change: { simulatedThreads: true }, gap: 'no thread was interrupted' },
   { change: { platformGaps: ['no FUSE'] }, gap: 'no FUSE' },
 ])('a pass with $change has the gap $gap', ({ change, nodes = 3, gap }) => {
   expect(listCoverageGaps({ ...COMPLETE, ...change }, nodes, 'cas-register')).toEqual(

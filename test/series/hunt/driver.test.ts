@@ -144,6 +144,42 @@ it.each<{
   expect(tally).toMatchObject({ trials, onProcesses, highestSeed: trials - 1 });
 });
 
+it('a hunt names no gap that a violation has closed', () => {
+  const tally = tallyTrials([
+    buildSummary('pass', { gaps: { uncovered: ['no restart', 'no delete'], allowed: [] } }),
+    buildSummary('violation', { gaps: { uncovered: ['no delete'], allowed: [] } }),
+  ]);
+  expect(tally.gaps.sentences).toEqual(['no delete']);
+});
+
+const REFUSED = {
+  outcome: 'broken',
+  reasons: [because('program-unfit', { node: 'n1', name: 'x', how: 'x' })],
+} as const;
+
+it.each([
+  { name: 'a fifth of the seeds', onProcesses: 2 },
+  { name: 'half, if a named fault has had no effect', requested: ['kill'], onProcesses: 5 },
+  { name: 'all, if the simulator refuses a seed', inSimulator: REFUSED, onProcesses: 10 },
+])('servers get full speed first on processes, and $name', async ({ requested, inSimulator, onProcesses }) => {
+  const shared = { target: { system: 'etcd' }, bugs: [], plan: { ...plan, faults: ['kill'], timeMs: null } };
+  const parts = {
+    main: { ...shared, kind: 'servers', world: 'simulator' },
+    onProcesses: { ...shared, kind: 'processes', world: 'processes' },
+  } as const;
+  const tally = new Tally({ requested });
+  const createExecutor = (part: Hunt): SeedExecutor => ({
+    seedsPerJob: 1,
+    capacity: () => 1,
+    async run({ from }) {
+      return [{ ...trialOf(from, part, 'pass'), ...(part === parts.main ? inSimulator : { tested: ['kill'] }) }];
+    },
+  });
+  await runHunt(parts, { from: 1, seedsMax: 10, tally, createExecutor });
+  expect(tally).toMatchObject({ outcome: 'pass', trials: 10, onProcesses });
+  expect([...tally.standardOutcomes.keys()][0]).toBe('full speed');
+});
+
 it('the last batch of a hunt ends with its range, and then the hunters are released', async () => {
   const run = vi.fn<SeedExecutor['run']>(async () => []);
   const release = vi.fn();

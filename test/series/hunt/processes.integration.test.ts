@@ -12,6 +12,7 @@ describe('a hunt of a system file', () => {
   const hunt = (...words: string[]) =>
     ordeal(
       'hunt',
+      '--world=processes',
       '--system',
       './test/trial/stores/system.mjs',
       '--nodes',

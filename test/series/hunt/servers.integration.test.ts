@@ -15,10 +15,10 @@ import { simulateSpec } from '../../reports/simulated.ts';
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers one call before it writes', () => {
   const system = fileURLToPath(new URL('hasty-store.mjs', import.meta.url));
 
-  it('is hunted in both worlds by a nightly run, or on processes if the simulator refuses it', async () => {
+  it('is hunted in both worlds, or on processes if the simulator refuses it', async () => {
     const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
     const target = { system, definitions, workload: 'register', faults: ['kill'] };
-    const planning = { maySimulateServers: true, bugs: [], tally: new Tally() };
+    const planning = { bugs: [], tally: new Tally() };
     await withRunner({ max: 1 }, async (runner) => {
       expect(await planHuntParts(target, runner, planning)).toMatchObject({
         main: { world: 'simulator', plan: { faults: ['kill'] } },

@@ -34,12 +34,22 @@ it('a night tests only the project’s system, and gives it the time that its fa
 
 it.each([
   ['', true],
-  ['budget: 110s\nhunt: { time: 2s }', undefined],
+  ['budget: 110s\nhunt: { time: 2s, share: 0.25 }', undefined],
   ['hunt: { world: processes }', undefined],
 ])('servers are hunted in both worlds if there is time and no world is named: %j', (text, expected) => {
   const plan = planNightlyRun(parseConfig(`system: etcd\n${text}`, 'a test'), { date: '2026-12-18', bugs: [] });
   expect(describePlan(plan, null).includes('in the simulator')).toBe(expected === true);
   expect(plan.items.filter((item) => item.kind === 'hunt').map((hunt) => hunt.mayUseBothWorlds)).toEqual([expected]);
+});
+
+it.each([
+  ['', 0.75],
+  ['hunt: { world: processes }', 0.25],
+  ['hunt: { share: 0.1 }', 0.1],
+  ['matrices: [{ name: long, time: 20m }]', 0.25],
+])('a hunt that can simulate gets most of the time that the matrices do not need: %j', (text, share) => {
+  const plan = planNightlyRun(parseConfig(`system: etcd\n${text}`, 'a test'), { date: '2026-12-18', bugs: [] });
+  expect(plan.items.at(-1)).toMatchObject({ kind: 'hunt', share });
 });
 
 it('a new configuration says that servers are hunted in the simulator too', () => {

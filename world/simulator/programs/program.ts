@@ -82,6 +82,7 @@ export class SimulatedProgram {
     const { refusals } = this.#site;
     const { id } = this.#incarnation.node;
     for (const record of step.records) if (record.subject === 'refusal') refusals.onRecord(id, record);
+    if (step.hasThreads) this.#site.threadedNodes.add(id);
     // Its first line answers `init`.
     if (lines.length > 0) refusals.noteReady(id);
     for (const line of errorLines) this.#log(line);

@@ -31,6 +31,7 @@ export class ProgramSite {
   readonly environment: readonly string[];
   readonly dateMs: number | undefined;
   readonly refusals = new RefusalLog();
+  readonly threadedNodes = new Set<string>();
   readonly #directories = new Map<number, string>();
   readonly #logLimits: LogLimit[] = [];
 

@@ -61,7 +61,7 @@ export const REPLY = defineStruct('reply', {
   stops: 'uint32_t',
   digest: 'uint32_t',
   wokenCount: 'uint32_t',
-  unused: 'uint32_t',
+  hasThreads: 'uint32_t',
 });
 
 /** It is followed by `length` bytes of data. */

@@ -36,6 +36,7 @@ export interface ServerSite extends ServerPlan {
   readonly files: MachineView;
   readonly network: ServerNetwork;
   readonly refusals: RefusalLog;
+  readonly threadedNodes: Set<string>;
   readonly io: IoRecorder | undefined;
   readonly restarts: RestartPolicy;
   readonly observer: WorldObserver;
@@ -76,7 +77,21 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
   try {
     if (plan.gdbStop !== undefined) tracer.stopForGdb(plan.gdbStop);
     const files = new MachineView({ ...plan, hosts, folder: tracer.folder });
-    return { ...plan, layout, clock, tracer, slots: [], files, network, refusals, io, restarts, observer, diskTimes };
+    return {
+      ...plan,
+      layout,
+      clock,
+      tracer,
+      slots: [],
+      files,
+      network,
+      refusals,
+      threadedNodes: new Set(),
+      io,
+      restarts,
+      observer,
+      diskTimes,
+    };
   } catch (error) {
     tracer.close();
     throw error;
