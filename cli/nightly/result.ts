@@ -17,6 +17,7 @@ export interface NightlyOutputFlags {
 
 const ROW_LABELS: { readonly [label in NightlyNote['label']]: string } = {
   'no verdict': 'problem',
+  'not finished': 'stopped',
   'not shrunk': 'shrink',
   expected: 'expects',
   'still open': 'open',

@@ -7,9 +7,9 @@ import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../../history/outcome.ts';
 import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { describeStoredResult } from '../../series/describe-failure.ts';
 import { requireDebuggable } from '../../series/repro/debug/replay.ts';
 import { describeVersionChange, suggestNewDate } from '../../series/repro/differences.ts';
 import { listViolationBundles } from '../../series/repro/nightly-output.ts';
@@ -270,8 +270,8 @@ async function reproduceRecord(
   const savedRate = givesRate ? saveFailureRate(database, trial, oracle, recorded) : null;
   const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
   const failedRun = reproduction.decisiveRun?.outcome === 'violation' ? reproduction.decisiveRun.stored : undefined;
-  const describe = flags.verbose ? describeTrialVerdict : describeStoredResult;
-  const sentence = failedRun && describe(loadTrialData(database, failedRun.id));
+  const data = failedRun && loadTrialData(database, failedRun.id);
+  const sentence = data && (flags.verbose ? describeTrialVerdict(data) : summarizeVerdict(data).sentence);
   const summary = {
     ...reproduction,
     sentence,

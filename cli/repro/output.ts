@@ -139,7 +139,7 @@ function formatHeadline(summary: ReproSummary): string {
     return `not seen in ${cleanTries} ${cleanTries === 1 ? 'try' : 'tries'}; before: ${name}`;
   }
   const found = answer === 'recurs' ? `the same violation, ${name}` : `a different violation; before: ${name}`;
-  if (findNearbyViolation(summary)) return `no longer fails as recorded, but ${stage} does: ${found}`;
+  if (findNearbyViolation(summary)) return `still fails, in ${stage} though not as recorded: ${found}`;
   if (same === 0) return found;
   return same === tries ? `violation, the same as before: ${name}` : `violation (${name}) in ${same} of ${tries} runs`;
 }
@@ -190,9 +190,10 @@ function formatLogsCommand(summary: ReproSummary): string | null {
 function explainOutcome({ recurrence, decisiveRun, sentence, title, outcome }: ReproSummary): string | undefined {
   if (isCleanButUndecided(recurrence)) return UNCHANGED_CODE_ADVICE;
   if (decisiveRun === undefined) return outcome === 'pass' || outcome === 'vacuous' ? recurrence?.why : undefined;
-  const why = recurrence?.outcome === 'vacuous' ? recurrence.why : (sentence ?? describeFailure(decisiveRun));
   // The headline has the name already, unless this is another anomaly.
-  return `seed ${decisiveRun.seed}: ${why.replace(`${title}: `, '')}`;
+  const name = decisiveRun.title === title ? undefined : decisiveRun.title;
+  const failure = describeFailure({ title: name, summary: sentence ?? decisiveRun.summary });
+  return `seed ${decisiveRun.seed}: ${recurrence?.outcome === 'vacuous' ? recurrence.why : failure}`;
 }
 
 function listGaps(summary: ReproSummary): string[] {

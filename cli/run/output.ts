@@ -201,7 +201,7 @@ function describeCommonError({ operations, trial, verdict }: TrialData): string 
   const common = findMostCommonError(operations);
   if (common === undefined || failed <= operations.length / 2) return null;
   const [error, times] = common;
-  return `${failed} of ${operations.length} operations did not succeed; ${times} of them: ${escapeToOneLine(error)}`;
+  return `the most common error (${pluralize(times, 'time')}): ${escapeToOneLine(error)}`;
 }
 
 /** A rendering failure changes neither verdict nor exit code, but the user must know that the report is missing. */

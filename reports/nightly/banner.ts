@@ -46,7 +46,7 @@ ${renderNotesAndFailures(page, links)}
 
 export function renderNotesAndFailures(page: NightlyPage, links: NightlyLinks): Content {
   const unexpected = page.failures.filter((failure) => !isExcused(failure));
-  return [listNightlyNotes(page).map(renderNote), unexpected.map((failure) => renderFailure(page.run, failure, links))];
+  return [unexpected.map((failure) => renderFailure(page.run, failure, links)), listNightlyNotes(page).map(renderNote)];
 }
 
 const renderLabelled = (label: string, text: string): Markup => html`<b>${capitalize(label)}:</b> ${text}`;

@@ -7,7 +7,8 @@ import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { DEFAULT_OUT } from './default-out.ts';
 import { type FailureHistory, hasRerunCheck, isCommit, isSameCommit, rankExamples } from './failure-history.ts';
-import { buildItemReproCommand } from './outcome.ts';
+import { buildItemReproCommand, nightlyOutcomeOf } from './outcome.ts';
+import { systemOfItem, systemsOf } from './systems.ts';
 
 interface TestedCommit {
   readonly commit: string;
@@ -15,7 +16,7 @@ interface TestedCommit {
 }
 
 export interface CommitRange {
-  /** The last other commit at which the check that found the failure ran without it. */
+  /** The last other commit at which the check that found the failure ran without it, or else any run passed. */
   readonly lastPassed: TestedCommit | null;
   readonly firstFailed: TestedCommit;
 }
@@ -33,9 +34,15 @@ export function findCommitRange(history: FailureHistory, runs: readonly NightlyR
   const wasClean = (run: NightlyRun): boolean =>
     hasRerunCheck(first, run, ['pass']) ||
     (run.replays ?? []).some(({ failure, isGone }) => isGone && failure === fingerprint.id);
+  const testsSameSystem = (run: NightlyRun): boolean =>
+    first.items.some((item) => systemsOf(run).some((system) => system === systemOfItem(first.run, item)));
   const earlierRuns = runs.slice(0, runs.indexOf(first.run)).filter((run) => !hadBug(run));
   // Prefer a clean run: a check that ended in a different violation may have hidden this one.
-  const passed = earlierRuns.findLast(wasClean) ?? earlierRuns.findLast((run) => hasRerunCheck(first, run));
+  const passed =
+    earlierRuns.findLast(wasClean) ??
+    earlierRuns.findLast((run) => hasRerunCheck(first, run)) ??
+    // A short run may have had no time for this check. The command that bisects verifies its commit first.
+    earlierRuns.findLast((run) => nightlyOutcomeOf(run) === 'pass' && testsSameSystem(run));
   return { lastPassed: passed === undefined ? null : testedCommitOf(passed), firstFailed };
 }
 
@@ -48,7 +55,7 @@ export function describeRange({ lastPassed, firstFailed }: CommitRange): string 
   const failed = `first failed at ${firstFailed.commit} (${firstFailed.date})`;
   const isDirty = !isCommit(lastPassed?.commit ?? null) || !isCommit(firstFailed.commit);
   return lastPassed === null
-    ? `${failed}; no earlier commit is known to pass this check`
+    ? `${failed}; no earlier commit is known to pass`
     : `last passed at ${lastPassed.commit} (${lastPassed.date}), ${failed}${isDirty ? NO_BISECT : ''}`;
 }
 

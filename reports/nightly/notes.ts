@@ -19,7 +19,7 @@ import type { NightlyPage } from './page-data.ts';
 import { type EarlierFailure, isExcused } from './trends.ts';
 
 export interface NightlyNote {
-  readonly label: 'no verdict' | 'not shrunk' | 'expected' | 'still open' | 'closed' | 'not tested';
+  readonly label: 'no verdict' | 'not finished' | 'not shrunk' | 'expected' | 'still open' | 'closed' | 'not tested';
   /** It counts the entries for which it has no room. */
   readonly line: string;
   /** Everything in full. Empty if that would only repeat the line. */
@@ -48,7 +48,7 @@ export function listNightlyNotes({ run, failures, open, closed, gaps }: NightlyP
       : `${title}, ${describeExpected(failure.expected).replace('expected ', '')}`;
   });
   return [
-    buildNote('no verdict', withoutVerdict),
+    buildNote(run.interrupted ? 'not finished' : 'no verdict', withoutVerdict),
     buildNote('not shrunk', describeUnshrunk(failures)),
     buildNote('expected', [
       ...describeUnreadStacks(run),
@@ -86,7 +86,7 @@ function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNo
   const allGaps = [...gaps, ...new Set(items.flatMap(({ omissions = [] }) => omissions))];
   return buildNote(
     'not tested',
-    [...describeOmittedItems(run), ...allGaps.map(abridgeGap), ...(hasCanary ? [] : ['the checker (no canary)'])],
+    [...describeOmittedItems(run), ...allGaps, ...(hasCanary ? [] : ['the checker (no canary)'])],
     [
       ...allGaps,
       ...(hasCanary ? [] : [NO_CANARY_ADVICE]),
@@ -98,12 +98,6 @@ function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNo
     nightlyOutcomeOf(run) === 'pass' ? GAPS_CHARS_MAX.pass : GAPS_CHARS_MAX.otherwise,
   );
 }
-
-/** Cuts a gap's closing explanation, or shortens its list of names, to leave room for the other gaps. */
-const abridgeGap = (gap: string): string =>
-  gap
-    .replace(/, (so|not counting) .*/, '')
-    .replace(/(?<=: )[\w-]+(, [\w-]+)+$/, (list) => keepFirst(list.split(', '), NAMES_MAX).join(', '));
 
 function buildNote(
   label: NightlyNote['label'],

@@ -37,11 +37,13 @@ function describeResult(run: NightlyRun): string {
     groups.filter((group) => group.some(({ outcome, isExpected }) => outcome === wanted && !isExpected));
   const missedCanaries = select('broken').filter((group) => group.some(({ kind }) => kind === 'canary')).length;
   const skipped = items.filter(({ outcome }) => outcome === null).length;
+  const unfinished = run.interrupted ? select('unknown').filter(([item]) => !item?.fingerprint).length : 0;
   const problems = [
     ...describeViolations(select('violation')),
     ...countIfAny(missedCanaries, 'canary not caught', 'canaries not caught'),
     ...countIfAny(select('broken').length - missedCanaries, 'error'),
-    ...countIfAny(select('unknown').length, 'undecided result'),
+    ...countIfAny(select('unknown').length - unfinished, 'undecided result'),
+    ...countIfAny(unfinished, 'check not finished', 'checks not finished'),
     ...countIfAny(select('vacuous').length, 'inconclusive result'),
     ...(skipped === 0 ? [] : [`${skipped} of ${pluralize(items.length, 'check')} not run`]),
   ];

@@ -55,11 +55,11 @@ export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
   const parts = [
     `${SUMMARY_HEAD}${nightlyOutcomeOf(run).toUpperCase()}${progress}`,
     escapeMarkdown(formatNightlyHeadline(run)),
-    ...notes.map(({ label, line }) => formatLabelled(label, line)),
     ...formatFailures(unexpected),
     unexpected.some(({ sightings }) => sightings.some(({ item }) => item.bundle !== null))
       ? `Run the commands in the project, with these results in ${formatCodeSpan(out)}.`
       : '',
+    ...notes.map(({ label, line }) => formatLabelled(label, line)),
     ...fold('All results', [
       formatTallyTable(page),
       ...formatFailures(failures.filter(({ state }) => state === 'expected')),

@@ -36,12 +36,9 @@ export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'st
       : item.kind === 'corpus'
         ? runCorpusItem(item, context)
         : runTrialItem(item, context));
-    // An item that an interruption cut short is unknown, not broken: the harness did nothing wrong.
-    return [
-      options.signal.aborted && result.outcome === 'broken'
-        ? { ...result, outcome: 'unknown', fingerprint: null }
-        : result,
-    ];
+    // An item that an interruption cut short is no failure, unless it had already shown a violation.
+    const isUnfinished = options.signal.aborted && result.outcome !== 'pass' && result.outcome !== 'violation';
+    return [isUnfinished ? { ...result, outcome: 'unknown', fingerprint: null } : result];
   } catch (error) {
     return [buildFailedResult(item, reasonFor(error), options.signal.aborted)];
   } finally {

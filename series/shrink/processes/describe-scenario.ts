@@ -75,13 +75,19 @@ function nounOf(fault: ScheduledFault): string {
   return delaysMessages(fault) ? 'delay' : (faultTraits(fault).words?.noun ?? 'fault');
 }
 
+/** Another node may lead in the next run, so a reader must know that it was the leader. */
+function nameByRole(node: string, { facts: { leaders = [] } }: FaultRecord): string {
+  if (!leaders.includes(node)) return node;
+  return `${leaders.length === 1 ? 'the' : 'a'} leader (${node})`;
+}
+
 function describeFaultStep(fault: ScheduledFault, record: FaultRecord | undefined): string {
   const { kind, durationNs, until, lingerNs } = fault;
   const linger = lingerNs ? `${formatTime(lingerNs)} after ` : '';
   const length = until === undefined ? `for ${formatTime(durationNs)}` : `until ${linger}another node leads`;
   const summary = record?.facts.summary;
   if (record === undefined || summary === undefined) return `apply the fault "${kind}" ${length}`;
-  const nodes = joinWithAnd(record.targets);
+  const nodes = joinWithAnd(record.targets.map((node) => nameByRole(node, record)));
   const { words } = faultTraits(record);
   if (words !== null) {
     const downtime =

@@ -55,7 +55,7 @@ describe.each([
   });
 
   it('hides nothing that qualifies a pass', () => {
-    for (const words of ['ticket 12', 'Acknowledged write lost', 'no canary', 'no hunt', 'corpus/x and 99 more'])
+    for (const words of ['ticket 12', 'Acknowledged write lost', 'no canary', 'no hunt', '100 checks such as corpus/x'])
       expect(show(qualifiedPass)).toContain(words);
   });
 

@@ -22,7 +22,7 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
   const folder = createTemporaryFolder();
 
   it.each([
-    { bugs: ['ack-at-append'], code: 1, says: 'no longer fails as recorded, but a nearby seed' },
+    { bugs: ['ack-at-append'], code: 1, says: 'still fails, in a nearby seed' },
     { bugs: [], code: 0, says: 'no violation any more, nor on nearby seeds' },
   ])('tries nearby seeds, with the bugs $bugs', async ({ bugs, code, says }) => {
     const entry = { name: 'entry', oracle: ORACLE, commit: null, spec: { ...SHRUNK, bugs } };
