@@ -3,6 +3,7 @@
 import type { NightlyRun } from '../history/store/nightly-run.ts';
 import { type NightlyRunLog, openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { TrialFilter } from '../history/store/trial-listing.ts';
+import { titlePartsOf } from '../reports/nightly/failure-text.ts';
 import { outcomeOfSystem, resolveSystemName, systemsOf } from '../reports/nightly/systems.ts';
 import { Problem } from './problem.ts';
 
@@ -55,14 +56,13 @@ export function filterNightlyRuns(
   filter: Pick<TrialFilter, 'outcome' | 'anomaly' | 'system'>,
 ): NightlyRun[] {
   const { outcome, anomaly, system } = filter;
-  // A fingerprint's title begins with the anomaly, followed by a message or the system.
-  const isAnomaly = (title = ''): boolean =>
-    [' (', ': '].some((separator) => title.toLowerCase().startsWith(anomaly?.toLowerCase() + separator));
+  const isAnomaly = (name: string): boolean => name.toLowerCase() === anomaly?.toLowerCase();
   return runs.filter(
     (run) =>
       (system === undefined || systemsOf(run).includes(resolveSystemName(run, system))) &&
       (outcome === undefined ||
         outcomeOfSystem(run, system === undefined ? null : resolveSystemName(run, system)) === outcome) &&
-      (anomaly === undefined || run.items.some(({ fingerprint }) => isAnomaly(fingerprint?.title))),
+      (anomaly === undefined ||
+        run.items.some(({ fingerprint }) => fingerprint && isAnomaly(titlePartsOf(fingerprint).name))),
   );
 }

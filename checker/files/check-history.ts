@@ -49,10 +49,12 @@ export async function checkHistory(
   };
   const placeOf = (index: number): string | null => describeLocation(index, history);
   // Report an invalid history as an error in the file, not as a checker failure.
-  const reportInvalid = ({ operation, message }: Error & { readonly operation: number | null }): CheckedFile => {
+  const reportInvalid = (error: Error & { readonly operation: number | null }): CheckedFile => {
+    const { operation, message } = error;
     const location = operation === null ? null : placeOf(operation);
-    const error = [file, location ?? [], message].flat().join(': ');
-    return { ...buildBrokenResult(file, error, performance.now() - startedMs), ...fileFields };
+    const problem = [location ?? [], message].flat().join(': ');
+    const refusal = { problem, suggestedModel: error instanceof ModelError ? error.suggestedModel : undefined };
+    return { ...buildBrokenResult(file, `${file}: ${problem}`, performance.now() - startedMs), ...fileFields, refusal };
   };
   if (options.holdMs && lacksRealTimes(operations, notation)) return reportInvalid(new ModelError(NEEDS_REAL_TIMES));
   const hasResultField = parseSummary === undefined || parseSummary.fields.result !== undefined;

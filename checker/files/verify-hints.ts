@@ -7,7 +7,6 @@
 import { formatColumns, formatColumnsOption, guessFieldNames } from '../../history/formats/dialect/columns.ts';
 import { PAIRS_NOTE } from '../../history/formats/dialect/dialect.ts';
 import { FIELD } from '../../history/formats/dialect/field-names.ts';
-import { isBuiltInModel } from '../models/registry.ts';
 import type { CheckedFile } from './checked-file.ts';
 import type { Reread } from './rereading.ts';
 import { needsClientNames } from './unnamed-clients.ts';
@@ -18,13 +17,12 @@ export async function verifyHints(checked: CheckedFile, reread: Reread): Promise
   const whyNotJudged = async (flags: Parameters<Reread>[0]): Promise<string | null> => {
     const result = await reread(flags);
     if (result === null) return 'not tried';
-    const problem = result instanceof Error ? result.problem : result.error?.replace(`${result.file}: `, '');
-    return problem === undefined ? null : `not enough: ${problem}`;
+    const problem = result instanceof Error ? result.problem : (result.refusal?.problem ?? result.error);
+    return problem === null ? null : `not enough: ${problem}`;
   };
   if (verdict === null) {
-    // The flag is taken from the message's text, because an error from a user's model may suggest one too.
-    const model = error?.match(/--model ([\w-]+)/)?.[1];
-    const why = model !== undefined && isBuiltInModel(model) ? await whyNotJudged({ model }) : null;
+    const model = checked.refusal?.suggestedModel;
+    const why = model === undefined ? null : await whyNotJudged({ model });
     return why === null ? checked : { ...checked, error: `${error} (${why})` };
   }
   const whyNoTuples = checked.notes.includes(PAIRS_NOTE) ? await whyNotJudged({ tuples: true }) : null;

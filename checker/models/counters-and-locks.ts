@@ -42,7 +42,9 @@ export const counterModel: HistoryModel = {
   expectedForm({ f, result }) {
     if (f !== 'read' && f !== 'add-and-get') return null;
     if (typeof result === 'number' || (f === 'read' && result === null)) return null;
-    return isBigNumber(result) ? 'a number, but this has too many digits; --model pn-counter is exact' : 'a number';
+    return isBigNumber(result)
+      ? { text: 'a number, but this has too many digits; --model pn-counter is exact', model: 'pn-counter' }
+      : 'a number';
   },
   alternatives: [suggestEventualModel('pn-counter')],
   explainers: { byRecounting: confirmByRecounting, classifyCore: classifyCounterCore },
@@ -124,6 +126,7 @@ function requireExactSums(operations: readonly Operation[]): void {
     throw new ModelError(
       'these amounts have too many digits for the model counter to add them exactly; --model pn-counter is exact, but judges only final reads',
       index,
+      'pn-counter',
     );
   };
   const sums = new Map<string | null, { size: number; places: number }>();

@@ -20,11 +20,20 @@ import type { ModelTraits } from './traits.ts';
 export class ModelError extends Error {
   override readonly name = 'ModelError';
   readonly operation: number | null;
+  /** The built-in model that the message recommends instead. */
+  readonly suggestedModel: string | undefined;
 
-  constructor(message: string, operation: number | null = null) {
+  constructor(message: string, operation: number | null = null, suggestedModel?: string) {
     super(message);
     this.operation = operation;
+    this.suggestedModel = suggestedModel;
   }
+}
+
+/** An expected form whose text recommends another model, which takes the answer as it is. */
+export interface FormWithSuggestion {
+  readonly text: string;
+  readonly model: string;
 }
 
 /** An operation in the checker's form. `output` is undefined if the result is unknown. */
@@ -86,7 +95,7 @@ export interface NamedModel {
    * For a successful operation whose answer has the wrong form, what was expected, such as "a number"; otherwise null.
    * The model never gets such an answer: see malformed.ts.
    */
-  expectedForm(operation: Operation): string | null;
+  expectedForm(operation: Operation): string | FormWithSuggestion | null;
   readonly alternatives?: readonly AlternativeInterpretation[];
   /**
    * The options that it uses; others are refused. `isolation`, `sessions` and `jobs` mean that `--expect` may name an

@@ -123,6 +123,7 @@ function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialDat
     script: formatScriptSteps(data, BRIEF_STEPS_MAX),
     notes: [
       ...labelRows('note', isPass ? [] : caveats),
+      ['note', describeCommonError(data)],
       ['figures', isPass && !flags.verbose && figures && summarizeFigures(figures)],
       ['hint', isTooShortForFaults(trial) && 'a longer trial gives each kind of fault more chances: --time 30s'],
       // The commands that examine a failure take this name, and users' scripts read it here.
@@ -144,7 +145,6 @@ function listCaveats(data: TrialData): string[] {
       ['totals-unjudged', 'totals-assumed', 'holds-unjudged', 'release-assumed'].includes(code) ? text : [],
     ),
     ...describeUndecidedKeys(verdict),
-    describeCommonError(data),
     outcome === 'pass' && coverage?.independentNodes && INDEPENDENT_NODES,
   ];
   if (outcome === 'violation')

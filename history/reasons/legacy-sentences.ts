@@ -69,6 +69,16 @@ export function parseLegacyReason(text: string): { code: string; data: { [field:
   return { code: 'other', data: { cause: text }, text };
 }
 
+/** Splits "Crash: out of memory (raft)", for an old fingerprint that lacks `titleParts`. */
+export function parseLegacyTitle(title: string, hasMessage: boolean) {
+  const [, text = title, system = ''] = /^(.*) \(((?:[^()]|\([^()]*\))*)\)$/s.exec(title) ?? [];
+  const [name = '', ...message] = hasMessage ? text.split(': ') : [text];
+  return { name, message: message.join(': '), system };
+}
+
+/** The sentence of an old item of a nightly run, which lacks a `finding` and may begin with the failure's name. */
+export const parseLegacyHeadline = (sentence: string, name: string): string => sentence.replace(`${name}: `, '');
+
 /** The traits of an imported history that was stored with its notes only. */
 export function parseLegacyTraits(notes: readonly string[]): FileTraits {
   const has = (pattern: RegExp): boolean => notes.some((note) => pattern.test(note));

@@ -16,6 +16,15 @@ export function because<Code extends ReasonCode>(code: Code, ...args: Parameters
   return { code, data, text: SENTENCES[code](data as never) };
 }
 
+/** The same reason, worded with other data. Not for stored reasons, whose code or data may be another version's. */
+export function reword(
+  { code, data }: Reason,
+  changes: { readonly subject?: string; readonly advice?: string },
+): Reason {
+  const changed = { ...data, ...changes };
+  return { code, data: changed, text: SENTENCES[code as ReasonCode](changed as never) };
+}
+
 /** Carries a reason to the code that ends the trial. */
 export class ReasonError extends Error {
   readonly reason: Reason;

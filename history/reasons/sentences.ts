@@ -13,53 +13,65 @@ type StringFields<Field extends string> = { readonly [field in Field]: string };
 type NumberFields<Field extends string> = { readonly [field in Field]: number };
 
 /** A command that falls back to processes by itself leaves this advice out. */
-export const TRY_PROCESSES = '; try --world processes';
+const TRY_PROCESSES = '; try --world processes';
+type Advice = Partial<StringFields<'advice'>>;
+
+/** A sentence that begins with a node. `subject` replaces the node's name, and is empty if the reader knows it. */
+const aboutNode =
+  <Data>(predicate: (data: Data) => string) =>
+  (data: Data & StringFields<'node'> & Partial<StringFields<'subject'>>): string =>
+    [data.subject ?? `node ${data.node}`, predicate(data)].filter((part) => part !== '').join(' ');
 
 export const SENTENCES = {
   /** An unforeseen error, or a message of a user-defined model. */
   other: ({ cause }: StringFields<'cause'>) => cause,
 
   // Nodes
-  'node-exited': ({ node, name, cause }: StringFields<'node' | 'name' | 'cause'>) =>
-    `node ${node} exited unexpectedly (${name}): ${cause}`,
-  'program-exited': ({
-    node,
-    program,
-    name,
-    output,
-    role,
-    advice,
-  }: StringFields<'node' | 'program' | 'name' | 'cause' | 'output'> & Partial<StringFields<'role' | 'advice'>>) =>
-    `node ${node} exited unexpectedly (${program}: ${name}); ${role ? `if it may exit without ${role}, name that role in its "after"; ` : ''}${advice ? `${advice}; ` : ''}${output}`,
-  'node-halted': ({ node, name, cause }: StringFields<'node' | 'name' | 'cause'>) =>
-    `node ${node} halted (${name}): ${cause}`,
+  'node-exited': aboutNode(
+    ({ name, cause }: StringFields<'name' | 'cause'>) => `exited unexpectedly (${name}): ${cause}`,
+  ),
+  'program-exited': aboutNode(
+    ({
+      program,
+      name,
+      output,
+      role,
+      advice,
+    }: StringFields<'program' | 'name' | 'cause' | 'output'> & Partial<StringFields<'role' | 'advice'>>) =>
+      `exited unexpectedly (${program}: ${name}); ${role ? `if it may exit without ${role}, name that role in its "after"; ` : ''}${advice ? `${advice}; ` : ''}${output}`,
+  ),
+  'node-halted': aboutNode(({ name, cause }: StringFields<'name' | 'cause'>) => `halted (${name}): ${cause}`),
   'node-ended': ({ node, name, said }: StringFields<'node' | 'name' | 'said'>) =>
     `${node} ended by itself: ${name}: ${said}`,
   'node-threw': ({ node, cause }: StringFields<'node' | 'cause'>) => `${node} threw: ${cause}`,
   'node-looped': ({ node, place }: StringFields<'node' | 'place'>) => `${node} loops forever at ${place}`,
-  'node-not-started': ({ node, cause }: StringFields<'node' | 'cause'>) =>
-    `node ${node} could not be started: ${cause}`,
-  'start-denied': ({ node, name, output }: StringFields<'node' | 'name' | 'output'>) =>
-    `node ${node} was denied access, probably by the AppArmor profile ${name}: allow the results folder (--store) in /etc/apparmor.d/local/${name}, ` +
-    `and run apparmor_parser -r /etc/apparmor.d/${name}; ${output}`,
-  'node-not-ready': ({
-    node,
-    why,
-    output,
-    advice,
-  }: StringFields<'node' | 'why' | 'output'> & Partial<StringFields<'advice'>>) =>
-    `node ${node} ${why}; ${advice ? `${advice}; ` : ''}${output}`,
-  'node-escaped': ({ node, how }: StringFields<'node' | 'how'>) =>
-    `node ${node} ${how}: the command must stay in the foreground, so that faults reach the server`,
-  'node-out-of-reach': ({ node, pids }: StringFields<'node' | 'pids'>) =>
-    `node ${node} started processes as another user, which Ordeal may not kill (${pids}): end them, and run the node as your own user`,
-  'member-stayed-out': ({ node, output }: StringFields<'node' | 'output'>) =>
-    `node ${node} was removed, added again with its old data, and then exited with code 0: if a member must return empty, ` +
-    `give "starts.join" in YAML, or "admin.startsEmpty" in a system file; ${output}`,
+  'node-not-started': aboutNode(({ cause }: StringFields<'cause'>) => `could not be started: ${cause}`),
+  'start-denied': aboutNode(
+    ({ name, output }: StringFields<'name' | 'output'>) =>
+      `was denied access, probably by the AppArmor profile ${name}: allow the results folder (--store) in /etc/apparmor.d/local/${name}, ` +
+      `and run apparmor_parser -r /etc/apparmor.d/${name}; ${output}`,
+  ),
+  'node-not-ready': aboutNode(
+    ({ why, output, advice }: StringFields<'why' | 'output'> & Partial<StringFields<'advice'>>) =>
+      `${why}; ${advice ? `${advice}; ` : ''}${output}`,
+  ),
+  'node-escaped': aboutNode(
+    ({ how }: StringFields<'how'>) =>
+      `${how}: the command must stay in the foreground, so that faults reach the server`,
+  ),
+  'node-out-of-reach': aboutNode(
+    ({ pids }: StringFields<'pids'>) =>
+      `started processes as another user, which Ordeal may not kill (${pids}): end them, and run the node as your own user`,
+  ),
+  'member-stayed-out': aboutNode(
+    ({ output }: StringFields<'output'>) =>
+      `was removed, added again with its old data, and then exited with code 0: if a member must return empty, ` +
+      `give "starts.join" in YAML, or "admin.startsEmpty" in a system file; ${output}`,
+  ),
   'node-not-deterministic': ({ place, problem }: StringFields<'place' | 'problem'>) => `${place}: ${problem}`,
   'messages-stalled': ({ share }: StringFields<'share'>) =>
     `this machine could not carry the nodes' messages in time (they stood still for ${share} of the trial): lower the rate or the number of nodes, or send fewer messages`,
-  'node-broke-protocol': ({ node, how }: StringFields<'node' | 'how'>) => `node ${node} ${how}`,
+  'node-broke-protocol': aboutNode(({ how }: StringFields<'how'>) => how),
   'sanitizer-report': ({
     node,
     tool,
@@ -75,9 +87,11 @@ export const SENTENCES = {
   'key-undeclared': ({ name, key }: StringFields<'name' | 'key'>) =>
     `the answers contradict each other, but the argument of ${name} holds "${key}", which may be a key. In a running ` +
     `cluster, keys get a prefix: say in the workload's "operations" where the keys of ${name} are`,
-  'call-interrupted': ({ node, output }: StringFields<'node' | 'output'>) =>
-    `node ${node} exited after a signal interrupted a system call that Ordeal's watch on its connections held: ` +
-    `${ADD_NAMESPACES}, which needs no watch; it wrote: ${output}`,
+  'call-interrupted': aboutNode(
+    ({ output }: StringFields<'output'>) =>
+      `exited after a signal interrupted a system call that Ordeal's watch on its connections held: ` +
+      `${ADD_NAMESPACES}, which needs no watch; it wrote: ${output}`,
+  ),
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',
@@ -85,7 +99,9 @@ export const SENTENCES = {
   // Programs in the simulator
   'simulator-unavailable': ({ cause }: StringFields<'cause'>) =>
     `programs cannot be simulated on this machine: ${cause}`,
-  'program-unfit': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}${TRY_PROCESSES}`,
+  'program-unfit': aboutNode(
+    ({ how, advice = TRY_PROCESSES }: StringFields<'name' | 'how'> & Advice) => `${how}${advice}`,
+  ),
   'call-refused': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}`,
   'call-tolerated': ({ node, how }: StringFields<'node' | 'name' | 'how'>) =>
     `node ${node} ${how}, but its first start succeeded all the same`,
@@ -101,14 +117,14 @@ export const SENTENCES = {
     `the simulator may be at fault, so try ${flags}: ${calls}. ${comparison} The failure: ${failure}`,
   'file-outlasts-trial': ({ node, file }: StringFields<'node' | 'file'>) =>
     `node ${node} wrote to ${file}, which outlasts a trial and may change the next one; keep its data in its "directory"`,
-  'program-ran-away': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
+  'program-ran-away': aboutNode(({ how }: StringFields<'name' | 'how'>) => `${how}, and was stopped`),
   'program-unrepeatable': (data: StringFields<'difference'> & Partial<StringFields<'suspect' | 'cause'>>) =>
     `the program ran differently with the same seed (${data.difference}): ${data.suspect ? `${data.suspect}. Or ` : ''}` +
     (data.cause ??
       "it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory"),
-  'worlds-disagree': ({ failure }: StringFields<'name' | 'failure'>) =>
+  'worlds-disagree': ({ failure, advice = TRY_PROCESSES }: StringFields<'name' | 'failure'> & Advice) =>
     'the worlds disagree, so the simulator may be at fault: without faults, every simulated seed that was tried failed, ' +
-    `and real processes did not (${failure})${TRY_PROCESSES}`,
+    `and real processes did not (${failure})${advice}`,
   'raft-unrecognised': ({ name, advice }: StringFields<'name' | 'advice'>) =>
     `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
   'variable-lacking': ({ names, advice }: StringFields<'name' | 'names' | 'advice'>) =>

@@ -33,6 +33,8 @@ export const fingerprintSchema = z
     outcome,
     /** The title of its report, or its message, and the system: "Stale read (raft)". It is no part of the id. */
     title: text,
+    /** What the title is made of. Records up to 0.4.0 lack this field. */
+    titleParts: z.strictObject({ name: text, message: text, system: text }).optional(),
     /** The code of its reason. An anomaly other than a crash has none. */
     code: name.optional(),
     /** For a violation: the ids that earlier releases gave it, oldest first. Records up to 0.3.0 lack this field. */

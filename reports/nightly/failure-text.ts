@@ -1,12 +1,11 @@
 /** Names and describes a failure of a nightly run, in the same words for the terminal, the summary and the pages. */
 
+import { parseLegacyHeadline, parseLegacyTitle } from '../../history/reasons/legacy-sentences.ts';
 import type { Fingerprint, NightlyItem } from '../../history/store/nightly-run.ts';
 import { truncate } from '../../runtime/text.ts';
 import { capitalize } from '../wording.ts';
 import { rankExamples } from './failure-history.ts';
 
-/** Matches the system at the end of a fingerprint's title, as in "Stale read (raft)". */
-const SYSTEM_SUFFIX = / \((?:[^()]|\([^()]*\))*\)$/;
 const HEADLINE_CHARS_MAX = 400;
 
 interface FailedItems {
@@ -33,26 +32,41 @@ export function describeFailure({ fingerprint, items }: FailedItems): FailureTex
   // A regression comes first, because its name tells the reader which bug is back.
   const example = items.find(({ kind }) => kind === 'corpus') ?? rankExamples(items)[0] ?? (items[0] as NightlyItem);
   const { finding, sentence } = example;
-  const hasMessage = fingerprint.code !== undefined || fingerprint.outcome !== 'violation';
-  const name = finding?.name ?? capitalize(fingerprint.title.replace(hasMessage ? /: .*/s : SYSTEM_SUFFIX, ''));
+  const parts = titlePartsOf(fingerprint);
+  const name = finding?.name ?? capitalize(parts.name);
   // Only violations have a finding, and those of earlier versions do not.
-  const headline = finding?.headline ?? sentence.replace(`${name}: `, '');
+  const headline = finding?.headline ?? parseLegacyHeadline(sentence, name);
   return {
     example,
     place: example.kind === 'replay' ? 'a replay' : example.id,
     name,
     headline: truncate(headline, HEADLINE_CHARS_MAX),
-    title: hasMessage ? failureTitle(fingerprint) : name + (SYSTEM_SUFFIX.exec(fingerprint.title)?.[0] ?? ''),
+    title: hasMessage(fingerprint) ? failureTitle(fingerprint) : formatTitle({ ...parts, name }),
     steps: finding?.steps ?? [],
   };
 }
 
+/** A part that does not apply is empty. */
+export type TitleParts = NonNullable<Fingerprint['titleParts']>;
+
+/** "Crash: out of memory (raft)". */
+export const formatTitle = ({ name, message, system }: TitleParts): string =>
+  [name, message].filter((part) => part !== '').join(': ') + (system === '' ? '' : ` (${system})`);
+
+const hasMessage = ({ code, outcome }: Fingerprint): boolean => code !== undefined || outcome !== 'violation';
+
+export const titlePartsOf = (fingerprint: Fingerprint): TitleParts =>
+  fingerprint.titleParts ?? parseLegacyTitle(fingerprint.title, hasMessage(fingerprint));
+
 /** A fingerprint's title without the outcome, which is shown separately. */
-export function failureTitle({ title, outcome }: Fingerprint): string {
-  return title.startsWith(`${outcome}: `) ? title.slice(outcome.length + 2) : title;
+export function failureTitle(fingerprint: Fingerprint): string {
+  const parts = titlePartsOf(fingerprint);
+  const isNamedAfterOutcome = parts.name === fingerprint.outcome && parts.message !== '';
+  return isNamedAfterOutcome ? formatTitle({ ...parts, name: '' }) : fingerprint.title;
 }
 
-/** For a fingerprint with a code: what its title says between the name and the system. */
-export function messageOf({ title }: Fingerprint): string {
-  return capitalize(truncate(title.replace(SYSTEM_SUFFIX, '').replace(/^.*?: /, ''), HEADLINE_CHARS_MAX));
+/** For a fingerprint with a code. */
+export function messageOf(fingerprint: Fingerprint): string {
+  const { name, message } = titlePartsOf(fingerprint);
+  return capitalize(truncate(message || name, HEADLINE_CHARS_MAX));
 }

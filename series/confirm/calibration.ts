@@ -5,8 +5,8 @@
  * `finish`.
  */
 
-import type { Reason } from '../../history/reasons/reason.ts';
-import { TRY_PROCESSES } from '../../history/reasons/sentences.ts';
+import { type Reason, reword } from '../../history/reasons/reason.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { formatPercent } from '../../runtime/text.ts';
 import { compareAfterWarmUp, findLeftoverFile } from '../../trial/determinism.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -159,8 +159,8 @@ function requireNoLeftoverFile(trial: TrialSummary): void {
   throw new CannotSimulateError(trial.outcome === 'broken' ? `${trial.reasons[0]?.text}; ${reason.text}` : reason.text);
 }
 
-const createRefusal = ({ text }: Reason): CannotSimulateError =>
-  new CannotSimulateError(text.replace(TRY_PROCESSES, ''));
+const createRefusal = (reason: Reason): CannotSimulateError =>
+  new CannotSimulateError(escapeToOneLine(reword(reason, { advice: '' }).text));
 
 /** A client that waits for an answer sends less, so the requests that it should have sent count too. */
 const computeSuccessShare = ({ timeMs, ratePerSecond }: CompleteSpec, { ok, operations }: TrialSummary): number =>

@@ -29,7 +29,11 @@ export interface SimulatorShare {
   limit(executor: SeedExecutor): SeedExecutor;
 }
 
-export function planSimulatorShare(simulated: Hunt, onProcesses: Hunt, limits: HuntLimits): SimulatorShare {
+export function planSimulatorShare(
+  simulated: Hunt,
+  onProcesses: Hunt,
+  limits: Omit<HuntLimits, 'onProgress'>,
+): SimulatorShare {
   const { from, seedsMax: seeds, budgetMs, tally } = limits;
   const isSlow = slowPlanOf(simulated) !== null;
   const seedShare = isSlow ? PROCESS_SHARE : PROCESS_SHARE_OF_QUICK_SEEDS;

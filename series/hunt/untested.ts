@@ -117,7 +117,7 @@ export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
   const sentences = [
     names !== '' && `untested ${names}: in no trial that passed${advice}`,
     untestedMethods.length > 0 && `untested client methods: ${untestedMethods.join(', ')}`,
-    gaps.length > 0 && `gaps     ${gaps.join('; ')}`,
+    gaps.length > 0 && `gaps: ${gaps.join('; ')}`,
   ];
   return [...sentences.filter((sentence) => sentence !== false).map(escapeToOneLine), ...describeLeftOut(leftOut)];
 }

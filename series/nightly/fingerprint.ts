@@ -14,6 +14,7 @@ import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { formatTitle, type TitleParts } from '../../reports/nightly/failure-text.ts';
 import { formatSystemLabel } from '../../reports/tested-system.ts';
 import { anomalyTitleOf, LOSS_TITLES } from '../../reports/trial/sentence/anomaly-sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
@@ -117,14 +118,14 @@ export const listMatchingIds = ({ id, formerIds = [] }: Fingerprint, system: str
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
   return {
-    ...buildFingerprint(outcome, { system }, stablePartsOf(reason), appendMessage(outcome, reason)),
+    ...buildFingerprint(outcome, { system }, stablePartsOf(reason), buildTitle(outcome, reason)),
     code: reason.code,
   };
 }
 
 /** Stands for whatever a failed trial may show besides the anomalies that were found. */
 export const fingerprintOfUnexamined = (context: FingerprintContext): Fingerprint => ({
-  ...buildFingerprint('violation', context, ['unexamined'], 'Not every answer could be examined'),
+  ...buildFingerprint('violation', context, ['unexamined'], buildTitle('Not every answer could be examined')),
   formerIds: [computeFailureId('violation', context.system, ['unexamined'])],
 });
 
@@ -136,7 +137,7 @@ export function fingerprintOfAnomaly(
   const reason = findCrashMessage(anomaly);
   // Without evidence of a loss, a missed write is listed as a stale read.
   const { text, digests } = splitIdentity(identity === STALE_OR_LOST ? STALE_READ : identity);
-  const title = reason ? appendMessage(name, reason) : name;
+  const title = buildTitle(name, reason);
   const byText = buildFingerprint('violation', context, text.split(': '), title);
   const identifiedBy = findIdentityBasis(anomaly);
   const formerId = computeFormerId(anomaly, context.system, (index) => context.operation?.(index));
@@ -162,18 +163,17 @@ function findCrashMessage(anomaly: Anomaly): Reason | null {
   return reason.code === 'program-exited' && frame === '' ? { ...reason, text: String(error) } : reason;
 }
 
-function appendMessage(title: string, { text }: Reason): string {
-  const message = truncate(text.replace(/\s+/g, ' ').trim(), MESSAGE_CHARS_MAX);
-  return message === '' ? title : `${title}: ${message}`;
+function buildTitle(name: string, reason: Reason | null = null): Omit<TitleParts, 'system'> {
+  return { name, message: truncate((reason?.text ?? '').replace(/\s+/g, ' ').trim(), MESSAGE_CHARS_MAX) };
 }
 
 function buildFingerprint(
   outcome: TrialOutcome,
   { system, systemName, storeKey }: FingerprintContext,
   parts: readonly string[],
-  title: string,
+  title: Omit<TitleParts, 'system'>,
 ): Fingerprint {
-  const suffix = system === null ? '' : ` (${formatSystemLabel(system, systemName)})`;
+  const titleParts = { ...title, system: system === null ? '' : (formatSystemLabel(system, systemName) ?? '') };
   const store = typeof storeKey === 'string' ? storeKey : system;
-  return { id: computeFailureId(outcome, store, parts), outcome, title: `${title}${suffix}` };
+  return { id: computeFailureId(outcome, store, parts), outcome, title: formatTitle(titleParts), titleParts };
 }

@@ -60,6 +60,7 @@ export const fingerprintSchema = z
     id: z.string(),
     outcome: outcomeSchema,
     title: z.string(),
+    titleParts: z.strictObject({ name: z.string(), message: z.string(), system: z.string() }).optional(),
     code: z.string().optional(),
     formerIds: z.array(z.string()).optional(),
     standsAlone: z.boolean().optional(),

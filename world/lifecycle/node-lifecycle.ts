@@ -8,7 +8,7 @@
  */
 
 import type { Json } from '../../history/operation.ts';
-import { because, type Reason } from '../../history/reasons/reason.ts';
+import { because, type Reason, reword } from '../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import type { HostedStatus } from '../hosted-node.ts';
 import { buildNodeEvent } from '../node-event.ts';
@@ -338,11 +338,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
   /** Returns the reason's text for the node's events, which name the node already. */
   #recordFailure(reason: Reason): string {
     this.lastFailure = reason;
-    return this.#stripNodeName(reason);
-  }
-
-  #stripNodeName({ text }: Reason): string {
-    return text.replace(`node ${this.#id} `, '');
+    return reword(reason, { subject: '' }).text;
   }
 
   /** A failed first start is reported by the world's start instead. */

@@ -194,7 +194,7 @@ function describeHunt(
     clauses.push(`${untested.join(', ')} took effect in no trial that passed`);
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
   if (outcome === 'pass' || (outcome === 'violation' && counts.new === 0))
-    clauses.push(...describeOmissions(parts.main, tally).map((sentence) => sentence.replace(/ {2,}/, ': ')));
+    clauses.push(...describeOmissions(parts.main, tally));
   if (tally.hardlyServed) clauses.push(HARDLY_SERVED_MESSAGE);
   if (parts.unsimulated !== undefined) clauses.push(describeNotSimulated(parts.unsimulated));
   if (tally.interrupted) clauses.push('interrupted');

@@ -4,7 +4,7 @@
  * store.
  */
 
-import { because, type Reason } from '../../../history/reasons/reason.ts';
+import { because, type Reason, reword } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';
 import { describeExit, findExitCauseLine } from '../../../world/processes/supervisor/exit-output.ts';
 import type { ProgramEnding } from '../../../world/simulator/programs/ending.ts';
@@ -96,5 +96,5 @@ function reasonForEnd({ reason, exit }: ProgramEnding, place: string): Reason {
       words: exit.output.length === 0 ? '' : findExitCauseLine(exit.output),
     });
   if (reason.data.name === 'spin') return because('code-spun', { place });
-  return { ...reason, text: reason.text.replace(`node ${reason.data.node}`, 'the system file or its client') };
+  return reword(reason, { subject: 'the system file or its client' });
 }

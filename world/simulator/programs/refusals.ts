@@ -5,7 +5,7 @@
  */
 
 import { constants } from 'node:os';
-import { because, type Reason } from '../../../history/reasons/reason.ts';
+import { because, type Reason, reword } from '../../../history/reasons/reason.ts';
 import type { RefusedCall } from '../../refused-call.ts';
 import type { NodeId } from '../../world.ts';
 import { findSyscallName } from './build.ts';
@@ -90,7 +90,7 @@ export class RefusalLog {
     if (this.#hasBeenReady(node) || !['program-exited', 'node-not-ready'].includes(failure.code)) return failure;
     const latest = this.list().find((call) => call.node === node);
     if (latest !== undefined) {
-      const how = `${failure.text.replace(`node ${node} `, '')}; before that it ${latest.how}`;
+      const how = `${reword(failure, { subject: '' }).text}; before that it ${latest.how}`;
       return because('program-unfit', { node, name: latest.name, how });
     }
     const calls = this.#entriesOf(node).map(({ number }) => findSyscallName(number));
