@@ -9,12 +9,14 @@
  * With `--world simulator` there is no fallback, so a failed determinism check is an error.
  */
 
+import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { chooseDate } from '../../trial/spec/date.ts';
 import { namedSystem, type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
+import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
@@ -120,8 +122,9 @@ async function planBothWorlds(target: HuntTarget, runner: Runner, options: HuntP
   const needsSimulator = onProcesses.target.faults?.length !== target.faults?.length;
   // The first seed will show what is wrong with the system's file.
   if (tally.outcome === 'broken') return { main: onProcesses };
-  const tooShort = namedSystem(target).runsServers && !needsSimulator ? whyTooShort(options) : null;
-  if (tooShort !== null) return { main: onProcesses, unsimulated: tooShort };
+  const obstacle = namedSystem(target).runsServers && !needsSimulator ? prepareSimulatedServers(options) : null;
+  if (obstacle !== null) return { main: onProcesses, unsimulated: obstacle };
+  const leftMs = budgetMs - tally.effort.wallMs;
   const { workloads, leftOut } = onProcesses.plan;
   try {
     const { hunt, refusal } = await planTraced(target, runner, {
@@ -129,7 +132,7 @@ async function planBothWorlds(target: HuntTarget, runner: Runner, options: HuntP
       workloads,
       unfitWorkloads: Object.fromEntries(Object.entries(leftOut).filter(([name]) => WORKLOADS.has(name))),
       mayFallBack: true,
-      limitMs: Math.max(CALIBRATION_MIN_MS, needsSimulator ? budgetMs : budgetMs * CALIBRATION_SHARE),
+      limitMs: Math.max(CALIBRATION_MIN_MS, needsSimulator ? leftMs : leftMs * CALIBRATION_SHARE),
     });
     return refusal === null ? { main: hunt, onProcesses } : { main: onProcesses, unsimulated: refusal };
   } catch (error) {
@@ -139,10 +142,18 @@ async function planBothWorlds(target: HuntTarget, runner: Runner, options: HuntP
   }
 }
 
-function whyTooShort({ budgetMs = Infinity, seedsMax = Infinity }: HuntPartsOptions): string | null {
+/** Returns why calibration is not worth trying, or else null. */
+function prepareSimulatedServers({ budgetMs = Infinity, seedsMax = Infinity, tally }: HuntPartsOptions): string | null {
   const least = SIMULATED_SERVERS_MIN;
   if (budgetMs < least.budgetMs) return `the hunt has less than ${least.budgetMs / 1000} s`;
-  return seedsMax < least.seeds ? `the hunt has fewer than ${least.seeds} seeds` : null;
+  if (seedsMax < least.seeds) return `the hunt has fewer than ${least.seeds} seeds`;
+  try {
+    // Otherwise the first calibration on a machine would spend its time on the compiler, and call the store too slow.
+    ensureTracerBuilt();
+  } catch (error) {
+    return because('simulator-unavailable', { cause: reasonFor(error).text }).text;
+  }
+  return budgetMs - tally.effort.wallMs < least.budgetMs / 2 ? 'planning has left too little of the budget' : null;
 }
 
 /** For the part on processes of a hunt in both worlds: leaves out the named faults that only the simulator has. */

@@ -66,10 +66,10 @@ describe('the plan of a night', () => {
     expect(items.reduce((sum, { estimateMs }) => sum + estimateMs, 0)).toBeLessThan(budgetMs / 2);
   });
 
-  it('keeps room for a trial in a short night, and leaves the hunt of another system a quarter', () => {
+  it('keeps room for a trial in a short night, and leaves the hunt of another system three quarters', () => {
     expect(ids(plan('2026-11-21', 120_000), 'trial')).not.toEqual([]);
     const { items } = planNightlyRun(parseConfig('system: etcd', 'the test'), { date: '2026-11-21', bugs: [] });
-    expect(items.at(-1)).toMatchObject({ kind: 'hunt', share: 0.25 });
+    expect(items.at(-1)).toMatchObject({ kind: 'hunt', share: 0.75 });
   });
 
   it('shortens trials before it leaves a combination out, the mildest first', () => {
@@ -171,8 +171,8 @@ describe('the hunts of several matrices', () => {
       ),
     ).toEqual(
       new Set([
-        { options: weak.set, expect: 'sequential', faults: ['pause'], share: 0.125 },
-        { faults: ['kill'], share: 0.125 },
+        { options: weak.set, expect: 'sequential', faults: ['pause'], share: 0.375 },
+        { faults: ['kill'], share: 0.375 },
       ]),
     );
   });
