@@ -140,7 +140,7 @@ function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialDat
 function listCaveats(data: TrialData): string[] {
   const { verdict } = data;
   const { outcome, coverage } = verdict;
-  const caveats = [
+  const caveats: Row[1][] = [
     ...reasonsOf(verdict).flatMap(({ code, text }) =>
       ['totals-unjudged', 'totals-assumed', 'holds-unjudged', 'release-assumed'].includes(code) ? text : [],
     ),

@@ -98,6 +98,9 @@ export const werePeersSilent = (allowedGaps: readonly string[] = []): boolean =>
 /** Whether the disks hung, for an old record of a kill that lacks `disksHung`. */
 export const didDisksHang = (summary: unknown): boolean => typeof summary !== 'string' || summary.includes('hung');
 
+/** For an old record of a partition, which lacks `briefSummary`. */
+export const parseBriefSummary = (summary: string): string => summary.replace(' (connections cut)', '');
+
 /** Parses "{n1,n2} | {n3}", for an old partition whose evidence names no links. Null unless it had two sides. */
 export function parsePartitionSides(summary: unknown): string[][] | null {
   const match = /^\{([^{}]+)\} \| \{([^{}]+)\}(?: \([^()]*\))?$/.exec(String(summary));

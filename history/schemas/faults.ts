@@ -49,6 +49,8 @@ export const faultParamsSchema = someOf({
 export const faultFactsSchema = someOf({
   /** Such as "n3 killed". Missing if the fault found no target. */
   summary: z.string(),
+  /** The summary without its details, if it has any. */
+  briefSummary: z.string(),
   /** What follows the colon in a name such as "kill:cache". */
   aim: z.string(),
   leaders: names,

@@ -93,6 +93,7 @@ export function blockLinks(
     done({
       targets,
       summary: `${summary}${closesConnections ? ' (connections cut)' : ''}`,
+      ...(closesConnections && { facts: { briefSummary: summary } }),
       evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
       heal: (onHealed) =>
         reopenLinks(changeRule, () =>

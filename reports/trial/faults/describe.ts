@@ -4,6 +4,7 @@ import type { NearbyFaults } from '../../../diagnosis/faults/nearby.ts';
 import { groupPeriodsByFault, SUSPECTS_MAX, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { isStall } from '../../../diagnosis/faults/periods.ts';
+import { parseBriefSummary } from '../../../history/reasons/legacy-sentences.ts';
 import type { Strike } from '../../../history/strikes.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
@@ -32,7 +33,7 @@ function nameFault(period: FaultPeriod, length: 'full' | 'brief'): string {
     return `${kind} fault on ${joinWithAnd(period.targets)}`;
   const hasSides = traits.messages === 'blocked' && !SHAPES_WITHOUT_SIDES.includes(period.params.shape);
   if (!hasSides) return `${kind} fault (${summary})`;
-  return `${kind} ${length === 'brief' ? summary.replace(' (connections cut)', '') : summary}`;
+  return `${kind} ${length === 'brief' ? truncate(period.facts.briefSummary ?? parseBriefSummary(summary), 90) : summary}`;
 }
 
 /** "the kill of n1 and its restart". */

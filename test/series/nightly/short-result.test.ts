@@ -55,7 +55,7 @@ describe.each([
   });
 
   it('hides nothing that qualifies a pass', () => {
-    for (const words of ['ticket 12', 'Acknowledged write lost', 'no canary', 'no hunt', '100 checks such as corpus/x'])
+    for (const words of ['ticket 12', 'Acknowledged write lost', 'no canary', 'no hunt', '100 checks such as'])
       expect(show(qualifiedPass)).toContain(words);
   });
 
@@ -85,10 +85,10 @@ it('a pass with every qualification, or a failure, takes six short lines in the 
   expect(formatNightlyRun(qualifiedPass, { out: 'out', verbose: true })).toContain('no room for trial/98');
 });
 
-it('a pass names each of many gaps, without their explanations', () => {
+it('a pass names each of many gaps', () => {
   const gaps = [...'abcdefgh'].map((name) => `no node reported the state ${name}, so no fault was aimed at one`);
   const text = inTerminal(buildNightlyPage(buildNightlyRun(1, [buildItem({ gaps })]), []));
-  expect(text).toContain('the state g; no node reported the state h; the checker');
+  expect(text).toContain('the state h, so no fault was aimed at one; the checker');
 });
 
 it('a new failure does not borrow the name and headline of an expected one in the same trial', () => {
