@@ -1,7 +1,7 @@
 // Two BullMQ workers that charge for orders, and the Redis that holds their queue. It needs redis-server installed.
 //   npm install bullmq ioredis
-//   npx ordeal hunt --system ./bullmq.mjs --workload jobs --expect exactly-once --set charge=blindly
-//   npx ordeal hunt --system ./bullmq.mjs --workload jobs --expect exactly-once --set charge=once
+//   npx ordeal hunt --system ./bullmq.mjs --world processes --workload jobs --expect exactly-once --set charge=blindly
+//   npx ordeal hunt --system ./bullmq.mjs --world processes --workload jobs --expect exactly-once --set charge=once
 import { Queue } from 'bullmq';
 import { Redis } from 'ioredis';
 import { defineSystem } from 'ordeal';

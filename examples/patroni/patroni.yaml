@@ -1,7 +1,7 @@
 # Patroni: three PostgreSQL servers that choose their leader through etcd. By default, a failover loses writes.
 #   sudo apt-get install patroni postgresql etcd-server python3-etcd python3-psycopg2
-#   npx ordeal hunt --system ./patroni.yaml --budget 5m --no-shrink
-#   npx ordeal hunt --system ./patroni.yaml --budget 5m --no-shrink --set synchronous=true
+#   npx ordeal hunt --system ./patroni.yaml --world processes --budget 5m --no-shrink
+#   npx ordeal hunt --system ./patroni.yaml --world processes --budget 5m --no-shrink --set synchronous=true
 system:
   name: patroni
   options: { synchronous: false }

@@ -1,7 +1,7 @@
 // Redlock: a lease over three Redis servers that know nothing of each other. It needs redis-server installed.
-//   npx ordeal hunt --system ./redlock.mjs
-//   npx ordeal hunt --system ./redlock.mjs --set quorum=any
-//   npx ordeal hunt --system ./redlock.mjs --set servers=forgetful
+//   npx ordeal hunt --system ./redlock.mjs --world processes
+//   npx ordeal hunt --system ./redlock.mjs --world processes --set quorum=any
+//   npx ordeal hunt --system ./redlock.mjs --world processes --set servers=forgetful
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';
 import { defineSystem } from 'ordeal';

@@ -1,7 +1,7 @@
 // Two Express servers in front of PostgreSQL, with a Redis cache. It needs both servers installed.
 //   npm install express pg ioredis
-//   npx ordeal hunt --system ./shop.mjs --set caching=aside
-//   npx ordeal hunt --system ./shop.mjs --set caching=versioned
+//   npx ordeal hunt --system ./shop.mjs --world processes --set caching=aside
+//   npx ordeal hunt --system ./shop.mjs --world processes --set caching=versioned
 import { defineSystem } from 'ordeal';
 
 export default defineSystem({
