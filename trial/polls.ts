@@ -7,10 +7,16 @@
 import { countLeading, groupBy } from '../history/lists.ts';
 import { MS } from '../history/time-units.ts';
 import { isPolledStatus, type NodeEvent } from '../history/trial-records.ts';
-import type { SystemRun } from '../systems/running-system.ts';
+import type { SystemRun, TrialSystem } from '../systems/running-system.ts';
 import type { PolledStatus, PollSummary } from '../world/operator.ts';
 
 const FINAL_POLL_TIMEOUT_NS = 500 * MS;
+
+/** Faults and checks take every node that does not lead for a follower. The record says only what is known. */
+export function toRecordedEvent(event: NodeEvent, system: Pick<TrialSystem, 'reportsOnlyLeadership'>): NodeEvent {
+  const isAssumed = event.role === 'follower' && system.reportsOnlyLeadership?.(event.node);
+  return isAssumed ? { ...event, role: 'not leading' } : event;
+}
 
 export class PollRecord {
   /** The recorded events that end a role. */

@@ -21,7 +21,7 @@ import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import { createMaskingRecorder, maskVerdict } from './masking/record.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
-import { PollRecord } from './polls.ts';
+import { PollRecord, toRecordedEvent } from './polls.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { summarizeShapes } from './shapes/summary.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
@@ -88,6 +88,7 @@ export class TrialRun {
   constructor(spec: CompleteSpec, destination: TrialRecorder, keepsDetails = true) {
     learnSecrets(process.env);
     const recorder = createMaskingRecorder(destination, keepsDetails);
+    const system = systemOf(spec);
     this.spec = spec;
     this.recorder = recorder;
     this.workload = workloadOf(spec);
@@ -97,7 +98,7 @@ export class TrialRun {
         this.#polls.onNodeEvent(event);
         this.#coverage.onNodeEvent(event);
         this.#terms.onNodeEvent(event);
-        recorder.nodeEvent(event);
+        recorder.nodeEvent(toRecordedEvent(event, system));
       },
       logLine: (line) => this.#isSealed || recorder.logLine(line),
       message: (record) => recorder.message(record),
@@ -118,7 +119,7 @@ export class TrialRun {
       invariantBroken: (violation, client) => {
         if (this.#isSealed) return;
         const anomaly = toInvariantAnomaly(violation, client === null ? null : this.#operationOf(client));
-        if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#fallbackAnomalies.push(anomaly);
+        if (system.selfTest?.reportedLast.includes(violation.invariant)) this.#fallbackAnomalies.push(anomaly);
         else {
           this.anomalies.push(anomaly);
           this.#onProblem();
@@ -202,7 +203,8 @@ export class TrialRun {
   /** Completes the record of polled roles. Time passes meanwhile, so take the trial's duration and trace first. */
   async finishPolls(run: SystemRun): Promise<void> {
     this.#isSealed = run.simulated !== null;
-    for (const event of await this.#polls.finish(run)) this.recorder.nodeEvent(event);
+    for (const event of await this.#polls.finish(run))
+      this.recorder.nodeEvent(toRecordedEvent(event, systemOf(this.spec)));
     this.#isSealed = false;
   }
 

@@ -8,10 +8,11 @@ import java.util.regex.Pattern;
 
 /** A client for Ordeal. Each line of input is a request; each gets one line in reply, in any order. */
 public class Client {
-  static final HttpClient STORE = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  static final HttpClient STORE = HttpClient.newBuilder()
+      .version(HttpClient.Version.HTTP_1_1).followRedirects(HttpClient.Redirect.NORMAL).build();
 
   /** Arguments and the result are JSON. A key that was never written must be read as null. */
-  static String perform(String url, String f, List<String> args) throws Exception {
+  static HttpResponse<String> perform(String url, String f, List<String> args) throws Exception {
     var request = HttpRequest.newBuilder(URI.create(url + "/" + Json.text(args.get(0)))).timeout(Duration.ofSeconds(2));
     String change = switch (f) {
       case "write" -> "{\"value\":%s}".formatted(args.get(1));
@@ -21,13 +22,16 @@ public class Client {
     if (change != null) request.PUT(HttpRequest.BodyPublishers.ofString(change));
     var response = STORE.send(request.build(), HttpResponse.BodyHandlers.ofString());
     if (response.statusCode() != 200) throw new IOException("HTTP " + response.statusCode() + ": " + response.body());
-    return response.body();
+    if (change != null && response.request().method().equals("GET")) throw new IOException("redirected to a GET");
+    return response;
   }
 
   static String outcome(String request) {
     try {
       String url = Json.text(Json.field(request, "url")), f = Json.text(Json.field(request, "f"));
-      return "\"ok\":" + perform(url, f, Json.parts(Json.field(request, "args")));
+      var response = perform(url, f, Json.parts(Json.field(request, "args")));
+      // The URL says who answered, after any redirects.
+      return "\"node\":" + Json.quoted(response.uri()) + ",\"ok\":" + response.body().strip();
     } catch (ConnectException error) {
       return "\"fail\":" + Json.quoted(error); // It surely did not happen.
     } catch (Exception error) {

@@ -29,7 +29,7 @@ type request struct {
 var store = http.Client{Timeout: 2 * time.Second, Transport: &http.Transport{MaxIdleConnsPerHost: 100}}
 
 // A key that was never written must be read as null.
-func perform(r request) (json.RawMessage, error) {
+func perform(r request) (*http.Response, error) {
 	url := fmt.Sprint(r.URL, "/", r.Args[0])
 	switch r.F {
 	case "write":
@@ -41,18 +41,23 @@ func perform(r request) (json.RawMessage, error) {
 	}
 }
 
-func call(method, url string, change object) (json.RawMessage, error) {
+func call(method, url string, change object) (*http.Response, error) {
 	var body []byte
 	if change != nil {
 		body, _ = json.Marshal(change)
 	}
 	outgoing, _ := http.NewRequest(method, url, bytes.NewReader(body))
 	response, err := store.Do(outgoing)
-	if err != nil {
-		return nil, err
+	if err == nil && response.Request.Method != method {
+		response.Body.Close()
+		return nil, fmt.Errorf("a redirect turned %s into GET; only 307 and 308 keep the method", method)
 	}
+	return response, err
+}
+
+func readResult(response *http.Response) (json.RawMessage, error) {
 	defer response.Body.Close()
-	body, err = io.ReadAll(response.Body)
+	body, err := io.ReadAll(response.Body)
 	if err == nil && response.StatusCode != http.StatusOK {
 		err = fmt.Errorf("HTTP %d: %s", response.StatusCode, body)
 	}
@@ -60,15 +65,22 @@ func call(method, url string, change object) (json.RawMessage, error) {
 }
 
 func answer(r request) object {
-	result, err := perform(r)
+	var result json.RawMessage
+	reply := object{"id": r.ID}
+	response, err := perform(r)
+	if err == nil {
+		reply["node"] = response.Request.URL.String() // Who answered, after any redirects.
+		result, err = readResult(response)
+	}
 	switch {
 	case err == nil:
-		return object{"id": r.ID, "ok": result}
+		reply["ok"] = result
 	case errors.Is(err, syscall.ECONNREFUSED):
-		return object{"id": r.ID, "fail": err.Error()} // It surely did not happen.
+		reply["fail"] = err.Error() // It surely did not happen.
 	default:
-		return object{"id": r.ID, "unknown": err.Error()} // It may have happened.
+		reply["unknown"] = err.Error() // It may have happened.
 	}
+	return reply
 }
 
 func main() {

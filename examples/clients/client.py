@@ -4,16 +4,24 @@ import json
 import sys
 import threading
 from http.client import HTTPConnection
+from urllib.parse import urljoin, urlsplit
 
 
 def call(request, method, key, change=None):
-    connection = HTTPConnection(request["host"], request["port"], timeout=2)
-    try:
-        connection.request(method, f"/{key}", change and json.dumps(change))
-        response = connection.getresponse()
-        body = response.read().decode()
-    finally:
-        connection.close()
+    url = request["url"] + f"/{key}"
+    for _ in range(10):
+        address = urlsplit(url).netloc
+        connection = HTTPConnection(address, timeout=2)
+        try:
+            connection.request(method, url.partition(address)[2], change and json.dumps(change))
+            response = connection.getresponse()
+            body = response.read().decode()
+        finally:
+            connection.close()
+        if response.status not in (301, 302, 307, 308):
+            break
+        url = urljoin(url, response.getheader("Location"))
+        request["node"] = url  # The reply says who answered.
     if response.status != 200:
         raise RuntimeError(f"HTTP {response.status}: {body}")
     return json.loads(body)
@@ -41,7 +49,7 @@ def answer(request):
         outcome = {"fail": repr(error)}  # It surely did not happen.
     except Exception as error:
         outcome = {"unknown": repr(error)}  # It may have happened.
-    send({"id": request["id"], **outcome})
+    send({"id": request["id"], "node": request["node"], **outcome})
 
 
 send({"ready": list(OPERATIONS)})

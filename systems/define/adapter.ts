@@ -17,6 +17,7 @@ import { withElectionSafetyCheck } from '../one-leader.ts';
 import type { Connection, RunningSystem, StartPlan, SystemObserver } from '../running-system.ts';
 import { withClientProxies } from './behind-proxies.ts';
 import { locateMethod, onStrayError } from './client/client-mistakes.ts';
+import { createNodeFinder } from './client/node-addresses.ts';
 import { TextValues } from './client/text-values.ts';
 import { listOperations, UserConnection } from './client/user-client.ts';
 import { ClientProcess } from './client-program/client-process.ts';
@@ -138,6 +139,7 @@ export async function startAdapter<World extends NodeControl>(
       clientLocation: locateFunction('client'),
       watcher: outageCheck,
       texts: new TextValues(operations),
+      findNode: createNodeFinder([...nodes, ...views.flat()]),
       isDown: (id: string) => world.nodes.includes(id) && !['running', 'paused'].includes(world.view(id).state),
       isJoining: (id: string) => joins?.has(id) === true,
     };

@@ -48,6 +48,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
   const systemAndRoles = [system, ...Object.values(system.roles ?? {})];
   const hasClientProgram = typeof system.client === 'object';
   const capabilities = capabilitiesOf(system);
+  const description = source?.is === 'file' ? source.description : undefined;
   const whyNotSimulated = whyNoSimulator(system, source);
   return {
     name: system.name,
@@ -59,11 +60,15 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
       ...(roles && { max: NODES_OF_ROLES_MAX }),
     },
     roles,
-    program: source?.is === 'file' && source.description ? findProgramName(source.description) : undefined,
+    program: description && findProgramName(description),
     hasClientProgram,
     options: buildOptionsSchema(system.options ?? {}, system),
     // A client program says only at its start whether it answers `status`.
     hasStatus: hasClientProgram || systemAndRoles.some(({ status }) => status !== undefined),
+    reportsOnlyLeadership(node) {
+      const role = roles?.find(({ nodes }) => nodes.includes(node))?.name ?? '';
+      return (description?.roles?.[role]?.status ?? description?.status)?.leader !== undefined;
+    },
     hasAfterHealing: system.afterHealing !== undefined,
     hasTime: systemAndRoles.some(({ time }) => time !== undefined),
     ownFaults: system.faults,

@@ -223,6 +223,7 @@ it.skipIf(lacks('python3'))('a trial prepares a role, joins its nodes, and runs 
       'version: "build-{options.build}"',
       'command: [node, ./store.mjs, --id, "n{number}", --port, "{port}", --peers, "{peers}", --data, "{directory}"]',
       'ready: { output: listens }',
+      'status: { command: [echo, Candidate], leader: Leader }',
       `roles: { db: { count: 3, prepare: ${step('prepare {id}')}, join: ${step('{id} joins {member.id}')} } }`,
       `afterHealing: ${step('healed')}`,
     ),
@@ -233,6 +234,7 @@ it.skipIf(lacks('python3'))('a trial prepares a role, joins its nodes, and runs 
   );
   expect(read(root, 'steps')).toBe('prepare db1\ndb2 joins db1\ndb3 joins db1\nhealed\n');
   expect(read(root, /\S+\.html/.exec(out)?.[0] ?? '')).toContain('build-new');
+  expect(await inProcessShellIn(root)('logs latest', 0)).toContain('not leading');
 });
 
 describe('the example of', () => {

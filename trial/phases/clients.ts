@@ -89,6 +89,8 @@ export class Clients {
   readonly unrecorded: MutableOperation[] = [];
   /** The operations that a late reply has completed, by index, as they were when their clients gave up. */
   readonly timedOut = new Map<number, Operation>();
+  /** For each operation that was redirected, by index, the node that its client had asked. */
+  readonly redirectedFrom = new Map<number, NodeId>();
   /** Undefined if the trial's data is plain. */
   readonly shaped: ShapeFindings | undefined;
   readonly #trial: Omit<TrialContext, 'clients'>;
@@ -97,6 +99,7 @@ export class Clients {
   readonly #leaseHolders: LeaseHolders | null;
   #stopped = false;
   #acceptsLateWrites = true;
+  #haveFinalReadsBegun = false;
   #onIdle: (() => void) | null = null;
 
   constructor(trial: Omit<TrialContext, 'clients'>) {
@@ -180,11 +183,12 @@ export class Clients {
       if (this.#stopped) return;
       const { outcome, result, error } = workload.onCompleted(client.number, invocation, toRecord(answer));
       client.completedAt = Math.max(clock.now(), invokedAt);
-      const completion = { outcome, result, error, completedAt: client.completedAt, node: answer.node };
+      const completion = { outcome, result, error, completedAt: client.completedAt, node: this.#nodeToRecord(answer) };
       if (unrecorded !== null) Object.assign(unrecorded, completion);
       if (client.inFlightIndex !== null) {
         recorded = { index, ...invokeRecord, ...completion };
         this.#record(recorded);
+        if (completion.node !== answer.node) this.redirectedFrom.set(index, answer.node);
       }
       client.inFlightIndex = null;
       this.#leaseHolders?.onAnswer(client.connection, invocation, completion);
@@ -219,7 +223,18 @@ export class Clients {
         const { process } = client;
         client.completedAt = completedAt;
         if (outcome === 'info') this.reconnect(client);
-        const call = { process, f, key, value, invokedAt, outcome, result, error, completedAt, node: answer.node };
+        const call = {
+          process,
+          f,
+          key,
+          value,
+          invokedAt,
+          outcome,
+          result,
+          error,
+          completedAt,
+          node: this.#nodeToRecord(answer),
+        };
         done({ call, answer });
       });
     });
@@ -240,6 +255,7 @@ export class Clients {
    */
   beginFinalReads(): void {
     const { spec } = this.#trial;
+    this.#haveFinalReadsBegun = true;
     this.#acceptsLateWrites = !checksForMissingData(spec) && typeof modelOf(spec) === 'string';
   }
 
@@ -272,6 +288,15 @@ export class Clients {
     const { system } = this.#trial;
     const connection = system.connect(identity);
     return this.shaped === undefined ? connection : withEncoding(connection, this.shaped.encoding, system.world);
+  }
+
+  /**
+   * The history names the node that answered. But the checkers of eventually consistent workloads expect a final read
+   * of each node that it names, and a node may pass that read on. There, the read counts for the node that was asked.
+   */
+  #nodeToRecord({ node, redirectedTo = node }: ClientAnswer): NodeId {
+    if (this.#trial.workload.agreesInMs === null) return redirectedTo;
+    return this.#haveFinalReadsBegun || !this.nodes.includes(redirectedTo) ? node : redirectedTo;
   }
 
   #toRequest(invocation: Invocation): Invocation {

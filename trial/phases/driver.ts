@@ -116,6 +116,8 @@ export interface DriveResult {
   readonly finalReads?: FinalReads;
   /** The operations that a late reply has completed, by index, as they were when their clients gave up. */
   readonly timedOut?: ReadonlyMap<number, Operation>;
+  /** For each operation that was redirected, by index, the node that its client had asked. */
+  readonly redirectedFrom?: ReadonlyMap<number, NodeId>;
   /** The probes after the final reads, which are not in the history. */
   readonly lastProbes?: readonly Operation[];
   /** The messages sent during the main phase, or from its start until the nodes had converged and were read. */
@@ -480,6 +482,7 @@ export class Driver {
     // The preflight of shapes goes on after the client has worked.
     if (clients.shaped?.limits !== undefined) this.#result.isClientUnproven = false;
     if (clients.timedOut.size > 0) this.#result.timedOut = clients.timedOut;
+    if (clients.redirectedFrom.size > 0) this.#result.redirectedFrom = clients.redirectedFrom;
     clients.stop();
     this.#mainPhase.stop();
     this.#onFinished({ ...this.#result, operations: clients.invoked, ok: clients.counts.ok });

@@ -88,7 +88,7 @@ export function withEncoding(connection: Connection, encoding: DataEncoding, wor
       value: (found, key) => encoding.decodeValue(key, found),
     });
     // A client that reads until the connection closes takes half an answer for a whole one. Stored damage shows again.
-    if (typeof result === 'string' && result !== answer.result && isDown(answer.node))
+    if (typeof result === 'string' && result !== answer.result && isDown(answer.redirectedTo ?? answer.node))
       return { ...answer, outcome: 'info', result: null, error: `the node crashed while it answered (${result})` };
     return { ...answer, result };
   };

@@ -108,6 +108,7 @@ export class CoverageCounter {
     const main = selectMainPhase(operations, drive);
     const ok = main.filter(({ outcome }) => outcome === 'ok');
     const answering = new Set(ok.map(({ node }) => node));
+    const serving = new Set([...answering, ...ok.flatMap(({ index }) => drive.redirectedFrom?.get(index) ?? [])]);
     // An interrupted main phase has no end.
     const plannedOperations = Math.round(
       (spec.ratePerSecond * Math.max(0, drive.mainEndedAt - drive.mainBeganAt)) / 1e9,
@@ -139,7 +140,7 @@ export class CoverageCounter {
       ...(this.#areIndependent && { independentNodes: true }),
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
       silentNodes:
-        spec.byHand || spec.script ? [] : clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
+        spec.byHand || spec.script ? [] : clientNodesOf({ ...spec, spares: 0 }).filter((node) => !serving.has(node)),
       ...(spread !== null && { writesSpread: spread }),
       ...(skipped.length > 0 && { skippedOperations: skipped }),
       ...(uncalled.length > 0 && { uncalledMethods: uncalled }),

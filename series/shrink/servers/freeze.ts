@@ -84,7 +84,13 @@ export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | 
   const costOf = ({ positions }: FrozenProof): number => positions.length || Number.MAX_SAFE_INTEGER;
   return {
     calls: selectMainPhase(recording.operations, drive).map((operation, position) =>
-      freezeCall(operation, drive.performed[position] ?? [0, 0], clientNodesOf(spec), drive.mainBeganAt),
+      freezeCall(
+        // A call goes to the node that was asked, because another may lead in the script.
+        { ...operation, node: drive.redirectedFrom?.get(operation.index) ?? operation.node },
+        drive.performed[position] ?? [0, 0],
+        clientNodesOf(spec),
+        drive.mainBeganAt,
+      ),
     ),
     faults: faults.flatMap((record) => freezeFault(record, spec, drive) ?? []).sort((a, b) => a.fault.at - b.fault.at),
     proofs: proofs.sort((a, b) => costOf(a) - costOf(b) || a.toNs - b.toNs).slice(0, PROOFS_MAX),

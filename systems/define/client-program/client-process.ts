@@ -15,6 +15,7 @@ import { because, type Reason, reasonFor } from '../../../history/reasons/reason
 import { IS_AGENT } from '../../../runtime/is-agent.ts';
 import { killStrays } from '../../../world/processes/supervisor/process-tree.ts';
 import type { StartPlan } from '../../running-system.ts';
+import { isHttpUrl } from '../client/node-addresses.ts';
 import { resolvePrograms } from '../start-nodes.ts';
 import { type Client, type ClientAccess, type ClientProgram, type Node, type NodeReport, NotDone } from '../system.ts';
 import { ERROR_AS_RESULT, type ProgramReply } from './protocol.ts';
@@ -109,6 +110,7 @@ export class ClientProcess {
         if (reply?.outcome === 'ok' && reply.value === false && operationTraitsOf({ f }).neverReturnsFalse)
           this.#throwProtocolError(ERROR_AS_RESULT, { id: reply.id, ok: false }, true);
         node.turnsTo(node.nodes.find((id) => id === reply?.node) ?? node.id);
+        if (reply?.node !== undefined && isHttpUrl(reply.node)) node.turnsTo(reply.node);
         return unwrapReply(reply);
       };
     const close = (): void => {

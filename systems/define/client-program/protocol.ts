@@ -14,7 +14,7 @@ export interface ProgramReply {
   readonly outcome: 'ok' | 'fail' | 'unknown';
   /** The result, or the reason. */
   readonly value: Json;
-  /** The node that answered, if the program turned to another. */
+  /** The node that answered: its name if the program turned to another, or the final URL after redirects. */
   readonly node?: string;
 }
 

@@ -36,9 +36,14 @@ export const EXPECTED_HTTP_ERRORS = [404, 409, 412];
 /**
  * Calls a client's method and watches its use of `fetch`. Rejects if the method returns nothing before any request is
  * answered, or if it ignores an HTTP error, which `fetch` does not throw. A method that retries needs another turn of
- * the event loop, so it is left alone.
+ * the event loop, so it is left alone. `onAnswerFrom` gets the URL of the response that the method returns, or else
+ * the one to which its only request was redirected.
  */
-export async function callWatchingFetch(call: () => unknown, kind: 'read' | 'change' | 'delete'): Promise<unknown> {
+export async function callWatchingFetch(
+  call: () => unknown,
+  kind: 'read' | 'change' | 'delete',
+  onAnswerFrom: (url: string) => void,
+): Promise<unknown> {
   const originalFetch = globalThis.fetch;
   let sentCount = 0;
   let answeredCount = 0;
@@ -47,6 +52,7 @@ export async function callWatchingFetch(call: () => unknown, kind: 'read' | 'cha
   globalThis.fetch = async (...request) => {
     sentCount++;
     const response = await originalFetch(...request).finally(() => answeredCount++);
+    if (response.redirected && sentCount === 1) onAnswerFrom(response.url);
     if (response.status >= 400 && !EXPECTED_HTTP_ERRORS.includes(response.status)) {
       recentErrorStatus = response.status;
       setImmediate(() => {
@@ -62,6 +68,7 @@ export async function callWatchingFetch(call: () => unknown, kind: 'read' | 'cha
     globalThis.fetch = originalFetch;
   }
   const result = await pending;
+  if (isResponse(result) && result.url) onAnswerFrom(result.url);
   if (result === undefined && sentCount > 0 && answeredCount === 0)
     throw new UnawaitedError('the method returned before its request was answered: return or await the promise');
   // A method that returns nothing has ignored any HTTP error. One that returns a value may have handled it, except in

@@ -18,6 +18,7 @@ import {
   toStrictJson,
 } from './call-outcome.ts';
 import { callWatchingFetch, isUserCodeBug } from './client-mistakes.ts';
+import { isHttpUrl } from './node-addresses.ts';
 import type { TextValues } from './text-values.ts';
 
 type Outcome = Omit<ClientAnswer, 'node'>;
@@ -34,7 +35,7 @@ export function listOperations(client: Client): ReadonlySet<string> {
   return names;
 }
 
-/** Connects a client, which calls `turnsTo` when it switches to another node. */
+/** Connects a client, which calls `turnsTo` when it switches to another node, or is redirected to a URL. */
 export type ConnectClient = (turnsTo: (node: NodeId) => void) => Promise<Client>;
 
 /** Observes the clients' answers and `close()` calls. `home` is the node that a client contacts first. */
@@ -56,6 +57,7 @@ export interface ConnectionSettings {
   isJoining?(node: NodeId): boolean;
   /** True from a node's crash until it is ready again. */
   isDown?(node: NodeId): boolean;
+  findNode?(url: string): NodeId | undefined;
 }
 
 export class UserConnection implements Connection {
@@ -63,6 +65,8 @@ export class UserConnection implements Connection {
   readonly #home: NodeId;
   /** The node that the client is currently using. */
   #node: NodeId;
+  /** The node at the URL from which the current operation got its answer, if that is another. */
+  #redirectedTo: NodeId | undefined;
   readonly #connect: ConnectClient;
   readonly #onInvalidResult: (reason: Reason) => void;
   readonly #settings: ConnectionSettings;
@@ -93,10 +97,11 @@ export class UserConnection implements Connection {
 
   invoke(operation: Invocation, timeoutNs: number, done: (answer: ClientAnswer) => void): void {
     const { prefix = '', folder = '.', clientLocation, watcher, texts } = this.#settings;
+    this.#redirectedTo = undefined;
     const complete = (outcome: Outcome): void => {
       this.#consecutiveFailures = outcome.outcome === 'fail' ? this.#consecutiveFailures + 1 : 0;
       if (this.#consecutiveFailures > 0 && this.#consecutiveFailures % CONSECUTIVE_FAILURES_MAX === 0) this.close();
-      const answer = { ...outcome, node: this.#node };
+      const answer = { ...outcome, node: this.#node, ...(this.#redirectedTo && { redirectedTo: this.#redirectedTo }) };
       watcher?.onAnswer(this.#home, answer);
       done(answer);
     };
@@ -124,7 +129,8 @@ export class UserConnection implements Connection {
         connected.value,
         operation,
         prefix,
-        () => this.#settings.isDown?.(this.#node) === true,
+        () => this.#settings.isDown?.(this.#redirectedTo ?? this.#node) === true,
+        (url) => this.#onAnswerFrom(url),
       );
       this.#awaitWithTimeout(pendingOutcome, deadline - this.#clock.now(), (settled) => {
         if (settled === null) return complete({ outcome: 'info', result: null, error: 'timeout: no answer' });
@@ -149,10 +155,17 @@ export class UserConnection implements Connection {
     this.#client = null;
   }
 
+  #onAnswerFrom(url: string): void {
+    const node = this.#settings.findNode?.(url);
+    this.#redirectedTo = node === this.#node ? undefined : node;
+  }
+
   #ensureConnected(): Promise<Client> {
     if (this.#client === null) this.#node = this.#home;
-    this.#client ??= this.#connect((node) => {
-      this.#node = node;
+    this.#client ??= this.#connect((nodeOrUrl) => {
+      if (isHttpUrl(nodeOrUrl)) return this.#onAnswerFrom(nodeOrUrl);
+      this.#node = nodeOrUrl;
+      this.#redirectedTo = undefined;
     });
     const promise = this.#client;
     // A later operation tries again.
@@ -189,6 +202,7 @@ async function invokeMethod(
   invocation: Invocation,
   prefix: string,
   isNodeDown: () => boolean,
+  onAnswerFrom: (url: string) => void,
 ): Promise<CallOutcome> {
   const { f, key, ignoresResult, isUnconditional } = invocation;
   const method = client[f] as ((...input: unknown[]) => unknown) | undefined;
@@ -197,10 +211,10 @@ async function invokeMethod(
   const input = toStrictJson(replaceInArgument(invocation, { key: (named) => prefix + named }), 'the workload');
   const args = listMethodArguments({ ...invocation, value: input });
   const call = (): unknown => method.apply(client, key === null ? [...args] : [prefix + key, ...args]);
-  if (ignoresResult) return outcomeOfDelete(await callWatchingFetch(call, 'delete'));
+  if (ignoresResult) return outcomeOfDelete(await callWatchingFetch(call, 'delete', onAnswerFrom));
   const answer = await outcomeOfCall(
     f,
-    await callWatchingFetch(call, reportsFoundValue(invocation) ? 'read' : 'change'),
+    await callWatchingFetch(call, reportsFoundValue(invocation) ? 'read' : 'change', onAnswerFrom),
     isNodeDown,
   );
   if (isUnconditional && answer.result === false)

@@ -57,7 +57,7 @@ const status = z
   .strictObject({
     ...queryFields,
     leader: pattern.describe(
-      "A pattern that only a leader's answer matches. Without it, the answer must be a status in JSON.",
+      "A pattern that only a leader's answer matches; reports show other nodes as `not leading`. Without it, the answer must be a status in JSON.",
     ),
     term: pattern.describe('A pattern whose first group is the term.'),
     members: pattern.describe(
