@@ -5,7 +5,8 @@
 
 import type { Anomaly, RaftClue } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
-import type { NodeEvent } from '../history/trial-records.ts';
+import { isPolledStatus, type NodeEvent } from '../history/trial-records.ts';
+import type { FaultPeriod } from './faults/periods.ts';
 import type { Findings } from './findings.ts';
 import { findInAnomaly, listFailingNodes, type TrialRecord } from './record.ts';
 
@@ -98,6 +99,31 @@ export function listMoments({ at, sinceAt, operations, elections, clues }: Diagr
     ...elections.map((election) => election.at),
     ...clues.flatMap(({ messages }) => messages.map(({ sentAt }) => sentAt)),
   ];
+}
+
+/**
+ * Where a report's excerpts of the log and the messages begin: at the last fault or election before the proof. There is
+ * no limit for a crash or a broken rule, because nothing shows how old its cause is.
+ */
+export function findExcerptStart(
+  record: TrialRecord,
+  periods: readonly FaultPeriod[],
+  { anomaly, core, witnesses }: Findings,
+): number {
+  const proof = [...core, witnesses?.impossible, witnesses?.contradicted].flatMap((call) => call?.invokedAt ?? []);
+  if (proof.length === 0 || cluesOf(record, anomaly).length > 0) return -Infinity;
+  const proofStart = proof.reduce((first, at) => Math.min(first, at));
+  const fault = periods.findLast(({ tookEffect, startedAt }) => tookEffect && startedAt <= proofStart);
+  const [election] = findElectionsUntil(record, proofStart);
+  return Math.max(fault?.startedAt ?? -Infinity, election ? earliestTimeOf(record, election) : -Infinity);
+}
+
+/** A poll shows only that the node was elected at some time after its previous event. */
+function earliestTimeOf({ nodeEvents }: TrialRecord, election: NodeEvent): number {
+  if (!isPolledStatus(election)) return election.at;
+  return nodeEvents
+    .filter(({ node, kind, at }) => node === election.node && kind !== 'clock' && at < election.at)
+    .reduce((last, { at }) => Math.max(last, at), -Infinity);
 }
 
 /** Latest first. */

@@ -106,7 +106,7 @@ function formatTransactionSteps(
     const found = Array.isArray(answer) && stepNameOf(answer) === name ? (answer[2] ?? null) : answer;
     steps.push(
       reads && found !== undefined
-        ? `${request} → ${truncate(formatListExcerpt(found) ?? formatValueOrNil(found), 20)}`
+        ? `${request} → ${truncate(formatListExcerpt(found) ?? formatValue(found), 20)}`
         : request,
     );
   }
@@ -144,7 +144,7 @@ export function describeRequest(operation: Operation): string {
   if (range !== null) return `${noun}${of} up to ${describeKey(range.to)}`;
   const on = key === null ? '' : ` on ${describeKey(key)}`;
   const cas = isCompareAndSet(operation) ? asPair(argument) : null;
-  if (cas !== null) return `${noun} ${formatValueOrNil(cas[0])}→${formatValueOrNil(cas[1])}${on}`;
+  if (cas !== null) return `${noun} ${formatValue(cas[0])}→${formatValue(cas[1])}${on}`;
   const steps = formatTransactionSteps(operation, false);
   if (steps !== null) return `${noun} (${limitItems(steps, STEPS_CHARACTERS_MAX).join('; ')})`;
   // A lock operation's argument is the holder, not the thing locked.
@@ -165,7 +165,7 @@ export function formatOperationLabel(operation: Operation): string {
     isCompareAndSet(operation) || isTransaction(operation) ? operation.f : truncate(operationNounOf(operation.f), 16);
   const steps = formatTransactionSteps(operation, true);
   const range = isRangeRead(operation) ? rangeOf(operation) : null;
-  if (cas !== null) text += ` ${cas.map((part) => (part === null ? 'nil' : formatShortValue(part))).join('→')}`;
+  if (cas !== null) text += ` ${cas.map((part) => formatShortValue(part)).join('→')}`;
   else if (steps !== null) text += ` ${limitItems(steps, BAR_CHARACTERS_MAX).join('; ')}`;
   else if (range !== null) text += ` up to ${describeKey(range.to)}`;
   else if (isFinalRead(operation)) text = `final ${text}`;
@@ -186,11 +186,6 @@ export function formatOperationLabel(operation: Operation): string {
 export function formatEntries(entries: readonly RangeEntry[], max = STEPS_CHARACTERS_MAX): string {
   const items = entries.map(([key, value]) => `${formatKeyName(key)}: ${formatShortValue(value)}`);
   return items.length === 0 ? 'nothing' : limitItems(items, max).join(', ');
-}
-
-/** Formats the expected or new value of a compare-and-set, with "nil" for null. */
-export function formatValueOrNil(recorded: Json): string {
-  return recorded === null ? 'nil' : formatValue(recorded);
 }
 
 /** Such a value is shown whole where it fits, because each of its few fields matters. */

@@ -159,17 +159,6 @@ export function nodeStateAt(
   return spans.get(node)?.findLast(({ from }) => from <= at) ?? null;
 }
 
-/** The node whose time as leader began last, even if it has stopped since. */
-export function findLatestLeader(spans: ReadonlyMap<string, readonly NodeSpan[]>, at: number): string | undefined {
-  const leading = [...spans.values()].flatMap((ofNode) =>
-    ofNode.filter((span, position) => {
-      const isEndOfRole = span.gap !== undefined && ofNode[position - 1]?.role === 'leader';
-      return lastReportOf(span).role === 'leader' && span.from <= at && !isEndOfRole;
-    }),
-  );
-  return leading.sort((a, b) => a.from - b.from).findLast(({ paused }) => !paused)?.node;
-}
-
 /** The state of an operation's node at the call, and at the answer (or when the client gave up). */
 export interface ServingStates {
   readonly call: ReportedNodeState | null;

@@ -4,7 +4,7 @@
  */
 
 import type { Database } from 'better-sqlite3';
-import type { Operation } from '../operation.ts';
+import type { Json, Operation } from '../operation.ts';
 import type { TrialOutcome } from '../trial-records.ts';
 import { parseOperationRow } from './batch.ts';
 import { ORIGINAL_OF, resolveRunningState, type SqliteRow, WRITER_COLUMNS } from './stored-rows.ts';
@@ -24,6 +24,14 @@ export interface TrialLine
   readonly shrunkFrom: string | null;
   /** The name that a user-defined system declares in its file. */
   readonly systemName: string | null;
+}
+
+/** An imported history has neither faults nor a number of nodes. */
+export interface TrialSetup {
+  readonly faults: readonly string[] | null;
+  readonly nodes: number | null;
+  readonly options: { readonly [name: string]: Json };
+  readonly provenance: { readonly [name: string]: Json };
 }
 
 /**
@@ -121,6 +129,20 @@ export class TrialListing {
     const sql = `SELECT ${COLUMNS} FROM trials WHERE ${ORIGINAL} = ? AND number > ? ORDER BY number`;
     const rows = this.#db.prepare(sql).raw().all(id, number);
     return rows.map((row) => this.#parseLine(row as unknown[]));
+  }
+
+  /** What the index lacks. This reads the trial's row, so ask only for the trials on a page. */
+  readSetup({ number }: TrialLine): TrialSetup {
+    const sql = `SELECT json_extract(spec, '$.faults', '$.nodes', '$.options'),
+                        CASE WHEN json_valid(provenance) THEN provenance END FROM trials WHERE number = ?`;
+    const [fields, provenance] = (this.#db.prepare(sql).raw().get(number) ?? []) as (string | null)[];
+    const [faults, nodes, options] = JSON.parse(fields ?? '[]') as Json[];
+    return {
+      faults: Array.isArray(faults) ? faults.map(String) : null,
+      nodes: typeof nodes === 'number' ? nodes : null,
+      options: Object(options),
+      provenance: Object(JSON.parse(provenance ?? '{}')),
+    };
   }
 
   /** The different values of a column, sorted. */

@@ -6,6 +6,7 @@ import type { LogLine } from '../../history/trial-records.ts';
 import { listNamedKeys } from '../log/entries.ts';
 import { firstOf, type SimilarLines, toExcerptRow } from '../log/excerpt-row.ts';
 import { createWordMatcher, toWireKeys } from '../log/filter.ts';
+import { findNearestLines } from '../log/nearest.ts';
 import { countSimilarLines, templateOf } from '../log/repeats.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
 import { createElement } from './element.ts';
@@ -18,26 +19,29 @@ export interface LogFocus {
 }
 
 const AROUND_NS = 500e6;
-const ROWS_MAX = 6;
+const ROWS_MAX = 10;
 const KEY_ROWS_MAX = 4;
+const NEAREST_ROWS_MAX = 5;
 
 export function createOperationLog(page: PageData, operation: Operation): HTMLElement | null {
   const { node, invokedAt } = operation;
   return createNodeLog(page, { node, from: invokedAt, to: endTimeOf(operation), keys: listNamedKeys(operation) });
 }
 
-/** Shows any node's nearest lines that name a key, and the rarest lines of `node`. Null if there are none. */
+/** Shows any node's lines that name a key or are nearest, and the rarest lines of `node`. Null if there are none. */
 export function createNodeLog({ logs, trial }: PageData, { node, from, to, keys = [] }: LogFocus): HTMLElement | null {
   const distance = ({ at }: LogLine): number => Math.max(0, from - at, at - to);
   const namesKey = createWordMatcher(toWireKeys(keys, trial.system));
   const nearby = logs.filter((line) => distance(line) <= AROUND_NS);
   const keyLines = nearby.filter(({ text }) => namesKey(text)).sort((a, b) => distance(a) - distance(b));
-  const nodeLines = nearby.filter((line) => line.node === node && !namesKey(line.text));
+  const nearest = findNearestLines(nearby, to, NEAREST_ROWS_MAX, ({ text }) => !namesKey(text));
+  const nodeLines = nearby.filter((line) => line.node === node && !namesKey(line.text) && !nearest.includes(line));
   const frequency = (lines: SimilarLines): number => countSimilarLines(logs, firstOf(lines));
   const rarestFirst = [...groupBy(nodeLines, templateOf).values()].sort(
     (a, b) => frequency(a) - frequency(b) || distance(firstOf(a)) - distance(firstOf(b)),
   );
-  const rows = [...keyLines.slice(0, KEY_ROWS_MAX).map((line) => [line]), ...rarestFirst]
+  const singleLines = [...keyLines.slice(0, KEY_ROWS_MAX), ...nearest];
+  const rows = [...singleLines.map((line) => [line]), ...rarestFirst]
     .slice(0, ROWS_MAX)
     .sort((a, b) => nearby.indexOf(firstOf(a)) - nearby.indexOf(firstOf(b)));
   return rows.length === 0 ? null : createElement('div', { class: 'excerpt entries' }, ...rows.map(createRow));

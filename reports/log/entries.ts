@@ -70,7 +70,9 @@ export function toInvocationEntry(operation: Operation): TrialLogEntry {
 export function toCompletionEntry(operation: Operation): TrialLogEntry {
   const { outcome, result, error } = operation;
   const hasResult = outcome === 'ok' && (result !== null || isPlainRead(operation));
-  const answer = hasResult ? ` → ${truncate(JSON.stringify(result), RESULT_CHARS_MAX)}` : '';
+  const answer = hasResult
+    ? ` → ${result === null ? 'nothing' : truncate(JSON.stringify(result), RESULT_CHARS_MAX)}`
+    : '';
   const errorNote = error === null ? '' : ` (${truncate(error, RESULT_CHARS_MAX)})`;
   return toClientEntry(
     operation,

@@ -1,5 +1,6 @@
 /** Draws counts over time as stacked bars, below their title and legend. */
 
+import { formatCount } from '../../runtime/text.ts';
 import { html } from '../escape.ts';
 import { type Extent, measureText, wrapWithin } from './layout.ts';
 import { drawLine, LINE_HEIGHT, renderBox, renderText, type Slice } from './shapes.ts';
@@ -26,11 +27,14 @@ function drawLegend({ layers }: Histogram, axis: Extent): Slice {
   return { height: LINE_HEIGHT, content };
 }
 
-function drawBars({ layers, peak = 1 }: Histogram, { left, right }: Extent): Slice {
+function drawBars({ layers, peak = 1, binNs }: Histogram, { left, right }: Extent): Slice {
   const totals = (layers[0]?.counts ?? []).map((_, bin) =>
     layers.reduce((sum, { counts }) => sum + (counts[bin] ?? 0), 0),
   );
-  const pixelsPerCount = (HEIGHT - BAR_HEIGHT_MIN * layers.length) / Math.max(peak, ...totals);
+  const highest = Math.max(peak, ...totals);
+  const topRate = binNs === undefined ? 0 : roundUp((highest * 1e9) / binNs);
+  const barsHeight = HEIGHT - BAR_HEIGHT_MIN * layers.length;
+  const pixelsPerCount = barsHeight / (binNs === undefined ? highest : (topRate * binNs) / 1e9);
   const binWidth = (right - left) / totals.length;
   const barWidth = (binWidth * BAR_SHARE_OF_BIN).toFixed(2);
   const tops: number[] = [];
@@ -43,5 +47,21 @@ function drawBars({ layers, peak = 1 }: Histogram, { left, right }: Extent): Sli
     });
     return html`<path class="count ${style}" d="${bars}"/>`;
   });
-  return { height: HEIGHT, content };
+  if (binNs === undefined) return { height: HEIGHT, content };
+  const top = HEIGHT - barsHeight;
+  const scale = html`<path class="axis" d="M${left} ${top}V${HEIGHT}"/><path class="rule" d="M${left} ${top}H${right}"/>`;
+  const rate = `${topRate < 1 ? topRate : formatCount(topRate)}/s`;
+  const labels = [
+    measureText(rate) + 8 <= left
+      ? renderText('remark end', left - 4, top + 4, rate)
+      : renderText('remark end', right, top - 4, rate),
+    renderText('remark end', left - 4, HEIGHT, '0'),
+  ];
+  return { height: HEIGHT, content: [scale, labels, content] };
+}
+
+/** To one significant digit. */
+function roundUp(value: number): number {
+  const unit = 10 ** Math.floor(Math.log10(value));
+  return Number((Math.ceil(value / unit) * unit).toPrecision(1));
 }

@@ -7,7 +7,7 @@ import { drawHistogram } from './histogram.ts';
 import { CHARACTER_WIDTHS, type Extent, measureText, packRows, placeWithin, type TimeAxis } from './layout.ts';
 import { drawRoles } from './roles.ts';
 import { createSpacer, LINE_HEIGHT, locateInterval, renderBox, renderText, type Slice, stackSlices } from './shapes.ts';
-import type { Band, Mark, StaticLane } from './timeline.ts';
+import type { Block, Mark, StaticLane } from './timeline.ts';
 
 const BAR_HEIGHT = 11;
 const BLOCK_HEIGHT = 16;
@@ -19,19 +19,32 @@ const CAPTION_ROWS_MAX = 2;
 
 export function drawLane(lane: StaticLane, axis: TimeAxis, scale: TimeScale): Slice {
   const { name = '', histogram, blocks, marks = [], spans = [], shades = [] } = lane;
-  const renderBands = (kind: string, bands: readonly Band[], height: number): Markup[] =>
-    bands.map(({ from, to, style }) => renderBox(`${kind} ${style}`, locateInterval(axis, from, to), 0, height));
   const upper = stackSlices([
     createSpacer(PADDING),
     ...(histogram === undefined ? [] : drawHistogram(histogram, axis)),
-    ...(blocks === undefined ? [] : [{ height: BLOCK_HEIGHT, content: renderBands('block', blocks, BLOCK_HEIGHT) }]),
+    ...(blocks === undefined ? [] : [drawBlocks(blocks, axis)]),
     ...packRows(marks.map((mark) => placeMark(mark, axis))).map((row) => drawMarkRow(row, scale)),
     drawRoles(spans, axis, scale),
   ]);
   const { height, content } = stackSlices([upper, ...drawCaptions(lane, axis), createSpacer(PADDING)]);
   const nameStyle = marks.some(({ isWrong }) => isWrong) ? 'lane-name wrong' : 'lane-name';
   const frame = html`<path class="rule" d="M0 0H${axis.right}"/>${renderText(nameStyle, 8, upper.height - 4, name)}`;
-  return { height, content: [renderBands('shade', shades, height), frame, content] };
+  const tints = shades.map(({ from, to, style }) =>
+    renderBox(`shade ${style}`, locateInterval(axis, from, to), 0, height),
+  );
+  return { height, content: [tints, frame, content] };
+}
+
+/** `blocks` are in order of time. */
+function drawBlocks(blocks: readonly Block[], axis: TimeAxis): Slice {
+  const content = blocks.map(({ from, to, style, label, texts = [] }, position) => {
+    const extent = locateInterval(axis, from, to);
+    const room = axis.x(blocks[position + 1]?.from ?? Infinity) - extent.left;
+    const text = texts.find((candidate) => measureText(candidate) + PADDING <= room);
+    const box = renderBox(`block ${style}`, extent, 0, BLOCK_HEIGHT);
+    return html`<g>${label ? html`<title>${label}</title>` : null}${box}${text ? renderText('', extent.left + 3, 12, text) : null}</g>`;
+  });
+  return { height: BLOCK_HEIGHT, content };
 }
 
 /** The extent covers both the bar and its text. */

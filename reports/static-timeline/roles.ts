@@ -12,6 +12,7 @@ const HEIGHT = 18;
 /** So many states in a row, each narrower than this, are drawn as one. Endless elections have thousands. */
 const RUN_LENGTH_MIN = 12;
 const NARROW_PIXELS = 20;
+const LEADER_PIXELS_MIN = 3;
 
 type PlacedSpan = NodeSpan & Extent;
 
@@ -28,7 +29,8 @@ export function drawRoles(spans: readonly NodeSpan[], axis: TimeAxis, scale: Tim
 }
 
 function groupNarrowSpans(spans: readonly PlacedSpan[]): PlacedSpan[][] {
-  const isNarrow = (span?: PlacedSpan): boolean => span !== undefined && span.right - span.left < NARROW_PIXELS;
+  const isNarrow = (span?: PlacedSpan): boolean =>
+    span !== undefined && span.right - span.left < (span.role === 'leader' ? LEADER_PIXELS_MIN : NARROW_PIXELS);
   const runs: PlacedSpan[][] = [];
   for (const span of spans) {
     const run = runs.at(-1);
@@ -45,6 +47,7 @@ function renderSpan(span: PlacedSpan, scale: TimeScale): Markup {
     describeNodeState({ ...span, leader: null }),
     describeRole(span),
     describeNodeState(span, true),
+    ...(styleOf(span) === 'leader' ? ['L'] : []),
     ...(span.gap ? abbreviateGap(span.gap) : []),
   ];
   return renderState(styleOf(span), span, `${state}, ${formatTimeRange(span.from, span.to, scale)}`, wordings);

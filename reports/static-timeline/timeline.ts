@@ -29,11 +29,17 @@ export interface Band extends Interval {
   readonly label?: string;
 }
 
+/** Its label is a tooltip. */
+export interface Block extends Band {
+  /** The first that fits before the next block is written on it. */
+  readonly texts?: readonly string[];
+}
+
 /** Its parts, from the top. */
 export interface StaticLane {
   readonly name?: string;
   readonly histogram?: Histogram;
-  readonly blocks?: readonly Band[];
+  readonly blocks?: readonly Block[];
   readonly marks?: readonly Mark[];
   readonly spans?: readonly NodeSpan[];
   /** They tint the whole lane. A label becomes a caption at the start. */
@@ -52,6 +58,8 @@ export interface Histogram {
   }[];
   /** The count that fills the height, if several histograms share a scale. */
   readonly peak?: number;
+  /** The length of a bin. If it is given, a scale shows the rate. */
+  readonly binNs?: number;
 }
 
 /** A labelled bar: an operation, or a finding such as a crash. */

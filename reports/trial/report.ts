@@ -63,8 +63,11 @@ export function renderReport(recorded: TrialData): string {
   const pageRecord = hasHistory ? buildPageRecord(data, series) : null;
   const log = renderLogSection(data, pageRecord?.logs.length ?? 0);
   const usedCharacters = html`${diagram}${eventDiagram}${log}`.markup.length;
+  const overview = violation || !hasHistory ? null : renderOverviewSection(data, series);
+  // Any other outcome begins with its reasons.
+  const isPass = data.trial.outcome === 'pass';
   const sections = [
-    violation ? [eventDiagram, renderExplanation(violation), diagram] : renderOverviewSection(data, series),
+    violation ? [eventDiagram, renderExplanation(violation), diagram] : isPass ? null : overview,
     renderScriptContainers(data, hasRates(data)),
     log,
     anomaly === undefined ? diagram : null,
@@ -81,6 +84,7 @@ export function renderReport(recorded: TrialData): string {
   const body = html`${hasHistory ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
 <main>
 ${renderHeader(data)}
+${isPass ? overview : null}
 ${violation ? renderProofSection(violation) : renderNonViolation(data)}
 ${renderScriptSection(data)}
 ${hasHistory ? sections : log}

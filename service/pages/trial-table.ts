@@ -1,13 +1,21 @@
-/** The table of trials that several pages show. */
+/** The table of trials that several pages show. A setting gets a column only if the trials differ in it. */
 
-import type { TrialLine, TrialListing } from '../../history/store/trial-listing.ts';
+import type { TrialLine, TrialListing, TrialSetup } from '../../history/store/trial-listing.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { renderTable } from '../../reports/parts.ts';
 import { formatSystemLabel } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
+import { formatValue } from '../../reports/wording.ts';
+import { truncate } from '../../runtime/text.ts';
+import { testedCommit } from '../../trial/provenance.ts';
 import { FailureStates } from '../failure-states.ts';
 import type { TrialService } from '../trial-service.ts';
 import { renderFailureState, renderOutcome, renderTimestamp, renderTrialLink } from './layout.ts';
+
+const SETTING_NAMES = ['system', 'options', 'nodes', 'world', 'workload', 'faults', 'planted bug', 'commit'] as const;
+type SettingName = (typeof SETTING_NAMES)[number];
+
+const LIST_CHARS_MAX = 120;
 
 /** `isSelectable` adds checkboxes for choosing two trials to compare. */
 export function renderTrialTable(
@@ -23,34 +31,56 @@ export function renderTrialTable(
   };
   const renderCheckbox = ({ id }: TrialLine): Markup =>
     html`<input type="checkbox" name="t" value="${id}" aria-label="Compare ${id}">`;
-  return renderTable(
+  const settings = trials.map((trial) => describeSettings(trial, listing.readSetup(trial)));
+  const differs = (name: SettingName): boolean => settings.some((row) => row[name] !== settings[0]?.[name]);
+  const differing = SETTING_NAMES.filter(differs);
+  const shared = SETTING_NAMES.flatMap((name) => {
+    const value = settings[0]?.[name];
+    return value && !differs(name) ? html` <span>${name} <b>${value}</b></span>` : [];
+  });
+  const hasAnomalies = trials.some(({ anomaly }) => anomaly !== null);
+  // Most names begin with the time, but those of an upload or of a nightly run's trials may not.
+  const needsTimes = trials.some(({ id }) => !/^\d{4}-\d\d-\d\d-\d{4}-/.test(id));
+  const table = renderTable(
     label,
     [
       ...(isSelectable ? [{ title: 'compare', kind: 'bare' } as const] : []),
       { title: 'outcome', kind: 'bare' },
-      'anomaly',
+      ...(hasAnomalies ? ['anomaly'] : []),
       { title: 'trial', kind: 'head' },
-      'system',
-      'world',
-      'workload',
-      'planted bug',
-      { title: 'started (UTC)', kind: 'number' },
+      ...differing,
+      ...(needsTimes ? [{ title: 'started (UTC)', kind: 'number' } as const] : []),
       { title: 'lasted', kind: 'number' },
     ],
-    trials.map((trial) => [
+    trials.map((trial, position) => [
       ...(isSelectable ? [renderCheckbox(trial)] : []),
       renderOutcome(trial.outcome, trial.state),
-      trial.anomaly === null ? '–' : renderAnomaly(trial),
+      ...(hasAnomalies ? [trial.anomaly === null ? '–' : renderAnomaly(trial)] : []),
       [renderTrialLink(trial.id), renderShrunkLinks(listing, trial)],
-      formatSystemLabel(trial.system, trial.systemName) ?? '–',
-      trial.world ?? '–',
-      trial.workload ?? '–',
-      trial.bugs.join(', ') || '–',
-      renderTimestamp(trial.startedAt),
+      ...differing.map((name) => settings[position]?.[name] || '–'),
+      ...(needsTimes ? [renderTimestamp(trial.startedAt)] : []),
       // An imported history has no workload, and its times need not be nanoseconds.
       trial.durationNs === null || trial.workload === null ? '–' : formatDuration(trial.durationNs),
     ]),
   );
+  return html`${shared.length === 0 ? null : html`<p class="note shared-settings">In every row:${shared}</p>`}${table}`;
+}
+
+function describeSettings(
+  trial: TrialLine,
+  { faults, nodes, options, provenance }: TrialSetup,
+): Record<SettingName, string> {
+  const assignments = Object.entries(options).map(([name, value]) => `${name}=${formatValue(value)}`);
+  return {
+    system: formatSystemLabel(trial.system, trial.systemName) ?? '',
+    options: truncate(assignments.join(', '), LIST_CHARS_MAX),
+    nodes: String(nodes ?? ''),
+    world: trial.world ?? '',
+    workload: trial.workload ?? '',
+    faults: faults === null ? '' : truncate(faults.join(', '), LIST_CHARS_MAX) || 'none',
+    'planted bug': trial.bugs.join(', '),
+    commit: truncate(testedCommit(provenance) ?? '', 20),
+  };
 }
 
 /** Links to the trials that were shrunk from this one, and names their anomaly if it is another. */

@@ -6,12 +6,12 @@ import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import { clockOffsetOf, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
+import { mergeFaultLabels } from '../../fault-labels.ts';
 import { formatDuration } from '../../times.ts';
 import { faultNameOf } from '../../trial/faults/describe.ts';
 import { abbreviateGap, describeNodeState } from '../../trial/nodes/describe.ts';
 import type { TimelineModel } from '../model.ts';
 import { shadeFaults } from './fault-bands.ts';
-import { mergeFaultLabels } from './fault-labels.ts';
 import type { TimelineLayout, TimelineRow } from './layout.ts';
 import { drawOutlinedText, drawText, FONT, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
 

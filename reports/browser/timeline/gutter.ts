@@ -4,11 +4,10 @@
  */
 
 import { countLeading } from '../../../history/lists.ts';
-import type { Notation } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { formatTime } from '../../times.ts';
 import { clientNameOf, formatClient } from '../../wording.ts';
-import { type ClientLane, chooseWindowScale } from '../model.ts';
+import { type ClientLane, chooseWindowScale, type TimelineModel } from '../model.ts';
 import { formatNodeLabel } from './draw-system.ts';
 import type { TimelineRow } from './layout.ts';
 import { drawText, FONT, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
@@ -60,7 +59,7 @@ function formatRowLabel({ model, state }: Pen, row: TimelineRow): string {
     case 'node':
       return state.cursor === null ? row.node : formatNodeLabel(model, row.node, state.cursor);
     case 'lane':
-      return row.height < 12 ? '' : formatLaneLabel(model.lanes[row.lane], state, model.page.trial.notation);
+      return row.height < 12 ? '' : formatLaneLabel(model, row.lane, state);
     case 'heading':
     case 'captions':
       return '';
@@ -69,11 +68,24 @@ function formatRowLabel({ model, state }: Pen, row: TimelineRow): string {
 
 /**
  * Labels a lane, e.g. "client 3". A client's number changes after each unknown outcome, so the label shows the number
- * in use at the cursor. Without a cursor, it shows the first and last numbers in the window: "client 3 → 19".
+ * in use at the cursor. Without a cursor, it shows the client of the anomaly's operation in the window, or else the
+ * first and last numbers there: "client 3 → 19".
  */
-function formatLaneLabel(lane: ClientLane | undefined, { cursor, from, to }: ViewState, notation?: Notation): string {
+function formatLaneLabel(
+  model: TimelineModel,
+  position: number,
+  { cursor, from, to, anomaly }: Pick<ViewState, 'cursor' | 'from' | 'to' | 'anomaly'>,
+): string {
+  const lane = model.lanes[position];
+  const { notation } = model.page.trial;
   if (lane === undefined) return '';
   if (cursor !== null) return formatClient(findNearestOperation(lane, cursor) ?? { process: -1 }, notation);
+  const { culprit = null, core = [] } = model.page.anomalies[anomaly] ?? {};
+  const named = [culprit ?? -1, ...core]
+    .flatMap((index) => model.byIndex.get(index) ?? [])
+    .filter(({ process }) => model.laneOf.get(process) === position)
+    .find(({ invokedAt, completedAt }) => invokedAt <= to && (completedAt ?? Infinity) >= from);
+  if (named !== undefined) return formatClient(named, notation);
   const { processes } = lane;
   const last = Math.max(
     0,

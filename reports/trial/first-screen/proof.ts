@@ -20,6 +20,7 @@ import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 import { describePowerLoss } from '../sentence/power-loss.ts';
 import { buildHeadline } from '../sentence/verdict.ts';
+import { renderMomentOfAnswer } from './moment.ts';
 
 /** Renders the proof's pictures, and below them the evidence that the headline omits. */
 export function renderProofSection(context: SentenceContext): Markup {
@@ -32,7 +33,7 @@ export function renderProofSection(context: SentenceContext): Markup {
     ...describePowerLoss(data),
   ];
   const circumstances = renderParagraph(sentences.join(' '), 'circumstances');
-  return html`<section class="proof" aria-label="The proof">${renderProofPictures(context)}${circumstances}</section>`;
+  return html`<section class="proof" aria-label="The proof">${renderProofPictures(context)}${circumstances}${renderMomentOfAnswer(context)}</section>`;
 }
 
 export function renderProofPictures(context: SentenceContext): Markup {
@@ -75,10 +76,9 @@ function renderLanesFigure({ data, anomaly }: SentenceContext, story: StaticTime
     story.lanes.some(({ spans }) => spans?.some(({ role }) => role?.endsWith('candidate'))) &&
       'A yellow role is a candidate.',
     story.lanes.some(({ spans }) => spans?.some(({ gap }) => gap)) &&
-      'A dotted role is unknown; “→” joins the polls around it (F7: follower, term 7).',
+      'A dotted role is unknown; “→” joins the polls around it (L7: leader, term 7).',
     marks.length > 0 && 'A bar runs from the call to the answer.',
     marks.some(({ operation }) => operation && isCompareAndSet(operation)) && '“cas” is a compare-and-set.',
-    marks.some(({ label }) => /\bnil\b/.test(label)) && '“nil” means no value.',
   ];
   const hint = marks.length === 0 ? null : html` <span class="js-only">Click an operation for its details.</span>`;
   return renderFigure(renderTimeline(story), html`${sentences.filter(Boolean).join(' ')}${hint}`);

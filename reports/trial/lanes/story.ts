@@ -95,7 +95,7 @@ function chooseLaneNames(
 }
 
 /** A partition hits the nodes whose links it cut, except a side with a majority. Any other fault hits its targets. */
-function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: string): Band | null {
+export function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, node: string): Band | null {
   if (showsNoEffect(fault)) return null;
   // The strip of roles already says that a node is paused.
   const stop = crashesNodes(fault) && fault.restart?.wasKilled !== false ? fault.traits.words?.label : undefined;

@@ -18,10 +18,11 @@ import {
   toLineEntry,
   toNodeEntries,
 } from '../../log/entries.ts';
-import { type SimilarLines, toExcerptRow } from '../../log/excerpt-row.ts';
+import { type ExcerptRow, type SimilarLines, toExcerptRow } from '../../log/excerpt-row.ts';
 import { letterOf } from '../../wording.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 import type { TrialData } from '../trial-data.ts';
+import { excerptStartOf } from './nearby.ts';
 import { buildAnomalyTopic, selectQuotedLines } from './selection.ts';
 
 const FAULTS_MAX = 8;
@@ -40,8 +41,12 @@ export function renderLogExcerpt(data: TrialData, anomaly: Anomaly): Markup | nu
     .map((entry, position) => ({ ...entry, text: `${entry.text} (${letterOf(position)})` }));
   const entries = [...lines.map(toLineEntry), ...answers];
   const until = Math.max(anomaly.at, ...entries.map(({ at }) => at));
-  const faults = toFaultEntries(diagnose(data).periods).filter(({ at }) => at <= until);
-  const leaders = toNodeEntries(data.nodeEvents).filter(({ at, isLeader }) => isLeader && at <= until);
+  const since = excerptStartOf(data, anomaly);
+  // An earlier fault is listed if it was still active.
+  const faults = toFaultEntries(diagnose(data).periods).filter(
+    ({ at, endsAt = at }) => at <= until && (at >= since || endsAt > since),
+  );
+  const leaders = toNodeEntries(data.nodeEvents).filter(({ at, isLeader }) => isLeader && at >= since && at <= until);
   const context = [...keepLowestRanked(faults, FAULTS_MAX, distance), ...leaders.slice(-LEADERS_MAX)];
   const nodes = sortNodeNames([...new Set(quoted.map(({ node }) => node))]);
   const faultsNote = faults.length > FAULTS_MAX ? ', with only the nearest faults' : '';
@@ -72,8 +77,9 @@ function renderRepeatedLines(repeated: readonly SimilarLines[]): Markup | null {
 <div class="excerpt entries">${repeated.map(renderLines)}</div>`;
 }
 
-function renderLines(lines: SimilarLines): Markup {
-  const { time, node, message, note, raw } = toExcerptRow(lines);
+const renderLines = (lines: SimilarLines): Markup => renderExcerptRow(toExcerptRow(lines));
+
+export function renderExcerptRow({ time, node, message, note, raw }: ExcerptRow): Markup {
   const summary = html`<summary>${time}  ${node}  ${message}  <small>${note}</small></summary>`;
   return html`<details>${summary}<samp>${raw}</samp></details>`;
 }

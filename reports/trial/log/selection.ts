@@ -13,16 +13,25 @@ import type { LogLine } from '../../../history/trial-records.ts';
 import { LINES_AFTER_START, listNamedKeys, sortByTime } from '../../log/entries.ts';
 import { firstOf, type SimilarLines } from '../../log/excerpt-row.ts';
 import { createWordMatcher, toWireKeys } from '../../log/filter.ts';
+import { findNearestLines } from '../../log/nearest.ts';
 import { countSimilarLines, stripTimestamp, templateOf } from '../../log/repeats.ts';
 import { describeLine } from '../../log/structured.ts';
 import { selectShownCore } from '../core/selection.ts';
 import { createDistanceMeasure, type Selected } from '../page-data/selection.ts';
 import type { TrialData } from '../trial-data.ts';
 import { findLoggedExceptions } from './exceptions.ts';
-import { findLinesNearAnomaly, startUpEndOf } from './nearby.ts';
+import { excerptStartOf, findLinesNearAnomaly, startUpEndOf } from './nearby.ts';
 
 /** Each reason to quote a line has its own quota, so that none crowds out another. */
-const QUOTE_LIMITS = { exceptions: 2, linesPerTrace: 14, keyLines: 14, afterRestarts: 6, rare: 10, repeated: 3 };
+const QUOTE_LIMITS = {
+  exceptions: 2,
+  linesPerTrace: 14,
+  keyLines: 14,
+  afterRestarts: 6,
+  atAnswer: 5,
+  rare: 10,
+  repeated: 3,
+};
 /** Where to look for what a node has recovered, counted from its first line after a restart. */
 const RECOVERY_LIMITS = { lines: 40, durationNs: 500e6 };
 /** Limits for the searchable log. `packedBytes` is its size after compression. */
@@ -63,9 +72,22 @@ export interface QuotedLines {
   readonly repeated: readonly SimilarLines[];
 }
 
+/** The lines of any node that are nearest to the wrong answer, if the anomaly has one. */
+export function selectLinesAtAnswer(data: TrialData, anomaly: Anomaly): LogLine[] {
+  const { wronglyAnswered } = diagnoseAnomaly(data, anomaly);
+  if (!wronglyAnswered) return [];
+  const since = Math.max(startUpEndOf(data), excerptStartOf(data, anomaly));
+  const namesOtherKey = createOtherKeyMatcher(data, buildAnomalyTopic(data, anomaly));
+  const isNews = (line: LogLine): boolean => line.at >= since && !namesOtherKey(line);
+  return sortByTime(findNearestLines(data.logs, endTimeOf(wronglyAnswered), QUOTE_LIMITS.atAnswer, isNews));
+}
+
+/** Only stack traces are quoted from before the last fault or election that preceded the proof. */
 export function selectQuotedLines(data: TrialData, anomaly: Anomaly): QuotedLines {
   const topic = buildAnomalyTopic(data, anomaly);
-  const keyLines = findKeyLines(data, topic, QUOTE_LIMITS.keyLines);
+  const since = excerptStartOf(data, anomaly);
+  const isRecent = ({ at }: LogLine): boolean => at >= since;
+  const keyLines = findKeyLines({ ...data, logs: data.logs.filter(isRecent) }, topic, QUOTE_LIMITS.keyLines);
   const traces = findLoggedExceptions(data)
     .slice(0, QUOTE_LIMITS.exceptions)
     .flatMap(({ lines }) => [
@@ -84,11 +106,12 @@ export function selectQuotedLines(data: TrialData, anomaly: Anomaly): QuotedLine
     const news = candidates.length <= LINES_AFTER_START ? candidates : candidates.filter((line) => !isBanner(line));
     return keepLowestRanked([...groupBy(news, templateOf).values()].map(firstOf), LINES_AFTER_START, rankByRarity);
   });
-  const afterRestarts = keepLowestRanked(recoveries, QUOTE_LIMITS.afterRestarts, topic.distance);
-  const chosen = new Set([...keyLines, ...traces, ...afterRestarts]);
+  const afterRestarts = keepLowestRanked(recoveries.filter(isRecent), QUOTE_LIMITS.afterRestarts, topic.distance);
+  const chosen = new Set([...keyLines, ...traces, ...afterRestarts, ...selectLinesAtAnswer(data, anomaly)]);
   const banners = new Set(restarts.flat().filter(isBanner));
   const nearby = findLinesNearAnomaly(data, anomaly).filter(
-    (line) => !chosen.has(line) && !banners.has(line) && (keyLines.length === 0 || !namesOtherKey(line)),
+    (line) =>
+      isRecent(line) && !chosen.has(line) && !banners.has(line) && (keyLines.length === 0 || !namesOtherKey(line)),
   );
   const groups = [...groupBy(nearby, templateOf).values()];
   const rare = groups.filter((lines) => !isRoutine(data, lines)).flat();

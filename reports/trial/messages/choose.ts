@@ -24,18 +24,26 @@ type Trail = readonly Exchange[];
 const REPLY_DELAY_MAX_NS = 250e6;
 const EXCHANGES_MAX = 8;
 
-/** Returns at most `max` messages, in order of time. `decisive` messages, which broke a Raft rule, are chosen first. */
+/**
+ * Returns at most `max` messages, in order of time. `decisive` messages, which broke a Raft rule, are chosen first. Only
+ * they and the votes of an election may precede `since`, unless no message came later.
+ */
 export function chooseMessages(
   messages: readonly MessageRecord[],
   events: readonly NodeEvent[],
   focus: DiagramFocus,
   max: number,
   decisive: readonly MessageRecord[] = [],
+  since = -Infinity,
 ): MessageRecord[] {
   const ordered = messages.toSorted((a, b) => timeOf(a) - timeOf(b));
   const before = ordered.filter((message) => timeOf(message) <= focus.at);
-  const history = new MessageHistory(before.length > 0 || focus.anomaly !== null ? before : ordered.slice(0, max));
-  const [latestElection = [], ...earlierElections] = focus.elections.map((election) => history.findVotes(election));
+  const whole = new MessageHistory(before.length > 0 || focus.anomaly !== null ? before : ordered.slice(0, max));
+  const recent = whole.all.filter((message) => timeOf(message) >= since);
+  const history = recent.length > 0 ? new MessageHistory(recent) : whole;
+  const [latestElection = [], ...earlierElections] = focus.elections
+    .filter(({ at }) => at >= since)
+    .map((election) => whole.findVotes(election));
   const trails = [
     ...keepFirstByKey(decisive, signatureOf).map((message) => new MessageHistory(ordered).pairWithRequests([message])),
     history.findLastReceived(focus.nodes, focus.at),

@@ -7,6 +7,7 @@ import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { html, type Markup } from '../../escape.ts';
 import { renderCollapsed, renderFoldedSection, renderParagraph, renderSection } from '../../parts.ts';
+import { excerptStartOf } from '../log/nearby.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { chooseMessages } from './choose.ts';
 import { termOf } from './content.ts';
@@ -23,9 +24,11 @@ export function renderMessageDiagram(context: ReportContext): Markup | null {
   if (data.messages.length === 0) return null;
   const { focus } = diagnose(data);
   const decisive = findDecisiveMessages(data, focus);
-  const [initial = [], expanded = []] = [INITIAL_MESSAGES_MAX, EXPANDED_MESSAGES_MAX].map((max) =>
-    chooseMessages(data.messages, data.nodeEvents, focus, max, [...decisive.keys()]),
-  );
+  const choose = (max: number, since?: number): MessageRecord[] =>
+    chooseMessages(data.messages, data.nodeEvents, focus, max, [...decisive.keys()], since);
+  const initial = choose(INITIAL_MESSAGES_MAX, focus.anomaly ? excerptStartOf(data, focus.anomaly) : undefined);
+  // The folded diagram reaches further back, for a cause that is older.
+  const expanded = choose(EXPANDED_MESSAGES_MAX);
   if (initial.length === 0)
     return data.trial.world !== null && !traitsOf(data.trial).isDeterministic
       ? renderParagraph(NONE_KEPT, 'sequence-key')

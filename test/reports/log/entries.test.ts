@@ -55,7 +55,7 @@ describe('the log of a trial', () => {
   });
 
   it('shows an empty result only for a read that succeeded', () => {
-    expect(toCompletionEntry(read(1, null))).toMatchObject({ at: 1.1e9, text: 'client 0 ok: read of k → null' });
+    expect(toCompletionEntry(read(1, null))).toMatchObject({ at: 1.1e9, text: 'client 0 ok: read of k → nothing' });
     expect(toCompletionEntry(operation(1, 'write', 2)).text).not.toContain('→');
     expect(toCompletionEntry({ ...read(1, null), outcome: 'info', error: 'timeout' }).text).toBe(
       'client 0 info: read of k (timeout)',
@@ -101,9 +101,8 @@ describe('the log of a trial', () => {
     ).toBe(kept);
   });
 
-  it('quotes the named node and the leader of that time', async () => {
+  it('quotes every node that logged at that time', async () => {
     const data = await trialWith({
-      nodeEvents: [status(1, 'n3', 'leader', 1), status(2, 'n2', 'leader', 2), status(9, 'n3', 'leader', 3)],
       logs: [
         logLine(4.5, 'n2', 'leader'),
         logLine(4.8, 'n1', 'further'),
@@ -115,6 +114,7 @@ describe('the log of a trial', () => {
       'leader',
       'further',
       'nearest',
+      'bystander',
     ]);
   });
 });

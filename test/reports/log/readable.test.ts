@@ -66,7 +66,7 @@ it('a write that three nodes lost in a power cut is told in seven lines', () => 
     'client 0 ok: write of 2 to k, after 100 ms',
     'power cut of n1, for 1 s',
     ...Array(3).fill('recovered'),
-    'client 0 ok: read of k → null, after 100 ms',
+    'client 0 ok: read of k → nothing, after 100 ms',
     'Lost (k)',
   ]);
 });

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { LogLine, NodeEvent } from '../../../history/trial-records.ts';
 import { faultTraits } from '../../../nemesis/lookup.ts';
-import { mergeFaultLabels } from '../../../reports/browser/timeline/fault-labels.ts';
+import { mergeFaultLabels } from '../../../reports/fault-labels.ts';
 import { sortByTime } from '../../../reports/log/entries.ts';
 import { createWordMatcher } from '../../../reports/log/filter.ts';
 import { renderLogExcerpt } from '../../../reports/trial/log/quote.ts';
@@ -41,7 +41,7 @@ const logging = (...logs: (LogLine | LogLine[])[]): TrialData => ({
 });
 const TELLING = [line(1e9, `stored ${anomaly.key}`), line(2e9, 'starts with 19 keys'), ...trace(3e9, 'KeyError: 3')];
 
-it('an anomaly is shown with nearby log lines from the nodes involved', () => {
+it('an anomaly is shown with nearby log lines from all nodes', () => {
   const logs = [
     line(at - 5e9, 'long before'),
     line(at, 'acknowledged'),
@@ -49,7 +49,7 @@ it('an anomaly is shown with nearby log lines from the nodes involved', () => {
     ...many(50, () => 'chatter'),
   ];
   const { lines, repeated } = selectQuotedLines({ ...data, nodeEvents: [], logs }, anomaly);
-  expect(textsOf(lines)).toEqual(['acknowledged']);
+  expect(textsOf(lines)).toEqual(['acknowledged', 'somebody else']);
   expect(repeated.map(textsOf)).toEqual([Array(50).fill('chatter')]);
 });
 

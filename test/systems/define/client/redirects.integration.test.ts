@@ -8,7 +8,7 @@ const STORE = `
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 const [id, port, primary] = process.argv.slice(2);
-const values = {};
+const values = { '/set': [] };
 let calls = 0;
 createServer(async (request, response) => {
   const { url, method } = request;
@@ -18,14 +18,14 @@ createServer(async (request, response) => {
   const found = values[url] ?? null;
   const matches = !('expected' in change) || change.expected === found;
   if (method === 'PUT' && matches) values[url] = change.value;
-  if (method === 'POST') values[url] = [...(found ?? []), change.value];
+  if (method === 'POST') values[url] = [...found, change.value];
   response.end(JSON.stringify(method === 'GET' ? found : matches));
 }).listen(port);`;
 
 const CLIENT = `({ url }) => ({
-  read: async (key) => (await fetch(url + '/' + key)).json(),
+  read: async (key = 'set') => (await fetch(url + '/' + key)).json(),
   write: (key, value) => fetch(url + '/' + key, { method: 'PUT', body: JSON.stringify({ value }) }),
-  add: (key, value) => fetch(url + '/' + key, { method: 'POST', body: JSON.stringify({ value }) }),
+  add: (value) => fetch(url + '/set', { method: 'POST', body: JSON.stringify({ value }) }),
 })`;
 
 async function runTrial(client: string, workload: string, files = {}) {

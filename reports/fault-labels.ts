@@ -1,6 +1,6 @@
-/** Chooses the labels for one row of fault bands on the timeline. A band is a period in which a fault was active. */
+/** Chooses the labels for one row of fault bands on a timeline. A band is a period in which a fault was active. */
 
-import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import type { FaultPeriod } from '../diagnosis/faults/periods.ts';
 
 /**
  * Merges overlapping bands of the same fault (the same `index`), so that one label names all their nodes.
