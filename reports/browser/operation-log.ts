@@ -19,9 +19,9 @@ export interface LogFocus {
 }
 
 const AROUND_NS = 500e6;
-const ROWS_MAX = 10;
+const ROWS_MAX = 12;
 const KEY_ROWS_MAX = 4;
-const NEAREST_ROWS_MAX = 5;
+const NEAREST_ROWS_MAX = 6;
 
 export function createOperationLog(page: PageData, operation: Operation): HTMLElement | null {
   const { node, invokedAt } = operation;

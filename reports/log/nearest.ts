@@ -1,6 +1,6 @@
 /**
  * Finds what any node logged just around a call. Its own node may only have forwarded it, and polls find a new leader
- * too late, so only time decides. The report and its script both use this.
+ * too late, so no node is preferred. The report and its script both use this.
  */
 
 import { groupBy, keepLowestRanked } from '../../history/lists.ts';
@@ -10,6 +10,8 @@ import { templateOf } from './repeats.ts';
 const AROUND_NS = 250e6;
 /** A node that logs more lines of one kind in that time is doing its usual work. */
 const REPEATS_MAX = 2;
+/** A later line names no cause, unless it was read late. It counts as this many times further away. */
+const LATER_WEIGHT = 5;
 
 /** The lines nearest to `at`, in the order of `logs`, with at most one of each kind. */
 export function findNearestLines(
@@ -18,8 +20,8 @@ export function findNearestLines(
   max: number,
   isWanted: (line: LogLine) => boolean,
 ): LogLine[] {
-  const distance = (line: LogLine): number => Math.abs(line.at - at);
-  const nearby = logs.filter((line) => distance(line) <= AROUND_NS && isWanted(line));
+  const distance = (line: LogLine): number => Math.max(at - line.at, LATER_WEIGHT * (line.at - at));
+  const nearby = logs.filter((line) => Math.abs(line.at - at) <= AROUND_NS && isWanted(line));
   const candidates = new Set(
     [...groupBy(nearby, templateOf).values()]
       .filter((lines) => lines.length <= REPEATS_MAX * new Set(lines.map(({ node }) => node)).size)

@@ -50,7 +50,7 @@ test('a transaction is described by its steps, and its bar includes their result
         ['1', null],
       ),
     ),
-  ).toBe('txn get x → "1"; get z → nil');
+  ).toBe('txn get x → "1"; get z → nothing');
   expect(formatOperationLabel(transaction([['w', 'x', 1]], null, 'info'))).toBe('txn w x 1 ?');
 });
 

@@ -1,7 +1,7 @@
 /** Shows what else happened at the moment of the wrong answer: an election of its node, and the nearest log lines. */
 
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
-import type { NodeSpan } from '../../../diagnosis/nodes/timeline.ts';
+import { isSameRole, lastReportOf, type NodeSpan } from '../../../diagnosis/nodes/timeline.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
 import { toExcerptRow } from '../../log/excerpt-row.ts';
@@ -31,26 +31,24 @@ export function renderMomentOfAnswer({ data, anomaly, spans }: SentenceContext):
 const formatOffset = (ns: number): string => `${formatDuration(Math.abs(ns))} ${ns > 0 ? 'after ' : 'before'}`;
 
 /** `spans` are those of the node that answered. Null unless it is known to have become leader near that time. */
-export function describeNewLeader(spans: readonly NodeSpan[], answeredAt: number): string | null {
-  const position = spans.findLastIndex(({ from }) => from <= answeredAt);
-  const current = spans[position];
-  const previous = spans[position - 1];
-  if (current === undefined) return null;
-  const { node, role, from, to } = current;
-  const since = (at: number): string => formatDuration(answeredAt - at);
-  if (hasElection(current))
-    return `${node} became leader between ${since(from)} before its answer and ${formatDuration(to - answeredAt)} after it.`;
-  if (role !== 'leader' || previous === undefined) return null;
-  if (hasElection(previous) && answeredAt - previous.from <= NEW_LEADER_NS)
-    return `${node} became leader at most ${since(previous.from)} before its answer.`;
-  const isAnnounced = previous.role !== null && previous.role !== 'leader';
-  return isAnnounced && answeredAt - from <= NEW_LEADER_NS
-    ? `${node} became leader ${since(from)} before its answer.`
-    : null;
+function describeNewLeader(spans: readonly NodeSpan[], answeredAt: number): string | null {
+  const election = spans.findLast(
+    (span, position) =>
+      endsInElection(span, spans[position + 1]) &&
+      (span.gap ? span.from : span.to) <= answeredAt &&
+      answeredAt - span.to <= NEW_LEADER_NS,
+  );
+  if (election === undefined) return null;
+  const { node, gap, to } = election;
+  // The last span ends with the trial, before the final poll.
+  const when = election === spans.at(-1) ? 'at the first poll after' : formatOffset(to - answeredAt).trim();
+  return `${node} ${gap ? 'was first seen as the new leader' : 'became leader'} ${when} its answer.`;
 }
 
-/** A node that starts as leader and has no terms may be a fixed primary. */
-function hasElection({ gap }: NodeSpan): boolean {
-  if (gap?.after?.role !== 'leader') return false;
-  return gap.before === null ? gap.after.term !== null : gap.before.role !== 'leader';
+function endsInElection({ role, gap }: NodeSpan, next: NodeSpan | undefined): boolean {
+  if (gap === undefined) return role !== null && role !== 'leader' && next?.role === 'leader';
+  // A node that starts as leader and has no terms may be a fixed primary.
+  if (gap.after?.role !== 'leader' || (gap.before === null && gap.after.term === null)) return false;
+  // A pause divides a gap into several spans.
+  return next === undefined || isSameRole(lastReportOf(next), gap.after);
 }

@@ -28,7 +28,7 @@ const QUOTE_LIMITS = {
   linesPerTrace: 14,
   keyLines: 14,
   afterRestarts: 6,
-  atAnswer: 5,
+  atAnswer: 6,
   rare: 10,
   repeated: 3,
 };

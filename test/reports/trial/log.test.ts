@@ -36,6 +36,7 @@ const trace = (at: number, error: string): LogLine[] =>
   );
 const logging = (...logs: (LogLine | LogLine[])[]): TrialData => ({
   ...data,
+  faults: [],
   nodeEvents: [start(0), start(2e9)],
   logs: sortByTime(logs.flat()),
 });
@@ -74,7 +75,7 @@ it('after a restart, quotes what differs from the banner of the first start', ()
   expect(textsOf(selectQuotedLines(logged, anomaly).lines)).toEqual(['10:00:02 loaded 19 keys']);
 });
 
-it('quotes the key, restarts and stack traces, however far away, in place of lines about other keys', () => {
+it('without a later fault, quotes the key, restarts and stack traces from far away, in place of lines about other keys', () => {
   const other = data.operations.find(({ key }) => key !== anomaly.key)!.key;
   expect(
     selectQuotedLines(

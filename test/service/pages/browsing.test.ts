@@ -41,6 +41,12 @@ beforeAll(async () => {
 });
 afterAll(() => stopAndRemove(service));
 
+it('the table of trials has a column for a setting only if they differ in it', async () => {
+  const columnsOf = async (path: string) => (await page(path)).match(/(?<=<th scope="col">)(system|planted bug)/g);
+  expect(await columnsOf('/trials')).toEqual(['system']);
+  expect(await columnsOf('/trials?before=5')).toEqual(['planted bug']);
+});
+
 describe('nights', () => {
   it.each([
     ['', [21, 20, 19, 18]],

@@ -1,5 +1,6 @@
 /** Renders the report's section that follows a violation's values through the I/O events of simulated servers. */
 
+import { diagnose } from '../../../../diagnosis/diagnose.ts';
 import { LANES_MAX } from '../../../../diagnosis/focus.ts';
 import { findLinesBeforeAnswer } from '../../../../diagnosis/io/before-answer.ts';
 import { diagnoseEvents } from '../../../../diagnosis/io/diagnose-events.ts';
@@ -13,6 +14,7 @@ import { describeMissingStacks } from '../../../log/stack-text.ts';
 import { renderCollapsed, renderParagraph, renderSection } from '../../../parts.ts';
 import { SECONDS, withDecimals } from '../../../times.ts';
 import { renderCrashStep } from '../../crash-step/section.ts';
+import { excerptStartOf } from '../../log/nearby.ts';
 import { sortNodeNames } from '../../nodes/describe.ts';
 import type { ReportContext } from '../../sentence/context.ts';
 import type { TrialData } from '../../trial-data.ts';
@@ -33,10 +35,13 @@ export function renderEventDiagram(context: ReportContext): Markup | null {
   const diagnosis = diagnoseEvents(context.data);
   if (io === undefined || diagnosis === null) return null;
   const { focus, initial, expanded } = diagnosis;
+  const { primary } = diagnose(context.data);
+  const since = primary ? excerptStartOf(context.data, primary) : -Infinity;
+  const logs = context.data.logs.filter(({ at }) => at >= since);
   const renderEvents = (events: readonly IoEvent[], linesMax: number): Markup => {
     const involved = new Set([...events.flatMap(nodesOf), ...focus.suspects]);
     const disks = sortNodeNames([...involved].filter((lane) => lane !== CLIENT_NODE).slice(0, LANES_MAX - 1));
-    const lines = findLinesBeforeAnswer(focus, io, context.data.logs, linesMax);
+    const lines = findLinesBeforeAnswer(focus, io, logs, linesMax);
     const rows = buildEventRows(context, focus, events, lines, disks);
     return renderSequence(context, { lanes: [CLIENT_NODE, ...disks], disks, scale: SCALE }, rows);
   };
