@@ -118,11 +118,13 @@ export function findExcerptStart(
   return Math.max(fault?.startedAt ?? -Infinity, election ? earliestTimeOf(record, election) : -Infinity);
 }
 
-/** A poll shows only that the node was elected at some time after its previous event. */
+/** A poll shows only that the node was elected at some time after its previous poll or its start. */
 function earliestTimeOf({ nodeEvents }: TrialRecord, election: NodeEvent): number {
   if (!isPolledStatus(election)) return election.at;
   return nodeEvents
-    .filter(({ node, kind, at }) => node === election.node && kind !== 'clock' && at < election.at)
+    .filter(
+      ({ node, kind, at }) => node === election.node && (kind === 'status' || kind === 'started') && at < election.at,
+    )
     .reduce((last, { at }) => Math.max(last, at), -Infinity);
 }
 

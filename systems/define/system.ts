@@ -266,8 +266,8 @@ export interface ClientAccess {
   /** URLs of all nodes, in the order of `nodes`. */
   readonly urls: readonly string[];
   /**
-   * Call this with a node's name when the client switches to it, so that the history names the node that answered. After
-   * a redirect, pass the final URL, which counts for this operation only.
+   * Call this with a node's name when the client switches to it, so that the history names the node that answered.
+   * After a redirect, pass the final URL, which counts for this operation only.
    */
   turnsTo(node: string): void;
 }

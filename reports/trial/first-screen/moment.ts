@@ -40,9 +40,13 @@ function describeNewLeader(spans: readonly NodeSpan[], answeredAt: number): stri
   );
   if (election === undefined) return null;
   const { node, gap, to } = election;
+  const when = `${formatOffset(to - answeredAt).trim()} its answer`;
+  if (gap === undefined) return `${node} became leader ${when}.`;
   // The last span ends with the trial, before the final poll.
-  const when = election === spans.at(-1) ? 'at the first poll after' : formatOffset(to - answeredAt).trim();
-  return `${node} ${gap ? 'was first seen as the new leader' : 'became leader'} ${when} its answer.`;
+  if (election === spans.at(-1)) return `${node} was the new leader at the next poll after its answer.`;
+  return to > answeredAt
+    ? `${node} was the new leader at the next poll, ${when}.`
+    : `${node} was first seen as the new leader ${when}.`;
 }
 
 function endsInElection({ role, gap }: NodeSpan, next: NodeSpan | undefined): boolean {

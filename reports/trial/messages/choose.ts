@@ -25,8 +25,8 @@ const REPLY_DELAY_MAX_NS = 250e6;
 const EXCHANGES_MAX = 8;
 
 /**
- * Returns at most `max` messages, in order of time. `decisive` messages, which broke a Raft rule, are chosen first. Only
- * they and the votes of an election may precede `since`, unless no message came later.
+ * Returns at most `max` messages, in order of time. `decisive` messages, which broke a Raft rule, are chosen first.
+ * Only they and the votes of an election may precede `since`, unless no message came later.
  */
 export function chooseMessages(
   messages: readonly MessageRecord[],

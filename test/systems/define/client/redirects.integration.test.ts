@@ -56,7 +56,12 @@ for (const [file, runner, ...args] of [
   ['client.go', 'go', 'run'],
   ['Client.java', 'java'],
 ] as const)
-  it.skipIf(lacks(runner))(`the starter ${file} follows a redirect, and names the node that answered`, async () => {
-    const client = JSON.stringify({ command: [runner, ...args, `./${file}`] });
-    expect(await runTrial(client, 'register', { [file]: read(CHECKOUT, `examples/clients/${file}`) })).toEqual(['n1']);
-  });
+  it.skipIf(lacks(runner === 'java' ? 'javac' : runner))(
+    `the starter ${file} follows a redirect, and names the node that answered`,
+    async () => {
+      const client = JSON.stringify({ command: [runner, ...args, `./${file}`] });
+      expect(await runTrial(client, 'register', { [file]: read(CHECKOUT, `examples/clients/${file}`) })).toEqual([
+        'n1',
+      ]);
+    },
+  );
