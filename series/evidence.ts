@@ -88,7 +88,7 @@ export function whyInconclusive(trial: TrialSummary, failure: EvidenceRule | nul
   const isWaived = (reason: Reason) => WAIVERS[reason.code as ReasonCode]?.[operationSource]?.(trial, reason);
   if (outcome !== 'pass' && !(outcome === 'vacuous' && reasons.every(isWaived))) return summary;
   if (trial.differences !== undefined && !failure.mayFaultsDiffer) return summary;
-  if (trial.noLargeValues !== undefined) return `unlike the failure, it had ${trial.noLargeValues}`;
+  if (trial.refusedShapes !== undefined) return `unlike the failure, it had ${trial.refusedShapes}`;
   const missing = failure.methods?.find((method) => !trial.methods?.succeeded.includes(method));
   return missing === undefined ? null : `the failure needs ${missing}, which no longer succeeds`;
 }

@@ -146,7 +146,7 @@ const showsFailure = (real: TrialSummary, failed: TrialSummary): boolean =>
 const whyUndecided = (check: CrossCheck): string =>
   check.real === null
     ? check.why
-    : `a trial there ended as ${check.real.outcome} (${truncate(check.real.summary || (check.real.noLargeValues ?? ''), 200)})`;
+    : `a trial there ended as ${check.real.outcome} (${truncate(check.real.summary || (check.real.refusedShapes ?? ''), 200)})`;
 
 const uphold = (agree: boolean | null, text: string): CrossWorldResult => ({ agree, withdrawn: false, text });
 const withdraw = (agree: false | null, text: string): CrossWorldResult => ({ agree, withdrawn: true, text });

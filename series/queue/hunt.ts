@@ -114,7 +114,7 @@ const summarySchema = z.object({
   silentNodes: z.array(nameSchema).optional(),
   uncalledMethods: z.array(nameSchema).optional(),
   purpose: z.enum(['seed', 'rerun']).exactOptional(),
-  noLargeValues: z.string().optional(),
+  refusedShapes: z.string().optional(),
   shapeNote: z.string().optional(),
   bundle: z.string().optional(),
 });

@@ -44,6 +44,6 @@ function addSpec(trial: TrialSummary, hunt: Hunt, learned: Learned): TrialSummar
   if (!isCounted(trial) || trial.outcome === 'pass') return trial;
   const { crashCounts: _, ...drawn } = buildSeedSpec(trial.seed, hunt, learned);
   // Of several lengths, the store may have taken some. A rerun's preflight finds the same ones.
-  const spec = trial.noLargeValues === undefined || drawn.shapes ? drawn : withShapes(drawn, undefined);
+  const spec = trial.refusedShapes === undefined || drawn.shapes ? drawn : withShapes(drawn, undefined);
   return { ...trial, spec: { ...spec, schedule: (trial.crashSites ?? spec).schedule } };
 }

@@ -170,7 +170,7 @@ it.skipIf(cannotReplay || lacks('cc'))(
 it.skipIf(cannotReplay || lacks('cc'))('a silent crash has a stack if the store refuses large values', async () => {
   const spec = await prepareLargeValueStore('-DONLY_SMALL')({ timeMs: 1000, ratePerSecond: 100, recoveryMs: 1000 });
   expect(await simulateUnrecorded(spec, { examines: true })).toMatchObject({
-    noLargeValues: expect.stringContaining('too large'),
+    refusedShapes: expect.stringContaining('too large'),
     fingerprints: [{ identifiedBy: 'stack' }],
   });
 });
