@@ -6,14 +6,14 @@ import { compactsLogs } from '../../../nemesis/lookup.ts';
 import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, draws } from '../../../seed/draw.ts';
-import { workloadOf } from '../../../trial/spec/definitions.ts';
+import { WORKLOADS } from '../../../workload/registry.ts';
 import type { ScheduleContext } from './schedule.ts';
 
 const FEED_WEIGHT = 3;
 const COMPACTIONS = 6;
 const COMPACTION_MS = 20;
 
-export const followsFeed = (workload: string): boolean => workloadOf({ workload }).traits.followsFeed;
+export const followsFeed = (workload: string): boolean => WORKLOADS.get(workload)?.traits.followsFeed === true;
 
 /** Repeats a feed's workload in the list, so that it is drawn more often. */
 export const weighFeeds = (workloads: readonly string[]): string[] =>
