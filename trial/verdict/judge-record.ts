@@ -58,13 +58,20 @@ function concludeAgain(
     interrupted:
       oldVerdict === null ? trial.state === 'unfinished' : hasReason(oldVerdict, 'interrupted', 'ended-early'),
   });
-  // These three findings came from the running trial, and cannot be derived from its record.
-  const staysVacuous = oldVerdict?.outcome === 'vacuous' && newVerdict.outcome !== 'violation';
+  // These findings came from the running trial, and cannot be derived from its record.
+  const staysInconclusive =
+    oldVerdict !== null &&
+    (oldVerdict.outcome === 'vacuous' || hasReason(oldVerdict, 'store-may-be-full')) &&
+    newVerdict.outcome !== 'violation';
   const wasHistoryUntrusted =
     oldVerdict?.outcome === 'broken' && oldVerdict.valid === 'unknown' && oldVerdict.keys.length === 0;
   const wasRevised = oldVerdict?.outcome === 'unknown' && keepsRevision(oldVerdict, newVerdict);
-  const keepsEarlierVerdict = staysVacuous || wasHistoryUntrusted || wasRevised;
+  const keepsEarlierVerdict = staysInconclusive || wasHistoryUntrusted || wasRevised;
   return keepsEarlierVerdict
     ? oldVerdict
-    : { ...newVerdict, ...(oldVerdict?.figures && { figures: oldVerdict.figures }) };
+    : {
+        ...newVerdict,
+        ...(oldVerdict?.figures && { figures: oldVerdict.figures }),
+        ...(oldVerdict?.shapes && { shapes: oldVerdict.shapes }),
+      };
 }
