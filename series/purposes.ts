@@ -4,6 +4,7 @@
  * affects the outcome of the whole series.
  */
 
+import { isClientFailure } from '../history/reasons/client-failures.ts';
 import { WORKLOADS } from '../workload/registry.ts';
 import type { Purpose, TrialSummary } from './summary.ts';
 
@@ -74,9 +75,9 @@ const UNFIT_REASONS = [
 export function classifyResult({ outcome, oracle, reasons, purpose, tested }: TrialSummary): ResultClass {
   if (outcome === 'pass' || outcome === 'vacuous') return 'clean';
   if (outcome === 'violation') return oracle?.violation === 'liveness' ? 'outage' : 'violation';
-  // A method with another meaning can break a trial in any way, for example by calling an argument as a function.
+  // A method with another meaning fails the preflight, or breaks the client, as by calling an argument as a function.
   const isGuess = purpose === 'planning' && WORKLOADS.get(tested[0] ?? '')?.traits.isOptional;
-  if (isGuess && outcome === 'broken') return 'unfit';
+  if (isGuess && reasons.some(isClientFailure)) return 'unfit';
   return reasons.some(({ code }) => UNFIT_REASONS.includes(code)) ? 'unfit' : 'spoiled';
 }
 
