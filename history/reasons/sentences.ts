@@ -214,6 +214,13 @@ export const SENTENCES = {
   'store-may-be-full': ({ failure }: StringFields<'failure'>) =>
     `after long keys and values, the store serves reads, but ${failure}. ` +
     'If it is only full, use --no-large-values (in a nightly run, hunt.largeValues: false)',
+  'shapes-stopped-store': () =>
+    'in a run without faults, the store stopped taking writes after long keys, long values or many keys. ' +
+    'If it is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false)',
+  'shape-preflight-broken': ({ failure }: StringFields<'name' | 'failure'>) =>
+    `the run that tries long keys and values before the trial was broken: ${failure}`,
+  'crashed-while-closing': ({ node, how }: StringFields<'node' | 'how'>) =>
+    `${node} ${how}, although no client saw any harm. If that is acceptable, add clean-stop to "unsupportedFaults"`,
   'change-unfinished': ({ problem, failure }: StringFields<'problem' | 'failure'>) =>
     `after the faults, ${failure}. But ${problem}, so check "admin" and how a member starts when it joins`,
   'nodes-outside': ({ nodes, named }: StringFields<'nodes' | 'named'>) =>

@@ -142,6 +142,7 @@ const PRECEDENCE: readonly Rule[] = [
     applies: ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && [],
   },
   { outcome: 'unknown', applies: ({ doubt }) => doubt?.code === 'store-may-be-full' && [doubt] },
+  { outcome: 'unknown', applies: whyClosingFailed },
   { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
   { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
   { outcome: 'unknown', applies: ({ judged }) => judged.outcome === 'unknown' && [] },
@@ -251,6 +252,12 @@ function whyHistoryUnreliable(
   const spoiling = failures.find(isCause);
   if (spoiling === undefined) return false;
   return [spoiling.reason, ...(judged.outcome === 'violation' ? [because('contradiction-untrusted')] : [])];
+}
+
+/** Such a crash may be in the store's last checkpoint, or only in an exit handler of the program that hosts it. */
+function whyClosingFailed({ faults }: Assessment): Reasons | undefined {
+  const crash = faults.flatMap(({ evidence }) => evidence.closings ?? []).find(({ hasCrashed }) => hasCrashed);
+  return crash && [because('crashed-while-closing', { node: String(crash.node), how: String(crash.note) })];
 }
 
 const areAllMissedDeadlines = (found: readonly Anomaly[]): boolean => found.length > 0 && found.every(isMissedDeadline);

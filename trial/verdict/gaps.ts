@@ -99,12 +99,10 @@ function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: re
   return first && !crashCounts ? [`no node came to the crash site "${first}"${second ? ', among others' : ''}`] : [];
 }
 
-/** The first node that was killed because it did not close in time, and the first that crashed while it closed. */
+/** The first node that was killed because it did not close in time. */
 function describeUncleanStops(faults: readonly FaultRecord[]): string[] {
-  const closings = faults.flatMap(({ evidence }) => evidence.closings ?? []);
-  return [closings.find(({ outcome }) => outcome === 'late'), closings.find(({ hasCrashed }) => hasCrashed)].flatMap(
-    (closing) => (closing ? `a stop was not clean: ${closing.node} ${closing.note}` : []),
-  );
+  const late = faults.flatMap(({ evidence }) => evidence.closings ?? []).find(({ outcome }) => outcome === 'late');
+  return late ? [`a stop was not clean: ${late.node} ${late.note}`] : [];
 }
 
 /** A node that the system's hard-coded member list omits must have answered, to show that it joined the cluster. */

@@ -21,7 +21,7 @@ export class ClosingHistory {
 
   /**
    * `exits` has one entry for each program. No exit is a violation: servers end with any code after SIGTERM, and sound
-   * ones crash in their exit handlers, when their data is long safe. What a crash has damaged shows after the restart.
+   * ones crash in their exit handlers, when their data is long safe. But a trial with such a crash does not pass.
    */
   noteClosed(exits: readonly ExitStatus[]): Closing & { readonly exit: ExitStatus } {
     this.#wasLate = false;

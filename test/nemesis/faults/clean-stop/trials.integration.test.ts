@@ -48,10 +48,10 @@ describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s
     });
   });
 
-  test('names an abort while closing as a gap, not as a violation', async () => {
+  test('is unknown after an abort while closing', async () => {
     expect(await runTrial({ closing: 'aborts' })).toMatchObject({
-      outcome: 'pass',
-      gaps: { allowed: expect.arrayContaining(['a stop was not clean: n1 crashed while it closed (signal SIGABRT)']) },
+      outcome: 'unknown',
+      summary: expect.stringContaining('n1 crashed while it closed (signal SIGABRT)'),
     });
   });
 });
