@@ -27,7 +27,9 @@ import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { saveMessages } from './save-messages.ts';
-import { fitSpec, type StoreLimits } from './shapes/limits.ts';
+import { assessShapePreflight } from './shapes/assess-preflight.ts';
+import type { ShapeFindings } from './shapes/findings.ts';
+import { fitSpec } from './shapes/limits.ts';
 import { runShapePreflight } from './shapes/preflight.ts';
 import { shapesOf, withShapes } from './shapes/shapes.ts';
 import { type SimulatedTrial, simulateTrial } from './simulate.ts';
@@ -108,8 +110,7 @@ export interface TrialResult {
 type FinishedRun = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks' | 'methods'> & {
   /** Runs once the verdict is stored. */
   readonly tidyUp?: () => void;
-  /** What the store takes, after a preflight of shapes. */
-  readonly limits?: StoreLimits | undefined;
+  readonly shaped?: ShapeFindings | undefined;
 };
 
 /**
@@ -215,10 +216,11 @@ async function runWithSuitableShapes(given: CompleteSpec, id: string, options: R
     return preflight;
   }
   rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
-  const { spec, gaps } = fitSpec(given, preflight.limits);
+  const { limits, doubt } = assessShapePreflight(preflight.verdict, preflight.shaped);
+  const { spec, gaps } = fitSpec(given, limits);
   if (spec !== given) store.saveSpec(id, spec as unknown as Json);
   const trial = await runOnProcesses(spec, id, options);
-  return { ...trial, verdict: reviseVerdict(trial.verdict, { refusedShapes: gaps }) };
+  return { ...trial, verdict: reviseVerdict(trial.verdict, { refusedShapes: gaps, preflightDoubt: doubt }) };
 }
 
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
@@ -285,7 +287,7 @@ async function runOnProcesses(
     durationNs,
     recordingNs: recorder.busyNs,
     tidyUp,
-    limits: trialRun.result?.shaped?.limits,
+    shaped: trialRun.result?.shaped,
   };
 }
 

@@ -83,7 +83,12 @@ export function resolveUserWorkload(name: string, { model, judge, ...workload }:
   return {
     summary: '',
     ...workload,
-    traits: { ...USER_WORKLOAD_TRAITS, isRegister, allowsManyClients: isRegister },
+    traits: {
+      ...USER_WORKLOAD_TRAITS,
+      isRegister,
+      allowsManyClients: isRegister,
+      takesShapes: workload.operations !== undefined,
+    },
     model: typeof checker === 'string' ? checker : { ...createUserModel(checkerName, checker), workload: name },
   };
 }

@@ -1,12 +1,14 @@
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { Verdict } from '../../checker/verdict.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { drawShapes } from '../../series/hunt/templates/shapes.ts';
 import { searchSmallest } from '../../series/shrink/search.ts';
 import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
+import { assessShapePreflight } from '../../trial/shapes/assess-preflight.ts';
 import { DataEncoding, withEncoding } from '../../trial/shapes/encoding.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -33,6 +35,16 @@ it('encoded keys keep their order, and decode to themselves', () => {
       const encoding = new DataEncoding({ keyPrefixBytes });
       expect(encoding.encodeKey(a) < encoding.encodeKey(b)).toBe(a < b);
       expect(encoding.decodeKey(encoding.encodeKey(a))).toBe(a);
+    }),
+  );
+});
+
+it("the values of a user's workload keep their order, and decode under any key", () => {
+  const encoding = new DataEncoding({ keyPrefixBytes: 6, valueBytes: [24, 100] }, true);
+  fc.assert(
+    fc.property(fc.nat(), fc.nat(), fc.constantFrom(-1, 0.5, 'text', true), (a, b, other) => {
+      expect(String(encoding.encodeValue('a', a)) < String(encoding.encodeValue('b', b))).toBe(a < b);
+      for (const value of [a, other]) expect(encoding.decodeValue('b', encoding.encodeValue('a', value))).toBe(value);
     }),
   );
 });
@@ -150,4 +162,22 @@ it('a compare-and-set that suits only numbers keeps the values plain', async () 
   const { verdict } = await simulate({}, 128, { system: NUMERIC_CAS, schedule: [] });
   expect(verdict.anomalies).toEqual([]);
   expect(verdict.coverage?.noLargeValues).toMatch(/no large values .*a compare-and-set returned false/);
+});
+
+it('a store that hangs among many keys has shown no limit', async () => {
+  const { verdict } = await simulate({ flaw: 'hangs', at: 700 }, 1000);
+  expect(verdict).toMatchObject({ outcome: 'unknown', codedReasons: [{ code: 'shapes-stopped-store' }] });
+});
+
+it.each([
+  [['error-unhandled'], true, false],
+  [['error-unhandled'], false, true],
+  [['error-unhandled', 'contradiction-untrusted'], true, true],
+  [['node-escaped'], true, true],
+])('a preflight that broke with %j (after plain data worked: %s) prevents a pass: %s', (codes, hasWorked, prevents) => {
+  const codedReasons = codes.map((code) => ({ code, data: {}, text: code }));
+  const verdict = { outcome: 'broken', reasons: codes, codedReasons } as unknown as Verdict;
+  const limits = { keyBytes: { taken: 0 }, valueBytes: { taken: 0 }, keys: { taken: 0 } };
+  const { doubt } = assessShapePreflight(verdict, { encoding: new DataEncoding({}), ...(hasWorked && { limits }) });
+  expect(doubt !== undefined).toBe(prevents);
 });

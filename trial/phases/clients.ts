@@ -62,6 +62,8 @@ export interface TrialClient {
 const FAULT_FREE_TIMEOUT_MS = 1000;
 /** Retries wait longer and longer, up to this, so that a busy machine is not mistaken for a dead store. */
 const RETRY_TIMEOUT_MAX_MS = 8000;
+/** Real timers may fire a little early. */
+const TIMEOUT_SHARE_MIN = 0.9;
 
 const UNANSWERED = { outcome: 'info', result: null, error: null, completedAt: null } as const;
 
@@ -106,7 +108,8 @@ export class Clients {
     this.#trial = trial;
     this.#model = modelOf(trial.spec);
     const shapes = shapesOf(trial.spec);
-    this.shaped = shapes && { encoding: new DataEncoding(shapes) };
+    const isForUserWorkload = trial.spec.shapes !== undefined && trial.workload.traits.hasOwnRules;
+    this.shaped = shapes && { encoding: new DataEncoding(shapes, isForUserWorkload) };
     this.nodes = systemOf(trial.spec).roles
       ? clientNodesOf(trial.spec)
       : trial.system.world.nodes.slice(0, trial.spec.nodes);
@@ -235,7 +238,7 @@ export class Clients {
           completedAt,
           node: this.#nodeToRecord(answer),
         };
-        done({ call, answer });
+        done({ call, answer: this.#markTimeout(answer, invokedAt, failures) });
       });
     });
   }
@@ -261,7 +264,18 @@ export class Clients {
 
   /** Runs an operation while no fault is active. Its timeout grows with the number of earlier `failures`. */
   runFaultFree(client: TrialClient, invocation: Invocation, failures = 0): Coroutine<ClientAnswer> {
-    return awaitCallback((done) => this.runOperation(client, invocation, this.faultFreeTimeoutNs(failures), done));
+    return awaitCallback((done) => {
+      const invokedAt = this.#trial.system.world.clock.now();
+      this.runOperation(client, invocation, this.faultFreeTimeoutNs(failures), (answer) =>
+        done(this.#markTimeout(answer, invokedAt, failures)),
+      );
+    });
+  }
+
+  #markTimeout(answer: ClientAnswer, invokedAt: number, failures: number): ClientAnswer {
+    const waitedNs = this.#trial.system.world.clock.now() - invokedAt;
+    const isTimeout = answer.outcome !== 'ok' && waitedNs >= TIMEOUT_SHARE_MIN * this.faultFreeTimeoutNs(failures);
+    return isTimeout ? { ...answer, isTimeout } : answer;
   }
 
   faultFreeTimeoutNs(failures = 0): number {

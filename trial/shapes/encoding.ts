@@ -18,8 +18,11 @@ import { type Lengths, lengthsOf } from './shapes.ts';
 const QUOTED_VALUE = /(v\d+_)[\w-]{40,}/g;
 const QUOTED_PREFIX = /x{12,}/g;
 
+/** A user's workload may write other values too, which are sent as they are. */
+export const isPaddable = (value: Json): value is number => typeof value === 'number' && /^\d{1,15}$/.test(`${value}`);
+
 /** The filler hardly compresses, and differs for each key and value. */
-export function padValue(key: string | null, value: number, bytes: number): string {
+export function padValue(key: string | null, value: number | string, bytes: number): string {
   const filler = createHash('shake256', { outputLength: Math.ceil(0.75 * bytes) }).update(`${key} ${value}`);
   return `v${value}_${filler.digest('base64url')}`.slice(0, bytes);
 }
@@ -28,34 +31,42 @@ export class DataEncoding {
   /** The preflight replaces them, and tries lengths of its own on the keys in `pinned`. */
   shapes: Shapes;
   readonly pinned = new Map<string | null, Lengths>();
+  /** Keeps the keys of a rehearsal's replays apart. */
+  prefixStart = '';
+  /** Such a workload may have any keys and values, and may move a value to another key. */
+  readonly isForUserWorkload: boolean;
   /** By the start of each padded value: its key. It is kept only where long keys could be confused. */
   readonly #owners = new Map<string, string | null>();
 
-  constructor(shapes: Shapes) {
+  constructor(shapes: Shapes, isForUserWorkload = false) {
+    this.isForUserWorkload = isForUserWorkload;
     this.shapes = shapes;
   }
 
   lengthsOf(key: string | null, value?: number): Lengths {
-    return this.pinned.get(key) ?? lengthsOf(this.shapes, key, value);
+    const lengths = this.pinned.get(key) ?? lengthsOf(this.shapes, key, value);
+    return this.isForUserWorkload
+      ? { ...lengths, valueBytes: lengthsOf(this.shapes, null, value).valueBytes }
+      : lengths;
   }
 
   encodeKey(key: string): string {
-    return key.padStart(this.lengthsOf(key).keyBytes ?? 0, 'x');
+    return this.prefixStart + key.padStart((this.lengthsOf(key).keyBytes ?? 0) - this.prefixStart.length, 'x');
   }
 
   /** Anything but an intact key becomes a text, which no client has used. */
   decodeKey(found: string): string {
-    const key = found.replace(/^x+/, '');
+    const key = this.isForUserWorkload ? found.slice(this.shapes.keyPrefixBytes) : found.replace(/^x+/, '');
     if (this.encodeKey(key) === found) return key;
     return `damaged key of ${found.length} bytes: ${truncate(found.replace(QUOTED_PREFIX, 'x…'), 30)}`;
   }
 
   encodeValue(key: string | null, value: Json): Json {
-    if (typeof value !== 'number') return value;
+    if (!isPaddable(value)) return value;
     const { keyBytes, valueBytes } = this.lengthsOf(key, value);
     if (valueBytes === undefined) return value;
-    const padded = padValue(key, value, valueBytes);
-    if (keyBytes !== undefined) this.#owners.set(padded.slice(0, SHORTEST_VALUE_BYTES), key);
+    const padded = this.#pad(key, value, valueBytes);
+    if (keyBytes !== undefined && !this.isForUserWorkload) this.#owners.set(padded.slice(0, SHORTEST_VALUE_BYTES), key);
     return padded;
   }
 
@@ -64,15 +75,21 @@ export class DataEncoding {
     if (found === null) return null;
     const digits = typeof found === 'string' ? /^v(\d{1,15})_/.exec(found)?.[1] : undefined;
     const { valueBytes } = this.lengthsOf(key, Number(digits ?? 0));
+    if (this.isForUserWorkload && (digits === undefined || valueBytes === undefined)) return found;
     if (typeof found !== 'string' || digits === undefined)
       return valueBytes === undefined ? found : `damaged: ${truncate(JSON.stringify(found), 30)}`;
-    const expected = valueBytes === undefined ? '' : padValue(key, Number(digits), valueBytes);
+    const expected = valueBytes === undefined ? '' : this.#pad(key, Number(digits), valueBytes);
     if (found === expected) return Number(digits);
     const owner = this.#owners.get(found.slice(0, SHORTEST_VALUE_BYTES)) ?? key;
     if (owner !== key) return `${digits}, the value of ${owner}`;
     let offset = 0;
     while (found[offset] === expected[offset]) offset++;
     return `${digits}, ${offset === found.length ? 'cut off' : 'damaged'} at byte ${offset}`;
+  }
+
+  /** A user's operation may compare values, so their texts sort like the numbers. */
+  #pad(key: string | null, value: number, bytes: number): string {
+    return this.isForUserWorkload ? padValue(null, `${value}`.padStart(15, '0'), bytes) : padValue(key, value, bytes);
   }
 }
 

@@ -17,4 +17,6 @@ export interface ShapeFindings {
   bulk?: BulkResult;
   /** Set by the preflight of shapes, once the client has worked with plain data. */
   limits?: StoreLimits;
+  /** In that preflight, the store stopped taking plain writes too. It may be stuck in a checkpoint. */
+  isStuck?: boolean;
 }

@@ -1,6 +1,9 @@
 /** What a store takes, as its preflight has found, and the shapes that a trial gets within that. */
 
-import { formatCount } from '../../runtime/text.ts';
+import { shortJson } from '../../checker/models/history-model.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { formatCount, truncate } from '../../runtime/text.ts';
+import type { ClientAnswer } from '../../systems/running-system.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import type { Shapes } from '../spec/shapes.ts';
 import { PLAIN_KEY_BYTES_MAX, shapesOf, withShapes } from './shapes.ts';
@@ -16,7 +19,16 @@ export interface StoreLimits {
   readonly keyBytes: Limit;
   readonly valueBytes: Limit;
   readonly keys: Limit;
+  /** The failure that kept the preflight from trying more. */
+  readonly endedBy?: string;
 }
+
+export function refuseLengths({ keyBytes, valueBytes }: StoreLimits, refusal: string): void {
+  for (const limit of [keyBytes, valueBytes]) Object.assign(limit, { taken: 0, refusal });
+}
+
+export const describeAnswer = ({ outcome, result, error }: ClientAnswer): string =>
+  escapeToOneLine(truncate(outcome === 'ok' ? `returned ${shortJson(result)}` : `failed with "${error}"`, 120));
 
 const UNTRIED: Limit = { taken: 0 };
 const NOTHING_TAKEN: StoreLimits = { keyBytes: UNTRIED, valueBytes: UNTRIED, keys: UNTRIED };
@@ -45,7 +57,8 @@ export function fitShapes(wanted: Shapes, limits: StoreLimits): { readonly shape
     bulkKeys: bulkKeys && fitBulkKeys(bulkKeys, limits.keys.taken),
     bulkKeyBytes: bulkKeyBytes.filter((bytes) => bytes <= limits.keyBytes.taken),
   };
-  const describe = (gap: string, { refusal = 'the preflight did not get that far' }: Limit) => `${gap} (${refusal})`;
+  const { endedBy = 'the preflight did not get that far' } = limits;
+  const describe = (gap: string, { refusal = endedBy }: Limit) => `${gap} (${refusal})`;
   const longestKey = Math.max(...shapes.bulkKeyBytes, shapes.keyPrefixBytes && limits.keyBytes.taken);
   const longestValue = Math.max(0, ...shapes.valueBytes);
   const gaps = [

@@ -7,14 +7,11 @@
  * too, unless even the shortest text does not come back: such a store or client parses its keys or values.
  */
 
-import { shortJson } from '../../checker/models/history-model.ts';
 import { isCompareAndSet, isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { truncate } from '../../runtime/text.ts';
-import type { ClientAnswer } from '../../systems/running-system.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
 import { type Coroutine, sleep } from '../phases/coroutine.ts';
+import { runFinalReads } from '../phases/final-reads.ts';
 import { type PreflightResult, runPreflight } from '../phases/preflight.ts';
 import { PreflightRetries } from '../phases/preflight-retries.ts';
 import { PROBE_PAUSE_NS } from '../phases/probe.ts';
@@ -22,9 +19,9 @@ import { allowsStaleReads } from '../spec/expect.ts';
 import { SHORTEST_KEY_BYTES, SHORTEST_VALUE_BYTES, type Shapes } from '../spec/shapes.ts';
 import { BULK_LOAD_MS } from '../spec/time-limit.ts';
 import { BulkKeys } from './bulk.ts';
-import type { DataEncoding } from './encoding.ts';
 import type { ShapeFindings } from './findings.ts';
-import { addHeadroom, fitShapes, type Limit, type StoreLimits } from './limits.ts';
+import { addHeadroom, describeAnswer, fitShapes, type Limit, refuseLengths } from './limits.ts';
+import { Rehearsal } from './rehearsal.ts';
 import { type Lengths, PLAIN_KEY_BYTES_MAX, SWEEP_KEYS } from './shapes.ts';
 import { SideKey } from './side-key.ts';
 
@@ -46,37 +43,40 @@ export function* runShapePreflight(trial: TrialContext): Coroutine<PreflightResu
   if ('clientMismatch' in usual) return usual;
   const limits = { keyBytes: { taken: 0 }, valueBytes: { taken: 0 }, keys: { taken: 0 } };
   shaped.limits = limits;
+  if (encoding.isForUserWorkload) {
+    // This run's history is judged too, and a user's judge may rely on final reads.
+    yield* runFinalReads(trial, trial.clients.nodes);
+    yield* new Rehearsal(trial, shaped).findLimits(limits, listKeyLengths(shapes), listValueLengths(shapes));
+    return usual;
+  }
   if (!trial.system.operations.has('read')) {
     refuseLengths(limits, 'the client has no read to try them with');
     return usual;
   }
-  const prober = new LengthProber(trial, encoding);
+  const prober = new LengthProber(trial, shaped);
   yield* prober.climb(limits.keyBytes, listKeyLengths(shapes), (keyBytes) => ({ keyBytes }));
   // Some limits are on the whole request, so values are tried on keys as long as the workload's.
   const { keyPrefixBytes } = fitShapes(shapes, limits).shapes;
   const keyBytes = keyPrefixBytes && keyPrefixBytes + PLAIN_KEY_BYTES_MAX;
   yield* prober.climb(limits.valueBytes, listValueLengths(shapes), (valueBytes) => ({ keyBytes, valueBytes }));
-  if (!trial.workload.traits.isRegister && !prober.isStuck) {
+  if (!trial.workload.traits.isRegister && !shaped.isStuck) {
     encoding.shapes = { keyPrefixBytes, valueBytes: fitShapes(shapes, limits).shapes.valueBytes?.slice(-1) };
-    const refusal = yield* rehearseWorkload(trial);
+    const refusal = yield* tryRangeCalls(trial);
     if (refusal !== null) refuseLengths(limits, refusal);
   }
-  if (shapes.bulkKeys !== undefined && !prober.isStuck) {
+  if (shapes.bulkKeys !== undefined && !shaped.isStuck) {
     encoding.shapes = fitShapes(shapes, limits).shapes;
     // After a violation, more keys would only take time.
     const hasViolation = prober.hasSeenWrongAnswer && !allowsStaleReads(trial.spec.expect);
     const count = hasViolation ? Math.min(shapes.bulkKeys, SWEEP_KEYS) : shapes.bulkKeys;
-    yield* fillStore(trial, shaped, addHeadroom(count), limits.keys);
+    const mayHang = yield* fillStore(trial, shaped, addHeadroom(count), limits.keys);
+    if (mayHang) shaped.isStuck = !(yield* prober.findServingNode());
   }
   return usual;
 }
 
-function refuseLengths({ keyBytes, valueBytes }: StoreLimits, refusal: string): void {
-  for (const limit of [keyBytes, valueBytes]) Object.assign(limit, { taken: 0, refusal });
-}
-
 /** A call for a range has two long keys, and its answer several long values. Returns what kept failing, or null. */
-function* rehearseWorkload(trial: TrialContext): Coroutine<string | null> {
+function* tryRangeCalls(trial: TrialContext): Coroutine<string | null> {
   const { workload, clients } = trial;
   const client = clients.all[0] as TrialClient;
   workload.useNewProbeKey();
@@ -112,7 +112,8 @@ function listValueLengths({ valueBytes = [] }: Shapes): number[] {
   return [...sortDistinct([SHORTEST_VALUE_BYTES, ...valueBytes]), ...Array<number>(repeats).fill(valueBytes[0] ?? 0)];
 }
 
-function* fillStore(trial: TrialContext, shaped: ShapeFindings, count: number, limit: Limit): Coroutine {
+/** Returns whether it stopped early without a refusal from the store. */
+function* fillStore(trial: TrialContext, shaped: ShapeFindings, count: number, limit: Limit): Coroutine<boolean> {
   shaped.encoding.shapes = { ...shaped.encoding.shapes, bulkKeys: count };
   const bulk = new BulkKeys(trial);
   shaped.bulk = bulk.result;
@@ -128,10 +129,8 @@ function* fillStore(trial: TrialContext, shaped: ShapeFindings, count: number, l
   if (stoppedBy === 'time') limit.refusal = `the store took ${written} within ${seconds} s`;
   else if (limit.taken < count)
     limit.refusal = `after ${written}, writes ${stoppedBy === null ? 'failed' : describeAnswer(stoppedBy)}`;
+  return stoppedBy === 'time' || stoppedBy?.isTimeout === true;
 }
-
-const describeAnswer = ({ outcome, result, error }: ClientAnswer): string =>
-  escapeToOneLine(truncate(outcome === 'ok' ? `returned ${shortJson(result)}` : `failed with "${error}"`, 120));
 
 interface LengthRefusal {
   readonly text: string;
@@ -140,17 +139,15 @@ interface LengthRefusal {
 }
 
 class LengthProber {
-  /** The store has stopped taking plain writes too. It may be stuck in a checkpoint, which the trial must judge. */
-  isStuck = false;
   hasSeenWrongAnswer = false;
   readonly #trial: TrialContext;
-  readonly #encoding: DataEncoding;
+  readonly #findings: ShapeFindings;
   readonly #client: TrialClient;
   #keyCount = 0;
 
-  constructor(trial: TrialContext, encoding: DataEncoding) {
+  constructor(trial: TrialContext, findings: ShapeFindings) {
     this.#trial = trial;
-    this.#encoding = encoding;
+    this.#findings = findings;
     this.#client = trial.clients.all[0] as TrialClient;
   }
 
@@ -159,7 +156,7 @@ class LengthProber {
     /** The longest length that has worked, although a shorter one has not. */
     let proved = 0;
     for (const [step, bytes] of steps.entries()) {
-      const isSkipped = this.isStuck || bytes <= proved;
+      const isSkipped = this.#findings.isStuck || bytes <= proved;
       const refusal = isSkipped ? null : yield* this.#tryWithRetries(toLengths(bytes), step === 0);
       if (refusal?.wasWritten && step > 0) proved = yield* this.#findLongerThatWorks(steps, bytes, toLengths);
       const isLimit = refusal !== null && bytes > proved;
@@ -194,8 +191,8 @@ class LengthProber {
       const refusal = yield* this.#writeAndRead(lengths, isShortest);
       if (refusal === null) return null;
       yield* sleep(this.#trial.system.world.clock, PROBE_PAUSE_NS);
-      this.isStuck = !(yield* this.#findServingNode());
-      if (this.isStuck) return null;
+      this.#findings.isStuck = !(yield* this.findServingNode());
+      if (this.#findings.isStuck) return null;
       if (tries === TRIES) return refusal;
     }
   }
@@ -231,12 +228,12 @@ class LengthProber {
 
   #createKey(lengths: Lengths): SideKey {
     const key = `k${FIRST_KEY_NUMBER + this.#keyCount++}`;
-    this.#encoding.pinned.set(key, lengths);
+    this.#findings.encoding.pinned.set(key, lengths);
     return new SideKey(this.#trial.clients, key, this.#keyCount);
   }
 
   /** Moves the client, on a new connection, to a node that takes a plain write. */
-  *#findServingNode(): Coroutine<boolean> {
+  *findServingNode(): Coroutine<boolean> {
     const { spec, system, clients, workload } = this.#trial;
     const { clock } = system.world;
     const { nodes } = clients;
@@ -246,7 +243,10 @@ class LengthProber {
     const first = Math.max(0, nodes.indexOf(client.home));
     // A store that is full may still overwrite a key.
     const [usedKey] = clients.changedKeys;
-    if (typeof usedKey === 'string') workload.useProbeKey(usedKey);
+    if (typeof usedKey === 'string') {
+      workload.useProbeKey(usedKey);
+      this.#findings.encoding.pinned.set(usedKey, {});
+    }
     for (let round = 0; round < nodes.length || clock.now() <= deadline; round++) {
       clients.reconnect(client, nodes[(first + round) % nodes.length]);
       const write = workload.drawProbe(client.number, client.count++, 'write');

@@ -6,7 +6,7 @@
 
 import { draws, pick } from '../../seed/draw.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
-import { workloadOf } from '../spec/definitions.ts';
+import { type SpecNames, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import type { Shapes } from '../spec/shapes.ts';
 
@@ -16,7 +16,7 @@ export interface Lengths {
   readonly valueBytes?: number | undefined;
 }
 
-/** No workload's own key is longer. */
+/** No built-in workload's own key is longer. */
 export const PLAIN_KEY_BYTES_MAX = 10;
 /** So many bulk keys are enough to have each length that a hunt draws, both on a kept key and on a deleted one. */
 export const SWEEP_KEYS = 128;
@@ -28,15 +28,20 @@ const EXPENSIVE_ONE_IN = 16;
 /** Between the rotating keys and the write-once keys. */
 const FIRST_BULK_NUMBER = 800_001;
 
+/** Bulk keys need `read` and `write`, and a register's model to judge them. */
+export function takesBulkKeys(names: SpecNames): boolean {
+  const { isRegister, hasOwnRules } = workloadOf(names).traits;
+  return isRegister && !hasOwnRules;
+}
+
 /** Undefined if the trial's data is plain. `valueBytes` is short for a single length of values. */
 export function shapesOf(spec: CompleteSpec): Shapes | undefined {
   const { shapes, valueBytes, largeValues } = spec;
   if (largeValues === false || (shapes ?? valueBytes) === undefined) return undefined;
   const { takesShapes, isRegister } = workloadOf(spec).traits;
-  // A user's workload may have its own ideas about keys, but has always taken `valueBytes`.
+  // A user's workload of registers takes `valueBytes` even if it declares nothing.
   if (shapes === undefined) return isRegister && valueBytes !== undefined ? { valueBytes: [valueBytes] } : undefined;
-  // Only a register's model can judge the reads and writes of bulk keys.
-  return takesShapes ? normalize({ ...shapes, ...(!isRegister && { bulkKeys: undefined }) }) : undefined;
+  return takesShapes ? normalize({ ...shapes, ...(!takesBulkKeys(spec) && { bulkKeys: undefined }) }) : undefined;
 }
 
 /** The spec with these shapes in place of its own. */

@@ -77,7 +77,7 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
       doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
     };
   // Reads are probed first, so they work. No preflight can tell how many bytes a store has room for.
-  const isRefusedChange = !isReadOnlyOperation(exchange.invocation) && !exchange.answer.error?.startsWith('timeout');
+  const isRefusedChange = !isReadOnlyOperation(exchange.invocation) && !exchange.answer.isTimeout;
   if (isRefusedChange && spec.shapes !== undefined && shapesOf(spec) !== undefined)
     return { doubt: because('store-may-be-full', { failure: describeFailedCall(exchange) }) };
   const summary = `no ${f} succeeded through ${joinWithAnd(nodes)} (${escapeToOneLine(exchange.answer.error ?? '')})`;

@@ -14,6 +14,8 @@ export interface Revision {
   readonly replacedTrial?: Verdict;
   /** The shapes of data that the preflight ruled out, and why. */
   readonly refusedShapes?: readonly string[];
+  /** The preflight of shapes had trouble that shows neither a limit nor a violation. */
+  readonly preflightDoubt?: Reason | undefined;
   /** The lengths of keys and values, which the history does not show. */
   readonly shapes?: SentShapes | undefined;
   /** The nodes could not start on one host, so the trial ran again with a host for each. */
@@ -30,6 +32,10 @@ export interface Revision {
 const OWN_HOSTS_GAP = `the nodes did not start on one host, so each got its own (for processes too, ${ADD_NAMESPACES})`;
 
 type Changes = Partial<Omit<Verdict, 'outcome'>> & { readonly outcome?: 'unknown' };
+
+/** A series can pass beside a vacuous trial, so that becomes unknown too. */
+const preventPass = ({ outcome }: Verdict, doubt: Reason | undefined): Changes | false | undefined =>
+  doubt && (outcome === 'pass' || outcome === 'vacuous') && { outcome: 'unknown', ...buildVerdictReasons([doubt]) };
 
 /** Each rule returns its changes, or a falsy value if it does not apply. */
 const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | false | null | undefined)[] = [
@@ -48,10 +54,9 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
   ({ coverage }, { gotOwnHosts }) =>
     coverage &&
     gotOwnHosts && { coverage: { ...coverage, allowedGaps: [...(coverage.allowedGaps ?? []), OWN_HOSTS_GAP] } },
-  // Such a rerun does not show that a failure is gone. Some vacuous reruns would count as clean, too.
-  ({ outcome }, { missingVariable }) =>
-    missingVariable &&
-    (outcome === 'pass' || outcome === 'vacuous') && { outcome: 'unknown', ...buildVerdictReasons([missingVariable]) },
+  (verdict, { preflightDoubt }) => preventPass(verdict, preflightDoubt),
+  // Such a rerun does not show that a failure is gone.
+  (verdict, { missingVariable }) => preventPass(verdict, missingVariable),
   // What the clients saw stands, even if it cannot be reproduced.
   (verdict, { nondeterminism }) => nondeterminism && buildVerdictReasons([nondeterminism, ...reasonsOf(verdict)]),
   (_, { withdrawal }) =>
@@ -71,7 +76,8 @@ export const SIMULATOR_DOUBTS = ['worlds-disagree', 'failed-after-refusal'] as c
 /** Whether a revised verdict outlasts judging its record again. The record does not show why it was revised. */
 export const keepsRevision = (revised: Verdict, judgedAgain: Verdict): boolean =>
   hasReason(revised, 'machine-overloaded', ...SIMULATOR_DOUBTS) ||
-  (hasReason(revised, 'variable-lacking') && judgedAgain.outcome !== 'violation');
+  (hasReason(revised, 'variable-lacking', 'shapes-stopped-store', 'shape-preflight-broken') &&
+    judgedAgain.outcome !== 'violation');
 
 export function reviseVerdict(verdict: Verdict, revision: Revision): Verdict {
   let revised = verdict;

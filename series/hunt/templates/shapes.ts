@@ -1,7 +1,7 @@
 /** Draws the shapes of a seed's data (trial/shapes/): the lengths of its keys and values, and its bulk keys. */
 
 import { namedDraws, pick } from '../../../seed/draw.ts';
-import { SWEEP_KEYS } from '../../../trial/shapes/shapes.ts';
+import { SWEEP_KEYS, takesBulkKeys } from '../../../trial/shapes/shapes.ts';
 import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
@@ -46,10 +46,9 @@ const BULK_KEYS = { simulated: [2200, 2200, 4300], real: [5200, 10_500, 17_000] 
 /** The workloads for a seed with these shapes. Empty if the hunt has none: a `--time` leaves no room. */
 export function listShapedWorkloads(kind: ShapeKind, target: HuntTarget, plan: ProcessPlan): string[] {
   if (target.largeValues === false || plan.timeMs !== null) return [];
-  return plan.workloads.filter((workload) => {
-    const { takesShapes, isRegister } = workloadOf({ ...target, workload }).traits;
-    return takesShapes && (isRegister || kind === 'lengths');
-  });
+  const shaped = plan.workloads.filter((workload) => workloadOf({ ...target, workload }).traits.takesShapes);
+  const withBulkKeys = shaped.filter((workload) => takesBulkKeys({ ...target, workload }));
+  return kind === 'many keys' && withBulkKeys.length > 0 ? withBulkKeys : shaped;
 }
 
 export function drawShapes(
@@ -71,8 +70,10 @@ export function drawShapes(
     shapes: {
       keyPrefixBytes: pick(draw('prefix'), KEY_PREFIX_BYTES),
       valueBytes: VALUE_BYTES,
-      bulkKeys: hasMany ? pick(draw('bulk'), isFirstTurn ? counts.slice(0, 1) : counts) : SWEEP_KEYS,
-      bulkKeyBytes: KEY_BYTES,
+      ...(takesBulkKeys(spec) && {
+        bulkKeys: hasMany ? pick(draw('bulk'), isFirstTurn ? counts.slice(0, 1) : counts) : SWEEP_KEYS,
+        bulkKeyBytes: KEY_BYTES,
+      }),
     },
   };
 }

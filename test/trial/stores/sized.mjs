@@ -17,6 +17,7 @@ export default defineNode({
       'revives',
       'hides-row',
       'hides-value',
+      'hangs',
     ],
     at: 0,
     // Ways in which a correct store is awkward.
@@ -51,11 +52,12 @@ export default defineNode({
       return flaw === 'cuts-values' && value?.length > at ? value.slice(0, at) : value;
     }
     function change(key, value, reply) {
+      if (flaw === 'hangs' && rows.size >= at) return;
       if (value?.length > valueMax) return reply.notDone('value too long');
       if (quirk === 'only-numbers' && typeof value === 'string') return reply.notDone('not a number');
       if (rows.size >= room && !rows.has(slotOf(key))) return reply.notDone('full');
       usedBytes += String(value).length;
-      if (usedBytes > roomBytes) return reply.notDone('no space');
+      if (usedBytes > roomBytes) return reply.notDone('timeout in the search for space');
       // Of the changes without a reply, every other one takes effect.
       const turn = quirk === 'drops-replies' ? ++changeCount % 40 : -1;
       if (turn === 0) return;

@@ -1,0 +1,132 @@
+/**
+ * Learns which lengths suit a user's workload. Its declarations may miss a key, and its store may calculate with the
+ * values. So some of its calls run one at a time with plain data, and again with the shortest prefix and padding. Only
+ * if the answers are the same does it get longer ones. These must merely succeed, and the trial judges their answers.
+ *
+ * Each replay has a prefix of its own, and so begins with empty keys. None of the calls is recorded.
+ */
+
+import { isDeepStrictEqual } from 'node:util';
+import { formatClientCall } from '../../checker/explain/client-call.ts';
+import { operationTraitsOf } from '../../history/declarations/built-in.ts';
+import { listWrites } from '../../history/declarations/keys-and-values.ts';
+import { storesValue } from '../../history/declarations/questions.ts';
+import type { Invocation } from '../../history/operation.ts';
+import { MS } from '../../history/time-units.ts';
+import type { ClientAnswer } from '../../systems/running-system.ts';
+import type { TrialClient, TrialContext } from '../phases/clients.ts';
+import { type Coroutine, sleep } from '../phases/coroutine.ts';
+import { type AnsweredCall, PROBE_PAUSE_NS } from '../phases/probe.ts';
+import { SHORTEST_KEY_BYTES, type Shapes } from '../spec/shapes.ts';
+import { isPaddable } from './encoding.ts';
+import type { ShapeFindings } from './findings.ts';
+import { describeAnswer, type Limit, refuseLengths, type StoreLimits } from './limits.ts';
+
+const CALLS = 120;
+const TRIES = 3;
+
+export class Rehearsal {
+  readonly #trial: TrialContext;
+  readonly #findings: ShapeFindings;
+  /** The calls that succeeded with plain data. */
+  readonly #calls: (AnsweredCall & { readonly client: TrialClient })[] = [];
+  #replays = 0;
+
+  constructor(trial: TrialContext, findings: ShapeFindings) {
+    this.#trial = trial;
+    this.#findings = findings;
+  }
+
+  /** Both lists of lengths ascend from the shortest possible. */
+  *findLimits(limits: StoreLimits, keyLengths: readonly number[], valueLengths: readonly number[]): Coroutine {
+    const failure = yield* this.#runPlainCalls();
+    if (failure !== null) return refuseLengths(limits, failure);
+    const prefixes = keyLengths.length > 0 ? keyLengths : [SHORTEST_KEY_BYTES];
+    yield* this.#search(limits.keyBytes, prefixes, (keyPrefixBytes) => ({ keyPrefixBytes }));
+    // Some limits are on the whole request. But the comparison must not meet a flaw that long keys have.
+    const withValues = (bytes: number): Shapes => ({
+      keyPrefixBytes: bytes === valueLengths[0] ? SHORTEST_KEY_BYTES : limits.keyBytes.taken,
+      valueBytes: [bytes],
+    });
+    if (limits.keyBytes.taken === 0) limits.valueBytes.refusal = 'they can be tried only on keys with a prefix';
+    else if (!this.#calls.some(({ invocation }) => listWrites(invocation).some(([, value]) => isPaddable(value))))
+      limits.valueBytes.refusal = 'the workload writes no whole numbers';
+    else yield* this.#search(limits.valueBytes, valueLengths, withValues);
+  }
+
+  /** Returns why the calls are no basis for a comparison, or null. */
+  *#runPlainCalls(): Coroutine<string | null> {
+    const { clients, workload } = this.#trial;
+    // Followers may refuse writes.
+    const [writer] = clients.changedAt.keys();
+    for (const client of clients.all) clients.moveTo(client, writer);
+    let timeouts = 0;
+    for (const [client, invocation] of this.#drawCalls()) {
+      const answer = yield* this.#call(client, invocation);
+      workload.onCompleted(client.number, invocation, answer);
+      if (answer.outcome === 'ok') this.#calls.push({ client, invocation, answer });
+      if (answer.isTimeout && ++timeouts === TRIES) return `plain calls ${describeAnswer(answer)}`;
+    }
+    return null;
+  }
+
+  *#drawCalls(): Generator<readonly [TrialClient, Invocation]> {
+    const { clients, workload } = this.#trial;
+    for (let turn = 0; turn < CALLS; turn++) {
+      const client = clients.all[turn % clients.all.length] as TrialClient;
+      yield [client, workload.next(client.number, client.count++)];
+    }
+    for (const invocation of workload.finalOperations()) yield [clients.all[0] as TrialClient, invocation];
+  }
+
+  /** Tries the shortest length, then the longest, and then bisects. */
+  *#search(limit: Limit, lengths: readonly number[], toShapes: (bytes: number) => Shapes): Coroutine {
+    let open = lengths;
+    for (let step = 0; open.length > 0 && !this.#findings.isStuck; step++) {
+      const bytes = open[[0, open.length - 1][step] ?? open.length >> 1] as number;
+      let refusal = yield* this.#replay(toShapes(bytes), step === 0);
+      if (refusal !== null && limit.taken > 0) yield* this.#awaitService();
+      if (refusal !== null) refusal = yield* this.#replay(toShapes(bytes), step === 0);
+      if (refusal === null) limit.taken = bytes;
+      else limit.refusal = `with ${bytes} bytes, ${refusal}`;
+      open = open.filter((other) => (refusal === null ? other > bytes : other < bytes));
+    }
+  }
+
+  /** A failure shows a limit only if the store still takes short data. */
+  *#awaitService(): Coroutine {
+    const { spec, system } = this.#trial;
+    const { clock } = system.world;
+    const deadline = clock.now() + spec.recoveryMs * MS;
+    const firstCalls = this.#calls.slice(0, CALLS / 10);
+    while ((yield* this.#replay({ keyPrefixBytes: SHORTEST_KEY_BYTES }, false, firstCalls)) !== null) {
+      this.#findings.isStuck = clock.now() > deadline;
+      if (this.#findings.isStuck) return;
+      yield* sleep(clock, PROBE_PAUSE_NS);
+    }
+  }
+
+  /** Describes the first call that went otherwise than with plain data. Null if there is none. */
+  *#replay(shapes: Shapes, comparesResults: boolean, calls = this.#calls): Coroutine<string | null> {
+    const { encoding } = this.#findings;
+    encoding.shapes = shapes;
+    encoding.prefixStart = `x${++this.#replays}x`;
+    for (const { client, invocation, answer: plain } of calls) {
+      const answer = yield* this.#call(client, invocation);
+      // A write may return a revision or a time.
+      const mayDiffer = storesValue(invocation) && operationTraitsOf(invocation).answer === undefined;
+      const differs = comparesResults && !mayDiffer && !isDeepStrictEqual(answer.result, plain.result);
+      if (answer.outcome === 'ok' && !differs) continue;
+      this.#trial.clients.reconnect(client);
+      return `${formatClientCall(invocation)} ${describeAnswer(answer)}, but with plain data it ${describeAnswer(plain)}`;
+    }
+    return null;
+  }
+
+  *#call(client: TrialClient, invocation: Invocation): Coroutine<ClientAnswer> {
+    for (let tries = 1; ; tries++) {
+      const { answer } = yield* this.#trial.clients.runAside(client, invocation, tries);
+      if (answer.outcome !== 'fail' || tries === TRIES) return answer;
+    }
+  }
+}
