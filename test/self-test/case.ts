@@ -40,6 +40,13 @@ export const NETWORK_QUIRKS = ['needs-own-host', 'connects-udp'] as const;
 export const LEASES = ['timed', 'tokenless', 'untimed', 'neither', 'unnamed'] as const;
 export const HOLD_MS = 200;
 
+/** These need long keys and values. A store that fills up refuses all further changes. */
+export const SIZE_QUIRKS = ['limits-sizes', 'fills-up', 'compares-numbers'] as const;
+export const SIZE_FLAWS = ['loses-long-keys', 'hides-one-length', 'hangs-at-one-length'] as const;
+
+/** How a user's own workload is judged: by a built-in model, or by a judge with more or less right declarations. */
+export const OWN_WORKLOADS = ['built-in-model', 'declared', 'misdeclared', 'undeclared'] as const;
+
 /** Ways in which a correct store is awkward. */
 export const QUIRKS = [
   'slow',
@@ -50,7 +57,9 @@ export const QUIRKS = [
   'plain-text',
   'independent',
   'changes-role',
-  'limits-sizes',
+  'refuses-streams-late',
+  'watch-takes-callback',
+  ...SIZE_QUIRKS,
   ...PROCESS_QUIRKS,
   ...NETWORK_QUIRKS,
 ] as const;
@@ -86,7 +95,9 @@ export const FLAWS = [
   'skips-syncs',
   'aborts-in-checkpoint',
   'forgets-in-checkpoint',
-  'loses-long-keys',
+  'aborts-on-stop',
+  'renumbers-events',
+  ...SIZE_FLAWS,
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
 
@@ -126,6 +137,7 @@ export const MISTAKES = {
   'client-returns-false': WITH_CLIENT,
   'client-throws': WITH_CLIENT,
   'client-falls-out-of-step': ['javascript', 'yaml'],
+  'watch-includes-end': ['defineNode', ...WITH_CLIENT],
   'model-throws': DESCRIPTIONS,
   'model-is-async': DESCRIPTIONS,
   'model-returns-boolean': DESCRIPTIONS,
@@ -172,6 +184,8 @@ export const LARGE_VALUE_BYTES = 1000;
 
 /** The quirk `limits-sizes` refuses longer keys and values. The flaw `loses-long-keys` begins below that. */
 export const SIZE_LIMITS = { keyBytes: 64, valueBytes: 100, lostKeyBytes: 32 };
+/** Where the other quirks and flaws of sizes begin. The room outlasts Ordeal's usual preflight, but no trial. */
+export const CRITICAL_SIZES = { roomBytes: 2000, hiddenValueBytes: 31, hangingKeyBytes: 33 };
 
 /** `jam` is a fault of the system file's own. */
 export const FAULTS = ['kill', 'pause', 'partition', 'jam', 'membership', 'power', 'clean-stop'] as const;
@@ -228,6 +242,8 @@ export interface Case {
   readonly description: Description;
   readonly cluster: Cluster | null;
   readonly workload: Workload;
+  /** The user has written the workload of scans or watches. */
+  readonly ownWorkload: (typeof OWN_WORKLOADS)[number] | null;
   /** The user names no workload, and the client has the methods for this one too. Flaws then spare the registers. */
   readonly alsoOffers: Workload | null;
   /** The client of the registers also has `delete`. */
@@ -273,6 +289,7 @@ export const PLAIN: Case = {
   description: 'defineNode',
   cluster: null,
   workload: 'register',
+  ownWorkload: null,
   alsoOffers: null,
   offersDelete: false,
   lease: 'timed',
@@ -299,7 +316,7 @@ export const simulatesServers = ({ description, world }: Case): boolean =>
 export const hasCheckpointFlaw = ({ flaws }: Case): boolean => flaws.some((flaw) => flaw.endsWith('-in-checkpoint'));
 
 export const hasShapes = ({ flaws, quirks }: Case): boolean =>
-  flaws.includes('loses-long-keys') || quirks.includes('limits-sizes');
+  SIZE_FLAWS.some((flaw) => flaws.includes(flaw)) || SIZE_QUIRKS.some((quirk) => quirks.includes(quirk));
 
 export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power') ?? false;
 

@@ -49,8 +49,10 @@ const MAELSTROM_NAMES: { readonly [workload: string]: string } = {
 
 export const fileOf = ({ description }: Case): string => `./${STORE}.${description === 'yaml' ? 'yaml' : 'mjs'}`;
 
-export const workloadNameOf = ({ description, workload }: Case): string =>
-  (description === 'maelstrom' ? MAELSTROM_NAMES[workload] : undefined) ?? workload;
+export const workloadNameOf = ({ description, workload, ownWorkload }: Case): string =>
+  (ownWorkload && './workload.mjs') ??
+  (description === 'maelstrom' ? MAELSTROM_NAMES[workload] : undefined) ??
+  workload;
 
 /** Patience raises the rate so that operations overlap. On processes it does so only from 4 on, to avoid overload. */
 const rateOf = ({ world, patience }: Attempt): number =>

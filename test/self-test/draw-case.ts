@@ -27,12 +27,16 @@ import {
   type Mistake,
   MODEL_STATES,
   NETWORK_QUIRKS,
+  OWN_WORKLOADS,
   PLAIN,
   PROCESS_QUIRKS,
   QUIRKS,
+  type Quirk,
   repeatsFailure,
   SETTINGS,
   type Setting,
+  SIZE_FLAWS,
+  SIZE_QUIRKS,
   type Spelling,
   SWITCHES,
   simulatesServers,
@@ -92,6 +96,7 @@ export const cases: fc.Arbitrary<Case> = fc
     whenSimulated: sometimes(25, oneOf(WHEN_SIMULATED), null),
     dataFile: sometimes(70, oneOf(DATA_FILES), null),
     hasOneClient: fc.boolean(),
+    ownWorkload: sometimes(70, oneOf(OWN_WORKLOADS), null),
   })
   .map(fitted);
 
@@ -109,12 +114,19 @@ export function fitted(drawn: Case): Case {
     fitWatchdog,
     fitCluster,
     fitIndependence,
+    withRoomForWatches,
     fitWorkload,
+    fitOwnWorkload,
     fitToCommand,
     fitLease,
     fitFlaws,
   ].reduce((one, adjust) => adjust(one), drawn);
 }
+
+const withoutQuirks = (one: Case, unfit: readonly Quirk[]): Case => ({
+  ...one,
+  quirks: one.quirks.filter((quirk) => !unfit.includes(quirk)),
+});
 
 /** Makes the store correct, and adds whatever the mistake is made in. */
 function withRoomForMistake(drawn: Case): Case {
@@ -135,6 +147,7 @@ function withRoomForMistake(drawn: Case): Case {
       model: null,
       workload: ['unique-ids', 'lease'].includes(one.workload) ? 'register' : one.workload,
     };
+  if (mistake === 'watch-includes-end') return { ...one, workload: 'watch' };
   if (mistake === 'peers-use-udp') return { ...one, quirks: ['independent'], faults: ['partition'] };
   if (bypassesLinks(one)) return { ...one, quirks: [], faults: ['partition'] };
   if (mistake === 'data-elsewhere') return { ...one, faults: ['power'] };
@@ -150,10 +163,11 @@ function withRoomForMistake(drawn: Case): Case {
 /** Only a spec asks for long keys and values. The other flaws and the mistakes work only on numbers. */
 function withRoomForShapes(drawn: Case): Case {
   if (!hasShapes(drawn)) return drawn;
-  if (drawn.mistake !== null) return { ...drawn, quirks: drawn.quirks.filter((quirk) => quirk !== 'limits-sizes') };
+  if (drawn.mistake !== null) return withoutQuirks(drawn, SIZE_QUIRKS);
   return {
-    ...drawn,
-    flaws: drawn.flaws.filter((flaw) => flaw === 'loses-long-keys'),
+    // If no longer value works either, one that cannot be read looks like a limit.
+    ...withoutQuirks(drawn, drawn.flaws.includes('hides-one-length') ? ['fills-up', 'compares-numbers'] : []),
+    flaws: SIZE_FLAWS.filter((flaw) => drawn.flaws.includes(flaw)),
     flawedTrial: null,
     description: drawn.description === 'hooks' || drawn.description === 'maelstrom' ? 'javascript' : drawn.description,
     command: 'run-spec',
@@ -207,11 +221,13 @@ function fitToDescription(drawn: Case): Case {
 /** Only servers that Ordeal starts get SIGTERM, and no other fault shows what they do then. */
 function fitCleanStop(drawn: Case): Case {
   const { description, faults, flaws } = drawn;
+  // A program that starts the server would hide its abort.
+  const one = withoutQuirks(drawn, flaws.includes('aborts-on-stop') ? PROCESS_QUIRKS : []);
   if (description === 'javascript' || description === 'yaml')
-    return flaws.includes('forgets-on-stop') ? { ...drawn, faults: ['clean-stop'] } : drawn;
+    return flaws.some((flaw) => flaw.endsWith('-on-stop')) ? { ...one, faults: ['clean-stop'] } : drawn;
   return {
     ...drawn,
-    flaws: flaws.filter((flaw) => flaw !== 'forgets-on-stop'),
+    flaws: flaws.filter((flaw) => !flaw.endsWith('-on-stop')),
     faults: faults?.filter((fault) => fault !== 'clean-stop') ?? null,
   };
 }
@@ -333,6 +349,35 @@ function fitCluster(drawn: Case): Case {
     nodes: 3,
     faults: cluster === 'changing' ? [...(faults ?? []), 'membership'] : faults,
   };
+}
+
+/** Only a hunt guesses what a client's `watch` means. Only followers refuse streams, and only overlaps show renumbering. */
+function withRoomForWatches(drawn: Case): Case {
+  const { description, mistake, quirks, flaws, nodes } = drawn;
+  const others = {
+    ...withoutQuirks(drawn, ['refuses-streams-late', 'watch-takes-callback']),
+    flaws: flaws.filter((flaw) => flaw !== 'renumbers-events'),
+  };
+  if (description === 'maelstrom' || mistake !== null || hasShapes(drawn) || others.flaws.length > 0) return others;
+  const feed = { ...others, workload: 'watch', alsoOffers: null } as const;
+  if (flaws.length > 0) return repeatsFailure(drawn) ? others : { ...feed, flaws, ownWorkload: 'built-in-model' };
+  if (quirks.includes('refuses-streams-late'))
+    return {
+      ...feed,
+      quirks: [...others.quirks, 'refuses-streams-late'],
+      nodes: Math.max(2, nodes),
+      ownWorkload: null,
+    };
+  const hasCallback = quirks.includes('watch-takes-callback') && ['hooks', 'javascript'].includes(description);
+  return hasCallback ? { ...drawn, command: 'hunt', workload: 'register', otherSpelling: null } : others;
+}
+
+/** The oracle cannot tell which of the other flaws a user's workload would notice. */
+function fitOwnWorkload(drawn: Case): Case {
+  const { workload, ownWorkload, flaws, mistake } = drawn;
+  const isSound = mistake === null && !repeatsFailure(drawn) && flaws.every((flaw) => flaw === 'renumbers-events');
+  if (ownWorkload === null || !isSound || !READS_RANGES.includes(workload)) return { ...drawn, ownWorkload: null };
+  return { ...drawn, offersDelete: false, ownWorkload: workload === 'watch' ? 'built-in-model' : ownWorkload };
 }
 
 const READS_RANGES: readonly Workload[] = ['watch', 'scan'];

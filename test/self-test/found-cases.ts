@@ -166,6 +166,46 @@ export const SIMULATED_NODES: FoundCases = {
     outcome: 'violation',
     says: /the key k\d+ had \d+ bytes/,
   },
+  'a value that cannot be read at one length': {
+    fields: { ...SIMULATED, flaws: ['hides-one-length'], quirks: ['slow'] },
+    outcome: 'violation',
+    says: /did not succeed/,
+  },
+  'a key that makes the store hang in the preflight': {
+    fields: { ...SIMULATED, flaws: ['hangs-at-one-length'], quirks: ['slow'] },
+    outcome: 'unknown',
+    says: /stopped taking writes/,
+  },
+  'a store that fills up': {
+    fields: { ...SIMULATED, quirks: ['fills-up'] },
+    outcome: 'unknown',
+    says: /only full/,
+  },
+  'a compare-and-set that suits only numbers': {
+    fields: { ...SIMULATED, quirks: ['compares-numbers', 'slow'] },
+    outcome: 'pass',
+    says: /no large values/,
+  },
+  'a watch that includes its end': {
+    fields: { ...SIMULATED, mistake: 'watch-includes-end' },
+    outcome: 'broken',
+    says: /without its end/,
+  },
+  'a follower that refuses a stream late': {
+    fields: { ...SIMULATED, quirks: ['refuses-streams-late', 'slow'] },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
+  'overlapping feeds that disagree': {
+    fields: { ...SIMULATED, flaws: ['renumbers-events'] },
+    outcome: 'violation',
+    says: /revision/,
+  },
+  'keys beyond U+FFFF': {
+    fields: { ...SIMULATED, workload: 'scan', ownWorkload: 'built-in-model', quirks: ['slow'] },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
   'a find that does not repeat': {
     fields: { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
     outcome: 'broken',
@@ -352,6 +392,12 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
   'a role that changes at the end of a shrunk trial': { ...CHANGES_ROLE, command: 'hunt', switches: ['shrink'] },
   'a role that changes before a kill or a pause': { ...CHANGES_ROLE, faults: ['kill', 'pause'] },
   'a role that changes at the end of a trial on processes': { ...CHANGES_ROLE, world: 'processes' },
+  // test/trial/ranges
+  "a key's prefix in a user's answers": { description: 'hooks', workload: 'scan', ownWorkload: 'declared' },
+  'a partly declared argument': { description: 'hooks', workload: 'scan', ownWorkload: 'misdeclared' },
+  'a watch that takes a callback': { description: 'hooks', quirks: ['watch-takes-callback'] },
+  // test/nemesis/faults/clean-stop
+  'an abort while closing': { description: 'javascript', flaws: ['aborts-on-stop'] },
   // test/series/every-trial
   'a violation in the baseline alone': {
     command: 'repro-spec',

@@ -30,6 +30,7 @@ export function writeProject(folder: string, attempt: Attempt): void {
     'package.json': '{}',
     [SPEC_FILE]: JSON.stringify(specOf(attempt)),
     ...(attempt.model !== null && { 'model.mjs': compileDescription('model', attempt) }),
+    ...(attempt.ownWorkload !== null && { 'workload.mjs': compileDescription('workload', attempt) }),
     ...(attempt.quirks.includes('has-watchdog') && {
       [WATCHDOG]: readFileSync(new URL('descriptions/watchdog.py', import.meta.url), 'utf8'),
     }),

@@ -33,6 +33,7 @@ const ALWAYS_MET: readonly (Mistake | null)[] = [
   'two-configs',
   'misspelt-field',
   'missing-program',
+  'watch-includes-end',
   ...(Object.keys(CLUSTER_OF) as Mistake[]),
 ];
 
@@ -83,6 +84,9 @@ export const shouldPass = (run: Run): boolean =>
   !['neither', 'unnamed'].includes(run.attempt.lease) &&
   isSound(run.attempt) &&
   !isHindered(run) &&
+  !run.truth.notes.has('filled up') &&
+  // In a running cluster, the end of their ranges lacks the keys' prefix.
+  !(run.attempt.description === 'hooks' && ['misdeclared', 'undeclared'].includes(run.attempt.ownWorkload ?? '')) &&
   // The watch on connections can interrupt its calls, which makes the trial broken.
   !run.attempt.quirks.includes('has-watchdog') &&
   behaved(run);
@@ -246,7 +250,11 @@ export const PROPERTIES = {
 
   'an abort is never dropped'({ exitCode, truth }) {
     const isDropped = exitCode === EXIT.pass || exitCode === EXIT.vacuous;
-    return isDropped && truth.notes.has('aborted') ? 'it aborted in a checkpoint' : null;
+    return isDropped && truth.notes.has('aborted') ? 'the store aborted' : null;
+  },
+
+  'a store that withholds a value or hangs is never passed'(run) {
+    return passed(run) && run.truth.notes.has('withheld an answer') ? 'that was taken for a limit' : null;
   },
 
   'what was offered and not tested is named'(run) {

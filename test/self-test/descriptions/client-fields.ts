@@ -2,6 +2,7 @@
 
 import { type Json, type Node, NotDone, type OwnFault } from 'ordeal';
 import { note } from '../store/journal.ts';
+import { thisCase } from '../store/this-case.ts';
 import { call, methods, Refusal } from './client.ts';
 import { serverFor } from './independent.ts';
 import { makes } from './mistakes.ts';
@@ -17,7 +18,12 @@ export function client({ url, urls, options }: Node & { readonly urls: readonly 
       call(serverFor(url, urls), connection, f, given).catch((error) => {
         throw error instanceof Refusal ? new NotDone(error.message) : error;
       });
-  return Object.fromEntries(methods.map((f) => [f, methodFor(f)]));
+  const foreign = thisCase.quirks.includes('watch-takes-callback') ? [['watch', subscribe]] : [];
+  return Object.fromEntries([...methods.map((f) => [f, methodFor(f)]), ...foreign]);
+}
+
+function subscribe(key: string, onChange: (key: string) => void): void {
+  void Promise.resolve().then(() => onChange(key));
 }
 
 export const jam: OwnFault = {

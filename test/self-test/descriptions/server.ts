@@ -123,6 +123,14 @@ function pingSelf(): void {
   socket.bind(0, '127.0.0.1', () => socket.send('ping', socket.address().port, '127.0.0.1'));
 }
 
+function abort(): void {
+  replica.feel('clean-stop');
+  note('misbehaved');
+  note('aborted');
+  process.kill(process.pid, 'SIGABRT');
+}
+
+if (thisCase.flaws.includes('aborts-on-stop')) process.on('SIGTERM', abort);
 if (isSimulatedServer) pingSelf();
 const send = chooseTransport();
 note(`label ${label}`);

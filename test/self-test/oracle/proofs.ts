@@ -97,6 +97,15 @@ function writtenBy({ f, value, result }: Answer): Json | undefined {
 
 const listWrittenValues = ({ result }: Answer): Json[] => listIn(result).flatMap((event) => listIn(event)[2] ?? []);
 
+function disagreeOnRevision(one: Answer, other: Answer): boolean {
+  const listWrites = ({ result }: Answer) =>
+    listIn(result)
+      .map(listIn)
+      .filter(([, , value]) => value !== null);
+  const revisions = new Map(listWrites(other).map(([revision, , value]) => [value, revision]));
+  return listWrites(one).some(([revision, , value]) => (revisions.get(value) ?? revision) !== revision);
+}
+
 /** `others` are the other answers about the same key. */
 type Rule = (answer: Placed, others: readonly Placed[]) => boolean;
 
@@ -124,7 +133,11 @@ const RULES: Readonly<Record<Workload, Rule>> = {
   'g-set': ({ isLost }) => isLost,
   'unique-ids': isGivenTwice,
   watch(answer, others) {
-    if (answer.f === 'watch') return hasDuplicates(listWrittenValues(answer));
+    if (answer.f === 'watch')
+      return (
+        hasDuplicates(listWrittenValues(answer)) ||
+        others.some((other) => hasArrived(other) && disagreeOnRevision(answer, other))
+      );
     // A watch from the beginning has reached a later write, and so has passed the lost one.
     const later = others.filter((other) => other.f === 'write' && precedes(answer, other));
     const passesIt = (watch: Placed): boolean =>

@@ -30,3 +30,9 @@ export function applyToFeed(state: Json, { f, value }: Invocation): [state: Json
 
 export const withInventedEvent = (changes: readonly Json[], invented: number): Json =>
   changes.with(-1, (changes.at(-1) as Json[]).with(1, invented));
+
+/** Ranges that end at "y" get other revisions. The feed of each range alone stays right. */
+export function withOwnRevisions({ value }: Invocation, result: Json): Json {
+  if (!Array.isArray(result) || !String((value as Json[])[0]).endsWith('y')) return result;
+  return result.map(([revision, ...change]) => [revision + 1, ...change]);
+}

@@ -45,6 +45,8 @@ export type Note =
   | 'invariant broken'
   | 'keeps exiting'
   | 'aborted'
+  | 'filled up'
+  | 'withheld an answer'
   | 'shared a host'
   | 'noticed the simulator'
   | 'a worker survived a kill'

@@ -4,12 +4,14 @@ import type { Invocation, Json } from '../../../history/operation.ts';
 
 const PREFIX = 'map of ';
 
+const compareBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
+
 export const isMapRequest = ({ key }: Pick<Invocation, 'key'>): boolean => key?.startsWith(PREFIX) === true;
 
 /** A request then carries its own key in its value: `[key, value]`, or for a scan `[from, to]`. */
 export const toMapRequest = <Request extends Invocation>(request: Request): Request => ({
   ...request,
-  key: PREFIX + request.key?.replace(/-[a-z]$/, ''),
+  key: PREFIX + request.key?.replace(/-.$/u, ''),
   value: [request.key, request.value],
 });
 
@@ -19,7 +21,7 @@ export function applyToMap(state: Json, { f, value }: Invocation): [state: Json,
   const values = (state ?? {}) as { readonly [key: string]: Json };
   if (f !== 'scan') return [{ ...values, [key]: argument }, null];
   const entries = Object.entries(values).filter(
-    ([name, held]) => held !== null && name >= key && name < String(argument),
+    ([name, held]) => held !== null && compareBytes(name, key) >= 0 && compareBytes(name, String(argument)) < 0,
   );
-  return [state, entries.sort(([a], [b]) => (a < b ? -1 : 1))];
+  return [state, entries.sort(([a], [b]) => compareBytes(a, b))];
 }

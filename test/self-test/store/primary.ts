@@ -4,8 +4,9 @@
  */
 
 import type { Json } from '../../../history/operation.ts';
-import { type Flaw, LARGE_VALUE_BYTES, SIZE_LIMITS } from '../case.ts';
+import { CRITICAL_SIZES, type Flaw, LARGE_VALUE_BYTES, SIZE_LIMITS } from '../case.ts';
 import { apply, GARBAGE, showsData, withInvented, workloadOf } from './data-types.ts';
+import { withOwnRevisions } from './feed.ts';
 import { claimTrialNumber, note, type Request, recordAnswer, type Status, TRIAL_ZERO } from './journal.ts';
 import { freed } from './lease.ts';
 import type { Log, Reply } from './machine.ts';
@@ -32,6 +33,8 @@ export class Primary {
   #awaitsPoll = thisCase.quirks.includes('changes-role');
   #changes = 0;
   #largeValues = 0;
+  #usedBytes = 0;
+  #isHanging = false;
   #reads = 0;
   #wrongAnswers = 0;
 
@@ -71,7 +74,8 @@ export class Primary {
     if (this.#executed.has(id)) return;
     this.#executed.add(id);
     const trial = this.#trialNumber();
-    if (this.#misbehaves('refuses-everything')) {
+    if (this.#hangs(request)) return;
+    if (this.#misbehaves('refuses-everything') || this.#isFull(request) || this.#hidesValue(request)) {
       reply({ refused: true });
       return;
     }
@@ -83,7 +87,9 @@ export class Primary {
     const [after, actual] = apply(before, request);
     const isChange = after !== before || correctAfter !== correctBefore;
     const hasBegun = this.#snapshot !== null;
-    const shown = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
+    const found = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
+    const shown =
+      request.f === 'watch' && this.#misbehaves('renumbers-events') ? withOwnRevisions(request, found) : found;
     const result = this.#hiddenKeys.has(request.key) && request.f === 'read' ? apply(null, request)[1] : shown;
     const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
     if (isWrong) this.#wrongAnswers++;
@@ -103,6 +109,27 @@ export class Primary {
       recordAnswer(trial, { ...request, result: told, isWrong, isLost: times === 0, status });
       reply({ result: told });
     });
+  }
+
+  #hangs({ key }: Request): boolean {
+    this.#isHanging ||= key?.length === CRITICAL_SIZES.hangingKeyBytes && this.#misbehaves('hangs-at-one-length');
+    if (this.#isHanging) note('withheld an answer');
+    return this.#isHanging;
+  }
+
+  #isFull({ f, value }: Request): boolean {
+    if (!thisCase.quirks.includes('fills-up') || showsData(f)) return false;
+    if (typeof value === 'string') this.#usedBytes += value.length;
+    const isFull = this.#usedBytes > CRITICAL_SIZES.roomBytes;
+    if (isFull) note('filled up');
+    return isFull;
+  }
+
+  #hidesValue({ f, key }: Request): boolean {
+    const isCritical = f === 'read' && String(this.#actual.get(key)).length === CRITICAL_SIZES.hiddenValueBytes;
+    if (!isCritical || !this.#misbehaves('hides-one-length')) return false;
+    note('withheld an answer');
+    return true;
   }
 
   /** Depending on `flawedAfter`, the first one comes within Ordeal's preflight of large values, or only in a trial. */

@@ -1,6 +1,7 @@
 /** A node of the tiny store. It forwards each request to the primary, and writes down the faults that it feels. */
 
 import { type Fault, type Quirk, SIZE_LIMITS } from '../case.ts';
+import { listIn } from './data-types.ts';
 import { toFeedRequest } from './feed.ts';
 import { note, type Request } from './journal.ts';
 import type { Content, Machine, Message, Reply } from './machine.ts';
@@ -22,8 +23,13 @@ const isTooLong = ({ key, value }: Request): boolean =>
   String(key).length > SIZE_LIMITS.keyBytes ||
   [value].flat().some((part) => String(part).length > SIZE_LIMITS.valueBytes);
 
-/** The primary keeps one state for each key, so the keys of a range must share one. */
 function toPrimaryRequest(request: Request): Request {
+  const [first = null, second = null] = listIn(request.value);
+  if (request.f === 'cas' && has('compares-numbers') && typeof first === 'string')
+    return { ...request, value: ['not a number', second] };
+  if (request.f === 'watch' && thisCase.mistake === 'watch-includes-end')
+    return toFeedRequest({ ...request, value: [`${first}+`, second] });
+  // The primary keeps one state for each key, so the keys of a range must share one.
   if (thisCase.workload === 'watch') return toFeedRequest(request);
   return thisCase.workload === 'scan' ? toMapRequest(request) : request;
 }
@@ -35,6 +41,8 @@ export class Replica {
   readonly #forwarded = new Map<string, (reply: Reply) => void>();
   readonly #sent = new Map<string, number>();
   readonly #heard = new Map<string, { readonly sequence: number; readonly atMs: number }>();
+  /** The watches whose streams have just opened, and will be refused. */
+  readonly #openedStreams = new Set<string>();
   readonly #startedMs: number;
   #isStarting = has('starts-late');
 
@@ -71,6 +79,13 @@ export class Replica {
       (has('only-primary-serves') && this.#primary === null)
     ) {
       reply({ refused: true });
+      return;
+    }
+    if (request.f === 'watch' && has('refuses-streams-late') && this.#primary === null) {
+      const stream = JSON.stringify(request);
+      const wasOpen = this.#openedStreams.delete(stream);
+      if (!wasOpen) this.#openedStreams.add(stream);
+      reply(wasOpen ? { refused: true } : { result: [] });
       return;
     }
     const isDropped =
