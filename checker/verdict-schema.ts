@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
+import type { AnomalyFacts } from '../history/schemas/anomaly-facts.ts';
 import { declarationsSchema } from '../history/schemas/declarations.ts';
 import { reasonSchema } from '../history/schemas/reason.ts';
 import { seenSitesSchema } from '../history/schemas/seen-sites.ts';
@@ -13,7 +14,6 @@ import { OUTCOMES } from '../history/trial-records.ts';
 import { EXPECTATIONS, isIsolationExpectation, WEAK_CONSISTENCY_MODELS } from './expectations.ts';
 import { KIND_OF_ISOLATION_ANOMALY } from './explain/kinds/isolation-names.ts';
 import { type AnomalyKindName, STORED_KIND_NAMES } from './explain/kinds.ts';
-import type { AnomalyFacts } from './facts-schema.ts';
 import { type AnomalyName, LEVEL_NAMES } from './isolation/src/index.ts';
 
 export const VIOLATION_KINDS = ['linearizability', 'invariant', 'liveness', 'crash'] as const;

@@ -4,9 +4,9 @@ import { kindOf } from '../checker/explain/kinds.ts';
 import type { Witnesses } from '../checker/loss/fate.ts';
 import { decideFate, mayShowLoss, UNKNOWN_FATE } from '../checker/loss/fate.ts';
 import type { ExaminedHistory } from '../checker/loss/losses.ts';
-import type { Anomaly } from '../checker/verdict.ts';
-import type { AnomalyFaults } from './faults/anomaly-faults.ts';
-import { findAnomalyFaults } from './faults/anomaly-faults.ts';
+import type { Anomaly, Blame } from '../checker/verdict.ts';
+import type { RankedFault } from './faults/anomaly-faults.ts';
+import { rankFaults } from './faults/anomaly-faults.ts';
 import type { FaultPeriod } from './faults/periods.ts';
 import type { Findings } from './findings.ts';
 import { findInAnomaly, type TrialRecord } from './record.ts';
@@ -15,15 +15,18 @@ import { findMissedAcknowledgedWrite, parseStaleAnswer } from './stale-answer.ts
 
 export interface AnomalyDiagnosis extends Findings {
   /** Computed when first read, because it may search the I/O events, and most anomalies are only ranked. */
-  readonly faults: AnomalyFaults;
+  readonly faults: readonly RankedFault[];
+  /** What reruns have shown. Only the primary anomaly can have it. */
+  readonly blame: Blame | undefined;
 }
 
-/** `history` is null if the verdict gives no reason to look for losses. */
+/** `history` is null if the verdict gives no reason to look for losses. `getBlame` works only after the ranking. */
 export function buildAnomalyDiagnosis(
   record: TrialRecord,
   periods: readonly FaultPeriod[],
   history: ExaminedHistory | null,
   anomaly: Anomaly,
+  getBlame: () => Blame | undefined,
 ): AnomalyDiagnosis {
   const staleAnswer = parseStaleAnswer(record, anomaly);
   const witnesses = findWitnesses(record, anomaly, staleAnswer);
@@ -32,11 +35,14 @@ export function buildAnomalyDiagnosis(
     history && witnesses && mayShowLoss(anomaly) ? decideFate(history, anomaly, witnesses, core) : UNKNOWN_FATE;
   const wronglyAnswered = witnesses?.impossible ?? findInAnomaly(record, anomaly, anomaly.culprit);
   const findings = { anomaly, core, staleAnswer, witnesses, wronglyAnswered, ...fate };
-  let faults: AnomalyFaults | undefined;
+  let faults: RankedFault[] | undefined;
   return {
     ...findings,
+    get blame() {
+      return getBlame();
+    },
     get faults() {
-      faults ??= findAnomalyFaults(record, periods, findings);
+      faults ??= rankFaults(record, periods, findings, getBlame());
       return faults;
     },
   };

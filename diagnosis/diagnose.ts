@@ -53,7 +53,11 @@ function examineRecord(record: TrialRecord) {
   const history = mayHaveLoss ? findLosses(operations, verdict, collectClusterFacts(record, reportedSpans)) : null;
   const examined = new Map<Anomaly, AnomalyDiagnosis>();
   const examineAnomaly = (anomaly: Anomaly): AnomalyDiagnosis =>
-    getOrCompute(examined, anomaly, () => buildAnomalyDiagnosis(record, periods, history, anomaly));
+    getOrCompute(examined, anomaly, () =>
+      buildAnomalyDiagnosis(record, periods, history, anomaly, () =>
+        anomaly === anomalies[0] ? verdict.blame : undefined,
+      ),
+    );
   const anomalies = rankAnomalies({ record, periods, reportedSpans, history, examineAnomaly });
   const focus = chooseDiagramFocus(record, anomalies[0] && examineAnomaly(anomalies[0]));
   const diagnosis: Diagnosis = {

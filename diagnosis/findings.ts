@@ -2,7 +2,7 @@
 
 import type { Witnesses, WriteFate } from '../checker/loss/fate.ts';
 import type { Anomaly } from '../checker/verdict.ts';
-import type { Operation } from '../history/operation.ts';
+import { endTimeOf, type Operation } from '../history/operation.ts';
 import type { StaleAnswer } from './stale-answer.ts';
 
 export interface Findings extends WriteFate {
@@ -15,3 +15,21 @@ export interface Findings extends WriteFate {
   /** The call whose answer is impossible. Undefined if no single one is, as in a cycle of transactions. */
   readonly wronglyAnswered: Operation | undefined;
 }
+
+/** The time of the call whose answer is impossible, or else the anomaly's own. Null if a user's check gave none. */
+export function findAnomalyInterval({ anomaly, core, witnesses, wronglyAnswered }: Findings) {
+  const { at, shape, facts } = anomaly;
+  if (shape === 'judged' && core.length === 0) return null;
+  if (witnesses) return { from: witnesses.impossible.invokedAt, to: endTimeOf(witnesses.impossible) };
+  if (facts.example !== undefined && shape !== 'no-order') return { from: wronglyAnswered?.invokedAt ?? at, to: at };
+  const to = facts.sinceNs ?? at;
+  // A node that overran a time bound did so during the faults of that whole time.
+  return { from: Math.max(0, to - (facts.boundNs ?? 0)), to };
+}
+
+/** Infinity if the proof has no operations. */
+export const findProofStart = ({ core }: Findings): number =>
+  core.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
+
+export const findProofEnd = ({ anomaly, core }: Findings): number =>
+  core.reduce((last, operation) => Math.max(last, endTimeOf(operation)), anomaly.at);

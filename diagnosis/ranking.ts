@@ -14,7 +14,7 @@ import { findServingStates } from './nodes/timeline.ts';
 import type { TrialRecord } from './record.ts';
 
 /** Both kinds of anomaly mean that an acknowledged write is missing. Only these are ranked. */
-const MISSING_WRITE: ReadonlySet<Anomaly['shape']> = new Set(['stale-read', 'nil-after-write']);
+export const MISSING_WRITE: ReadonlySet<Anomaly['shape']> = new Set(['stale-read', 'nil-after-write']);
 /** The most operations that a reader can take in at a glance. */
 const SMALL_CORE_MAX = 4;
 /** If a write was acknowledged less than this long before a fault began, a reader may doubt their order. */

@@ -46,6 +46,10 @@ export function formatValue(recorded: Json): string {
   return truncate(isPlain ? recorded : JSON.stringify(recorded));
 }
 
+/** An answer as JSON, except that an absent value has the name that it has everywhere else. */
+export const formatResultJson = (result: Json): string =>
+  result === null ? formatValue(result) : JSON.stringify(result);
+
 /** Shortens a text by cutting out its middle, for when both ends matter. */
 export function truncateMiddle(text: string, max: number): string {
   const shown = escapeInvisible(text).replace(/\n/g, '\\n');
@@ -165,7 +169,7 @@ export function formatOperationLabel(operation: Operation): string {
     isCompareAndSet(operation) || isTransaction(operation) ? operation.f : truncate(operationNounOf(operation.f), 16);
   const steps = formatTransactionSteps(operation, true);
   const range = isRangeRead(operation) ? rangeOf(operation) : null;
-  if (cas !== null) text += ` ${cas.map((part) => formatShortValue(part)).join('→')}`;
+  if (cas !== null) text += ` ${cas.map(formatShortValue).join('→')}`;
   else if (steps !== null) text += ` ${limitItems(steps, BAR_CHARACTERS_MAX).join('; ')}`;
   else if (range !== null) text += ` up to ${describeKey(range.to)}`;
   else if (isFinalRead(operation)) text = `final ${text}`;

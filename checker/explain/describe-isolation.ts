@@ -9,8 +9,8 @@
 
 import { mentionProcess, type Notation, replaceProcessMentions } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import type { AnomalyFacts } from '../../history/schemas/anomaly-facts.ts';
 import { boundsOf, type IsolationExpectation } from '../expectations.ts';
-import type { AnomalyFacts } from '../facts-schema.ts';
 import {
   type Anomaly,
   type EdgeKind,

@@ -10,7 +10,7 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
-import type { AnomalyFacts } from '../facts-schema.ts';
+import type { AnomalyFacts } from '../../history/schemas/anomaly-facts.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { toCanonicalJson } from '../porcupine-ts/src/value.ts';
 import { ANOMALY_KINDS, type AnomalyKindName, type RolesOf } from './kinds.ts';

@@ -1,6 +1,6 @@
 /** The table of all anomaly kinds, each with its title, meaning and sentence. */
 
-import type { AnomalyFacts } from '../facts-schema.ts';
+import type { AnomalyFacts } from '../../history/schemas/anomaly-facts.ts';
 import { ISOLATION_KINDS } from './kinds/isolation.ts';
 import { type AnomalyKind, defineKind } from './kinds/kind.ts';
 import { LOG_KINDS } from './kinds/logs.ts';

@@ -15,6 +15,8 @@ import { formatTime } from '../../reports/times.ts';
 import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
 import { BRIEF_STEPS_MAX, formatScriptSteps } from '../../reports/trial/script-steps.ts';
+import { describeNearestFaults } from '../../reports/trial/sentence/circumstances.ts';
+import { createSentenceContext } from '../../reports/trial/sentence/context.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describePowerLoss, UNSEEN_CALLS_WARNING } from '../../reports/trial/sentence/power-loss.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
@@ -117,11 +119,13 @@ function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialDat
   const { outcome, coverage, model, figures } = trial.verdict;
   const isPass = outcome === 'pass';
   const sentence = flags.verbose && outcome === 'violation' ? describeTrialVerdict(data) : describeStoredResult(data);
+  const { primary } = diagnose(data);
   const caveats = listCaveats(data).filter((caveat) => !sentence.includes(caveat));
   return {
     headline: appendTestedSystem(`${outcome.toUpperCase()}  ${sentence}`, describeTestedSystem(spec)),
     script: formatScriptSteps(data, BRIEF_STEPS_MAX),
     notes: [
+      ['when', primary !== undefined && !flags.verbose && describeNearestFaults(createSentenceContext(data, primary))],
       ...labelRows('note', isPass ? [] : caveats),
       ['note', describeCommonError(data)],
       ['figures', isPass && !flags.verbose && figures && summarizeFigures(figures)],

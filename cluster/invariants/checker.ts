@@ -7,8 +7,8 @@
  * To add an invariant, write a factory of its hooks (invariant.ts) and add it to one of the lists below.
  */
 
-import type { InvariantFacts } from '../../checker/facts-schema.ts';
 import type { Json } from '../../history/operation.ts';
+import type { InvariantFacts } from '../../history/schemas/anomaly-facts.ts';
 import { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import { leaderAppendOnly } from '../../world/raft-rules/leader-append-only.ts';
 import { leaderCompleteness } from '../../world/raft-rules/leader-completeness.ts';

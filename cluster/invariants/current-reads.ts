@@ -7,8 +7,8 @@
  * InvariantChecker calls these hooks while the built-in cluster runs in the simulator.
  */
 
-import type { InvariantFacts } from '../../checker/facts-schema.ts';
 import type { Json } from '../../history/operation.ts';
+import type { InvariantFacts } from '../../history/schemas/anomaly-facts.ts';
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import type { KvCommand } from '../kv/command.ts';
 import type { Invariant, InvariantContext } from './invariant.ts';

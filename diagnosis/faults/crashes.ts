@@ -1,15 +1,14 @@
-/** Finds the crash to suspect of an anomaly, and the answers that were on their way when a node crashed. */
+/** Ranks the crashes before an anomaly, and finds the answers that were on their way when a node crashed. */
 
-import { isRecoverySite } from '../../history/crash-sites.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultFacts, FaultRecord, PowerCut } from '../../history/trial-records.ts';
 import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
 import type { Findings } from '../findings.ts';
-import type { RankedCrash } from '../io/crash/choose-crash.ts';
+import { rankCrashes } from '../io/crash/choose-crash.ts';
 import type { NodeCrash } from '../io/crash/node-crashes.ts';
 import type { TrialRecord } from '../record.ts';
-import { type FaultPeriod, isDownAt, isSameAttack } from './periods.ts';
+import { type FaultPeriod, isDownAt } from './periods.ts';
 
 /**
  * An answer that arrives within this time of a crash is attributed to the crashed node. A later one may come from
@@ -19,18 +18,6 @@ const IN_FLIGHT_NS = 15 * MS;
 
 export type ReachedCrashPoint = NonNullable<FaultFacts['crashPoint']>;
 
-export interface SuspectedCrash {
-  readonly period: FaultPeriod;
-  /** An operation of the proof whose answer was on its way. */
-  readonly answer: Operation | undefined;
-  /** A second crash during the recovery. Either may have done the harm. */
-  readonly sequel: FaultPeriod | undefined;
-  /** Other crashes that the I/O events make just as likely. */
-  readonly tied: readonly FaultPeriod[];
-  /** How many other crashes may be the cause. */
-  readonly otherCount: number;
-}
-
 /** Null unless a node of this period reached it. Nodes that restart at different times have different periods. */
 export const reachedCrashPointOf = ({ facts: { crashPoint }, targets }: FaultPeriod): ReachedCrashPoint | null =>
   crashPoint && targets.includes(crashPoint.node) ? crashPoint : null;
@@ -39,49 +26,40 @@ export const reachedCrashPointOf = ({ facts: { crashPoint }, targets }: FaultPer
 export const crashesWriter = (write: Operation, fault: FaultPeriod): boolean =>
   crashesNodes(fault) && fault.targets.includes(write.node ?? '') && fault.startedAt > write.invokedAt;
 
-/** `nodeCrashes` are ranked by the I/O events. Without any, only times decide. */
-export function findSuspectedCrash(
+/** The crashes that may have done the harm, the likeliest first. The storage calls decide, or else the times. */
+export function rankCrashPeriods(
   record: TrialRecord,
   periods: readonly FaultPeriod[],
   findings: Findings,
-  nodeCrashes: readonly RankedCrash[],
-): SuspectedCrash | null {
+): FaultPeriod[] {
   const crashes = periods.filter(crashesNodes);
-  const candidates =
-    nodeCrashes.length > 0
-      ? nodeCrashes.flatMap((crash) => findPeriodOf(crashes, crash) ?? [])
-      : rankByTime(crashes, findings);
-  const [likeliest] = candidates;
-  if (likeliest === undefined) return null;
-  const struckNode = likeliest.facts.crashPoint?.node ?? findings.missing?.write.node ?? '';
-  const period =
-    crashes.find((part) => isSameAttack(part, likeliest) && part.targets.includes(struckNode)) ?? likeliest;
-  const [answer] = period.targets.flatMap((node) =>
-    findAnswersInFlight({ ...record, operations: findings.core }, node, period.startedAt),
-  );
-  const sequel = candidates.find(
-    (other) => other.index === period.index + 1 && isRecoverySite(reachedCrashPointOf(other)?.site ?? ''),
-  );
-  const tied = nodeCrashes
-    .filter(({ score }) => score === nodeCrashes[0]?.score)
-    .flatMap((crash) => findPeriodOf(crashes, crash) ?? [])
-    .filter(({ index }) => index !== period.index && index !== sequel?.index);
-  const otherCount = new Set(candidates.map(({ index }) => index)).size - (sequel ? 2 : 1);
-  return { period, answer, sequel, tied, otherCount };
+  const byCalls = new Set(rankCrashes(record, findings).flatMap((crash) => findPeriodOf(crashes, crash) ?? []));
+  return byCalls.size > 0 ? [...byCalls] : rankByTime(record, crashes, findings);
 }
 
 /** If the node exited by itself, its period begins only with the restart. */
-const findPeriodOf = (crashes: readonly FaultPeriod[], { node, at, restartedAt }: NodeCrash): FaultPeriod | undefined =>
+export const findPeriodOf = (
+  crashes: readonly FaultPeriod[],
+  { node, at, restartedAt }: NodeCrash,
+): FaultPeriod | undefined =>
   crashes.findLast((period) => isDownAt(period, node, at)) ??
   crashes.find((period) => isDownAt(period, node, restartedAt));
 
-/** For a missing write, the earliest after it comes first, above all on its node. Otherwise the proof's latest does. */
-function rankByTime(crashes: readonly FaultPeriod[], { anomaly, core, missing }: Findings): FaultPeriod[] {
+/**
+ * For a missing write, the earliest after it comes first, above all on its node. Otherwise the proof's latest does,
+ * above all a power cut of all nodes.
+ */
+function rankByTime(
+  { trial }: TrialRecord,
+  crashes: readonly FaultPeriod[],
+  { anomaly, core, missing }: Findings,
+): FaultPeriod[] {
   const from = (missing?.write ?? core.toSorted((a, b) => a.index - b.index)[0])?.invokedAt ?? 0;
   const during = crashes.filter(
     ({ targets, startedAt }) => targets.length > 0 && startedAt >= from && startedAt <= anomaly.at,
   );
-  if (missing === null) return during.reverse();
+  const hitsAll = (crash: FaultPeriod): boolean => core.length > 0 && cutsOf(crash).length >= trial.nodes.length;
+  if (missing === null) return during.reverse().sort((a, b) => Number(hitsAll(b)) - Number(hitsAll(a)));
   return during.sort((a, b) => Number(crashesWriter(missing.write, b)) - Number(crashesWriter(missing.write, a)));
 }
 

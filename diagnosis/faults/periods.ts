@@ -27,3 +27,7 @@ export const isStall = ({ kind }: FaultRecord): boolean => kind === 'stall';
 /** Nodes that stopped together have different periods if they came back separately. */
 export const isSameAttack = (a: FaultPeriod, b: FaultPeriod): boolean =>
   a.index === b.index && a.kind === b.kind && a.strike === b.strike;
+
+/** The stalls of syncs that led up to these faults. */
+export const findStallsBefore = (periods: readonly FaultPeriod[], faults: readonly FaultPeriod[]): FaultPeriod[] =>
+  periods.filter((period) => isStall(period) && faults.some(({ index }) => index === period.index));

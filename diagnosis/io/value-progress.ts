@@ -54,7 +54,8 @@ export type ValueProgress = {
   | DiskCopy
   /** With 'cut-off', the node read nothing at all from other nodes between the call and the answer. */
   | { readonly stage: 'cut-off' | 'arrival-unseen'; readonly lateByNs: number | null }
-  | { readonly stage: 'write-unseen' }
+  /** `writes` are the node's file writes during the call, which may hold the value in a form that is not recognised. */
+  | { readonly stage: 'write-unseen'; readonly writes: readonly WriteEvent[]; readonly undoneAt: number | undefined }
 );
 
 /** The nodes' events that show them to have a call's value, in order. A message counts for a node once it is read. */
@@ -102,7 +103,12 @@ export function findValueProgress(
   // If a power cut undid the best match for want of a sync, it matters little which call had written it.
   if (isAmbiguous && !(copy?.stage === 'never-synced' && copy.isUndone)) return null;
   const isCertain = !isAmbiguous && wrong.answer !== undefined && values.length === 1 && values.every(isDistinctive);
-  return { node, call, isCertain, ...(copy ?? { stage: 'write-unseen' }) };
+  if (copy !== undefined) return { node, call, isCertain, ...copy };
+  const writes = sliceEvents(io, evidence, locateAnswer(io.events, call) ?? evidence)
+    .between.filter((event) => event.kind === 'write')
+    .filter((write) => write.node === node);
+  const undoneAt = writes.find(({ lost }) => lost !== undefined && lost.at <= answer.at)?.lost?.at;
+  return { node, call, isCertain, stage: 'write-unseen', writes, undoneAt };
 }
 
 /** A compare-and-set that expects a value carries it too. A short value may match in any change of its key. */

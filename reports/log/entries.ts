@@ -17,7 +17,7 @@ import { formatDuration } from '../times.ts';
 import { faultNameOf } from '../trial/faults/describe.ts';
 import { contentOf, describeUndelivered, timeOf } from '../trial/messages/content.ts';
 import type { PageAnomaly } from '../trial/page-data/page-data.ts';
-import { describeKey, describeRequest, formatClient } from '../wording.ts';
+import { describeKey, describeRequest, formatClient, formatResultJson } from '../wording.ts';
 import { prefixLevel } from './structured.ts';
 
 export const ENTRY_KINDS = ['log', 'client', 'fault', 'node', 'message', 'anomaly', ...IO_EVENT_KINDS] as const;
@@ -70,9 +70,7 @@ export function toInvocationEntry(operation: Operation): TrialLogEntry {
 export function toCompletionEntry(operation: Operation): TrialLogEntry {
   const { outcome, result, error } = operation;
   const hasResult = outcome === 'ok' && (result !== null || isPlainRead(operation));
-  const answer = hasResult
-    ? ` → ${result === null ? 'nothing' : truncate(JSON.stringify(result), RESULT_CHARS_MAX)}`
-    : '';
+  const answer = hasResult ? ` → ${truncate(formatResultJson(result), RESULT_CHARS_MAX)}` : '';
   const errorNote = error === null ? '' : ` (${truncate(error, RESULT_CHARS_MAX)})`;
   return toClientEntry(
     operation,

@@ -46,8 +46,8 @@ export function renderExplanation(context: SentenceContext): Markup | null {
   const { data, anomaly } = context;
   const core = selectShownCore(data, anomaly);
   const scale = chooseAnomalyScale(data, anomaly);
-  const { lead, faultSentence } = describeAnomaly(data, anomaly, 'brief');
-  const account = [capitalize(lead), faultSentence, describeConfirmation(anomaly)];
+  const { lead } = describeAnomaly(data, anomaly, 'brief');
+  const account = [capitalize(lead), describeConfirmation(anomaly)];
   const body = [
     renderParagraph(explainAnomalyKind(data, anomaly), 'meaning'),
     // For a file, these name the assumptions that the violation rests on.

@@ -16,7 +16,7 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
 import { describeTrialSystem } from '../tested-system.ts';
 import { formatTime } from '../times.ts';
-import { formatClient } from '../wording.ts';
+import { formatClient, formatResultJson } from '../wording.ts';
 import { describeCrashMoment } from './faults/crash-points.ts';
 import { explainRestart, faultNameOf } from './faults/describe.ts';
 import { describeLeaders } from './nodes/describe.ts';
@@ -99,7 +99,7 @@ function describeAnswer({ f, outcome, result, error }: Operation): string {
   const reason = error === null ? '' : ` (${truncate(error, ANSWER_CHARACTERS_MAX)})`;
   if (outcome !== 'ok') return `${outcome === 'fail' ? 'is refused' : 'has an unknown outcome'}${reason}`;
   const hasResult = reportsFoundValue({ f }) || (result !== null && result !== true);
-  return hasResult ? `returns ${truncate(JSON.stringify(result), ANSWER_CHARACTERS_MAX)}` : 'succeeds';
+  return hasResult ? `returns ${truncate(formatResultJson(result), ANSWER_CHARACTERS_MAX)}` : 'succeeds';
 }
 
 function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {

@@ -3,8 +3,10 @@ import { diagnose } from '../../diagnosis/diagnose.ts';
 import { isDownAt } from '../../diagnosis/faults/periods.ts';
 import { crashesNodes } from '../../nemesis/lookup.ts';
 import { faultNameOf } from '../../reports/trial/faults/describe.ts';
+import { describeCrashes } from '../../reports/trial/sentence/circumstances.ts';
+import { createSentenceContext } from '../../reports/trial/sentence/context.ts';
 import { summarizeAnomaly, summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
-import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
+import { buildAnomalySentence, describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { anomaly, event, fault, operation, read, trialWith } from '../reports/records.ts';
 import { simulateReportData } from '../reports/simulated.ts';
 
@@ -19,10 +21,9 @@ it.each([
     faults: [fault('disk', 1, 5), fault('slow', 3, 9)],
     nodeEvents: [event(4, 'n1', 'exited', { asked: true }), event(4.5, 'n1', 'started')],
   });
-  for (const text of [summarizeVerdict(data).sentence, describeTrialVerdict(data)]) {
-    expect(text).toContain('restart of n1 (part of the disk fault)');
-    expect(text).not.toContain('slow');
-  }
+  const text = describeTrialVerdict(data);
+  expect(text).toContain('restart of n1 (part of the disk fault)');
+  expect(text).not.toContain('slow');
 });
 
 it('a node that exited by itself was restarted, but not killed', async () => {
@@ -43,10 +44,9 @@ it.each(['wipe', 'flip', 'disk', 'membership', 'chase'])('every restart under %s
   }
 });
 
-it.each([4.9, 5, 5.05, 5.1, 6])('both verdicts relate a read at 5 s alike to a heal at %d s', async (healedAt) => {
+it.each([4.9, 5, 5.05, 5.1, 6])('a verdict relates a read at 5 s to a heal at %d s', async (healedAt) => {
   const operations = [WRITE, read(5, null), read(8, 1)];
   const data = await trialWith({ operations, faults: [fault('partition', 1, healedAt)] });
-  expect(summarizeVerdict(data).sentence).toMatch(healedAt > 5 ? /^During/ : /^After/);
   expect(describeTrialVerdict(data)).toMatch(healedAt > 5 ? /ran during/ : /had ended/);
 });
 
@@ -57,19 +57,20 @@ it.each([
   const exits = ['n1', 'n3'].map((node) => event(1, node, 'exited', { asked: true }));
   const data = await trialWith({ faults, nodeEvents: [...exits, event(2, 'n1', 'started')] });
   const crash = anomaly(2.1, { shape: 'crash', facts: { detail: { node: 'n1' } } });
-  expect(summarizeAnomaly(data, crash).sentence).toMatch(/^After the kill of n1/);
+  expect(summarizeAnomaly(data, crash).sentence).toMatch(/^While restarting, /);
+  expect(buildAnomalySentence(data, crash)).toContain('after the kill of n1');
 });
 
-it('a compaction is named only on a failing node, and after harsher faults', async () => {
+it('a compaction is named beside harsher faults only on a failing node', async () => {
   const data = await trialWith({ faults: [fault('compact', 1, 9), fault('pause', 2, 9)] });
-  const describeOn = (node: string) => summarizeAnomaly(data, anomaly(5, { facts: { nodes: [node] } })).sentence;
-  expect(describeOn('n1')).toMatch(/^During the pause of n1 and the compact/);
-  expect(describeOn('n2')).toMatch(/^During the pause of n1,/);
+  const describeOn = (node: string) => buildAnomalySentence(data, anomaly(5, { facts: { nodes: [node] } }));
+  expect(describeOn('n1')).toMatch(/during the compact.* and the pause of n1/);
+  expect(describeOn('n2')).toMatch(/during the pause of n1\./);
 });
 
 it('two harsher faults do not crowd out the compaction of a failing node', async () => {
   const data = await trialWith({ faults: ['pause', 'partition', 'compact'].map((kind) => fault(kind, 1, 9)) });
-  expect(summarizeAnomaly(data, anomaly(5, { facts: { nodes: ['n1'] } })).sentence).toContain('the compact');
+  expect(buildAnomalySentence(data, anomaly(5, { facts: { nodes: ['n1'] } }))).toContain('the compact');
 });
 
 it.each([
@@ -79,8 +80,8 @@ it.each([
   const nodeEvents = [event(4, 'n1', 'exited', { code: 'crash', lostPower }), event(4.5, 'n1', 'started')];
   const data = await trialWith({ faults: [fault('partition', 1, 9)], nodeEvents });
   const describeOn = (node: string, at: number) =>
-    summarizeAnomaly(data, anomaly(at, { facts: { nodes: [node] } })).sentence;
-  expect(describeOn('n1', 5)).toContain(`soon after the ${noun} of n1 and its restart`);
+    describeCrashes(createSentenceContext(data, anomaly(at, { facts: { nodes: [node] } }))).join();
+  expect(describeOn('n1', 5)).toContain(`It followed the ${noun} of n1 and its restart`);
   for (const text of [describeOn('n2', 5), describeOn('n1', 3), describeOn('n1', 8)]) expect(text).not.toContain(noun);
 });
 

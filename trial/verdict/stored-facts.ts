@@ -1,7 +1,7 @@
 /** Checks the facts of a stored verdict once, so that readers can trust their types. */
 
-import { factsSchema } from '../../checker/facts-schema.ts';
 import type { Verdict } from '../../checker/verdict.ts';
+import { factsSchema } from '../../history/schemas/anomaly-facts.ts';
 import { keepValidFields } from '../../history/schemas/fields.ts';
 
 /** Earlier versions stored a log entry as an invariant's `other`. Invariants have no roles, so it does no harm. */

@@ -1,6 +1,6 @@
 /** Extracts the part of every node's Raft log that the report draws beside a violated safety rule. */
 
-import type { InvariantFacts } from '../../checker/facts-schema.ts';
+import type { InvariantFacts } from '../../history/schemas/anomaly-facts.ts';
 import type { LogExcerpt } from '../../history/trial-records.ts';
 import type { ObservedNode } from './observed-node.ts';
 

@@ -4,7 +4,7 @@
  * by them.
  */
 
-import type { InvariantFacts } from '../../checker/facts-schema.ts';
+import type { InvariantFacts } from '../../history/schemas/anomaly-facts.ts';
 import type { NodeId } from '../world.ts';
 import type { ObservedNode } from './observed-node.ts';
 

@@ -3,7 +3,7 @@
  * reports.
  */
 
-import type { InvariantFacts } from '../../checker/facts-schema.ts';
+import type { InvariantFacts } from '../../history/schemas/anomaly-facts.ts';
 import type { NodeResponse, PeerFrame } from '../hosted-node.ts';
 import type { NodeId } from '../world.ts';
 import type { OpenRequest, SimulatedNode } from './node.ts';

@@ -1,6 +1,6 @@
 /** Anomaly kinds that only the isolation checker reports. */
 
-import type { AnomalyFacts } from '../../facts-schema.ts';
+import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { defineKind } from './kind.ts';
 
 /** A placeholder: the report writes the real sentence from the anomaly's example (describe-isolation.ts). */

@@ -1,6 +1,6 @@
 /** The type of an entry in the anomaly table, and the phrases that its sentence is built from. */
 
-import type { AnomalyFacts, AnomalyRole } from '../../facts-schema.ts';
+import type { AnomalyFacts, AnomalyRole } from '../../../history/schemas/anomaly-facts.ts';
 
 /**
  * Phrases that describe an operation. They come from `reports/trial/sentence/phrases.ts`, which has the times, nodes

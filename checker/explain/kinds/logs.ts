@@ -1,6 +1,6 @@
 /** Anomalies of append-only logs. In each, one operation shows a message at an offset, and another contradicts it. */
 
-import type { AnomalyFacts } from '../../facts-schema.ts';
+import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { defineKind } from './kind.ts';
 
 /** The sentence states the problem, and then the two operations that show it. */

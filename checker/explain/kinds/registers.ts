@@ -4,7 +4,7 @@
  * stored.
  */
 
-import type { AnomalyFacts } from '../../facts-schema.ts';
+import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { defineKind, type OperationPhrases, type ResultExcerpt } from './kind.ts';
 
 /** Names the relevant part of a text or list, as in "with b" or "without 5 and 12 more". */

@@ -4,7 +4,7 @@
  * for each role (kind.ts), and the facts that the detector stored.
  */
 
-import type { AnomalyFacts } from '../../facts-schema.ts';
+import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { defineKind, type OperationPhrases } from './kind.ts';
 
 const describeNoOrder = ({ read }: { readonly read: OperationPhrases }, { summary, rule }: AnomalyFacts): string =>

@@ -3,7 +3,7 @@
  * `facts.summary`.
  */
 
-import type { AnomalyFacts } from '../../facts-schema.ts';
+import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { defineKind } from './kind.ts';
 
 const describeFromSummary = (_: unknown, { summary, reason, message }: AnomalyFacts): string =>

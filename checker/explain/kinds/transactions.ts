@@ -4,7 +4,7 @@
  * and the detector's facts: `of` is a key, `found` the value read from it, and `circle` a dependency cycle.
  */
 
-import type { AnomalyFacts } from '../../facts-schema.ts';
+import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { defineKind } from './kind.ts';
 
 /** Formats a key and the value read from it, as in "x = 1". */

@@ -1,6 +1,6 @@
 /** Anomalies of change feeds. `change` names an event, as in "the delete of k1-a". */
 
-import type { AnomalyFacts } from '../../facts-schema.ts';
+import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { defineKind, type OperationPhrases } from './kind.ts';
 
 /** The change that a watch left out. `other` is its write, or another watch that delivered it. */

@@ -2,9 +2,9 @@
 
 import { mentionProcess } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { classifyAs, formatBriefly } from '../../explain/detection.ts';
 import type { WATCH_KINDS } from '../../explain/kinds/watches.ts';
-import type { AnomalyFacts } from '../../facts-schema.ts';
 import type { Finding } from '../user/user-model.ts';
 
 export interface FeedChange {

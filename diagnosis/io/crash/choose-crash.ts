@@ -15,13 +15,8 @@ import { isStorageEvent, isUndoneBy, listNodeCrashes, type NodeCrash } from './n
 /** After this many plain writes and syncs, a step that created or renamed files is taken to be over. */
 const STEP_CALLS_MAX = 4;
 
-export interface RankedCrash extends NodeCrash {
-  /** The record does not decide between crashes with equal scores. */
-  readonly score: number;
-}
-
 /** The crashes of nodes with files that may be the cause, the likeliest first. Empty without recorded file calls. */
-export function rankCrashes(record: TrialRecord, findings: Findings): RankedCrash[] {
+export function rankCrashes(record: TrialRecord, findings: Findings): NodeCrash[] {
   const { io } = record;
   if (io?.fileCallCount === undefined) return [];
   const withFiles = new Set(io.events.flatMap((event) => (isStorageEvent(event) && isChange(event) ? event.node : [])));
@@ -53,10 +48,11 @@ export function rankCrashes(record: TrialRecord, findings: Findings): RankedCras
 }
 
 /** Those that pass an earlier test come first. Ties keep their order. */
-function sortByTests(crashes: readonly NodeCrash[], tests: readonly ((crash: NodeCrash) => boolean)[]): RankedCrash[] {
+function sortByTests(crashes: readonly NodeCrash[], tests: readonly ((crash: NodeCrash) => boolean)[]): NodeCrash[] {
   return crashes
-    .map((crash) => ({ ...crash, score: tests.reduce((score, test) => 2 * score + Number(test(crash)), 0) }))
-    .sort((a, b) => b.score - a.score);
+    .map((crash) => ({ crash, score: tests.reduce((score, test) => 2 * score + Number(test(crash)), 0) }))
+    .sort((a, b) => b.score - a.score)
+    .map(({ crash }) => crash);
 }
 
 function isHitBy(crash: NodeCrash, event: IoEvent): boolean {

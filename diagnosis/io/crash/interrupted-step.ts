@@ -3,10 +3,15 @@
 import { type IoRecord, isFileCall, type StorageEvent } from '../../../history/io-events.ts';
 import { groupBy, keepLowestRanked } from '../../../history/lists.ts';
 import { endTimeOf } from '../../../history/operation.ts';
+import { crashesNodes } from '../../../nemesis/lookup.ts';
 import type { AnomalyDiagnosis } from '../../anomaly.ts';
 import { diagnose } from '../../diagnose.ts';
+import { selectFaults } from '../../faults/anomaly-faults.ts';
+import { findPeriodOf } from '../../faults/crashes.ts';
+import { mayNeedSimulatedCrashes } from '../../faults/needed.ts';
 import type { TrialRecord } from '../../record.ts';
 import type { EventFocus } from '../event-focus.ts';
+import { rankCrashes } from './choose-crash.ts';
 import { type CallRow, changesFile, foldAlike, foldByFile, isChange, shapeOf, toRow } from './fold.ts';
 import { isUndoneBy, listNodeCrashes, type NodeCrash } from './node-crashes.ts';
 import { changesName, findUnsynced } from './unsynced.ts';
@@ -54,7 +59,7 @@ export function findInterruptedStep(
   anomaly: AnomalyDiagnosis,
   focus: EventFocus,
 ): InterruptedStep | null {
-  const [crash, ...others] = anomaly.faults.nodeCrashes;
+  const [crash, ...others] = listCrashesToShow(record, io, anomaly);
   if (crash === undefined) return null;
   const crashes = listNodeCrashes(record, io);
   const gaps = listGaps(io);
@@ -75,6 +80,21 @@ export function findInterruptedStep(
     unsynced,
     recovery: selectRecoveryRows(crash, recoveredAt, [...before, ...unsynced.rows]),
   };
+}
+
+/** A needed crash is shown even if the storage calls point to another, as when it tore a log long before the write. */
+function listCrashesToShow(record: TrialRecord, io: IoRecord, anomaly: AnomalyDiagnosis): NodeCrash[] {
+  const ranked = rankCrashes(record, anomaly);
+  if (anomaly.blame === undefined || io.fileCallCount === undefined) return ranked;
+  const unranked = listNodeCrashes(record, io).filter(
+    ({ node, at, before }) =>
+      before.calls.length > 0 && !ranked.some((crash) => crash.node === node && crash.at === at),
+  );
+  const stops = diagnose(record).periods.filter(crashesNodes);
+  const needed = selectFaults(anomaly.faults, 'needed', 'possible-crash').flatMap((period) =>
+    [...ranked, ...unranked].filter((crash) => findPeriodOf(stops, crash) === period),
+  );
+  return [...new Set([...needed, ...(mayNeedSimulatedCrashes(anomaly.blame) ? ranked : [])])];
 }
 
 /** The events whose stacks a report shows. */

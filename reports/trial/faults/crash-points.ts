@@ -5,16 +5,22 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { selectFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
 import { findAnswersInFlight, type ReachedCrashPoint, reachedCrashPointOf } from '../../../diagnosis/faults/crashes.ts';
+import { groupPeriodsByFault } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import type { Findings } from '../../../diagnosis/findings.ts';
 import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { phaseOfSite } from '../../../history/crash-sites.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { truncate } from '../../../runtime/text.ts';
+import { crashesNodes } from '../../../nemesis/lookup.ts';
+import { pluralize, truncate } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, truncateMiddle } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
+import { faultNameOf } from './describe.ts';
 
+const CRASHES_MAX = 3;
 const FILE_VERBS = new Map([
   ['write', 'wrote to'],
   ['overwrite', 'overwrote a part of'],
@@ -81,29 +87,38 @@ function formatPath(path: string): string {
   return path === '' || path === '.' ? 'its folder' : `\`${truncateMiddle(path, 80)}\``;
 }
 
-/** Empty unless the suspected crash reached its point, or overtook an answer of the proof. */
+/**
+ * The needed crashes, or else the likeliest, in order of time. Empty unless one of them reached its point, or overtook
+ * an answer of the proof.
+ */
 export function describeAnomalyCrashPoint(data: TrialData, anomaly: Anomaly): string[] {
-  const { faults, missing } = diagnoseAnomaly(data, anomaly);
-  if (faults.crash === null) return [];
-  const { period, answer, sequel, tied, otherCount } = faults.crash;
-  const description =
-    describeCrashPoint(period, data, missing?.write ?? answer) ??
-    (answer &&
-      `${describeCrash(period, answer.node ?? '')} while ${formatClient(answer, data.notation)}'s answer was on its way`);
-  if (!description) return [];
-  const suspected = `At ${formatTime(period.startedAt)}, ${description}.`;
-  // An answer on its way is evidence that breaks a tie.
-  if (tied.length > 0 && answer === undefined) {
-    const rival = tied.find(reachedCrashPointOf);
-    const second = rival ? ` At ${formatTime(rival.startedAt)}, ${describeCrashPoint(rival, data)}.` : '';
-    return [
-      `The record does not show which of ${otherCount + (sequel ? 2 : 1)} crashes is the cause. ${suspected}${second}`,
-    ];
-  }
-  const next = sequel ? ` Then ${describeCrashPoint(sequel, data)}.` : '';
-  const others = otherCount === 1 ? 'one other crash' : `one of ${otherCount} other crashes`;
-  const doubt = otherCount > 0 ? ` The cause may also be ${others}.` : '';
-  return [`${suspected}${next}${doubt}`];
+  const diagnosis = diagnoseAnomaly(data, anomaly);
+  const periods = selectFaults(diagnosis.faults, diagnosis.blame ? 'needed' : 'possible-crash');
+  const crashes = groupPeriodsByFault(periods.filter(crashesNodes));
+  const named = crashes
+    .slice(0, CRASHES_MAX)
+    .flatMap((parts) => parts.find(reachedCrashPointOf) ?? parts.slice(0, 1))
+    .sort((a, b) => a.startedAt - b.startedAt)
+    .map((period) => ({ period, moment: describeKnownMoment(period, data, diagnosis) }));
+  if (named.every(({ moment }) => moment === null)) return [];
+  const sentences = named.map(({ period, moment }) =>
+    moment === null
+      ? `The ${faultNameOf(period)} was at ${formatTime(period.startedAt)}.`
+      : `At ${formatTime(period.startedAt)}, ${moment}.`,
+  );
+  const others = crashes.length - named.length;
+  return others === 0
+    ? sentences
+    : [...sentences, `${pluralize(others, 'other crash', 'other crashes')} may matter too.`];
+}
+
+function describeKnownMoment(period: FaultPeriod, data: TrialData, { core, missing }: Findings): string | null {
+  const [answer] = period.targets.flatMap((node) =>
+    findAnswersInFlight({ ...data, operations: core }, node, period.startedAt),
+  );
+  const point = describeCrashPoint(period, data, missing?.write ?? answer);
+  if (point !== null || answer === undefined) return point;
+  return `${describeCrash(period, answer.node ?? '')} while ${formatClient(answer, data.notation)}'s answer was on its way`;
 }
 
 const describeCrash = ({ traits }: FaultPeriod, node: string): string =>

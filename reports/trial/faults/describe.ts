@@ -1,23 +1,20 @@
-/** Names faults for a report's sentences. No sentence claims that a fault was the cause. */
-
-import type { NearbyFaults } from '../../../diagnosis/faults/nearby.ts';
-import { groupPeriodsByFault, SUSPECTS_MAX, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { groupPeriodsByFault } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { isStall } from '../../../diagnosis/faults/periods.ts';
 import { parseBriefSummary } from '../../../history/reasons/legacy-sentences.ts';
 import type { Strike } from '../../../history/strikes.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
-import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
-import { capitalize } from '../../wording.ts';
+import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
+
+/** Further faults are only counted. */
+export const NAMED_FAULTS_MAX = 2;
 
 /** The shapes of partitions whose summary is a clause, not a list of sides. */
 const SHAPES_WITHOUT_SIDES: readonly unknown[] = ['ring', 'one-way-in', 'one-way-out'];
 
 /** A noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
-export const faultNameOf = (period: FaultPeriod): string => nameFault(period, 'full');
-
-function nameFault(period: FaultPeriod, length: 'full' | 'brief'): string {
+export function faultNameOf(period: FaultPeriod): string {
   const { traits, strike, otherSide } = period;
   if (strike && otherSide) return nameLinkStrike(strike, sortNodeNames(otherSide));
   if (traits.strikesRepeatedly) return 'series of attacks on the leader';
@@ -26,14 +23,10 @@ function nameFault(period: FaultPeriod, length: 'full' | 'brief'): string {
   const targets = truncate(joinWithAnd(sortNodeNames(period.targets)), 60);
   if (traits.words !== null && targets !== '') return `${traits.words.noun} of ${targets}${explainRestart(period)}`;
   if (isStall(period)) return `sync stall of ${targets}`;
-  if (length === 'brief' && period.params.shape === 'ring') return 'ring partition';
   if (summary === '') return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;
   if (traits.messages === 'filtered') return summary;
-  if (length === 'brief' && traits.messages !== 'blocked' && targets !== '')
-    return `${kind} fault on ${joinWithAnd(period.targets)}`;
   const hasSides = traits.messages === 'blocked' && !SHAPES_WITHOUT_SIDES.includes(period.params.shape);
-  if (!hasSides) return `${kind} fault (${summary})`;
-  return `${kind} ${length === 'brief' ? truncate(period.facts.briefSummary ?? parseBriefSummary(summary), 90) : summary}`;
+  return hasSides ? `${kind} ${summary}` : `${kind} fault (${summary})`;
 }
 
 /** "the kill of n1 and its restart". */
@@ -58,31 +51,13 @@ const nameLinkStrike = ({ strike, node, side = [node] }: Strike, others: readonl
 export const formatPeriod = ({ startedAt, endedAt }: FaultPeriod, scale: TimeScale): string =>
   endedAt === null ? `from ${formatTime(startedAt, scale)} to the end` : formatTimeRange(startedAt, endedAt, scale);
 
-/** ", during the partition …" or ", 2 s after the kill of n1 ended". Empty if no fault was near. */
-export function buildFaultClause({ active, last, at }: NearbyFaults): string {
-  if (active.length > 0) return `, during ${listActiveFaults(active)}`;
-  return last ? `, ${formatDuration(at - (last.endedAt ?? at))} after the ${faultNameOf(last)} ended` : '';
-}
-
-/** "The read ran during the partition …." `subject` names the operation, and `ending` says how it ended. */
-export function buildFaultSentence(
-  { active, last, at }: NearbyFaults,
-  subject: string,
-  ending = 'was answered',
-): string {
-  if (active.length > 0) return `${capitalize(subject)} ran during ${listActiveFaults(active)}.`;
-  if (last === undefined) return '';
-  return `The ${faultNameOf(last)} had ended ${formatDuration(at - (last.endedAt ?? at))} before ${subject} ${ending}.`;
-}
-
 /** Lists faults, e.g. "the kill of n1, the pause of n2 and 1 other fault". */
-export function listActiveFaults(periods: readonly FaultPeriod[], length: 'full' | 'brief' = 'full'): string {
+export function listFaults(periods: readonly FaultPeriod[]): string {
   const groups = groupPeriodsByFault(periods);
-  const names = groups.slice(0, SUSPECTS_MAX).map((group) => {
+  const names = groups.slice(0, NAMED_FAULTS_MAX).map((group) => {
     const first = group[0] as FaultPeriod;
     const targets = [...new Set(group.flatMap((period) => period.targets))];
-    const name = nameFault({ ...first, targets }, length);
-    return `the ${name}${showsNoEffect(first) ? ' (which shows no effect)' : ''}`;
+    return `the ${faultNameOf({ ...first, targets })}`;
   });
   const distinct = [...new Set(names)];
   const others = groups.length - distinct.length;

@@ -1,35 +1,49 @@
 /**
- * Chooses the faults that a picture of an anomaly shows as bands: all that the report's headline names, then the
- * nearest.
+ * Chooses the faults that a picture of an anomaly shows as bands: all that the report's sentences name, then the
+ * nearest, unless reruns have shown which are needed.
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { selectFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
 import { findBandsDuring } from '../../../diagnosis/faults/find-periods.ts';
-import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { groupPeriodsByFault, showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
-import { isSameAttack, isStall } from '../../../diagnosis/faults/periods.ts';
+import { findStallsBefore, isSameAttack, isStall } from '../../../diagnosis/faults/periods.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import type { Band } from '../../static-timeline/timeline.ts';
 import { capitalize } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
-import { faultNameOf } from './describe.ts';
+import { faultNameOf, NAMED_FAULTS_MAX } from './describe.ts';
 
-/** Faults that the headline does not name are added up to this total. */
+/** Faults that no sentence names are added up to this total. */
 const PREFERRED_BAND_COUNT = 3;
 
 interface DrawnFaults {
-  /** In order of their start. One that the headline names may lie outside the picture's time range. */
+  /** In order of their start. One that a sentence names may lie outside the picture's time range. */
   readonly faults: readonly FaultPeriod[];
   /** Says how many were left out; null if none was. */
   readonly note: string | null;
 }
 
+/** The faults that a reader must see, each with the stall of syncs that led up to it. */
+export function listNamedFaults(data: TrialData, anomaly: Anomaly): FaultPeriod[] {
+  const { faults } = diagnoseAnomaly(data, anomaly);
+  const nearest = selectFaults(faults, 'failed-restart', 'near-write', 'before-recovery', 'active', 'ended');
+  const named = [
+    ...groupPeriodsByFault(selectFaults(faults, 'needed')).slice(0, PREFERRED_BAND_COUNT),
+    ...groupPeriodsByFault(nearest).slice(0, NAMED_FAULTS_MAX),
+  ].flat();
+  return [...findStallsBefore(diagnose(data).periods, named), ...named];
+}
+
 export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to: number): DrawnFaults {
   const bands = findBandsDuring(diagnose(data).periods, from, to);
-  const { core, faults } = diagnoseAnomaly(data, anomaly);
-  const drawn = new Set(faults.relevant.map((period) => bands.find((band) => coversPeriod(band, period)) ?? period));
+  const { core, blame } = diagnoseAnomaly(data, anomaly);
+  const drawn = new Set(
+    listNamedFaults(data, anomaly).map((period) => bands.find((band) => coversPeriod(band, period)) ?? period),
+  );
   const distance = ({ startedAt, endedAt }: FaultPeriod): number =>
     Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
   // Prefer crashes of the nodes that served the anomaly's operations.
@@ -41,15 +55,13 @@ export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: numb
       Number(crashesServingNode(b)) - Number(crashesServingNode(a)) ||
       distance(a) - distance(b),
   );
-  for (const band of ranked) if (drawn.size < PREFERRED_BAND_COUNT) drawn.add(band);
-  const omitted = bands.filter((band) => !drawn.has(band));
-  // Draw a single omitted fault after all, since the note would take as much space.
-  const [only, another] = omitted;
-  if (only !== undefined && another === undefined) drawn.add(only);
-  return {
-    faults: [...drawn].sort((a, b) => a.startedAt - b.startedAt),
-    note: another === undefined ? null : `Not drawn: ${pluralize(omitted.length, 'other fault')} in this time`,
-  };
+  const others = ranked.filter((band) => !drawn.has(band));
+  const room = Math.max(0, PREFERRED_BAND_COUNT - drawn.size);
+  // A note about a single omitted fault would take as much space as its band.
+  const added = blame ? [] : others.slice(0, others.length === room + 1 ? undefined : room);
+  const faults = [...drawn, ...added].sort((a, b) => a.startedAt - b.startedAt);
+  const omitted = pluralize(others.length - added.length, faults.length > 0 ? 'other fault' : 'fault');
+  return { faults, note: others.length === added.length ? null : `Not drawn: ${omitted} in this time` };
 }
 
 const coversPeriod = (band: FaultPeriod, period: FaultPeriod): boolean =>

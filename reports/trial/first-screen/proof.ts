@@ -16,7 +16,6 @@ import { buildStory } from '../lanes/story.ts';
 import { describeLossCount } from '../loss/describe.ts';
 import { renderLossHistogram } from '../loss/histogram.ts';
 import { renderRaftLogs } from '../raft/logs.ts';
-import { describeAnomaly } from '../sentence/anomaly-sentence.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 import { describePowerLoss } from '../sentence/power-loss.ts';
 import { buildHeadline } from '../sentence/verdict.ts';
@@ -26,10 +25,9 @@ import { renderMomentOfAnswer } from './moment.ts';
 export function renderProofSection(context: SentenceContext): Markup {
   const { data, anomaly } = context;
   const { loss } = diagnoseAnomaly(data, anomaly);
-  const { faultSentence } = describeAnomaly(data, anomaly, 'brief');
   const sentences = [
     ...(loss !== null && loss.count > 1 ? [describeLossCount(loss)] : []),
-    ...buildHeadline(data).details.filter((sentence) => sentence !== faultSentence),
+    ...buildHeadline(data).details,
     ...describePowerLoss(data),
   ];
   const circumstances = renderParagraph(sentences.join(' '), 'circumstances');

@@ -12,7 +12,7 @@ import { groupBy } from '../../../history/lists.ts';
 import { blocksLinks, crashesNodes } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import type { Band, StaticLane, StaticTimeline } from '../../static-timeline/timeline.ts';
-import { selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
+import { listNamedFaults, selectFaultsToDraw, toBand, toNamedBand } from '../faults/selection.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 import { chooseAnomalyScale } from '../sentence/precision.ts';
@@ -35,7 +35,7 @@ export function buildStory(context: SentenceContext): Required<StaticTimeline> {
   const markTimes = marks
     .toSorted((a, b) => Number(b.isWrong) - Number(a.isWrong))
     .flatMap(({ from, to }) => [to ?? from, from]);
-  const bounds = [...markTimes, ...context.faults.relevant.map(({ startedAt }) => startedAt)];
+  const bounds = [...markTimes, ...listNamedFaults(data, anomaly).map(({ startedAt }) => startedAt)];
   if (!hasProof) bounds.push(Math.max(0, Math.min(anomaly.at - LEAD_IN_NS, anomaly.facts.sinceAt ?? Infinity)));
   const from = Math.min(...bounds);
   const to = Math.max(...bounds);

@@ -2,7 +2,6 @@
 
 import type { DataLoss, MissingWrite } from '../../../checker/loss/fate.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { relateWrite } from '../../../diagnosis/faults/anomaly-faults.ts';
 import { crashesWriter } from '../../../diagnosis/faults/crashes.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { operationTraitsOf } from '../../../history/declarations/built-in.ts';
@@ -26,31 +25,8 @@ export function describeLossCount(loss: Pick<DataLoss, 'write' | 'count' | 'isEx
   return `${capitalize(amount)} ${loss.count === 1 ? 'was' : 'were'} ${fate}.`;
 }
 
-/** How the node that acknowledged the write stopped afterwards: "lost power 24 ms later". Null if it did not. */
-export function describeWriterCrash({ write }: MissingWrite, fault: FaultPeriod | undefined): string | null {
-  if (fault === undefined || !crashesWriter(write, fault)) return null;
-  const crashVerb = fault.traits.words?.happened;
-  if (fault.startedAt < endTimeOf(write)) return `${crashVerb} while the answer was on its way`;
-  return `${crashVerb} ${formatDuration(fault.startedAt - endTimeOf(write))} later`;
-}
-
-/** "n1 acknowledged the write of 23 to k5, lost power 24 ms later, and returned 9 after its restart" */
-export function describeLoss(missing: MissingWrite, fault: FaultPeriod | undefined, anomaly: Anomaly): string {
-  const { acknowledgement, answer, miss } = buildClauses(missing, anomaly);
-  const stopped = describeWriterCrash(missing, fault);
-  if (stopped === null) return `${acknowledgement}, but ${miss}`;
-  return missing.write.node === missing.read?.node
-    ? `${acknowledgement}, ${stopped}, and ${answer} after its restart`
-    : `${acknowledgement} and ${stopped}; ${miss}`;
-}
-
-/** "n1 acknowledged the write of 23 to k5 before the kill of n1, but n2 later found nothing" */
-export function describeLossWithFault(missing: MissingWrite, anomaly: Anomaly, faultPhrase: string): string {
-  const { acknowledgement, miss } = buildClauses(missing, anomaly);
-  return `${acknowledgement} ${faultPhrase}, but ${miss}`;
-}
-
-function buildClauses(missing: MissingWrite, { facts: { missing: element, of: listKey } }: Anomaly) {
+/** "n1 acknowledged the write of 23 to k5, but n2 later found nothing" */
+export function describeLoss(missing: MissingWrite, { facts: { missing: element, of: listKey } }: Anomaly): string {
   const both = [missing.write, missing.read ?? missing.write];
   const write = trimCommonPrefixes(missing.write, both);
   const read = missing.read && trimCommonPrefixes(missing.read, both);
@@ -60,10 +36,10 @@ function buildClauses(missing: MissingWrite, { facts: { missing: element, of: li
       : `the append of ${truncate(String(element))} to ${describeKey(String(listKey))}`;
   const acknowledgement =
     write.node === null ? `${subject} was acknowledged` : `${truncate(write.node, 24)} acknowledged ${subject}`;
-  if (read === null) return { acknowledgement, answer: '', miss: 'it never came out' };
+  if (read === null) return `${acknowledgement}, but it never came out`;
   const answer = missing.isOfRegister ? describeOlderValue(read) : 'did not have it';
   const reader = read.node === null ? `a later ${operationNounOf(read.f)}` : `${truncate(read.node, 24)} later`;
-  return { acknowledgement, answer, miss: `${reader} ${answer}` };
+  return `${acknowledgement}, but ${read.node !== null && read.node === write.node ? 'later' : reader} ${answer}`;
 }
 
 /** What the register held instead: a read's result, or the value that a compare-and-set expected. */
@@ -77,9 +53,9 @@ function describeOlderValue(read: Operation): string {
 export function describeLossFault(loss: MissingWrite, fault: FaultPeriod): string {
   const { write } = loss;
   const faultName = faultNameOf(fault);
-  if (describeWriterCrash(loss, fault) !== null && fault.startedAt < endTimeOf(write))
+  if (crashesWriter(write, fault) && fault.startedAt < endTimeOf(write))
     return `The acknowledgement was on its way at the ${faultName}.`;
   const when =
-    relateWrite(write, fault) === 'before' ? `${formatDuration(fault.startedAt - endTimeOf(write))} before` : 'during';
+    fault.startedAt >= endTimeOf(write) ? `${formatDuration(fault.startedAt - endTimeOf(write))} before` : 'during';
   return `${capitalize(`the ${lostNounOf(loss)}`)} was acknowledged ${when} the ${faultName}.`;
 }

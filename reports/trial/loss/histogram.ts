@@ -4,6 +4,7 @@ import type { DataLoss } from '../../../checker/loss/fate.ts';
 import { isAcknowledgedWrite } from '../../../checker/loss/losses.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { selectFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf } from '../../../history/operation.ts';
@@ -23,7 +24,8 @@ const LOSSES_MIN = 10;
 export function renderLossHistogram(data: TrialData, anomaly: Anomaly): Markup | null {
   const { loss } = diagnoseAnomaly(data, anomaly);
   if (loss === null || loss.lost.size < LOSSES_MIN) return null;
-  const { from, to } = chooseWindow(loss, diagnoseAnomaly(data, anomaly).faults.nearWrite, data.trial.durationNs);
+  const [nearWrite] = selectFaults(diagnoseAnomaly(data, anomaly).faults, 'near-write');
+  const { from, to } = chooseWindow(loss, nearWrite, data.trial.durationNs);
   const binNs = (to - from) / BINS;
   const scale = chooseTimeScale(data.trial.durationNs, data);
   const { faults, note } = selectFaultsToDraw(data, anomaly, from, to);

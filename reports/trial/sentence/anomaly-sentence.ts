@@ -2,7 +2,7 @@
  * Writes the title and the sentences that describe one anomaly. The checker gives an anomaly a kind (`shape`), and
  * `facts` that map the kind's roles, such as "read" and "write", to operations. Each kind has a sentence template,
  * which this file fills in; losses, transactions and anomalies inside nodes have their own wording. The sentences name
- * nearby faults, but never claim that one was the cause.
+ * nearby faults, but only blame.ts says that one is needed.
  */
 
 import { describeRecoveryWait } from '../../../checker/absence.ts';
@@ -14,7 +14,6 @@ import { isLostElement } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
-import { isStall } from '../../../diagnosis/faults/periods.ts';
 import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { isPlainRead } from '../../../history/declarations/questions.ts';
@@ -29,16 +28,10 @@ import {
   nameProcessesAsClients,
   spellNumber,
 } from '../../wording.ts';
-import { buildFaultSentence } from '../faults/describe.ts';
-import { describeLoss, describeLossCount, describeLossFault, describeWriterCrash } from '../loss/describe.ts';
+import { describeLoss, describeLossCount } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
-import {
-  buildCircumstanceClause,
-  describeFaultsAt,
-  describeFaultsDuringAnswer,
-  describeLastFaults,
-  describeLatestFault,
-} from './circumstances.ts';
+import { describeBlame } from './blame.ts';
+import { describeNearestFaults } from './circumstances.ts';
 import { createSentenceContext, describeKeyGroup, isElement, type SentenceContext } from './context.ts';
 import { shortenDistinctly } from './long-values.ts';
 import { buildPhrases, type Detail, formatWholeAnswer } from './phrases.ts';
@@ -51,11 +44,6 @@ export interface VerdictText {
   readonly lead: string;
   /** The faults around it, and whatever else the reader needs. */
   readonly details: readonly string[];
-}
-
-export interface AnomalyDescription extends VerdictText {
-  /** The one of the `details` that is about the faults. */
-  readonly faultSentence: string;
 }
 
 const STALE_OR_LOST = {
@@ -102,27 +90,27 @@ export function displayedKindOf(data: TrialData, anomaly: Anomaly): Pick<Anomaly
   return missing && isLostElement(missing) ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
 }
 
-export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detail): AnomalyDescription {
+export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detail): VerdictText {
   const context = createSentenceContext(data, anomaly);
   const scale = chooseAnomalyScale(data, anomaly);
-  const { lead: claim, proof: lead = claim, circumstance } = buildStatement(context, scale, detail);
+  const { lead: claim, proof: lead = claim } = buildStatement(context, scale, detail);
   const notes = [
     ...describeSpread(context),
     describeRecoveryWait(anomaly) ?? '',
     context.fate === 'unread' ? MAY_BE_LOST_NOTE : '',
     data.trial.provenance.client === 'program' && reliesOnFail(context) ? WRONG_FAIL_NOTE : '',
   ];
-  const { missing, loss, faults } = context;
-  const nearest = circumstance === '' && detail === 'brief' ? describeLatestFault(context) : circumstance;
-  const faultSentence = describeMissingWriteFault(context, detail) ?? nearest;
-  const details = [faultSentence, ...notes].filter(Boolean);
+  const { missing, loss } = context;
+  // The brief form stands below a headline, which has the blame.
+  const blame = detail === 'full' ? describeBlame(context) : [];
+  const details = [...blame, describeNearestFaults(context), ...notes].filter(Boolean);
   if (missing === null || detail === 'full') {
     const count = loss !== null && loss.count > 1 ? [describeLossCount(loss)] : [];
-    return { lead: `${lead}.`, details: [...count, ...details], faultSentence };
+    return { lead: `${lead}.`, details: [...count, ...details] };
   }
   const premises = describePremises(context, scale, detail, premisesOfLoss(context, missing));
-  const story = `${describeLoss(missing, faults.nearWrite, anomaly)}${formatCoreLocations(context)}${premises}.`;
-  return { lead: loss === null ? story : `${story} ${describeLossCount(loss)}`, details, faultSentence };
+  const story = `${describeLoss(missing, anomaly)}${formatCoreLocations(context)}${premises}.`;
+  return { lead: loss === null ? story : `${story} ${describeLossCount(loss)}`, details };
 }
 
 /** Says where an element that did not spread still is, and whether others fared worse. */
@@ -137,16 +125,6 @@ function describeSpread({ fate, heldBy, losses: { lost } }: SentenceContext): st
       ? ''
       : `Apart from it, ${describeLossCount({ write, count: lost.size, isExact: false }).toLowerCase()}`,
   ];
-}
-
-function describeMissingWriteFault({ missing, faults }: SentenceContext, detail: Detail): string | null {
-  const { nearWrite, relevant } = faults;
-  if (missing === null || nearWrite === undefined) return null;
-  const isInLead = detail === 'brief' && describeWriterCrash(missing, nearWrite) !== null;
-  return [
-    ...(isInLead ? [] : [describeLossFault(missing, nearWrite)]),
-    ...relevant.filter(isStall).map(({ startedAt }) => `Ordeal had stalled syncs since ${formatTime(startedAt)}.`),
-  ].join(' ');
 }
 
 const MAY_BE_LOST_NOTE = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
@@ -165,8 +143,6 @@ interface Statement {
   readonly lead: string;
   /** A longer form of `lead`, if that alone does not show why it is wrong. It may have several sentences. */
   readonly proof?: string;
-  /** A sentence about the faults around it. */
-  readonly circumstance: string;
 }
 
 /**
@@ -174,24 +150,17 @@ interface Statement {
  * the nodes, the kind's template, a judge's own summary, and finally "no order explains these operations".
  */
 export function buildStatement(context: SentenceContext, scale: TimeScale, detail: Detail): Statement {
-  const { anomaly, data, faults, staleAnswer: stale } = context;
+  const { anomaly, data, staleAnswer: stale } = context;
   const { roles, sentence, headline = sentence } = kindOf(anomaly);
   if (stale !== null) {
     const lead = describeStaleAnswer(context, stale, scale, detail);
-    return {
-      lead,
-      proof: lead + describeLuck(stale),
-      circumstance: buildFaultSentence(faults.nearby, 'the read'),
-    };
+    return { lead, proof: lead + describeLuck(stale) };
   }
   const transactionText = describeIsolationAnomaly(context, (ns) => formatGap(ns, scale), detail);
   if (transactionText !== null) {
-    return {
-      lead: `${nameProcessesAsClients(transactionText, data.notation)}${formatCoreLocations(context)}`,
-      circumstance: buildFaultSentence(faults.nearby, 'the transaction'),
-    };
+    return { lead: `${nameProcessesAsClients(transactionText, data.notation)}${formatCoreLocations(context)}` };
   }
-  if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return buildSystemStatement(context, detail);
+  if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return { lead: describeSystemAnomaly(context, detail) };
   const operations = roles.map((role) => [role, findInAnomaly(data, anomaly, anomaly.facts[role])] as const);
   const phrases: { [role: string]: OperationPhrases } = {};
   for (const [role, operation] of operations)
@@ -208,44 +177,23 @@ export function buildStatement(context: SentenceContext, scale: TimeScale, detai
       context.fate === 'not-spread' ? { ...facts, isFinal: true } : facts,
     );
     const premises = describePremises(context, scale, detail, premisesOf(context));
-    return {
-      lead,
-      proof: describeValueFlipFlop(context, scale, detail) ?? lead + premises,
-      circumstance: describeFaultsDuringAnswer(context),
-    };
+    return { lead, proof: describeValueFlipFlop(context, scale, detail) ?? lead + premises };
   }
-  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return { lead: facts.summary ?? '', circumstance: '' };
-  const opening = `The anomaly appears at ${formatTime(anomaly.at, scale)}`;
-  return {
-    lead: describeImpasse(context, scale, detail) ?? describeUnorderable(context, scale, detail),
-    circumstance: describeFaultsAt(faults, opening),
-  };
+  if (anomaly.shape === 'judged' && anomaly.core.length === 0) return { lead: facts.summary ?? '' };
+  return { lead: describeImpasse(context, scale, detail) ?? describeUnorderable(context, scale, detail) };
 }
 
 /** Describes a crash, a stall or a broken invariant. These have a time but no operations. */
-function buildSystemStatement({ anomaly, data, faults }: SentenceContext, detail: Detail): Statement {
+function describeSystemAnomaly({ anomaly, data, blame }: SentenceContext, detail: Detail): string {
   const lead = truncate(kindOf(anomaly).sentence({}, anomaly.facts), 300);
-  const { healedAt, waitedNs, withinNs, boundNs } = anomaly.facts;
-  const { at } = faults.nearby;
-  // A fault may have covered only the earlier part of an overrun time bound.
-  const needsRange = boundNs && faults.nearby.active.some(({ endedAt }) => endedAt !== null && endedAt < at);
-  const when = `${needsRange ? `from ${formatTime(Math.max(0, at - boundNs))} to` : 'at'} ${formatTime(at)}`;
-  const formatDeadline = (ns: number | undefined, since: string): string =>
-    ns !== undefined ? ` within ${formatDuration(ns)} after ${since}` : `, ${when}`;
-  if (healedAt !== undefined)
-    return detail === 'full'
-      ? {
-          lead: lead + formatDeadline(waitedNs, `healing had ended at ${formatTime(healedAt)}`),
-          circumstance: '',
-        }
-      : {
-          lead: lead + formatDeadline(waitedNs, data.faults.length > 0 ? 'the faults' : 'the workload'),
-          circumstance: describeLastFaults(faults),
-        };
-  const timed = lead + formatDeadline(withinNs, formatTime(at));
-  if (detail === 'full') return { lead: timed + buildCircumstanceClause(faults), circumstance: '' };
-  const circumstance = describeFaultsAt(faults, `This was ${when}`);
-  return { lead: withinNs !== undefined ? timed : lead, circumstance };
+  const { healedAt, waitedNs, withinNs, sinceNs = anomaly.at } = anomaly.facts;
+  if (healedAt !== undefined && waitedNs !== undefined) {
+    const phase = (blame?.needs ?? data.faults).length > 0 ? 'the faults' : 'the workload';
+    const since = detail === 'full' ? `healing had ended at ${formatTime(healedAt)}` : phase;
+    return `${lead} within ${formatDuration(waitedNs)} after ${since}`;
+  }
+  if (withinNs !== undefined) return `${lead} within ${formatDuration(withinNs)} after ${formatTime(sinceNs)}`;
+  return detail === 'short' ? lead : `${lead}, at ${formatTime(sinceNs)}`;
 }
 
 const LOCATIONS_MAX = 6;

@@ -1,13 +1,16 @@
 /** Words what reruns have shown about the faults that a failure needs. No other sentence may blame a fault. */
 
 import type { Blame } from '../../../checker/verdict.ts';
+import { selectFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
+import { findCaseBeforeFaults } from '../../../diagnosis/faults/before-faults.ts';
+import { type Need, needsPowerCut } from '../../../diagnosis/faults/needed.ts';
 import { callOfSite, fileOfSite, phaseOfSite, previousCallOfSite } from '../../../history/crash-sites.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { blocksLinks, faultTraits, strikesRepeatedly } from '../../../nemesis/lookup.ts';
+import { blocksLinks, dropsUnsynced, faultTraits, strikesRepeatedly } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
+import { formatTime } from '../../times.ts';
 import { truncateMiddle } from '../../wording.ts';
-
-type Need = Blame['needs'][number];
+import type { SentenceContext } from './context.ts';
 
 const BACKGROUND_NAMES = new Map([
   ['background:network', 'an unreliable network'],
@@ -27,6 +30,21 @@ const SPECIAL_FILES = new Map([
   ['(deleted)', 'a deleted file'],
 ]);
 const PHASE_CLAUSES = { recovery: ' during recovery', service: '', closing: ' during shutdown' };
+
+/** One sentence for a headline, or none if nothing is proved. */
+export function describeBlame({ data, anomaly, blame, faults }: SentenceContext): string[] {
+  if (blame !== undefined) {
+    const isKillEnough = !needsPowerCut(blame) && selectFaults(faults, 'needed').some(dropsUnsynced);
+    return [`Reruns show that this needs ${describeNeeds(blame)}${isKillEnough ? ', but no power cut' : ''}.`];
+  }
+  const early = findCaseBeforeFaults(data, anomaly);
+  if (early === undefined) return [];
+  return [
+    early === anomaly
+      ? 'This came before any fault.'
+      : `The same anomaly came at ${formatTime(early.at)}, before any fault.`,
+  ];
+}
 
 /** "no fault", "a kill at a sync of wal-#.log", "2 kills and a partition". */
 export function describeNeeds({ needs }: Pick<Blame, 'needs'>): string {

@@ -6,6 +6,8 @@
 
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { cutsOf, hasDroppedData } from '../../../diagnosis/faults/crashes.ts';
+import { needsPowerCut } from '../../../diagnosis/faults/needed.ts';
+import { choosePowerCut, findKillBeforeSync } from '../../../diagnosis/faults/power-cuts.ts';
 import { undidMissedValue } from '../../../diagnosis/io/diagnose-events.ts';
 import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { listFailingNodes } from '../../../diagnosis/record.ts';
@@ -29,13 +31,18 @@ export const UNSEEN_CALLS_WARNING = `${UNSEEN_CALLS_NOTE}: if the store relies o
 
 /**
  * Sentences on what the likeliest cut dropped, and on the limits of that evidence. None if no cut came before a
- * violation.
+ * violation, or if it needs none.
  */
 export function describePowerLoss(data: TrialData): string[] {
   const anomaly = diagnose(data).primary;
   if (anomaly === undefined) return [];
-  const copies = findDroppedCopies(data, anomaly).filter(({ stop }) => dropsUnsynced(stop));
-  const cut = copies[0]?.stop ?? diagnoseAnomaly(data, anomaly).faults.cut;
+  const diagnosis = diagnoseAnomaly(data, anomaly);
+  const { blame, faults } = diagnosis;
+  if (blame && !needsPowerCut(blame)) return [];
+  const copies = findDroppedCopies(data, anomaly).filter(
+    ({ stop }) => dropsUnsynced(stop) && (!blame || faults.some(({ period }) => period === stop)),
+  );
+  const cut = copies[0]?.stop ?? choosePowerCut(data, diagnosis);
   if (cut === undefined) return [];
   const opening = `The power cut at ${formatTime(cut.startedAt)} dropped unsynced data`;
   if (copies.length > 0) {
@@ -49,14 +56,19 @@ export function describePowerLoss(data: TrialData): string[] {
   const hasCore = anomaly.core.length > 0;
   const failing = listFailingNodes(anomaly);
   const losses = findNodeLosses(cut).filter(({ node }) => hasCore || failing.includes(node));
-  const doubt = undidMissedValue(data, cut) ? '' : ', which may be unrelated';
+  const kill = findKillBeforeSync(data, diagnosis, cut);
+  const doubt = blame || kill || undidMissedValue(data, cut) ? '' : ', which may be unrelated';
   const list = `${opening}${doubt}${losses.length > 0 ? `: ${listLosses(losses)}` : ''}.`;
+  if (kill) return [list, describeKillBeforeSync(kill)];
   const { syncs: declaredSyncs, simulated } = data.trial.provenance;
   // The simulator sees every kind of sync.
   if (declaredSyncs !== undefined || simulated === 'servers') return [list];
   if (!hasCore) return [list, `${UNSEEN_CALLS_NOTE}.`];
   return losses.every(({ usesFsync }) => usesFsync) ? [list] : [list, UNSEEN_CALLS_WARNING];
 }
+
+const describeKillBeforeSync = ({ startedAt }: FaultRecord): string =>
+  `Some of it was written before the kill at ${formatTime(startedAt)}, and the restarted node may have served it. A store avoids that by syncing its files when it starts.`;
 
 /** What the period's nodes lost. */
 export function describeNodeLosses(period: FaultRecord): string[] {

@@ -1,21 +1,17 @@
 /**
- * The verdict of a trial as a name and one short sentence: what went wrong, on which node, and during or after which
- * fault. Times, roles, counts and premises are left to the long form in verdict.ts.
+ * The verdict of a trial as a name and one short sentence: what went wrong, on which node, and which faults it is
+ * known to need. Times, roles, nearby faults and premises are left to the long form in verdict.ts.
  */
 
-import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
-import type { HeadlineFaults } from '../../../diagnosis/faults/anomaly-faults.ts';
-import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
-import { findInAnomaly } from '../../../diagnosis/record.ts';
-import { dropsUnsynced } from '../../../nemesis/lookup.ts';
+import { findFaultBeforeRestart } from '../../../diagnosis/faults/failed-restart.ts';
 import { truncate } from '../../../runtime/text.ts';
-import { capitalize, truncateMiddle } from '../../wording.ts';
-import { describeCrashAndRestart, listActiveFaults } from '../faults/describe.ts';
-import { describeLossWithFault } from '../loss/describe.ts';
+import { capitalize } from '../../wording.ts';
+import { describeLoss } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
+import { describeBlame } from './blame.ts';
 import { createSentenceContext, type SentenceContext } from './context.ts';
 import { describeCrashPlace } from './crash-place.ts';
 import { chooseAnomalyScale } from './precision.ts';
@@ -36,38 +32,16 @@ export function summarizeVerdict(data: TrialData): ShortVerdict {
 
 export function summarizeAnomaly(data: TrialData, anomaly: Anomaly): ShortVerdict & { readonly title: string } {
   const context = createSentenceContext(data, anomaly);
-  const { missing, faults } = context;
-  const text =
-    missing && faults.nearWrite && faults.headline
-      ? describeMissingWrite(context, missing, faults.headline)
-      : describeWithFault(context);
-  const sentence = [`${capitalize(text)}.`, ...describeCrashPlace(data, anomaly)].join(' ');
-  return { title: anomalyTitleOf(data, anomaly), sentence };
+  const sentences = [describeWhatHappened(context), ...describeCrashPlace(data, anomaly), ...describeBlame(context)];
+  return { title: anomalyTitleOf(data, anomaly), sentence: sentences.join(' ') };
 }
 
-/** For a missing write, the fault that matters is the one near the write. The read may come much later. */
-function describeMissingWrite(context: SentenceContext, missing: MissingWrite, headline: HeadlineFaults): string {
-  const { data, anomaly } = context;
-  const copy = findDroppedCopies(data, anomaly).find(
-    ({ stop }) => stop.index === context.faults.nearWrite?.index && dropsUnsynced(stop),
-  );
-  const file = copy === undefined ? '' : `; the cut dropped the write from ${truncateMiddle(copy.file, 60)}`;
-  return describeLossWithFault(missing, anomaly, describeFaults(headline)) + formatCoreLocations(context) + file;
-}
-
-function describeWithFault(context: SentenceContext): string {
-  const { data, anomaly } = context;
+function describeWhatHappened(context: SentenceContext): string {
+  const { data, anomaly, missing, periods, wronglyAnswered } = context;
+  if (missing && periods.length > 0)
+    return `${capitalize(describeLoss(missing, anomaly))}${formatCoreLocations(context)}.`;
   const { lead } = buildStatement(context, chooseAnomalyScale(data, anomaly), 'short');
-  const culprit = context.witnesses?.impossible ?? findInAnomaly(data, anomaly, anomaly.culprit);
-  const node = truncate(culprit?.node ?? '', 24);
+  const node = truncate(wronglyAnswered?.node ?? '', 24);
   const claim = lead.includes(node) ? lead : `${lead} (seen via ${node})`;
-  const { headline, recentCrash } = context.faults;
-  const afterCrash = recentCrash ? `soon after ${describeCrashAndRestart(recentCrash)}, ` : '';
-  if (headline === null) return afterCrash + claim;
-  return headline.relation === 'last'
-    ? `${afterCrash}${claim}; ${describeFaults(headline)}`
-    : `${describeFaults(headline)}, ${afterCrash}${claim}`;
+  return findFaultBeforeRestart(data, periods, anomaly) ? `While restarting, ${claim}.` : `${capitalize(claim)}.`;
 }
-
-const describeFaults = ({ relation, periods }: HeadlineFaults): string =>
-  `${relation === 'last' ? 'the last fault was' : relation} ${listActiveFaults(periods, 'brief')}`;

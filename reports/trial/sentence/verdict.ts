@@ -42,8 +42,8 @@ const addHeading = (heading: string, rest: string): HeadedSentence => ({
 export const describeTrialVerdict = (data: TrialData): string => buildHeadedVerdict(data).whole;
 
 /**
- * For a violation, describes the first anomaly: client, time, node and active fault. Never claims that the fault was
- * the cause.
+ * For a violation, describes the first anomaly: client, time, node and active fault. It blames a fault only
+ * after an experiment.
  */
 export function buildHeadedVerdict(data: TrialData): HeadedSentence {
   const { verdict } = data;

@@ -3,11 +3,14 @@
 import { isDistinctive } from '../../../../diagnosis/io/encodings.ts';
 import type { EventFocus } from '../../../../diagnosis/io/event-focus.ts';
 import { type DiskCopy, listSightings, type ValueProgress } from '../../../../diagnosis/io/value-progress.ts';
+import { formatNames } from '../../../../history/lists.ts';
 import { joinWithAnd } from '../../../../runtime/text.ts';
 import { html, type Markup } from '../../../escape.ts';
 import { formatDuration } from '../../../times.ts';
 import { formatValue } from '../../../wording.ts';
 import { sortNodeNames } from '../../nodes/describe.ts';
+
+const FILES_MAX = 3;
 
 export function renderProgress(focus: EventFocus, progress: ValueProgress): Markup {
   const { node, call, isCertain, stage } = progress;
@@ -34,11 +37,16 @@ function describeStage(progress: ValueProgress, value: string): [fact: string, .
         ]
       : [`was not seen to get ${value} before it answered`, ...late, 'A compressed or split copy would not be seen.'];
   }
-  if (progress.stage === 'write-unseen')
+  if (progress.stage === 'write-unseen') {
+    const files = formatNames([...new Set(progress.writes.map(({ file }) => file))], FILES_MAX);
+    const undone = progress.undoneAt === undefined ? '' : ', and a power cut undid writes of that time';
     return [
       `got ${value}, and still answered without it`,
-      'It was not seen writing the value to disk, but a mapped or compressed file would not show that.',
+      progress.writes.length === 0
+        ? 'It was not seen writing the value to disk, but a mapped or compressed file would not show that.'
+        : `During the call it wrote to ${files}${undone}. Those bytes may hold the value in a form that Ordeal does not recognise.`,
     ];
+  }
   const fact = describeCopy(progress, value);
   if (progress.isUndone) return [fact, 'A power cut undid the write.'];
   if (progress.discardedBy === undefined) return [fact];

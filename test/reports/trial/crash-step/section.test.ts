@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { diagnose, diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
+import { diagnoseEvents } from '../../../../diagnosis/io/diagnose-events.ts';
 import type { IoEvent } from '../../../../history/io-events.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { describeAnomalyCrashPoint } from '../../../../reports/trial/faults/crash-points.ts';
@@ -50,19 +51,28 @@ async function render(...args: Parameters<typeof buildTrial>): Promise<string[]>
 const unsyncedOf = (lines: string[]): string[] => lines.slice(lines.indexOf('Unsynced') + 1, lines.indexOf('Recovery'));
 
 it.each([
-  ['remove', /^The record does not show which of 2 crashes is the cause. At 6.300 s.*`a`. At 6.500 s.*removed `b`.$/],
-  ['sync', /^At 6.300 s.*`a`. The cause may also be one other crash.$/],
-])('a verdict prefers a crash only if the calls do: a removal and a later %s', async (kind, expected) => {
+  { needs: undefined, named: /^At 6.300 s.*`a`. At 6.500 s.*`b`.$/, shownAt: 6300 * MS },
+  { needs: [{ kind: 'kill', index: 4000 }], named: /^At 4.000 s[^`]*`old`.$/, shownAt: 4000 * MS },
+  { needs: [], named: /^$/, shownAt: undefined },
+])('the needs $needs decide which crashes are named, and whose calls are shown', async ({ needs, named, shownAt }) => {
   const killAt = (ms: number, point: object) =>
     fault('kill', ms / 1000, (ms + 10) / 1000, {
       index: ms,
       asked: { struckAt: ms * MS, crashPoint: { node: 'n1', ...point } },
     });
+  const points = [
+    [4000, 'sync', 'old'],
+    [6300, 'remove', 'a'],
+    [6500, 'sync', 'b'],
+  ] as const;
+  const trial = await buildTrial(points.flatMap(([ms, kind, file]) => [call(ms, kind, file), kill(ms)]));
   const data = {
-    ...(await buildTrial([call(6300, 'remove', 'a'), kill(6300), call(6500, kind, 'b'), kill(6500)])),
-    faults: [killAt(6300, { call: 'remove', file: 'a' }), killAt(6500, { call: kind, file: 'b' })],
+    ...trial,
+    verdict: { ...trial.verdict, ...(needs && { blame: { needs, runs: 1 } }) },
+    faults: points.map(([ms, kind, file]) => killAt(ms, { call: kind, file })),
   };
-  expect(describeAnomalyCrashPoint(data, diagnose(data).primary!)[0]).toMatch(expected);
+  expect(describeAnomalyCrashPoint(data, diagnose(data).primary!).join(' ')).toMatch(named);
+  expect(diagnoseEvents(data)?.step?.crash.at).toBe(shownAt);
 });
 
 describe('the files at a crash', () => {

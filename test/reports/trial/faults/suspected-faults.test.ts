@@ -41,11 +41,16 @@ it('sentences and pictures prefer the latest faults that took effect', async () 
   const data = await trialWith({ faults: [1, 2, 3, 4, 5].map((at) => fault('clock', at, at + 0.5, { bit: at < 5 })) });
   const startsOf = ({ faults }: { faults: readonly { startedAt: number }[] }) =>
     faults.map(({ startedAt }) => startedAt / 1e9);
-  expect(startsOf({ faults: diagnoseAnomaly(data, anomaly(9, { facts: { healedAt: 6e9 } })).faults.suspects })).toEqual(
-    [3, 4],
-  );
-  expect(diagnoseAnomaly(data, anomaly(3.9)).faults.latest?.startedAt).toBe(3e9);
-  expect(diagnoseAnomaly(data, anomaly(9)).faults.latest?.startedAt).toBe(4e9);
+  const rank = (...args: Parameters<typeof anomaly>) =>
+    diagnoseAnomaly(data, anomaly(...args)).faults.map(({ period, reason }) => `${period.startedAt / 1e9} ${reason}`);
+  expect(rank(9, { facts: { healedAt: 6e9 } })).toEqual(['3 before-recovery', '4 before-recovery']);
+  expect([0.9, 3.5, 3.9, 5.2, 9].map((at) => rank(at).join())).toEqual([
+    '',
+    '3 active',
+    '3 ended',
+    '4 ended',
+    '4 ended',
+  ]);
   const drawn = selectFaultsToDraw(data, anomaly(6), 0, 6e9);
   expect(startsOf(drawn)).toEqual([2, 3, 4]);
   expect(drawn.note).toContain('2 other faults');
@@ -58,8 +63,8 @@ it('a crash belongs to a restart only until its node serves', async () => {
     nodeEvents: [event(2, 'n1', 'started'), event(4, 'n1', 'serving')],
   });
   const crashAt = (at: number) => anomaly(at, { shape: 'crash', facts: { detail: { node: 'n1' } } });
-  expect(diagnoseAnomaly(data, crashAt(3)).faults.beforeRestart?.kind).toBe('kill');
-  expect(diagnoseAnomaly(data, crashAt(5)).faults.beforeRestart).toBeUndefined();
+  expect(diagnoseAnomaly(data, crashAt(3)).faults[0]?.reason).toBe('failed-restart');
+  expect(diagnoseAnomaly(data, crashAt(5)).faults[0]?.reason).toBe('active');
 });
 
 describe('among several power cuts', () => {
@@ -77,14 +82,12 @@ describe('among several power cuts', () => {
     const finalReads = ['n1', 'n2'].map((node) => read(12, null, node));
     const data = await trialWith({ operations: [...operations, ...finalReads], faults });
     expect(describePowerLoss(data)[0]).toContain('at 3.000 s');
-    expect(describeAnomalyCrashPoint(data, data.verdict.anomalies[0]!)[0]).toMatch(
-      /^At 3.000 s.* may also be .*other crash/,
-    );
+    expect(describeAnomalyCrashPoint(data, data.verdict.anomalies[0]!)[0]).toMatch(/^At 3.000 s/);
     const other = anomaly(8, { facts: { nodes: ['n1'] } });
     expect(describePowerLoss(await trialWith({ operations, faults, verdict: { anomalies: [other] } }))[0]).toContain(
       'at 5.000 s',
     );
-    expect(describeAnomalyCrashPoint(data, other)[0]).toContain('At 5.000 s');
+    expect(describeAnomalyCrashPoint(data, other).at(-1)).toContain('At 5.000 s');
   });
 
   it('a cut of all nodes is the likelier cause', async () => {

@@ -1,10 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { toPeriod } from '../../../../diagnosis/faults/find-periods.ts';
-import { findNearbyFaults } from '../../../../diagnosis/faults/nearby.ts';
 import { buildNodeSpans, nodeStateAt } from '../../../../diagnosis/nodes/timeline.ts';
 import type { Operation } from '../../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../../history/trial-records.ts';
-import { buildFaultClause, buildFaultSentence, faultNameOf } from '../../../../reports/trial/faults/describe.ts';
+import { faultNameOf } from '../../../../reports/trial/faults/describe.ts';
 import { buildStateRows } from '../../../../reports/trial/messages/rows.ts';
 import { describeLeaders, describeNodeState, describeServingNode } from '../../../../reports/trial/nodes/describe.ts';
 import { fault } from '../../cluster-model.ts';
@@ -161,7 +160,6 @@ describe('the node of an operation', () => {
 
 describe('fault descriptions', () => {
   const nameOf = (record: FaultRecord) => faultNameOf(toPeriod(record));
-  const near = (faults: FaultRecord[], from: number, to = from) => findNearbyFaults(faults.map(toPeriod), from, to);
 
   test('are noun phrases that can follow "the"', () => {
     const words = (kind: string, targets: string[], summary: string): string =>
@@ -174,34 +172,5 @@ describe('fault descriptions', () => {
     expect(nameOf(editFault(fault(0, 'partition', ['n2'], 0, 1, '', null), { asked }))).toBe(
       'partition fault (ring n1-n2-n3)',
     );
-  });
-
-  test('include, in a separate sentence, faults active at any point of a long operation', () => {
-    const faults = [fault(0, 'kill', ['n10', 'n2', 'n1'], 1000, 2000, 'killed', null)];
-    const told = (from: number, to: number): string =>
-      buildFaultSentence(near(faults, from * 1e6, to * 1e6), 'the read', 'was answered');
-    expect(told(1900, 2100)).toBe('The read ran during the kill of n1, n2 and n10.');
-    expect(told(2050, 2100)).toBe('The kill of n1, n2 and n10 had ended 100 ms before the read was answered.');
-    expect(told(500, 900)).toBe('');
-    expect(buildFaultClause(near(faults, 2100e6))).toBe(', 100 ms after the kill of n1, n2 and n10 ended');
-  });
-
-  test('name the last fault with an effect rather than one without', () => {
-    const faults = [
-      fault(0, 'kill', ['n1'], 1000, 2000, '', null),
-      fault(1, 'pause', ['n2'], 4000, 6000, '', null, false),
-    ];
-    for (const at of [5000e6, 6100e6])
-      expect(buildFaultClause(near(faults, at))).toMatch(/after the kill of n1 ended$/);
-  });
-
-  test('treat a fault as active through its last instant, then as just ended, then omit it', () => {
-    const faults = [fault(0, 'kill', ['n1'], 1000, 2000, 'n1 killed', null)];
-    const twice = [...faults, ...faults.map((fault) => ({ ...fault, index: 9 }))];
-    expect(buildFaultClause(near(twice, 2000e6))).toBe(', during the kill of n1 and 1 other fault');
-    expect(buildFaultClause(near(faults, 999e6))).toBe('');
-    expect(buildFaultClause(near(faults, 2000e6))).toBe(', during the kill of n1');
-    expect(buildFaultClause(near(faults, 2300e6))).toBe(', 300 ms after the kill of n1 ended');
-    expect(buildFaultClause(near(faults, 4001e6))).toBe('');
   });
 });

@@ -32,9 +32,7 @@ describe('a write that is missing after a restart', () => {
   it('is lost if the final reads miss it', async () => {
     expect(summarizeVerdict(await trialWith({ operations: LOST, ...cutPower() }))).toEqual({
       title: 'Acknowledged write lost',
-      sentence: expect.stringMatching(
-        /^n1 acknowledged the write of 7310002 to k before the power cut of n1, n2 and n3, but n. later found nothing\.$/,
-      ),
+      sentence: expect.stringMatching(/^n1 acknowledged the write of 7310002 to k, but (n. )?later found nothing\.$/),
     });
   });
 
@@ -133,10 +131,9 @@ it.each([
     io: { events, total: 2 },
   });
   expect({
-    short: summarizeVerdict(data).sentence.endsWith('the cut dropped the write from wal.'),
     crashPoint: describeTrialVerdict(data).match(/before it synced `(\w+)`/)?.[1],
     list: describePowerLoss(data).join().includes('held the value: wal on n1'),
-  }).toEqual({ short: isNamed, crashPoint: isNamed ? 'wal' : undefined, list: isNamed });
+  }).toEqual({ crashPoint: isNamed ? 'wal' : undefined, list: isNamed });
 });
 
 const partition = (from: number, to: number, summary: string) => fault('partition', from, to, { asked: { summary } });
@@ -147,23 +144,6 @@ it('two partitions are told apart', async () => {
     faults: [partition(1, 3, '{n2} | {n1,n3}'), partition(4, 6, '{n1} | {n2,n3}')],
   });
   const facts = describeSituation(createSentenceContext(data, diagnose(data).primary!), chooseTimeScale(20e9, data));
-  expect(summarizeVerdict(data).sentence).toContain('during the partition {n2} | {n1,n3}');
+  expect(describeTrialVerdict(data)).toContain('during the partition {n2} | {n1,n3}');
   expect(facts.join()).toContain('Another partition {n1} | {n2,n3} began after the write');
-});
-
-it.each([
-  {
-    faults: [partition(1, 9, '{n2} | {n1,n3} (connections cut)')],
-    opening: 'During the partition {n2} | {n1,n3}, client',
-  },
-  {
-    faults: [fault('clock', 1, 2, { asked: { summary: 'n1 jumps' } })],
-    opening: 'After the clock fault on n1, client',
-  },
-  { faults: [fault('pause', 1, 9, { bit: false }), fault('kill', 12, 13)], opening: 'Client' },
-])('the short sentence names only a fault that had taken effect: $opening', async ({ faults, opening }) => {
-  const data = await trialWith({ operations: [write, read(8, null, 'n2'), read(10, 7310002)], faults });
-  expect(summarizeVerdict(data).sentence).toBe(
-    `${opening} 1's read of k (via n2) found nothing, although client 0's write of 7310002 (via n1) had been acknowledged earlier.`,
-  );
 });

@@ -25,7 +25,7 @@ describe('the sentence of a violation', () => {
 
   test('names a violated invariant', async () => {
     expect(describeTrialVerdict(await invariant())).toBe(
-      'Two leaders in one term: n1 and n3 were both leader of term 8, at 4.420 s, during the partition {n1,n2} | {n3,n4,n5}.',
+      'Two leaders in one term: n1 and n3 were both leader of term 8, at 4.420 s. This was during the partition {n1,n2} | {n3,n4,n5}.',
     );
   });
 });
@@ -60,7 +60,7 @@ describe('anomalies without operations or with missing facts', () => {
     expect(
       one('no-progress', { summary: 'no write was acknowledged by {n3,n4,n5}', withinNs: 1e9, sinceNs: 4200 * MS }),
     ).toBe(
-      'No progress: no write was acknowledged by {n3,n4,n5} within 1 s after 4.200 s, during the partition {n1,n2} | {n3,n4,n5}.',
+      'No progress: no write was acknowledged by {n3,n4,n5} within 1 s after 4.200 s. This was during the partition {n1,n2} | {n3,n4,n5}.',
     );
   });
 
@@ -70,14 +70,14 @@ describe('anomalies without operations or with missing facts', () => {
       boundNs: 990 * MS,
       waitedNs: 990 * MS,
     });
-    expect(sentence).toMatch(/ for 0\.990 s, at 7\.000 s, /);
+    expect(sentence).toMatch(/ for 0\.990 s, at 7\.000 s\. /);
     expect(sentence).not.toContain('within');
     expect(sentence).toMatch(/^[^:]+: n1 still led term 3, /);
   });
 
   test('a crash gives its reason', () => {
     expect(one('crash', { reason: 'node n4 exited unexpectedly (exit code 7): out of disk', detail: null })).toBe(
-      'Crash: node n4 exited unexpectedly (exit code 7): out of disk, at 7.000 s, 1 s after the partition {n1,n2} | {n3,n4,n5} ended.',
+      'Crash: node n4 exited unexpectedly (exit code 7): out of disk, at 7.000 s. The partition {n1,n2} | {n3,n4,n5} had ended 1 s earlier.',
     );
   });
 
@@ -113,8 +113,8 @@ describe('anomalies without operations or with missing facts', () => {
   });
 
   test.each([
-    ['as Ordeal restarts the node', 6900, 'when Ordeal restarted it after'],
-    ['of a node that started before the fault', 100, 'during'],
+    ['as Ordeal restarts the node', 6900, 'Ordeal was restarting it after'],
+    ['of a node that started before the fault', 100, 'This was during'],
   ])('a crash %s is told as such', (_, startedMs, words) => {
     const effect = { whileItLasted: { restarted: [{ served: false }] } };
     const faults = [editFault(fault(0, 'disk', ['n2'], 6000, 7001, 'disk of n2 full', null), { effect })];
@@ -122,26 +122,27 @@ describe('anomalies without operations or with missing facts', () => {
       { ...(base.nodeEvents[0] as NodeEvent), node: 'n2', kind: 'started' as const, at: startedMs * MS },
     ];
     const facts = { reason: 'n2 ended', detail: { node: 'n2' } };
-    const anomalies = [{ ...(base.verdict.anomalies[0] as Anomaly), shape: 'crash' as const, facts, at: 7000 * MS }];
+    const anomalies = [
+      { ...(base.verdict.anomalies[0] as Anomaly), shape: 'crash' as const, facts, core: [], at: 7000 * MS },
+    ];
     expect(describeTrialVerdict({ ...withVerdict(base, { ...base.verdict, anomalies }), faults, nodeEvents })).toBe(
-      `Crash: n2 ended, at 7.000 s, ${words} the disk fault (disk of n2 full).`,
+      `Crash: n2 ended, at 7.000 s. ${words} the disk fault (disk of n2 full).`,
     );
   });
 
-  test('a fault without effect is marked as such, and three faults are listed as two plus "one more"', () => {
+  test('a fault without effect is left out, and three faults are listed as two plus "one more"', () => {
     const faults = [fault(0, 'pause', ['n1'], 6000, 8000, 'n1 paused (leader)', null, false)];
     const anomalies = [
       {
         ...(base.verdict.anomalies[0] as Anomaly),
         shape: 'crash' as const,
         facts: { reason: 'n2 ended' },
+        core: [],
         at: 7000 * MS,
       },
     ];
     const violation = { ...base.verdict, anomalies };
-    expect(describeTrialVerdict({ ...withVerdict(base, violation), faults })).toBe(
-      'Crash: n2 ended, at 7.000 s, during the pause of n1 (which shows no effect).',
-    );
+    expect(describeTrialVerdict({ ...withVerdict(base, violation), faults })).toBe('Crash: n2 ended, at 7.000 s.');
     const three = ['n1', 'n2', 'n3'].map((node, i) => fault(i, 'kill', [node], 6000, 8000, `${node} killed`, null));
     expect(describeTrialVerdict({ ...withVerdict(base, violation), faults: three })).toContain(
       'during the kill of n1, the kill of n2 and 1 other fault',

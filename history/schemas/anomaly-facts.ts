@@ -4,10 +4,10 @@
  */
 
 import { z } from 'zod';
-import { CRASH_DIGESTS } from '../history/crashes/digest.ts';
-import type { Json } from '../history/json.ts';
-import { json, someOf } from '../history/schemas/fields.ts';
-import { reasonSchema } from '../history/schemas/reason.ts';
+import { CRASH_DIGESTS } from '../crashes/digest.ts';
+import type { Json } from '../json.ts';
+import { json, someOf } from './fields.ts';
+import { reasonSchema } from './reason.ts';
 
 const number = z.number();
 const text = z.string();
