@@ -55,7 +55,8 @@ export function rankFaults(
   const attacks = allPeriods.filter((period) => !isStall(period));
   const matches = blame && new Set(blame.needs.flatMap((need) => matchNeed(record, attacks, need)));
   const periods = attacks.filter((period) => matches?.has(period) ?? !showsNoEffect(period));
-  const crashes = rankCrashPeriods(record, periods, findings);
+  // A crash that lacks evidence of its whole effect may still have stopped a node.
+  const crashes = rankCrashPeriods(record, blame ? periods : attacks, findings);
   const near = [
     ...findNearest(record, periods, findings, crashes),
     ...withReason('recent-crash', [findRecentCrash(record, periods, findings.anomaly, blame)]),

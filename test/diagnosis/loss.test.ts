@@ -88,7 +88,7 @@ it('counts only writes that the store did lose, and all of them on the keys that
     expect(new Set(diagnoseAnomaly(data, first).loss?.lost), `seed ${seed}`).toEqual(new Set(truth));
     expect(anomalyTitleOf(data, first)).toBe('Acknowledged write lost');
     expect(buildHeadline(data).lead).toMatch(
-      /^n1 acknowledged the write of \d+ to ., lost power \d+ ms later, and returned the older value \d+ after its restart\. At least \d+ /,
+      /^n1 acknowledged the write of \d+ to ., but later returned the older value \d+\. At least \d+ /,
     );
   }
   expect(violations).toBeGreaterThan(20);

@@ -63,10 +63,10 @@ export const hasSubstringAt = (text: string, piece: string, offset: number): boo
 
 const SHOWN_MAX = 120;
 
-/** Formats a value for display: null becomes `nil`, and long values are truncated. */
+/** Formats a value for display: null becomes "nothing", and long values are truncated. */
 export const displayValue = (value: Value | undefined): string => {
   if (value === undefined) return '?';
-  if (value === null) return 'nil';
+  if (value === null) return 'nothing';
   const text = toCanonicalJson(value);
   return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}… (${text.length} characters)` : text;
 };

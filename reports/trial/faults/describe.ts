@@ -57,6 +57,7 @@ export function listFaults(periods: readonly FaultPeriod[]): string {
   const names = groups.slice(0, NAMED_FAULTS_MAX).map((group) => {
     const first = group[0] as FaultPeriod;
     const targets = [...new Set(group.flatMap((period) => period.targets))];
+    if (first.params.shape === 'ring') return 'the ring partition';
     return `the ${faultNameOf({ ...first, targets })}`;
   });
   const distinct = [...new Set(names)];

@@ -48,17 +48,23 @@ export function describeBlame({ data, anomaly, blame, faults }: SentenceContext)
 
 /** "no fault", "a kill at a sync of wal-#.log", "2 kills and a partition". */
 export function describeNeeds({ needs }: Pick<Blame, 'needs'>): string {
-  const groups = [...groupBy(needs, ({ kind, site }) => `${kind} ${site}`).values()];
-  return joinWithAnd(groups.map((same) => describeNeed(same[0] as Need, same.length))) || 'no fault';
+  const sitesFirst = needs.toSorted((a, b) => Number(a.site === undefined) - Number(b.site === undefined));
+  const phrases = [...groupBy(sitesFirst, ({ kind, site }) => `${kind} ${site}`).values()].map((same) => {
+    const need = same[0] as Need;
+    return describeNeed(need, same.length, sitesFirst.find(({ kind }) => kind === need.kind) !== need);
+  });
+  // Without the comma, the next fault would read as a part of the site.
+  return (sitesFirst[0]?.site === undefined ? joinWithAnd(phrases) : phrases.join(', and ')) || 'no fault';
 }
 
-function describeNeed({ kind, site }: Need, count: number): string {
+function describeNeed({ kind, site }: Need, count: number, isFurther: boolean): string {
   const background = BACKGROUND_NAMES.get(kind);
   if (background !== undefined) return background;
   const [name = kind, role] = truncate(kind, 60).split(':');
   const isPartition = blocksLinks(name) && !strikesRepeatedly(name);
   const noun = faultTraits(name).words?.noun ?? (isPartition ? name : `${name} fault`);
-  const faults = count === 1 ? addArticle(noun) : pluralize(count, noun);
+  const one = isFurther ? `another ${noun}` : addArticle(noun);
+  const faults = count === 1 ? one : pluralize(count, isFurther ? `more ${noun}` : noun);
   return `${faults}${role === undefined ? '' : ` (${role})`}${site === undefined ? '' : ` at ${describeSite(site)}`}`;
 }
 

@@ -140,8 +140,9 @@ it('a loss is told with the partition around it, else its node’s stop, else an
   const unrelated = [fault('kill', 0, 0.5), fault('kill', 3, 4, { bit: false }), fault('kill', 12, 13)];
   for (const [at, expected] of preferred.entries()) {
     const data = await trialWith({ operations, faults: [...unrelated, ...preferred.slice(at)] });
-    expect(diagnoseAnomaly(data, data.verdict.anomalies[0]!).faults).toMatchObject({
-      nearWrite: { startedAt: expected.startedAt },
+    expect(diagnoseAnomaly(data, data.verdict.anomalies[0]!).faults[0]).toMatchObject({
+      reason: 'near-write',
+      period: { startedAt: expected.startedAt },
     });
   }
 });
@@ -170,7 +171,7 @@ it('a loss opens the report, before an earlier stale read', async () => {
   });
   expect(diagnose(data).anomalies.map(({ key }) => key)).toEqual(['k', 'a']);
   expect(buildHeadline(data).lead).toBe(
-    'n1 acknowledged the write of 2 to k, lost power 1 s later, and returned the older value 1 after its restart. At least 1 acknowledged write was lost.',
+    'n1 acknowledged the write of 2 to k, but later returned the older value 1. At least 1 acknowledged write was lost.',
   );
 });
 

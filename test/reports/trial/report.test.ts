@@ -86,7 +86,7 @@ describe('a report', () => {
       [unknown, ['What could not be decided', 'k3', 'out of memory', '10 of 12 keys were checked completely']],
       [vacuous, ['no two operations on one key overlapped', 'What to do']],
       [broken, ['What failed', 'EMFILE', 'Its last lines', 'without a violation']],
-      [lostWrite, ['Acknowledged write not found', 'was killed 4 ms later; n3 later returned the older value 31']],
+      [lostWrite, ['Acknowledged write not found', '4 ms before the kill', 'n3 later returned the older value 31']],
       [splitBrain, ['Two compare-and-sets', '>leader, term 8<']],
       [
         invariant,

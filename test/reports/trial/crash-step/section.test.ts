@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { diagnose, diagnoseAnomaly } from '../../../../diagnosis/diagnose.ts';
+import { selectFaults } from '../../../../diagnosis/faults/anomaly-faults.ts';
 import { diagnoseEvents } from '../../../../diagnosis/io/diagnose-events.ts';
 import type { IoEvent } from '../../../../history/io-events.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
@@ -95,15 +96,12 @@ describe('the files at a crash', () => {
     expect(lines.at(-1)).toBe('Other crashes that may matter: n1 at 6.300 s.');
   });
 
-  it('are those of the crash that the headline and the sentences name', async () => {
+  it('are those of the crash that ranks first', async () => {
     const rename = call(6500, 'rename', 'new', { to: 'data', end: null });
     const data = await buildTrial([kill(5500), write(6200, 'log'), kill(6300), rename, kill(6500), kill(6700)]);
-    const period = { startedAt: 6500 * MS };
-    expect(diagnoseAnomaly(data, diagnose(data).primary!).faults).toMatchObject({
-      headline: { periods: [period] },
-      crash: { period, otherCount: 2 },
-      nodeCrashes: [6500, 6300, 6700].map((ms) => ({ at: ms * MS })),
-    });
+    const { faults } = diagnoseAnomaly(data, diagnose(data).primary!);
+    expect(selectFaults(faults, 'possible-crash').map(({ startedAt }) => startedAt / MS)).toEqual([6500, 6300, 6700]);
+    expect(diagnoseEvents(data)?.step?.crash.at).toBe(6500 * MS);
   });
 
   it('count data as synced under a new name, but not by a sync that failed, and a name only with its folder', async () => {

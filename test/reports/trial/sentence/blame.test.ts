@@ -27,7 +27,7 @@ it.each<[string, Need[]]>([
   ['no fault', []],
   ['2 kills and a partition', [KILL, { kind: 'partition' }, KILL]],
   ['a kill (cache) and an unreliable network', [{ kind: 'kill:cache' }, { kind: 'background:network' }]],
-  ['a kill at an answer that follows a write', [{ ...KILL, site: 'answer after write' }]],
+  ['a kill at an answer that follows a write, and another kill', [KILL, { ...KILL, site: 'answer after write' }]],
   [
     'a power cut at a sync of the data folder that follows a rename to log during recovery',
     [{ kind: 'power', site: 'sync . after rename log in recovery' }],

@@ -52,7 +52,7 @@ describe('anomalies without operations or with missing facts', () => {
 
   test('a lack of progress is given with its start and duration', () => {
     expect(one('no-progress', { waitedNs: 5e9, healedAt: 6200 * MS })).toBe(
-      'No progress: no client was served within 5 s after healing had ended at 6.200 s.',
+      'No progress: no client was served within 5 s after healing had ended at 6.200 s. This came after the partition {n1,n2} | {n3,n4,n5}.',
     );
   });
 
