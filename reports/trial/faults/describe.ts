@@ -1,3 +1,5 @@
+/** Names faults for a report's sentences. No sentence claims that a fault was the cause. */
+
 import { groupPeriodsByFault } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { isStall } from '../../../diagnosis/faults/periods.ts';
@@ -58,7 +60,8 @@ export function listFaults(periods: readonly FaultPeriod[]): string {
     const first = group[0] as FaultPeriod;
     const targets = [...new Set(group.flatMap((period) => period.targets))];
     if (first.params.shape === 'ring') return 'the ring partition';
-    return `the ${faultNameOf({ ...first, targets })}`;
+    const summary = first.facts.briefSummary ?? parseBriefSummary(first.facts.summary ?? '');
+    return `the ${faultNameOf({ ...first, targets, facts: { ...first.facts, summary } })}`;
   });
   const distinct = [...new Set(names)];
   const others = groups.length - distinct.length;

@@ -36,7 +36,7 @@ test('every key has an order that explains its answers, each step within its ope
       let before: number = 0;
       for (const [i, { operation, at }] of steps.entries()) {
         state = applied(state, operation);
-        expect(states[i + 1]).toBe(String(state ?? 'nil'));
+        expect(states[i + 1]).toBe(String(state ?? 'nothing'));
         expect(at).toBeGreaterThanOrEqual(Math.max(before, operation.invokedAt));
         if (operation.outcome !== 'info') expect(at).toBeLessThanOrEqual(endTimeOf(operation));
         before = at;
@@ -57,7 +57,7 @@ test('every key has an order that explains its answers, each step within its ope
 test('the longest order of a stale read ends before that read, in the newer state', async () => {
   const data = await staleRead();
   const [order] = findKeyOrders(data, data.operations);
-  expect(order).toMatchObject({ key: 'k77', states: ['nil', '12', '15', '15', '15'] });
+  expect(order).toMatchObject({ key: 'k77', states: ['nothing', '12', '15', '15', '15'] });
   expect(order?.stuckAt).toBe(data.verdict.anomalies[0]?.culprit);
 });
 
