@@ -37,7 +37,7 @@ describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s
   test('reaches a server behind launchers, and shows what it forgets', async () => {
     expect(await runTrial({ closing: 'forgets', launched: true })).toMatchObject({
       outcome: 'violation',
-      summary: expect.stringContaining('clean'),
+      summary: expect.stringContaining('acknowledged'),
     });
   });
 
