@@ -208,6 +208,12 @@ export class WorkloadRun {
     return example ? { calls: example.steps.map((step) => this.toInvocation(step)), result: example.result } : null;
   }
 
+  /** Draws an operation as the workload has written it, on some of these keys. */
+  drawOnKeys(client: number, count: number, keys: readonly string[]): Invocation {
+    const turn = this.#createTurn(client, count);
+    return this.#drawSupported({ ...turn, key: () => keys[turn.draw(keys.length)] as string });
+  }
+
   /** Later probes use a key that no operation has used before. */
   useNewProbeKey(): void {
     this.#keyForProbes = null;

@@ -24,8 +24,8 @@ export interface WorkloadTraits {
   readonly isRegister: boolean;
   /**
    * A trial may lengthen its keys and values on their way to the store (trial/shapes/). A user's workload has declared
-   * its operations. A built-in one writes only numbers, its keys begin with "k" and have at most 10 bytes, and its model
-   * knows `read` and `write`.
+   * its operations. A built-in one writes only numbers, its keys begin with "k" and have at most 10 bytes, and its
+   * model knows `read` and `write`.
    */
   readonly takesShapes: boolean;
   /** Checking stays fast with many clients on a key. If false, it can take exponential time in their number. */

@@ -351,7 +351,7 @@ function fitCluster(drawn: Case): Case {
   };
 }
 
-/** Only a hunt guesses what a client's `watch` means. Only followers refuse streams, and only overlaps show renumbering. */
+/** Only a hunt guesses what a client's `watch` means. Only overlapping ranges show renumbered events. */
 function withRoomForWatches(drawn: Case): Case {
   const { description, mistake, quirks, flaws, nodes } = drawn;
   const others = {

@@ -17,6 +17,7 @@ const addCopies = (operations?: OperationDeclarations) =>
   addWorkload('copies', {
     name: 'copies',
     ...(operations && { operations }),
+    last: (keys) => keys.map((key) => ({ f: 'fetch', key: `x/${key}` })),
     next({ draw, key, unique }) {
       const source = `x/${key()}`;
       if (draw(2) === 0) return { f: 'fetch', key: draw(2) === 0 ? source : `${source}/copy` };

@@ -23,6 +23,7 @@ import type { ShapeFindings } from './findings.ts';
 import { describeAnswer, type Limit, refuseLengths, type StoreLimits } from './limits.ts';
 
 const CALLS = 120;
+const KEYS = 4;
 const TRIES = 3;
 
 export class Rehearsal {
@@ -72,11 +73,13 @@ export class Rehearsal {
 
   *#drawCalls(): Generator<readonly [TrialClient, Invocation]> {
     const { clients, workload } = this.#trial;
+    // A replay would not find what the usual preflight has written, so the final operations must keep to new keys.
+    const keys = Array.from({ length: KEYS }, () => workload.allocateKey());
     for (let turn = 0; turn < CALLS; turn++) {
       const client = clients.all[turn % clients.all.length] as TrialClient;
-      yield [client, workload.next(client.number, client.count++)];
+      yield [client, workload.drawOnKeys(client.number, client.count++, keys)];
     }
-    for (const invocation of workload.finalOperations()) yield [clients.all[0] as TrialClient, invocation];
+    for (const invocation of workload.finalOperations(keys)) yield [clients.all[0] as TrialClient, invocation];
   }
 
   /** Tries the shortest length, then the longest, and then bisects. */
