@@ -9,8 +9,9 @@ import type { verdictSchema } from './verdict-schema.ts';
 export type Verdict = Readonly<z.output<typeof verdictSchema>>;
 type VerdictField<Field extends keyof Verdict> = Readonly<NonNullable<Verdict[Field]>>;
 
+/** The faults that a simulated failure needs. */
+export type Blame = VerdictField<'blame'>;
 /** Whether a failure in the simulator also occurs on real processes. */
-export type Blame = NonNullable<Verdict['blame']>;
 export type CrossWorldResult = VerdictField<'worlds'>;
 /** The model and options with which the history was judged. */
 export type Judging = VerdictField<'judging'>;

@@ -29,8 +29,20 @@ export interface JobExecutor<Job> {
   run(job: Job, signals: JobSignals): Promise<readonly TrialSummary[]>;
 }
 
+/** Work on the tally's trials that goes on beside the series, such as storing its violations. */
+export interface FollowUp {
+  /** How many trials wait for it. Meanwhile the series begins fewer jobs, and ends only with its budget. */
+  readonly backlog: number;
+  /** The series ends once this is false. */
+  readonly wantsMore: boolean;
+  catchUp(): Promise<void>;
+}
+
 export interface SeriesOptions {
   readonly tally: Tally;
+  readonly followUp?: FollowUp | undefined;
+  /** So many jobs run even while the follow-up is behind. */
+  readonly jobsMin?: number;
   /** The series ends at the first trial for which this holds. */
   readonly endsAt?: (trial: TrialSummary) => boolean;
   /** The series gives up once this holds, for example because every trial so far was broken. */
@@ -59,7 +71,7 @@ export async function runSeries<Job>(
   executor: JobExecutor<Job>,
   options: SeriesOptions,
 ): Promise<Tally> {
-  const { tally, endsAt = () => false, inOrder = false, signal } = options;
+  const { tally, endsAt = () => false, inOrder = false, signal, followUp } = options;
   const deadline = performance.now() + (options.budgetMs ?? Number.POSITIVE_INFINITY);
   const pendingJobs = jobs[Symbol.iterator]();
   const running = new Map<number, AbortController>();
@@ -95,14 +107,26 @@ export async function runSeries<Job>(
       tallyTrials(reorderBuffer.get(nextToTally) ?? []);
   };
 
+  // Half of the capacity is for jobs that only wait their turn, and would hold up each run of the follow-up.
+  const countSlots = (): number => {
+    const capacity = executor.capacity();
+    if (!followUp?.backlog) return capacity;
+    return Math.max(Math.floor(capacity / 2) - followUp.backlog, Math.min(capacity, options.jobsMin ?? 0));
+  };
+
   let wake = (): void => {};
   const timer = setInterval(() => wake(), POLL_INTERVAL_MS);
   try {
     await new Promise<void>((resolve, reject) => {
+      const followUpAndWake = (): void => {
+        followUp?.catchUp().then(() => wake(), reject);
+        wake();
+      };
       const dispatchJobs = (): void => {
         if (performance.now() >= deadline || signal?.aborted) closing.abort();
         if (signal?.aborted) for (const stop of running.values()) stop.abort();
-        while (nextToStart <= lastWanted && !closing.signal.aborted && running.size < executor.capacity()) {
+        if (followUp?.wantsMore === false) endAfter(-1);
+        while (nextToStart <= lastWanted && !closing.signal.aborted && running.size < countSlots()) {
           if (options.onlyNeeded && running.size + reorderBuffer.size >= tally.missing) break;
           const { done, value: job } = pendingJobs.next();
           if (done) break;
@@ -112,9 +136,9 @@ export async function runSeries<Job>(
           executor
             .run(job, { signal: stop.signal, closing: closing.signal })
             .then((trials) => onJobFinished(jobNumber, trials))
-            .then(() => wake(), reject);
+            .then(followUpAndWake, reject);
         }
-        if (running.size === 0) resolve();
+        if (running.size === 0 && (!followUp?.backlog || closing.signal.aborted)) resolve();
       };
       wake = () => {
         try {
@@ -124,7 +148,7 @@ export async function runSeries<Job>(
           reject(error);
         }
       };
-      wake();
+      followUpAndWake();
     });
   } finally {
     clearInterval(timer);

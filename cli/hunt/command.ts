@@ -12,17 +12,10 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { createCutoffSignal } from '../../series/hunt/budget.ts';
-import {
-  buildSeedSpec,
-  listPlannedFaults,
-  listPlannedWorkloads,
-  listRequestedNames,
-  slowPlanOf,
-} from '../../series/hunt/hunt.ts';
-import { canBeKept, type KeepOptions, type KeptFind, keepFinds } from '../../series/hunt/keep-finds.ts';
+import { buildSeedSpec, listPlannedFaults, listPlannedWorkloads, listRequestedNames } from '../../series/hunt/hunt.ts';
 import type { HuntTarget } from '../../series/hunt/target.ts';
-import { type HuntParts, huntPartOf, NotRepeatable, planHuntParts } from '../../series/hunt/worlds.ts';
-import { compareCountedFirst, formatTrialName, isCounted } from '../../series/purposes.ts';
+import { type HuntParts, NotRepeatable, planHuntParts } from '../../series/hunt/worlds.ts';
+import { compareCountedFirst } from '../../series/purposes.ts';
 import type { Sender } from '../../series/queue/sender.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -41,8 +34,9 @@ import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
-import { createStatusLine, describeRerun, printPreflightError } from '../output/progress.ts';
+import { createStatusLine, printPreflightError } from '../output/progress.ts';
 import { findFirstSeeds, isRepeatedOnResume, saveNextSeed } from './continue.ts';
+import { CommandFinds } from './finds.ts';
 import {
   buildHuntJson,
   describeHuntPlan,
@@ -55,11 +49,6 @@ import {
 import { type HuntCommandContext, huntWithProgress } from './progress.ts';
 
 const DEFAULT_BUDGET_MS = 60_000;
-/** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
-const STORED_MAX = 5;
-const SHRINK_BUDGET_MS = { quick: 30_000, slow: 60_000 };
-/** `--bug all` gets less time per failure, because it has about fifty to shrink. */
-const SHRINK_BUDGET_ALL_MS = 10_000;
 
 const FLAG_GROUPS = {
   'Seeds and time:': 'budget seeds seed continue keep-going no-shrink',
@@ -149,7 +138,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
     check: true,
     network: true,
   })
-    .option('--keep-going', 'do not stop at the first violation')
+    .option('--keep-going', 'do not stop at the first violation, and end with a list of the different failures')
     .addOption(new Option('--learn').hideHelp())
     .option(
       '--no-shrink',
@@ -255,23 +244,18 @@ async function planHunt(
 }
 
 async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContext, 'senders'>): Promise<HuntResult> {
-  const { flags, runner, signal, cutoff, tally } = context;
+  const { flags, runner, tally } = context;
   const senders: Sender[] = [];
+  const database = openResultsDatabase(flags.store, 'write');
+  const keeping = new CommandFinds(parts, database, { ...context, senders });
   let isFinished = false;
   try {
-    await huntWithProgress(parts, { ...context, senders });
+    await huntWithProgress(parts, { ...context, senders }, keeping.keeper);
     const { effort } = tally;
     const finds = [...tally.finds.keys()].sort(compareCountedFirst);
     const brokenOrUnknown = tally.brokenOrUnknown.toSorted(compareCountedFirst);
-    const isResumed = senders.some((sender) => sender.isResumed);
-    const { kept, error } = await storeFinds({ finds, brokenOrUnknown }, flags, {
-      parts,
-      tally,
-      runner,
-      signal,
-      cutoff,
-      isResumed,
-    });
+    const { groups, kept, errors } = await keeping.finish();
+    const [error = null] = errors;
     const next = saveNextSeed(flags, parts.main.bugs, tally);
     const result = {
       ...parts,
@@ -279,6 +263,7 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
       effort,
       finds,
       brokenOrUnknown,
+      groups,
       kept,
       next,
       preflightError: runner.preflightError,
@@ -299,49 +284,8 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
       printProblem(`the results so far stay in Redis: ${resumeCommand} resumes this hunt`);
     return result;
   } finally {
+    database.close();
     for (const sender of senders) await sender.close(isFinished);
-  }
-}
-
-/** Stores the first violations, or else one trial that was broken or undecided. */
-async function storeFinds(
-  { finds, brokenOrUnknown }: Pick<HuntResult, 'finds' | 'brokenOrUnknown'>,
-  flags: HuntFlags,
-  options: Omit<KeepOptions, 'store' | 'shrinkMs'>,
-) {
-  const isAllBugs = isAll(flags.bug);
-  // The hunt's seeds are the "counted" trials. Violations in auxiliary trials, such as planning, are all stored.
-  const seedFinds = finds.filter(isCounted).filter(canBeKept);
-  const violations = [...seedFinds.slice(0, isAllBugs ? 1 : STORED_MAX), ...finds.filter((find) => !isCounted(find))];
-  const toStore = violations.length > 0 ? violations : brokenOrUnknown.filter(canBeKept).slice(0, 1);
-  const [first] = toStore;
-  if (first === undefined) return { kept: [], error: null };
-  const isSlow = slowPlanOf(huntPartOf(options.parts, first)) !== null;
-  const shrinkMs = flags.shrink ? (isAllBugs ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[isSlow ? 'slow' : 'quick']) : 0;
-  const line = createStatusLine(process.stderr, flags);
-  const onProgress = (text: string): void => line.show(() => `shrinking: ${text}`);
-  const onRecording: KeepOptions['onRecording'] = (find, event) => {
-    const activity = 'began' in event ? 'running it again to record it' : describeRerun(event);
-    if (activity === null) return;
-    const text = `${formatTrialName(find)} failed; ${activity}`;
-    // A log gets each step only if steps take seconds.
-    line.show(() => text, isSlow ? text : undefined);
-  };
-  const onStored = ({ find }: KeptFind): void => {
-    line.clear();
-    if (shrinkMs === 0 || find !== violations[0]) return;
-    const notice = `${formatTrialName(find)} failed; shrinking for up to ${shrinkMs / 1000} s (Ctrl-C keeps what was found)`;
-    if (isSlow && !flags.quiet) printStderr(`${notice}\n`);
-    line.show(() => 'shrinking');
-  };
-  try {
-    const database = openResultsDatabase(flags.store, 'write');
-    const keeping = { ...options, store: database, shrinkMs, onRecording, onStored, onProgress };
-    return await keepFinds(toStore, keeping).finally(() => database.close());
-  } catch (error) {
-    return { kept: [], error: error as Error };
-  } finally {
-    line.clear();
   }
 }
 

@@ -8,14 +8,16 @@ import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
+import { describeNeeds } from '../../reports/trial/sentence/blame.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
 import { NO_SHAPES_ADVICE } from '../../reports/trial/sentence/shapes.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
+import type { FindGroup } from '../../series/hunt/finds/groups.ts';
+import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/hunt/finds/kept-find.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
-import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/hunt/keep-finds.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
 import {
@@ -26,7 +28,7 @@ import {
 } from '../../series/hunt/servers/site-coverage.ts';
 import { findOmissions } from '../../series/hunt/untested.ts';
 import { describeNotSimulated, HARDLY_SERVED_MESSAGE, type HuntParts, huntPartOf } from '../../series/hunt/worlds.ts';
-import { formatTrialName, purposeOf } from '../../series/purposes.ts';
+import { compareCountedFirst, formatTrialName, isCounted, purposeOf } from '../../series/purposes.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort, Tally } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -68,6 +70,7 @@ export interface HuntResult extends HuntParts {
   readonly finds: readonly TrialSummary[];
   /** The broken and undecided trials, in the same order. */
   readonly brokenOrUnknown: readonly TrialSummary[];
+  readonly groups: readonly FindGroup[];
   /** The trials that were stored with a report. */
   readonly kept: readonly KeptFind[];
   /** Null if the seeds are used up. */
@@ -196,33 +199,61 @@ function listSeedDetails({ tally, main, onProcesses, finds, brokenOrUnknown }: H
   ];
 }
 
-/** Lists one example of each failure, or with `--verbose` every failing seed. */
+/** Lists one example of each group, or with `--verbose` every failing seed too. */
 function listFinds(result: HuntResult, flags: HuntFlags): Result[] {
-  const groups = groupBy(result.finds, (find) => (flags.verbose ? find : `${find.title} ${find.symptoms?.[0]}`));
-  return [...groups.values()].map((alike) => {
-    const stored = result.kept.find(({ find }) => alike.includes(find));
-    const find = stored?.find ?? (alike[0] as TrialSummary);
-    const shrunk = stored?.shrunk;
-    const sentence =
-      shrunk?.sentence ?? (flags.verbose ? stored?.sentence : stored?.shortSentence) ?? describeFailure(find);
-    const { shapeNote = '' } = shrunk ?? find;
-    const others = alike.length > 1 ? ` Also in ${pluralize(alike.length - 1, 'other trial')}.` : '';
+  const examples = new Set(result.groups.map(exampleOf));
+  const grouped = new Set(result.groups.flatMap(({ finds }) => finds));
+  const others = result.finds.filter((find) => !(flags.verbose ? examples : grouped).has(find));
+  return [
+    ...sortGroups(result).map((group) => describeGroup(group, result, flags)),
+    ...others.map((find) => describeFind(find, result, flags)),
+  ];
+}
+
+const exampleOf = ({ example, finds }: FindGroup): TrialSummary => example?.find ?? (finds[0] as TrialSummary);
+
+const sortGroups = ({ groups }: HuntResult): FindGroup[] =>
+  groups.toSorted((a, b) => compareCountedFirst(exampleOf(a), exampleOf(b)));
+
+const findStored = (find: TrialSummary, { kept }: HuntResult) => kept.find((stored) => stored.find === find);
+
+function describeGroup(group: FindGroup, result: HuntResult, flags: HuntFlags): Result {
+  const find = exampleOf(group);
+  const count: Row = ['count', flags.keepGoing && pluralize(group.finds.length, 'trial')];
+  if (group.besideSentence !== undefined)
     return {
-      headline: `${formatTrialName(find)}: ${sentence}${others}`,
-      script: shrunk?.scenario ? [shrunk.scenario] : shrunk?.briefSteps,
-      notes: [
-        ...describeRefusedCalls(find.reasons).map((text): Row => ['note', !sentence.includes(text) && text]),
-        ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],
-        ['note', stored?.isReproduced === false && NOT_REPRODUCED_MESSAGE],
-        ['note', !sentence.includes(NO_SHAPES_ADVICE) && shapeNote !== '' && shapeNote],
-        ['shrunk', shrunk && describeReduction(shrunk)],
-      ],
-      details: [['before', shrunk && `${stored.trial.id}: ${stored.sentence}`]],
-      ...(stored
-        ? linkToTrial((shrunk ?? stored).trial, flags.store)
-        : { next: [['again', formatSeedCommand(find, huntPartOf(result, find), flags)]] }),
+      headline: `${formatTrialName(find)}: ${group.besideSentence}`,
+      notes: [count, ['note', 'it occurred beside another failure, with which the report opens']],
+      report: group.example && linkToTrial(group.example.trial, flags.store).report,
     };
-  });
+  const blame = findStored(find, result)?.blame;
+  const why = traitsOf(find).isDeterministic ? 'reruns did not show it' : 'it was found on processes';
+  const needs: Row = ['needs', flags.keepGoing && (blame ? describeNeeds(blame) : `unknown: ${why}`)];
+  const { notes = [], ...described } = describeFind(find, result, flags);
+  return { ...described, notes: [count, needs, ...notes] };
+}
+
+function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags): Result {
+  const stored = findStored(find, result);
+  const shrunk = stored?.shrunk;
+  const sentence =
+    shrunk?.sentence ?? (flags.verbose ? stored?.sentence : stored?.shortSentence) ?? describeFailure(find);
+  const { shapeNote = '' } = shrunk ?? find;
+  return {
+    headline: `${formatTrialName(find)}: ${sentence}`,
+    script: shrunk?.scenario ? [shrunk.scenario] : shrunk?.briefSteps,
+    notes: [
+      ...describeRefusedCalls(find.reasons).map((text): Row => ['note', !sentence.includes(text) && text]),
+      ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],
+      ['note', stored?.isReproduced === false && NOT_REPRODUCED_MESSAGE],
+      ['note', !sentence.includes(NO_SHAPES_ADVICE) && shapeNote !== '' && shapeNote],
+      ['shrunk', shrunk && describeReduction(shrunk)],
+    ],
+    details: [['before', shrunk && `${stored.trial.id}: ${stored.sentence}`]],
+    ...(stored
+      ? linkToTrial((shrunk ?? stored).trial, flags.store)
+      : { next: [['again', formatSeedCommand(find, huntPartOf(result, find), flags)]] }),
+  };
 }
 
 /** Lists the broken and undecided trials, with one example for each cause. */
@@ -372,12 +403,26 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
         shrunk: stored === undefined ? null : buildShrunkJson(stored.shrunk),
       };
     }),
-    shrunk: buildShrunkJson(kept[0]?.shrunk ?? null),
+    groups: sortGroups(result).map((group) => buildGroupJson(group, result)),
+    shrunk: buildShrunkJson(kept.find(({ shrunk }) => shrunk !== null)?.shrunk ?? null),
     spoiled: brokenOrUnknown.map((summary) => {
       const { trial } = kept.find(({ find }) => find === summary) ?? {};
       return { ...buildSeedJson(summary), trial: trial?.id ?? null, report: trial?.reportPath ?? null };
     }),
     marks: Object.fromEntries(marks.sort(([a], [b]) => (a < b ? -1 : 1))),
+  };
+}
+
+function buildGroupJson(group: FindGroup, result: HuntResult): object {
+  const { finds, besideSentence } = group;
+  const stored = findStored(exampleOf(group), result);
+  return {
+    sentence: besideSentence ?? stored?.shortSentence ?? describeFailure(exampleOf(group)),
+    count: finds.length,
+    seeds: finds.filter(isCounted).map(({ seed }) => seed),
+    needs: besideSentence === undefined ? (stored?.blame?.needs ?? null) : null,
+    trial: stored?.trial.id ?? null,
+    report: stored?.trial.reportPath ?? null,
   };
 }
 

@@ -7,6 +7,7 @@ import { describeUntested } from '../../series/hunt/untested.ts';
 import type { HuntParts } from '../../series/hunt/worlds.ts';
 import type { Sender } from '../../series/queue/sender.ts';
 import type { Runner } from '../../series/runner.ts';
+import type { FollowUp } from '../../series/series.ts';
 import type { Tally } from '../../series/tally.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { printProblem } from '../output/print.ts';
@@ -25,7 +26,7 @@ export interface HuntCommandContext {
   readonly senders: Sender[];
 }
 
-export async function huntWithProgress(parts: HuntParts, context: HuntCommandContext): Promise<void> {
+export async function huntWithProgress(parts: HuntParts, context: HuntCommandContext, keeper: FollowUp): Promise<void> {
   const { flags, runner, signal, cutoff, tally, senders } = context;
   const { queue: url, keepGoing = false, seed: from, seeds: seedsMax = null, budget: budgetMs = null } = flags;
   const limits = { from, seedsMax, budgetMs, keepGoing, signal, cutoff, tally };
@@ -44,6 +45,7 @@ export async function huntWithProgress(parts: HuntParts, context: HuntCommandCon
   const getState = () => (keepGoing && tally.finds.size > 0 ? 'failing' : undefined);
   await runHunt(parts, {
     ...limits,
+    followUp: keepGoing ? keeper : undefined,
     async createExecutor(hunt, share) {
       if (url === undefined) return createLocalExecutor(hunt, runner);
       const { queueHunt } = await import('../../series/queue/hunt.ts');
@@ -52,6 +54,8 @@ export async function huntWithProgress(parts: HuntParts, context: HuntCommandCon
       runner.runExclusively = queued.sender.runExclusively;
       return queued;
     },
-    onProgress: (hunt) => line.show(() => describeStatus(hunt) + describeUntested(hunt, tally), getState()),
+    onProgress(hunt) {
+      if (keeper.backlog === 0) line.show(() => describeStatus(hunt) + describeUntested(hunt, tally), getState());
+    },
   }).finally(line.clear);
 }

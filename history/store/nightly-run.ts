@@ -39,6 +39,10 @@ export const fingerprintSchema = z
     code: name.optional(),
     /** For a violation: the ids that earlier releases gave it, oldest first. Records up to 0.3.0 lack this field. */
     formerIds: z.array(name).optional(),
+    /** The class of fault that an experiment has shown it to need, such as "kill". It is part of the id. */
+    cause: name.optional(),
+    /** Without such an experiment: the ids that one could give it. */
+    possibleIds: z.array(name).optional(),
     /** Set for a crash, a sanitizer's report and a loss, which are never grouped with other symptoms. */
     standsAlone: z.boolean().optional(),
     /** What a crash's id is made from. An `exit` is a signal or an exit code, which unrelated crashes share. */

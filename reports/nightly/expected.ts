@@ -37,7 +37,7 @@ export function describeUnusedExpectations({
     );
 }
 
-/** An entry that has excused a symptom with another id was made by an earlier release. Says what to replace it with. */
+/** An entry that has excused a symptom with another id is wider than it need be. Says what to replace it with. */
 export function describeWideExpectations({ expected = [], items }: NightlyRun): string[] {
   return expected.flatMap(({ failure }) => {
     const excused = items
@@ -46,14 +46,18 @@ export function describeWideExpectations({ expected = [], items }: NightlyRun): 
     if (excused.every((symptom) => isNarrow(failure, symptom))) return [];
     if (excused.some(({ identifiedBy }) => identifiedBy === 'exit'))
       return `${failure} is an id of an earlier release, and excuses unrelated crashes too: ${STACK_ADVICE}`;
-    const choices = new Map(excused.map(({ id, title }) => [id, `${id} for "${truncate(title, 70)}"`]));
-    return `${failure} is an id of an earlier release, and may excuse other failures too: in "expectedFailures", replace it with ${[...choices.values()].join(' or ')}`;
+    const choices = new Map(
+      excused.filter(({ id }) => id !== failure).map(({ id, title }) => [id, `${id} for "${truncate(title, 70)}"`]),
+    );
+    const lacksCause = excused.some(({ formerIds = [], identifiedBy }) => !identifiedBy && formerIds[1] === failure);
+    const flaw = lacksCause ? 'does not name the fault that the failure needs' : 'is an id of an earlier release';
+    return `${failure} ${flaw}, and may excuse other failures too: in "expectedFailures", replace it with ${[...choices.values()].join(' or ')}`;
   });
 }
 
 /** 0.4.0 made its id, which follows that of 0.3.0, from the message too. */
-const isNarrow = (failure: string, { id, identifiedBy, formerIds = [] }: Fingerprint): boolean =>
-  id === failure || (identifiedBy === 'message' && formerIds[1] === failure);
+const isNarrow = (failure: string, { id, identifiedBy, formerIds = [], possibleIds = [] }: Fingerprint): boolean =>
+  id === failure || possibleIds.includes(failure) || (identifiedBy === 'message' && formerIds[1] === failure);
 
 /** Says why a crash has failed the run although the configuration names it, or would if it did. */
 export function describeUnexpectableCrashes({ expected = [], items }: NightlyRun): string[] {

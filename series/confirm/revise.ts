@@ -5,7 +5,7 @@ import { because, namesRefusedCall, type Reason } from '../../history/reasons/re
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { truncate } from '../../runtime/text.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
-import { writeReport } from '../../trial/trial-report.ts';
+import { type WrittenReport, writeReport } from '../../trial/trial-report.ts';
 import { type Revision, reviseVerdict } from '../../trial/verdict/revisions.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { formatProcessFlags } from './udp-limits.ts';
@@ -21,9 +21,13 @@ export function reviseTrial(
   const judged = withdrawal ? summarizeWithoutVerdict(trial, 'unknown', withdrawal) : trial;
   const revised = { ...judged, ...measured, ...(worlds && { worlds }) };
   if (stored === undefined || database === undefined) return revised;
-  const verdict = reviseVerdict(parseStoredVerdict(database.getTrial(stored.id)), revision);
-  database.saveVerdict(stored.id, verdict.outcome, verdict);
-  return { ...revised, stored: { ...stored, ...writeReport(database, stored.id) } };
+  return { ...revised, stored: { ...stored, ...reviseStoredTrial(database, stored.id, revision) } };
+}
+
+export function reviseStoredTrial(database: ResultsDatabase, id: string, revision: Revision): WrittenReport {
+  const verdict = reviseVerdict(parseStoredVerdict(database.getTrial(id)), revision);
+  database.saveVerdict(id, verdict.outcome, verdict);
+  return writeReport(database, id);
 }
 
 export const applyWorldComparison = (trial: TrialSummary, worlds: CrossWorldResult, database?: ResultsDatabase) =>

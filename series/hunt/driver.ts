@@ -18,8 +18,6 @@ export type SeedShare = Pick<HuntLimits, 'from' | 'seedsMax'>;
 export interface HuntOptions extends Omit<HuntLimits, 'onProgress'> {
   /** Creates the executor that runs one part's seeds, on this machine or on a queue. */
   createExecutor(hunt: Hunt, share: SeedShare): SeedExecutor | Promise<SeedExecutor>;
-  /** Called when a violation has stopped the seeds. Resolves to whether the hunt goes on. Default: it does not. */
-  readonly afterFind?: () => Promise<boolean>;
   readonly onProgress?: ((hunt: Hunt) => void) | undefined;
 }
 
@@ -33,10 +31,9 @@ const SEEDS_AFTER_FIND_MAX = 10;
 
 /** The simulator goes first, so that a failure that both worlds can show is found where it reproduces exactly. */
 export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOptions): Promise<void> {
-  const { from, seedsMax, tally, signal, keepGoing, afterFind, endsAt = () => true } = options;
+  const { from, seedsMax, tally, signal, keepGoing, endsAt = () => true } = options;
   if (tally.gaveUp) return;
-  const stopsAtFind = !keepGoing && afterFind === undefined;
-  if (stopsAtFind && [...tally.finds.keys()].some(endsAt)) {
+  if (!keepGoing && [...tally.finds.keys()].some(endsAt)) {
     await runPart(main, { from, seedsMax: Math.min(seedsMax ?? Infinity, SEEDS_AFTER_FIND_MAX) }, 1, options);
     return;
   }
@@ -60,23 +57,16 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
 
 /** Hunts in one world, for a share of the time that is left. Resolves to whether the hunt goes on. */
 async function runPart(hunt: Hunt, share: SeedShare, timeShare: number, options: HuntOptions): Promise<boolean> {
-  const { tally, cutoff, keepGoing, afterFind } = options;
+  const { tally, cutoff, keepGoing, followUp } = options;
   // A plan that was cut short is incomplete, and must not reach a queue.
   if (cutoff?.aborted) return false;
   const totalBudgetMs = options.budgetMs ?? Infinity;
-  let budgetMs = timeShare * Math.max(totalBudgetMs - tally.effort.wallMs, Math.min(totalBudgetMs, BUDGET_LEFT_MIN_MS));
+  const budgetMs =
+    timeShare * Math.max(totalBudgetMs - tally.effort.wallMs, Math.min(totalBudgetMs, BUDGET_LEFT_MIN_MS));
   const executor = await options.createExecutor(hunt, share);
-  const deadline = performance.now() + budgetMs;
-  const end = share.from + (share.seedsMax ?? Infinity);
-  const onProgress = (): void => options.onProgress?.(hunt);
-  let shouldContinue = true;
-  for (let { from } = share; shouldContinue && budgetMs > 0 && from < end; from = findNextSeed(from, tally)) {
-    const findsBefore = tally.finds.size;
-    await runSeeds(hunt, executor, { ...options, from, seedsMax: end - from, budgetMs, onProgress });
-    if (keepGoing || tally.finds.size === findsBefore) break;
-    shouldContinue = (await afterFind?.()) ?? false;
-    budgetMs = deadline - performance.now();
-  }
+  const findsBefore = tally.finds.size;
+  if (budgetMs > 0)
+    await runSeeds(hunt, executor, { ...options, ...share, budgetMs, onProgress: () => options.onProgress?.(hunt) });
   await executor.release?.();
-  return shouldContinue;
+  return keepGoing ? followUp?.wantsMore !== false : tally.finds.size === findsBefore;
 }

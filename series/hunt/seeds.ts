@@ -20,7 +20,7 @@ import { withLearning } from './servers/learning.ts';
 import { hasPlainRounds } from './servers/scenario.ts';
 
 export interface HuntLimits
-  extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless'> {
+  extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless' | 'followUp'> {
   readonly from: number;
   /** Null means no limit. */
   readonly seedsMax: number | null;
@@ -53,6 +53,8 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
   return runSeries(jobs, trackingExecutor, {
     isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeed ?? from, tally),
     ...limits,
+    // An experiment on the last simulated find must not take the processes' share.
+    jobsMin: hasRealTime ? 1 : 0,
     // A failure on processes may not recur, so there is no point in waiting for a lower seed.
     // Nor should one slow batch on a queue hold up the count of a hunt that keeps going.
     inOrder: isDeterministic && (!keepGoing || seedExecutor.seedsPerJob === 1),

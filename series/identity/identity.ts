@@ -75,6 +75,10 @@ export const listSymptoms = (identified: readonly IdentifiedAnomaly[]): string[]
 
 export const isLoss = (identity: string | undefined): boolean => identity === LOST_WRITE || identity === LOST_ELEMENT;
 
+/** Which of these a bug in the order of reads and writes shows first is chance. */
+export const isOutOfOrder = (identity: string): boolean =>
+  [STALE_READ, STALE_OR_LOST].includes(identity) || /^linearizability: (reads-disagree|no-order)/.test(identity);
+
 /** One bug often gives several kinds of wrong answer. Crashes, sanitizers' reports and losses are kept apart. */
 export const standsAlone = (identity: string): boolean => identity.startsWith('crash') || isLoss(identity);
 

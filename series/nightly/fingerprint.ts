@@ -1,6 +1,7 @@
 /**
- * Gives a failure the id and the title under which nightly runs and lists show it. A violation's id hashes its store
- * and its identity (see ../identity/). Other outcomes hash their system and reason. The title is for readers only.
+ * Gives a failure the id and the title under which nightly runs and lists show it. A violation's id hashes its store,
+ * its identity and its cause (see ../identity/).
+ * Other outcomes hash their system and reason. The title is for readers only.
  */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
@@ -21,6 +22,14 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
+import {
+  type Cause,
+  type CauseEvidence,
+  causeOfBlame,
+  findCause,
+  isToldApartByCause,
+  proveCause,
+} from '../identity/cause.ts';
 import { crashReasonOf, findIdentityBasis, splitIdentity } from '../identity/crash.ts';
 import { computeFormerId, findEquivalentIds } from '../identity/former.ts';
 import {
@@ -28,6 +37,7 @@ import {
   identifyAnomalies,
   identifyAnomaly,
   isLoss,
+  listSymptoms,
   STALE_OR_LOST,
   STALE_READ,
   standsAlone,
@@ -46,6 +56,7 @@ export interface FingerprintContext {
   readonly operation?: (index: number) => Operation | undefined;
   /** The title of a violation's report. Default: that of the anomaly's kind. */
   readonly title?: string | null;
+  readonly causeOf?: (identity: string) => CauseEvidence | undefined;
 }
 
 /** Null for a pass, for a trial without a valid verdict, and for one that was only interrupted. */
@@ -61,7 +72,8 @@ export function fingerprintOfTrial(database: ResultsDatabase, trial: TrialRow): 
   // A list has hundreds of trials, so a history is loaded only if it may show a loss.
   if (storeKey !== undefined && LOSS_TITLES.includes(title ?? ''))
     return symptomsOf(loadTrialHistory(database, trial))[0] ?? null;
-  return fingerprintOf(verdict, { system: trial.system, storeKey, systemName, operation, title });
+  const causeOf = () => verdict.blame && proveCause(causeOfBlame(verdict.blame));
+  return fingerprintOf(verdict, { system: trial.system, storeKey, systemName, operation, title, causeOf });
 }
 
 /**
@@ -82,7 +94,7 @@ export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fi
  */
 export function symptomsOf(data: TrialData, identified = identifyAnomalies(data)): Fingerprint[] {
   if (data.trial.outcome !== 'violation') return [];
-  const context = buildFingerprintContext(data);
+  const context = buildFingerprintContext(data, identified);
   return dedupeSymptoms(
     identified.map((one, index) =>
       fingerprintOfAnomaly(one, {
@@ -93,13 +105,15 @@ export function symptomsOf(data: TrialData, identified = identifyAnomalies(data)
   );
 }
 
-export function buildFingerprintContext(data: TrialData): FingerprintContext {
+export function buildFingerprintContext(data: TrialData, identified: readonly IdentifiedAnomaly[]): FingerprintContext {
+  const causes = new Map(listSymptoms(identified).map((identity) => [identity, findCause(data, identified, identity)]));
   const { system, provenance } = data.trial;
   return {
     system,
     storeKey: provenance.storeKey,
     systemName: provenance.systemName,
     operation: (index) => findOperation(data, index),
+    causeOf: (identity) => causes.get(identity),
   };
 }
 
@@ -112,8 +126,10 @@ export function dedupeSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] 
 }
 
 /** The ids under which a configuration or an earlier nightly run may name this symptom. */
-export const listMatchingIds = ({ id, formerIds = [] }: Fingerprint, system: string | null): string[] =>
-  [id, ...formerIds].flatMap((one) => findEquivalentIds(one, system));
+export const listMatchingIds = (
+  { id, formerIds = [], possibleIds = [] }: Fingerprint,
+  system: string | null,
+): string[] => [id, ...formerIds, ...possibleIds].flatMap((one) => findEquivalentIds(one, system));
 
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
@@ -141,15 +157,22 @@ export function fingerprintOfAnomaly(
   const byText = buildFingerprint('violation', context, text.split(': '), title);
   const identifiedBy = findIdentityBasis(anomaly);
   const formerId = computeFormerId(anomaly, context.system, (index) => context.operation?.(index));
+  const evidence = isToldApartByCause(anomaly) ? context.causeOf?.(identity) : undefined;
+  const idOf = (cause: Cause): string => buildFingerprint('violation', context, [text, cause], title).id;
+  // The id without a cause excuses every cause. That is too wide for a loss, which gets its likeliest one instead.
+  const hasCause = evidence !== undefined && (evidence.isProved || isLoss(identity));
+  const ids = {
+    ...(hasCause && { id: idOf(evidence.cause) }),
+    ...(evidence && (evidence.isProved ? { cause: evidence.cause } : { possibleIds: evidence.possible.map(idOf) })),
+    formerIds: identifiedBy || hasCause ? [formerId, byText.id] : [formerId],
+  };
   return {
     ...(identifiedBy ? { ...buildFingerprint('violation', context, digests.slice(-1), title), identifiedBy } : byText),
     ...(anomaly.facts.isStackUnread === true && { isStackUnread: true }),
     ...(anomaly.facts.lacksGdb === true && { lacksGdb: true }),
     ...(reason && { code: reason.code }),
     ...(standsAlone(identity) && { standsAlone: true }),
-    ...(context.storeKey === undefined
-      ? { id: formerId }
-      : { formerIds: identifiedBy ? [formerId, byText.id] : [formerId] }),
+    ...(context.storeKey === undefined ? { id: formerId } : ids),
   };
 }
 

@@ -35,8 +35,8 @@ export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, 
   const data = loadTrialHistory(database, trial);
   const { operations } = data;
   const otherIds = bundle ? listOtherFailureIds(bundle) : [];
-  const context = buildFingerprintContext(data);
   const all = identifyAnomalies(data);
+  const context = buildFingerprintContext(data, all);
   const own = all.filter(
     (one) => !listMatchingIds(fingerprintOfAnomaly(one, context), system).some((match) => otherIds.includes(match)),
   );

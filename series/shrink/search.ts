@@ -33,6 +33,20 @@ export async function searchSmallest<Trial extends FailingTrial>(
   findAccepted: AcceptanceTest<Trial>,
   signal: AbortSignal,
 ): Promise<SearchEnd & { readonly best: Trial }> {
+  for (let best = start; ; ) {
+    const round = await applySteps(best, SHRINK_STEPS, findAccepted, signal);
+    if (round.best === best || signal.aborted) return round;
+    best = round.best;
+  }
+}
+
+/** One round through the steps. */
+export async function applySteps<Trial extends FailingTrial>(
+  start: Trial,
+  steps: readonly ShrinkStep[],
+  findAccepted: AcceptanceTest<Trial>,
+  signal: AbortSignal,
+): Promise<SearchEnd & { readonly best: Trial }> {
   let best = start;
 
   /** Asks the step again after each success. Returns whether it ran out of candidates within its limit. */
@@ -63,13 +77,10 @@ export async function searchSmallest<Trial extends FailingTrial>(
     return isComplete;
   }
 
-  for (;;) {
-    const before = best;
-    let limited: EarlyEnd | null = null;
-    for (const step of SHRINK_STEPS) {
-      if (!(await runStep(step))) limited ??= { cause: 'limit', step: step.name };
-      if (signal.aborted) return { best, ...buildSearchEnd({ cause: 'time' }) };
-    }
-    if (best === before) return { best, ...buildSearchEnd(limited) };
+  let limited: EarlyEnd | null = null;
+  for (const step of steps) {
+    if (!(await runStep(step))) limited ??= { cause: 'limit', step: step.name };
+    if (signal.aborted) return { best, ...buildSearchEnd({ cause: 'time' }) };
   }
+  return { best, ...buildSearchEnd(limited) };
 }

@@ -1,18 +1,19 @@
 /** Shrinks the spec of a failing simulated trial. It records nothing; store-shrunk.ts stores the result. */
 
+import type { Blame } from '../../checker/verdict.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { findNativeDigest, lacksPrintedStack } from '../identity/crash.ts';
-import { type FailureSignature, isSameFailure, opensWithFailure } from '../identity/identity.ts';
+import { type FailureSignature, isSameFailure } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
+import { carryBlame, type Experiment, findNeededFaults } from './blame/experiment.ts';
 import { type SearchEnd, searchSmallest } from './search.ts';
-import { shrinksToScript } from './servers/freeze.ts';
-import { createSimulatedTest } from './simulated-test.ts';
+import { chooseFailure, createSimulatedTest, judgeRerun, type Reproduce } from './simulated-test.ts';
 import { sizeOf, type TrialSize } from './size.ts';
 
 export interface ShrinkOptions extends FailureSignature {
@@ -34,11 +35,15 @@ export interface ShrinkResult extends SearchEnd {
   readonly before: TrialSize;
   readonly after: TrialSize;
   readonly tried: number;
+  /** The faults that the failure needs, for the verdicts of the given trial and of the smallest one. */
+  readonly blame: { readonly original: Blame; readonly smallest: Blame } | undefined;
 }
 
 export interface SpecShrinkOptions extends ShrinkOptions {
   /** A run of the spec that was just made. It may save the first run. */
   readonly failed?: TrialSummary | undefined;
+  /** The search goes on from this, if its first steps have run already. */
+  readonly experiment?: Experiment | undefined;
   /** Ends the search before its budget does, to leave time for the other world. */
   readonly handOver?: AbortSignal;
 }
@@ -46,6 +51,9 @@ export interface SpecShrinkOptions extends ShrinkOptions {
 /** The budget stops the first run of servers. Other runs take milliseconds, so the shortest budget gives a result. */
 export const limitFirstRun = (spec: CompleteSpec, budgetMs: number, signal: AbortSignal): AbortSignal =>
   trialTraits(spec).simulatesServers ? abortAfter(budgetMs, signal) : signal;
+
+/** The rest of the budget goes into a smaller trial, even if the needed faults are not proved by then. */
+const EXPERIMENT_SHARE = 0.5;
 
 const stackOf = (trial: FailureSignature | null): string | undefined => findNativeDigest(trial?.symptoms?.[0]);
 
@@ -61,24 +69,27 @@ export async function shrinkSpec(spec: CompleteSpec, options: SpecShrinkOptions)
   // To record the result may take as long as the first run did.
   const searching = abortAfter(options.budgetMs - 2 * (performance.now() - startedAt), signal, handOver);
   const symptoms = options.symptoms ?? first.symptoms;
-  // Another symptom of the same trial may be another bug. Servers get too few runs to insist on the first.
-  const failure = { oracle: first.oracle, symptoms: shrinksToScript(spec) ? symptoms : symptoms?.slice(0, 1) };
+  const failure = chooseFailure(spec, { oracle: first.oracle, symptoms });
+  const original = { spec, trial: first };
   const before = sizeOf(spec, first);
   let after = before;
   let tried = 0;
   /** With a digest, a candidate must crash with that native stack. */
-  const search = (stack?: string) => {
-    after = before;
-    const test = createSimulatedTest(async (candidate, stepName) => {
+  const search = async (stack?: string) => {
+    const reproduce: Reproduce = async (candidate, stepName) => {
       options.onProgress?.(`${tried} tried; trying ${stepName}`, after);
       const trial = await run(candidate, searching, stack !== undefined);
-      if (trial === null) return null;
-      tried++;
-      if (!opensWithFailure(trial, failure) || (stack !== undefined && stackOf(trial) !== stack)) return null;
-      after = sizeOf(candidate, trial);
-      return trial;
-    }, searching);
-    return searchSmallest({ spec, trial: first }, test, searching);
+      if (trial !== null) tried++;
+      const result = stack === undefined || stackOf(trial) === stack ? judgeRerun(trial, failure) : 'absent';
+      if (typeof result !== 'string') after = sizeOf(candidate, result);
+      return result;
+    };
+    const earlier = stack === undefined ? options.experiment : undefined;
+    const limits = { signal: abortAfter(EXPERIMENT_SHARE * options.budgetMs, searching) };
+    const experiment =
+      earlier && !earlier.isCutShort ? earlier : await findNeededFaults(original, reproduce, limits, earlier?.reduced);
+    const end = await searchSmallest(experiment.reduced, createSimulatedTest(reproduce, searching), searching);
+    return { ...end, blame: carryBlame(experiment, original, end.best, tried) };
   };
   let result = await search();
   // Each native stack costs two more runs, so candidates get theirs only once the search has strayed to another crash.
@@ -93,5 +104,5 @@ export async function shrinkSpec(spec: CompleteSpec, options: SpecShrinkOptions)
   const { best, ...end } = result;
   const { traceHash, answersDigest } = best.trial;
   const smallest = best.spec === spec ? spec : withOriginal(best.spec, spec);
-  return { ...end, spec: smallest, traceHash, answersDigest, before, after, tried };
+  return { ...end, spec: smallest, traceHash, answersDigest, before, after: sizeOf(best.spec, best.trial), tried };
 }

@@ -6,44 +6,53 @@
 import { createHash } from 'node:crypto';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { varySpec } from '../repro/varied-spec.ts';
+import { isSameOracle } from '../../trial/verdict/oracle.ts';
+import { type FailureSignature, isSameFailure, opensWithFailure, standsAlone } from '../identity/identity.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { AcceptanceTest } from './search.ts';
-import { varyScript } from './servers/build-script.ts';
-import type { FailingTrial, StepEffort } from './steps/step.ts';
+import { shrinksToScript } from './servers/freeze.ts';
+import type { FailingTrial } from './steps/step.ts';
+import { listVariations } from './variations.ts';
 
 export type SimulatedFailure = Required<FailingTrial>;
 
-/** Nearly every failure needs some fault, so a trial without any is worth few runs. */
-const FAULT_FREE_SEEDS_MAX = 2;
+/**
+ * Runs a spec, and returns its trial if that shows the failure. It is 'unclear' if the run neither shows the failure
+ * nor that it is absent, for example because the run broke.
+ */
+export type Reproduce = (spec: CompleteSpec, stepName: string) => Promise<TrialSummary | 'absent' | 'unclear'>;
 
-/** `reproduce` runs a spec, and returns null unless it shows the failure. No spec runs twice. */
-export function createSimulatedTest(
-  reproduce: (spec: CompleteSpec, stepName: string) => Promise<TrialSummary | null>,
-  signal: AbortSignal,
-): AcceptanceTest<SimulatedFailure> {
+/** Another symptom of the same trial may be another bug. Servers get too few runs to insist on the first. */
+export const chooseFailure = (spec: CompleteSpec, { oracle, symptoms }: FailureSignature): FailureSignature => ({
+  oracle,
+  symptoms: shrinksToScript(spec) ? symptoms : symptoms?.slice(0, 1),
+});
+
+export function judgeRerun(trial: TrialSummary | null, failure: FailureSignature): Awaited<ReturnType<Reproduce>> {
+  if (trial === null || trial.outcome === 'broken' || trial.outcome === 'unknown') return 'unclear';
+  if (opensWithFailure(trial, failure)) return trial;
+  // One bug often gives several kinds of wrong answer.
+  const mayBeSame = !standsAlone(failure.symptoms?.[0] ?? '') && isSameOracle(trial.oracle, failure.oracle);
+  return mayBeSame || isSameFailure(trial, failure) ? 'unclear' : 'absent';
+}
+
+/** No spec runs twice. */
+export function createSimulatedTest(reproduce: Reproduce, signal: AbortSignal): AcceptanceTest<SimulatedFailure> {
   const seen = new Set<string>();
-  return async (candidates, step, best) => {
+  return async (candidates, step) => {
     for (const candidate of candidates)
-      for (const variation of listVariations(candidate, step, best.spec)) {
+      for (const variation of [candidate, ...listVariations(candidate, step)]) {
         if (signal.aborted) return null;
         const digest = createHash('sha256').update(JSON.stringify(variation)).digest('base64');
         if (seen.has(digest)) continue;
         seen.add(digest);
         const spec = parseSpecOrNull(variation);
-        const trial = spec && (await reproduce(spec, step.name));
-        if (spec && trial) return { spec, trial };
+        if (spec === null) continue;
+        const trial = await reproduce(spec, step.name);
+        if (typeof trial !== 'string') return { spec, trial };
       }
     return null;
   };
-}
-
-function* listVariations(spec: CompleteSpec, { shifts = 0, seeds = 0 }: StepEffort, best: CompleteSpec) {
-  yield spec;
-  if (spec.script?.length) for (let shift = 1; shift <= shifts; shift++) yield varyScript(spec, shift);
-  const removesAllFaults = spec.schedule.length === 0 && best.schedule.length > 0;
-  const seedsMax = removesAllFaults ? Math.min(seeds, FAULT_FREE_SEEDS_MAX) : seeds;
-  for (let seed = 1; seed <= seedsMax; seed++) yield varySpec(spec, seed);
 }
 
 function parseSpecOrNull(candidate: CompleteSpec): CompleteSpec | null {

@@ -6,7 +6,9 @@ import { abortAfter } from '../../runtime/abort-after.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { writeReport } from '../../trial/trial-report.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { recordAgain } from '../confirm/record-again.ts';
+import { reviseStoredTrial } from '../confirm/revise.ts';
 import { describeShrunkTrial, type ShrunkDescription } from '../describe-failure.ts';
 import type { KeptTrial } from '../import-bundle.ts';
 import type { FailureRate } from '../repro/certainty.ts';
@@ -66,7 +68,14 @@ export async function shrinkAndStore(
     if (kept !== null) discardTrials(database, [kept.stored.id]);
     return { problem: `the smaller trial is not exact: ${inexact}` };
   }
-  if (originalId !== null) writeReport(database, originalId);
+  const { blame } = shrunk;
+  if (blame !== undefined) reviseStoredTrial(database, kept.stored.id, { blame: blame.smallest });
+  if (originalId !== null) {
+    // A failure of processes may have become another one in the simulator.
+    const isSimulated = traitsOf(database.getTrial(originalId)).isDeterministic;
+    if (blame !== undefined && isSimulated) reviseStoredTrial(database, originalId, { blame: blame.original });
+    else writeReport(database, originalId);
+  }
   return { ...shrunk, trial: kept.stored, ...describeShrunkTrial(database, kept.stored.id) };
 }
 

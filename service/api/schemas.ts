@@ -63,6 +63,8 @@ export const fingerprintSchema = z
     titleParts: z.strictObject({ name: z.string(), message: z.string(), system: z.string() }).optional(),
     code: z.string().optional(),
     formerIds: z.array(z.string()).optional(),
+    cause: z.string().optional(),
+    possibleIds: z.array(z.string()).optional(),
     standsAlone: z.boolean().optional(),
     identifiedBy: z.enum(['stack', 'message', 'exit']).optional(),
     isStackUnread: z.boolean().optional(),

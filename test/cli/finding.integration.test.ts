@@ -11,8 +11,8 @@ import {
 } from '../../cli/hunt/output.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readCorpus } from '../../series/corpus/corpus.ts';
+import { storeFind, tryStoreFind } from '../../series/hunt/finds/kept-find.ts';
 import { createHostedHunt } from '../../series/hunt/hunt.ts';
-import { keepFinds } from '../../series/hunt/keep-finds.ts';
 import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { ordealInProcess } from './in-process.ts';
@@ -38,6 +38,7 @@ beforeAll(async () => {
     effort: tally.effort,
     finds: [...tally.finds.keys()],
     brokenOrUnknown: [],
+    groups: [],
     kept: [],
     next: null,
   };
@@ -47,7 +48,6 @@ const keeping = {
   parts: { main: createHostedHunt({}, ['ack-at-append'], TIME_MS) },
   tally: new Tally(),
   runner,
-  shrinkMs: 0,
   signal: new AbortController().signal,
 };
 
@@ -61,9 +61,7 @@ describe('a hunt', () => {
   it('prints the seed, oracle and repro command of a failure that could not be stored', async () => {
     const store = openResultsDatabase(flags.store, 'write');
     store.close();
-    const { kept, error } = await keepFinds(result.finds, { ...keeping, store });
-    expect(kept).toEqual([]);
-    expect(error).toBeInstanceOf(Error);
+    expect(await tryStoreFind(result.finds[0]!, { ...keeping, store })).toBeInstanceOf(Error);
     const [find] = result.finds;
     const again = `npx ordeal hunt --system raft --world simulator --time 500ms --bug ack-at-append --seed ${find?.seed} --seeds 1`;
     expect(formatHuntResult(result, flags)).toContain(`  seed ${find?.seed}: ${find?.title}`);
@@ -73,23 +71,13 @@ describe('a hunt', () => {
 
   it("describes a failure with its trial's summary sentence", async () => {
     const store = openResultsDatabase(flags.store, 'write');
-    const { kept, error } = await keepFinds(result.finds, { ...keeping, store });
+    const kept = [await storeFind(result.finds[0]!, { ...keeping, store })];
     store.close();
-    expect(error).toBeNull();
     const [first] = kept;
     expect(first?.sentence).toMatch(/^[A-Z].*\.$/s);
     expect(formatHuntResult({ ...result, kept }, { ...flags, verbose: true })).toContain(
       `  seed ${first?.find.seed}: ${first?.sentence}\n`,
     );
-  });
-
-  it('records only its first failure once it is well past its budget', async () => {
-    const { finds } = result;
-    const store = openResultsDatabase(flags.store, 'write');
-    const { kept, error } = await keepFinds([...finds, ...finds], { ...keeping, store, cutoff: AbortSignal.abort() });
-    store.close();
-    expect(kept.length).toBe(1);
-    expect(error).toBe(null);
   });
 
   it('for all bugs reports an interruption, and lists the bugs not tried', () => {

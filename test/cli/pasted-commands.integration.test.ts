@@ -63,6 +63,7 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
       effort: tally.effort,
       finds,
       brokenOrUnknown: [],
+      groups: [],
       kept: [],
     };
     const text = formatHuntResult({ ...result, next: null }, { store, seed: 1, typedArgs: [], shrink: false });

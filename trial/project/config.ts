@@ -240,7 +240,7 @@ export const configSchema = z.strictObject({
         .min(1)
         .max(50)
         .default(3)
-        .describe('Stops the hunt after this many failures. Known ones do not count.'),
+        .describe('Stops the hunt after this many different failures. Known ones do not count.'),
     })
     .prefault({})
     .describe('The hunt with random trials that ends a nightly run.'),

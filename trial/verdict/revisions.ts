@@ -3,7 +3,7 @@
  * may make to that verdict afterwards. A revision keeps the outcome or makes it unknown, so none can give a pass.
  */
 
-import type { CrossWorldResult, SentShapes, Verdict } from '../../checker/verdict.ts';
+import type { Blame, CrossWorldResult, SentShapes, Verdict } from '../../checker/verdict.ts';
 import { ADD_NAMESPACES } from '../../history/reasons/peers.ts';
 import { buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts';
@@ -25,6 +25,7 @@ export interface Revision {
   /** Another run of the same spec differed. */
   readonly nondeterminism?: Reason | null;
   readonly worlds?: CrossWorldResult | undefined;
+  readonly blame?: Blame | undefined;
   /** Machine load or the simulator may have caused the failure. */
   readonly withdrawal?: Reason | undefined;
 }
@@ -68,6 +69,7 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
       ...buildVerdictReasons([withdrawal]),
     },
   (_, { worlds }) => worlds && { worlds },
+  ({ outcome }, { blame }) => outcome === 'violation' && blame && { blame },
 ];
 
 /** The reasons for which a comparison of the worlds withdraws a violation. */

@@ -1,20 +1,25 @@
 /**
- * Stores the failing trials ("finds") of a nightly run's hunt, and turns each into a result of its own. A new failure
- * is shrunk. For one that is known from earlier runs, an unshrunk example is enough.
+ * Turns each find that a nightly run's hunt stores into a result of its own. A new failure is shrunk. For one that is
+ * known from earlier runs, an unshrunk example is enough.
  */
 
 import { because } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
-import { formatSeedRerun } from '../../hunt/hunt.ts';
+import type { FindGroup } from '../../hunt/finds/groups.ts';
+import { FindKeeper } from '../../hunt/finds/keeper.ts';
 import {
+  canBeKept,
   type KeepOptions,
   type KeptFind,
-  keepFinds,
   NOT_REPRODUCED_MESSAGE,
   type ShrunkFind,
-} from '../../hunt/keep-finds.ts';
+  shrinkFind,
+  specOf,
+  tryStoreFind,
+} from '../../hunt/finds/kept-find.ts';
+import { formatSeedRerun } from '../../hunt/hunt.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
 import { formatTrialName, isCounted, purposeOf } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -26,64 +31,93 @@ import { exportTrialResult, type ItemNames } from '../trial-result.ts';
 /** The most time for shrinking one failure, by the speed of its trials. */
 export const SHRINK_MS = { quick: 20_000, slow: 120_000 };
 
-type KeepContext = ItemContext & Omit<KeepOptions, 'shrinkMs'>;
+type KeepContext = ItemContext & KeepOptions;
 
 export class HuntFinds {
+  readonly keeper: FindKeeper;
   readonly results: ItemResult[] = [];
-  /** How many finds were new, and how many were known failures. */
+  /** How many finds showed a new failure, and how many a known one. */
   readonly counts = { new: 0, known: 0 };
+  /** Whether a find was not expected, so that the run is red anyway. */
+  hasUnexpected = false;
   readonly #item: HuntItem;
   readonly #context: KeepContext;
-  readonly #added = new Set<TrialSummary>();
-  readonly #knownKinds = new Set<string>();
+  readonly #shrinkMs: (find: TrialSummary) => number;
+  readonly #newGroups = new Set<FindGroup>();
+  readonly #listedKinds = new Set<string>();
 
-  constructor(item: HuntItem, context: KeepContext) {
+  constructor(item: HuntItem, context: KeepContext, shrinkMs: (find: TrialSummary) => number) {
     this.#item = item;
     this.#context = context;
+    this.#shrinkMs = shrinkMs;
+    const examines = context.known?.expectsAny ?? false;
+    this.keeper = new FindKeeper({
+      ...context,
+      examines,
+      cutoff: context.signal,
+      // To look like an expected failure is no excuse.
+      isWanted: (find) => examines && !this.#listedKinds.has(kindOfFind(find)),
+      onGrouped: (find, group, kept) => this.#add(find, group, kept),
+      wantsMore: () => [...this.#newGroups].filter(({ finds }) => finds.some(isCounted)).length < item.finds,
+      onRecording: (find) => context.onProgress(`keeping ${formatTrialName(find)}`),
+      onExperimenting: (find) => context.onProgress(`trying which faults ${formatTrialName(find)} needs`),
+    });
   }
 
-  /** Whether a find of the same kind has turned out to be a known failure. */
-  looksKnown(find: TrialSummary): boolean {
-    return this.#knownKinds.has(kindOfFind(find));
-  }
-
-  /** Stores and counts a find, unless it was added before. */
-  async add(find: TrialSummary, shrinkMs: number): Promise<void> {
-    if (this.#added.has(find)) return;
-    this.#added.add(find);
-    // A simulated find has no record (`bundle`) and must run again to get one. For thousands of known ones, that would
-    // take longer than the hunt.
-    if (this.looksKnown(find) && find.bundle === undefined) {
-      this.counts.known++;
-      return;
+  async #add(find: TrialSummary, group: FindGroup, kept: KeptFind | Error | null): Promise<void> {
+    // A find without a record still has its ids, if it was examined.
+    if (kept !== null && !(kept instanceof Error && !canBeKept(find) && this.#isExpected(find.fingerprints))) {
+      const shrunk = kept === group.example && isCounted(find) ? await this.#shrinkIfNew(kept) : kept;
+      const result = describeFind(find, shrunk, this.#item, this.#context);
+      this.results.push(result);
+      if (!this.#isKnown(result.symptoms)) this.#newGroups.add(group);
+      const isExpected = this.#isExpected(result.symptoms);
+      this.hasUnexpected ||= !isExpected;
+      // Later finds of this kind get no result, so an excuse must hold for all that their summaries list.
+      if (!isExpected || this.#isExpected(find.fingerprints)) this.#listedKinds.add(kindOfFind(find));
     }
-    const { store: database, known } = this.#context;
-    const isKnown = (symptoms: readonly Fingerprint[] = []) => known?.isKnown(symptoms, this.#item.system) ?? false;
-    // Shrinking follows the first anomaly. If that is known, it would lose a new one behind it.
-    const shouldShrink = ({ trial }: KeptFind): boolean =>
-      !isKnown(symptomsOf(loadTrialData(database, trial.id)).slice(0, 1));
-    const result = await keepFind(find, this.#item, { ...this.#context, shrinkMs, shouldShrink });
-    this.results.push(result);
-    this.counts[isKnown(result.symptoms) ? 'known' : 'new']++;
-    // Later finds of this kind get no result, so an excuse must hold for all that their summaries list.
-    const standsForItsKind = !known?.expectsAny || isKnown(find.fingerprints);
-    if (isKnown(result.symptoms) && standsForItsKind) this.#knownKinds.add(kindOfFind(find));
+    this.counts[this.#newGroups.has(group) ? 'new' : 'known']++;
+  }
+
+  /** Shrinking follows the first anomaly. If that is known, it would lose a new one behind it. */
+  async #shrinkIfNew(kept: KeptFind): Promise<KeptFind> {
+    const { store: database, parts } = this.#context;
+    const { find, trial } = kept;
+    if (this.#isKnown(symptomsOf(loadTrialData(database, trial.id)).slice(0, 1))) return kept;
+    const options = { ...this.#context, definitions: parts.main.target.definitions, shrinkMs: this.#shrinkMs(find) };
+    // The violation stands even if shrinking fails.
+    return shrinkFind(kept, specOf(find, parts), options).catch(() => kept);
+  }
+
+  #isKnown(symptoms: readonly Fingerprint[] = []): boolean {
+    return this.#context.known?.isKnown(symptoms, this.#item.system) ?? false;
+  }
+
+  #isExpected(symptoms: readonly Fingerprint[] = []): boolean {
+    return this.#context.known?.excuses(symptoms, this.#item.system) ?? false;
   }
 }
 
 /** Tells finds apart by their summaries alone, without their records. `tested[0]` is the workload. */
 const kindOfFind = ({ fingerprints, symptoms = [], tested }: TrialSummary): string =>
-  JSON.stringify([tested[0], (fingerprints?.map(({ id }) => id) ?? symptoms).toSorted()]);
+  JSON.stringify([
+    tested[0],
+    (fingerprints?.map(({ id, possibleIds }) => `${id} ${possibleIds}`) ?? symptoms).toSorted(),
+  ]);
 
-export async function keepFind(
-  find: TrialSummary,
-  item: HuntItem,
-  context: ItemContext & KeepOptions,
-): Promise<ItemResult> {
-  const { seed, outcome, summary } = find;
+/** For a trial that belongs to no group, such as a broken one. */
+export async function keepFind(find: TrialSummary, item: HuntItem, context: KeepContext): Promise<ItemResult> {
   context.onProgress(`keeping ${formatTrialName(find)}`);
-  const { kept, error } = await keepFinds([find], context);
-  const [keptFind] = kept;
+  return describeFind(find, await tryStoreFind(find, context), item, context);
+}
+
+function describeFind(
+  find: TrialSummary,
+  keptFind: KeptFind | Error,
+  item: HuntItem,
+  context: KeepContext,
+): ItemResult {
+  const { seed, outcome, summary } = find;
   // Planning trials all have the same seed, on every shard, so their ids need the hunt's seed and a number.
   const number = [...context.tally.finds.keys()].indexOf(find) + 1;
   const names = {
@@ -91,16 +125,12 @@ export async function keepFind(
     title: `found by hunting, ${formatTrialName(find)}`,
     again: formatSeedRerun(huntPartOf(context.parts, find), item.seed, seed),
   };
-  if (keptFind === undefined) {
-    if (error instanceof NotRepeatable) throw error;
+  if (keptFind instanceof Error) {
+    if (keptFind instanceof NotRepeatable) throw keptFind;
     // The failure is reported even though its trial could not be stored.
     const fingerprint = fingerprintOfReason(outcome, because('other', { cause: summary }), item.system);
     return {
-      ...buildBareResult(
-        item,
-        outcome,
-        `${summary} (no record: ${error?.message ?? 'it was too large, or one of many'})`,
-      ),
+      ...buildBareResult(item, outcome, `${summary} (no record: ${keptFind.message})`),
       ...names,
       seed,
       fingerprint,

@@ -1,7 +1,6 @@
 /**
- * Runs the hunt of a nightly run: random trials for the rest of the budget. Each violation (a "find") is stored as soon
- * as it appears, and shrunk if it is new. The hunt ends early after `item.finds` new failures; those known from earlier
- * runs do not count.
+ * Runs the hunt of a nightly run: random trials for the rest of the budget. It ends early after `item.finds` different
+ * new failures; those known from earlier runs do not count.
  */
 
 import { NO_PEER_CONNECTED } from '../../../history/reasons/peers.ts';
@@ -13,8 +12,8 @@ import { pluralize } from '../../../runtime/text.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { runHunt } from '../../hunt/driver.ts';
+import { canBeKept } from '../../hunt/finds/kept-find.ts';
 import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
-import { canBeKept } from '../../hunt/keep-finds.ts';
 import { describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
 import { computeSiteCoverage, describeSiteCoverage, ONLY_APPENDS_WARNING } from '../../hunt/servers/site-coverage.ts';
@@ -68,12 +67,10 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     ...(planned.onProcesses && { onProcesses: { ...planned.onProcesses, examines } }),
   };
   const keepContext = { ...context, parts, tally, signal: shrinkingEnds };
-  const finds = new HuntFinds(item, keepContext);
   const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
   const shrinkRoomMs = (): number =>
     shrinkingEnds.aborted ? 0 : Math.max(leftMs(), context.limitMs - context.budgetMs);
-  const keep = (find: TrialSummary): Promise<void> => finds.add(find, Math.min(shrinkMs(find), shrinkRoomMs()));
-  const wantsMore = (): boolean => finds.counts.new < item.finds;
+  const finds = new HuntFinds(item, keepContext, (find) => Math.min(shrinkMs(find), shrinkRoomMs()));
   let mainSeedCount = 1;
   await runHunt(parts, {
     from: item.seed,
@@ -86,11 +83,8 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
       const limitMs = slowPlanOf(hunt) ? undefined : () => leftMs() + HANG_LIMIT_MS;
       return context.createExecutor?.(hunt) ?? createLocalExecutor(hunt, runner, limitMs);
     },
-    endsAt: (find) => !finds.looksKnown(find),
-    async afterFind() {
-      for (const find of [...tally.finds.keys()].filter(isCounted)) if (wantsMore()) await keep(find);
-      return wantsMore();
-    },
+    keepGoing: true,
+    followUp: finds.keeper,
     onTrial({ seed, world }) {
       if (world === parts.main.world) mainSeedCount = Math.max(mainSeedCount, seed + 1 - item.seed);
     },
@@ -99,12 +93,14 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
         `${pluralize(tally.trials, 'seed')}, ${pluralize(finds.counts.new, 'new find')}${describeUntested(part, tally)}`,
       ),
   });
-  // Auxiliary trials, such as those of planning, may have found violations too.
-  for (const find of tally.finds.keys()) if (!isCounted(find)) await keep(find);
+  await finds.keeper.catchUp();
   tally.interrupted = context.signal.aborted;
   // Each violation has a result of its own. So the hunt's result is fingerprinted only by a broken or unknown trial, or
   // by a fault that never took effect.
-  const brokenOrUnknown = tally.brokenOrUnknown.toSorted(compareCountedFirst);
+  const brokenOrUnknown = tally.brokenOrUnknown
+    // An experiment may have shown that a find which looked expected is not. That find accounts for its reruns.
+    .filter((trial) => !finds.hasUnexpected || trial.purpose !== 'shrinking')
+    .toSorted(compareCountedFirst);
   const problemTrial = brokenOrUnknown.find(({ outcome }) => outcome === 'broken') ?? brokenOrUnknown[0];
   const conclusiveFinds = [...tally.finds.keys()].filter((find) => !isAlsoVacuous(find));
   const tested = new Set([...tally.tested.keys(), ...conclusiveFinds.flatMap((find) => find.tested)]);
@@ -119,9 +115,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const isVacuous = finds.counts.known > 0 && finds.counts.new === 0 && testedTooLittle && !tally.interrupted;
   const outcome = problemTrial?.outcome ?? (isVacuous ? 'vacuous' : tally.outcome);
   const problemResult =
-    problemTrial === undefined || !canBeKept(problemTrial)
-      ? null
-      : await keepFind(problemTrial, item, { ...keepContext, shrinkMs: 0 });
+    problemTrial === undefined || !canBeKept(problemTrial) ? null : await keepFind(problemTrial, item, keepContext);
   const [untested] = outcome === 'vacuous' ? neverEffective : [];
   const reason =
     problemTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));

@@ -10,10 +10,12 @@ import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
-import { shrinkFind } from '../../hunt/keep-finds.ts';
+import { traitsOf } from '../../../world/traits.ts';
+import { addExperiment, readKeptFind, shrinkFind } from '../../hunt/finds/kept-find.ts';
 import { runWithVacuousRetries } from '../../retry-vacuous.ts';
+import { runExperiment } from '../../shrink/blame/run-experiment.ts';
 import { runsSlowly } from '../../slow-trials.ts';
-import type { TrialEvent } from '../../summary.ts';
+import type { RecordedTrial, TrialEvent } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
 import { fingerprintOfReason, symptomsOf } from '../fingerprint.ts';
 import { buildFailedResult, type ItemContext, type ItemResult } from '../item.ts';
@@ -61,16 +63,17 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
   // To stop shrinking and store the result takes about as long as this trial took to start and end.
   const overheadMs = Math.max(0, wallMs - spec.timeMs);
   const leftMs = Math.min(context.budgetMs, context.limitMs) - wallMs - overheadMs;
-  const shrinkMs = Math.min(runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick, leftMs);
-  const find = { find: trial, trial: trial.stored, isReproduced: true };
   const hardEnd = abortAfter(context.limitMs - wallMs - overheadMs, signal);
-  const shrinking = { ...context, tally: new Tally(), shrinkMs, signal: hardEnd };
-  // The violation stands even if shrinking fails. The run then lists it as not shrunk.
-  const shrunk =
-    trial.outcome === 'violation' && shouldShrink(item, trial.stored.id, context)
-      ? await shrinkFind(find, spec, shrinking).catch(() => null)
-      : null;
-  const result = buildFindResult({ ...item, again: formatRunCommand(spec) }, { ...find, shrunk }, context);
+  const find =
+    trial.outcome === 'violation'
+      ? await examineViolation(item, spec, trial, {
+          ...context,
+          tally: single.tally,
+          budgetMs: leftMs,
+          signal: hardEnd,
+        })
+      : { trial: trial.stored, shrunk: null };
+  const result = buildFindResult({ ...item, again: formatRunCommand(spec) }, find, context);
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
   const doubt = single.tally.doubts[0]?.reasons[0];
   const reservation = doubt
@@ -83,6 +86,38 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
     tested: trial.tested,
     ...(reservation && { reservation }),
   };
+}
+
+/** Finds out which faults a simulated failure needs, since its id depends on that, and shrinks a new failure. */
+async function examineViolation(
+  item: TrialItem,
+  spec: CompleteSpec,
+  trial: RecordedTrial,
+  context: ItemContext & { readonly tally: Tally },
+) {
+  const { store: database, budgetMs } = context;
+  const shrinking = { ...context, tally: new Tally() };
+  const stored = readKeptFind(trial, trial.stored, database);
+  const experiment =
+    stored.isReproduced && shouldExperiment(trial, context)
+      ? await runExperiment(spec, trial, { ...context, examines: context.known?.expectsAny })
+      : undefined;
+  const kept = addExperiment(stored, experiment, database);
+  if (!shouldShrink(item, trial.stored.id, context)) return kept;
+  const shrinkMs = Math.min(
+    runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick,
+    budgetMs - shrinking.tally.effort.wallMs,
+  );
+  // The violation stands even if shrinking fails. The run then lists it as not shrunk.
+  return shrinkFind(kept, spec, { ...shrinking, shrinkMs }).catch(() => kept);
+}
+
+/** A matrix may fail hundreds of times in the same way. */
+function shouldExperiment(trial: RecordedTrial, { store, finished = [] }: ItemContext): boolean {
+  if (!traitsOf(trial).isDeterministic || trial.cause === undefined) return false;
+  const [first] = symptomsOf(loadTrialData(store, trial.stored.id));
+  const likeliestIds = [first?.id, first?.possibleIds?.[0]];
+  return !finished.some(({ symptoms = [] }) => symptoms.some(({ id }) => likeliestIds.includes(id)));
 }
 
 /** Only the first trial with a new failure is shrunk. A matrix with a number of `seeds` runs just those trials. */

@@ -32,7 +32,7 @@ export function examineTrial(tested: WithDefinitions, data: TrialData): Symptom[
     ({ anomaly, identity }, rank) =>
       rank === 0 || standsAlone(identity) || !(hasStaleRead && isExplainedByStaleRead(anomaly, operations)),
   );
-  const context = buildFingerprintContext(data);
+  const context = buildFingerprintContext(data, identified);
   const symptoms = symptomsOf(data, identified).map((fingerprint, rank) => {
     const first = identified.find((one) => fingerprintOfAnomaly(one, context).id === fingerprint.id);
     const headline = first && rank > 0 && isLoss(first.identity) && summarizeAnomaly(data, first.anomaly).sentence;

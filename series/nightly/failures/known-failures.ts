@@ -32,6 +32,8 @@ interface TrackedFailure {
    * `new`: first seen in this run. `open`: seen earlier, or listed in the configuration. `gone`: no longer reproduces.
    */
   state: 'new' | 'open' | 'gone';
+  /** The first cause that an experiment has shown for it. */
+  cause?: string | undefined;
 }
 
 export class KnownFailures {
@@ -56,6 +58,7 @@ export class KnownFailures {
         fingerprint,
         symptoms,
         state: isGone ? 'gone' : 'open',
+        cause: [fingerprint, ...collectSymptoms(history)].find(({ cause }) => cause)?.cause,
       });
     }
   }
@@ -74,11 +77,11 @@ export class KnownFailures {
 
   /** Tells whether a run shows only expected failures. Undefined if there are none. */
   createExcuseTest(system: string): ((run: TrialSummary) => boolean) | undefined {
-    return this.expectsAny ? ({ fingerprints = [] }) => this.#excuses(fingerprints, system) : undefined;
+    return this.expectsAny ? ({ fingerprints = [] }) => this.excuses(fingerprints, system) : undefined;
   }
 
   /** Whether expected failures own all these symptoms. False for a trial that was not examined, and so has none. */
-  #excuses(symptoms: readonly Fingerprint[], system: string): boolean {
+  excuses(symptoms: readonly Fingerprint[], system: string): boolean {
     const primary = this.#findPrimarySymptom(symptoms, system);
     return primary !== undefined && this.#isExpected(this.#findOwner(primary, system), primary);
   }
@@ -118,10 +121,11 @@ export class KnownFailures {
       this.#expected.has(replayOf) ||
       standsAlone(primary) ||
       standsAlone(this.#failures.get(replayOf)?.fingerprint) ||
-      this.#excuses(symptoms, system)
+      this.excuses(symptoms, system)
         ? undefined
         : this.#failures.get(replayOf);
     const failure = replayed ?? this.#findOwner(primary, system) ?? this.#addFailure(primary);
+    failure.cause ??= primary.cause;
     const isExpected = this.#isExpected(failure, primary);
     // A failure that an earlier run left open gains symptoms only from its own replays.
     const mayGainSymptoms = !isExpected && (failure === replayed || failure.state !== 'open');
@@ -165,7 +169,9 @@ export class KnownFailures {
 
   /** Prefers a failure that is expected, then one that is not gone, and then the one named after the symptom. */
   #findOwner(symptom: Fingerprint, system: string): TrackedFailure | undefined {
-    const all = [...this.#failures.values()].filter(({ symptoms }) => includesSymptom(symptoms, symptom, system));
+    const all = [...this.#failures.values()].filter(
+      (failure) => includesSymptom(failure.symptoms, symptom, system) && !this.#hasOtherCause(failure, symptom),
+    );
     const present = all.filter(({ state }) => state !== 'gone');
     const expected = all.filter((failure) => this.#isExpected(failure, symptom));
     const owners = [expected, present].find(({ length }) => length > 0) ?? all;
@@ -174,6 +180,12 @@ export class KnownFailures {
       owners.find(({ id }) => includesSymptom([id], symptom, system)) ??
       owners[0]
     );
+  }
+
+  /** A failure whose id names no cause stands for only one bug, unless the configuration has that id. */
+  #hasOtherCause({ id, cause }: TrackedFailure, symptom: Fingerprint): boolean {
+    const differs = cause !== undefined && symptom.cause !== undefined && cause !== symptom.cause;
+    return differs && id !== symptom.id && !this.#configured.has(id);
   }
 
   #addFailure(fingerprint: Fingerprint): TrackedFailure {

@@ -7,10 +7,13 @@
  * changes the nightly run's outcome: an inconclusive replay leaves the failure open, and says why.
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import type { NightlyItem, Replay } from '../../../history/store/nightly-run.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
+import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
+import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { type FailureHistory, isCommit, rankExamples } from '../../../reports/nightly/failure-history.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { truncate } from '../../../runtime/text.ts';
@@ -18,8 +21,10 @@ import { type LoadedTrial, loadTrial } from '../../../trial/project/recorded.ts'
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { storeKeyOf } from '../../../trial/spec/store-key.ts';
+import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { describeOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
+import { reviseStoredTrial } from '../../confirm/revise.ts';
 import { planTries } from '../../repro/certainty.ts';
 import { countCellFailures } from '../../repro/nightly-output.ts';
 import { readRecordedFailure } from '../../repro/recorded-failure.ts';
@@ -102,6 +107,14 @@ const hasOnlyWrongAnswers = ({
   reasons.every(({ code }) => code !== 'also-broken' && code !== 'ended-early') &&
   symptoms.every((symptom) => symptom.startsWith('linearizability'));
 
+/** A replay of the same spec needs the same faults, and so keeps the failure's id without another experiment. */
+function inheritBlame(database: ResultsDatabase, recorded: TrialRow, replayId: string): void {
+  const { blame } = parseStoredVerdict(recorded);
+  const scheduleOf = ({ spec }: TrialRow): unknown => Object(spec).schedule;
+  if (blame && isDeepStrictEqual(scheduleOf(recorded), scheduleOf(database.getTrial(replayId))))
+    reviseStoredTrial(database, replayId, { blame });
+}
+
 async function replayExample(
   history: FailureHistory,
   { finder, trial, changes, spec }: FailureExample,
@@ -147,6 +160,7 @@ async function replayExample(
     const labels = { other: 0, at: Date.now(), commit, oracle: describeOracle(failure.oracle) };
     if (isSame && updatedRate?.same)
       saveReproCount(database.directory, decisiveRun.stored.id, { ...updatedRate, ...labels });
+    if (isSame) inheritBlame(database, trial, decisiveRun.stored.id);
     const names = { id: `replay/${history.fingerprint.id}`, title: `replay of ${finder.id}`, again: null };
     const result = { ...exportTrialResult(names, decisiveRun.stored, context), tested: decisiveRun.tested };
     const sentence = isSame ? 'its replay failed' : 'its replay failed in another way';

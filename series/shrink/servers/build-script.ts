@@ -112,10 +112,11 @@ export function useFewerClients(spec: CompleteSpec, calls: readonly FrozenCall[]
  */
 export function varyScript(spec: CompleteSpec, variation: number): CompleteSpec {
   if (variation > 1 && spec.schedule.some(crashPointOf)) return varySpec(spec, variation);
-  const delayNs = SHIFT_NS + (variation - 1) * HEAD_START_NS;
+  const shiftNs = variation * SHIFT_NS;
+  const delayNs = shiftNs + (variation - 1) * HEAD_START_NS;
   return {
     ...spec,
-    script: spec.script?.map((call) => ({ ...call, at: call.at + SHIFT_NS })),
+    script: spec.script?.map((call) => ({ ...call, at: call.at + shiftNs })),
     schedule: spec.schedule.map((fault) => ({ ...fault, at: fault.at + delayNs })),
   };
 }

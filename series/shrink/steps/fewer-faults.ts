@@ -13,7 +13,8 @@ import { type FailingRun, removeChunks } from './step.ts';
 export function* proposeFewerFaults(failing: FailingRun): Iterable<CompleteSpec> {
   const { spec, form } = failing;
   for (const kept of listSubsets(failing)) {
-    yield* buildTrials(failing, kept);
+    // For a slow trial, the experiment has tried no faults at all, and that is not worth many seeds.
+    if (kept.length > 0 || form !== 'load') yield* buildTrials(failing, kept);
     if (form === 'flaky' && kept.length === 0)
       yield* listRetargetedFaults(spec, spec.schedule).map((fault) => trimToFaults(spec, [fault]));
   }

@@ -5,11 +5,12 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
-import { crashesOnly, dropsUnsynced, filtersMessages, findBuiltInFault } from '../../../nemesis/lookup.ts';
+import { crashesOnly, dropsUnsynced, filtersMessages } from '../../../nemesis/lookup.ts';
 import { hopsOf, paramsOf, planFault, withParams } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { endOf, moveStart, roundDurationNs, toPlainCrash, trimToFaults, withSchedule } from '../schedules.ts';
+import { endOf, roundDurationNs, toPlainCrash, trimToFaults, withSchedule } from '../schedules.ts';
+import { replaceKind } from './kinds-of-fault.ts';
 import { resetEach } from './settings.ts';
 import { type FailingRun, removeChunks } from './step.ts';
 
@@ -29,13 +30,9 @@ function softenEachFault(soften: (fault: ScheduledFault, waitedNs: number) => Sc
       .map((schedule) => (form === 'quick' ? { ...spec, schedule } : withSchedule(spec, schedule)));
 }
 
-export const proposeCrashesWithoutLoss = softenEachFault((fault, waitedNs) => {
-  if (!dropsUnsynced(fault)) return [];
-  // A role after the colon stays.
-  const kind = fault.kind.replace(/^[^:]+/, findBuiltInFault(crashesOnly).name);
-  const crash = withParams({ ...fault, kind }, { holdNs: undefined, tearSeed: undefined });
-  return [crashPointOf(crash) ? crash : moveStart(crash, fault.at + waitedNs)];
-});
+export const proposeCrashesWithoutLoss = softenEachFault((fault, waitedNs) =>
+  dropsUnsynced(fault) ? [replaceKind(fault, crashesOnly, waitedNs)] : [],
+);
 
 export const proposeNoCrashPoints = softenEachFault((fault, waitedNs) =>
   crashPointOf(fault) ? [toPlainCrash(fault, fault.at + waitedNs + PAST_CRASH_POINT_NS)] : [],

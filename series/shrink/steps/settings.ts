@@ -52,10 +52,18 @@ export function proposeNoBackgroundFaults({ spec }: FailingRun): CompleteSpec[] 
     .map((simulation) => ({ ...spec, simulation }));
 }
 
+const BACKGROUND_GROUPS = ['network', 'disk', 'process', 'clock'] as const;
+
+export const listBackgroundFaults = ({ simulation }: CompleteSpec) =>
+  BACKGROUND_GROUPS.filter((group) => simulation && !isDeepStrictEqual(simulation[group], FAULT_FREE[group]));
+
+export const proposeFewerBackgroundGroups = ({ spec }: FailingRun): CompleteSpec[] =>
+  spec.simulation ? resetEach(spec.simulation, FAULT_FREE).map((simulation) => ({ ...spec, simulation })) : [];
+
 export function* proposeFewerBackgroundFaults({ spec }: FailingRun): Iterable<CompleteSpec> {
   const { simulation } = spec;
   if (simulation === null) return;
-  for (const group of ['network', 'disk', 'process', 'clock'] as const)
+  for (const group of BACKGROUND_GROUPS)
     for (const settings of resetEach<object>(simulation[group], FAULT_FREE[group]))
       yield { ...spec, simulation: { ...simulation, [group]: settings } };
 }

@@ -8,6 +8,15 @@ import { proposeEndOfProof, proposeFewerOperations, proposeHalves } from './fewe
 import { proposeFewerRounds } from './fewer-rounds.ts';
 import { proposeFirstScripts } from './first-script.ts';
 import {
+  proposeEarlierKills,
+  proposeNoFaults,
+  proposeNoFinalFaults,
+  proposeNoLaterFaults,
+  proposePlainerKinds,
+  proposeWithoutEach,
+  SINGLED_OUT_MAX,
+} from './kinds-of-fault.ts';
+import {
   proposeCrashesWithoutLoss,
   proposeFaultsOnOneNode,
   proposeNamedMessageTypes,
@@ -19,6 +28,7 @@ import {
 import {
   proposeDefaultSettings,
   proposeFewerBackgroundFaults,
+  proposeFewerBackgroundGroups,
   proposeFewerClients,
   proposeFewerKeys,
   proposeFewerNodes,
@@ -27,7 +37,7 @@ import {
 } from './settings.ts';
 import { proposeShorterWaits } from './shorter-waits.ts';
 import { proposePlainData, proposeSimplerShapes } from './simpler-shapes.ts';
-import type { ShrinkStep } from './step.ts';
+import type { ShrinkStep, StepEffort } from './step.ts';
 import { proposeWithoutOneFault, proposeWithoutOutages } from './unneeded-faults.ts';
 
 const step = (name: string, propose: ShrinkStep['propose'], efforts: ShrinkStep['efforts']): ShrinkStep => ({
@@ -43,6 +53,33 @@ const NEARLY_AS_OFTEN = { failures: 5, keeps: 0.85 };
 /** A length or a number of keys usually causes its failure every time. */
 const TWICE = { failures: 2, keeps: 0.85 };
 const MILDER = { load: { limit: 3 }, script: { limit: 3 } };
+
+const simulated = (effort: StepEffort): ShrinkStep['efforts'] => ({ quick: effort, load: effort, script: effort });
+
+/** In the simulator, shrinking begins with an experiment (../blame/). These steps make its trial cheap to rerun. */
+export const REDUCING_STEPS: readonly ShrinkStep[] = [
+  step('no faults', proposeNoFaults, simulated(ONCE)),
+  step('named message types', proposeNamedMessageTypes, { quick: ONCE }),
+  step('fewer rounds', proposeFewerRounds, { load: { limit: 4 } }),
+  step('a script', proposeFirstScripts, { load: { limit: 4 } }),
+  step('no later faults', proposeNoLaterFaults, { load: { limit: 2 } }),
+  step('a script', proposeFirstScripts, { load: ONCE }),
+  step('an earlier end', proposeEarlierEnds, { quick: { limit: 2 }, load: { limit: 2 } }),
+  step('no final faults', proposeNoFinalFaults, simulated(ONCE)),
+  step('no background faults', proposeNoBackgroundFaults, { quick: { limit: 1 } }),
+  step('fewer faults', proposeFewerFaults, { quick: { limit: 12 }, script: { limit: 8 } }),
+  step('a plainer kind of fault', proposePlainerKinds, simulated(ONCE)),
+  step('an earlier kill', proposeEarlierKills, { script: { limit: SINGLED_OUT_MAX } }),
+  step('no crash point', proposeNoCrashPoints, { script: { limit: SINGLED_OUT_MAX } }),
+];
+
+/** The experiment blames the faults that none of these steps can take away, in any of the variations. */
+export const listBlameSteps = (variations: StepEffort): ShrinkStep[] => [
+  step('fewer background faults', proposeFewerBackgroundGroups, simulated(variations)),
+  step('one fault less', proposeWithoutEach, simulated(variations)),
+  step('a plainer kind of fault', proposePlainerKinds, simulated(variations)),
+  step('no crash point', proposeNoCrashPoints, simulated({ ...variations, limit: SINGLED_OUT_MAX })),
+];
 
 export const SHRINK_STEPS: readonly ShrinkStep[] = [
   step('named message types', proposeNamedMessageTypes, { quick: ONCE }),

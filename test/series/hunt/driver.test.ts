@@ -106,11 +106,10 @@ it.each<{
     onProcesses: 1,
   },
   {
-    name: 'resumes after a find',
-    outcomes: { 2: 'violation' },
-    options: { afterFind: async () => true },
-    trials: 20,
-    onProcesses: 1,
+    name: 'ends once its keeper has enough',
+    options: { keepGoing: true, followUp: { backlog: 0, wantsMore: false, catchUp: async () => {} } },
+    trials: 0,
+    onProcesses: 0,
   },
   {
     name: 'only simulates a broken program',

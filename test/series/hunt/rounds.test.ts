@@ -100,7 +100,14 @@ describe('on the built-in cluster', () => {
     const spec = buildSpec(['follower-read']);
     const frozen = freezeRun(spec, await simulateTrial(spec))!;
     const candidates = [
-      ...proposeFewerRounds({ ...frozen, spec, form: 'load', proof: frozen.proofs[0]!, execution: undefined }),
+      ...proposeFewerRounds({
+        ...frozen,
+        spec,
+        form: 'load',
+        proof: frozen.proofs[0]!,
+        execution: undefined,
+        sites: [],
+      }),
     ].map((candidate) => parseSpec(candidate));
     const drawn = candidates.find(({ script }) => script === undefined)!;
     expect(new Set(drawn.schedule.map(({ round }) => round?.number)).size).toBe(1);

@@ -3,6 +3,7 @@ import { judge } from '../../../checker/judge.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { computeFailureId } from '../../../history/reasons/failure-id.ts';
 import type { Fingerprint, NightlyRun } from '../../../history/store/nightly-run.ts';
+import { NO_FAULT_DETAILS } from '../../../history/trial-records.ts';
 import { describeWideExpectations } from '../../../reports/nightly/expected.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
@@ -16,8 +17,15 @@ const STALE = 'w1 w2 r1 r2';
 const LOST = 'w3 w4 r3 r3';
 const SYSTEM = './ordeal.yaml';
 
+interface Circumstances {
+  /** It strikes between the second and the third call. */
+  readonly fault?: string | undefined;
+  /** What an experiment has shown. */
+  readonly needs?: readonly string[] | undefined;
+}
+
 /** "w1" writes 1, "r1" reads it, and "r" finds nothing. A comma begins another key. */
-async function examine(calls: string, storeKey = 'one store') {
+async function examine(calls: string, storeKey = 'one store', { fault, needs }: Circumstances = {}) {
   const operations = calls
     .split(', ')
     .flatMap((ofKey, key) => ofKey.split(' ').map((call) => ({ call, key: `k${key}` })))
@@ -28,7 +36,10 @@ async function examine(calls: string, storeKey = 'one store') {
       return { ...call, ...times, index, process: 0, key, outcome: 'ok', error: null, node: 'n1' };
     });
   const verdict = await judge(operations, { model: 'cas-register' });
-  const data = trialOfHistory('', operations, verdict, { storeKey }, []);
+  const blame = needs && { blame: { needs: needs.map((kind) => ({ kind })), runs: 1 } };
+  const struck = { ...NO_FAULT_DETAILS, index: 0, targets: ['n1'], startedAt: 3.2, endedAt: 3.8, tookEffect: true };
+  const faults = fault ? [{ ...struck, kind: fault }] : [];
+  const data = { ...trialOfHistory('', operations, { ...verdict, ...blame }, { storeKey }, []), faults };
   const fingerprints = listAllFingerprints({}, { ...data, trial: { ...data.trial, system: SYSTEM } });
   const signature = { oracle: oracleOf(verdict), symptoms: listSymptoms(identifyAnomalies(data)) };
   return { ...signature, fingerprints, id: fingerprints[0]!.id };
@@ -71,4 +82,35 @@ it.each([STALE, LOST])('an earlier id still excuses %s, and its replacement take
   const second = runNight(fingerprints, [id], [first]);
   expect(describeWideExpectations(second)).toEqual([]);
   expect(buildFailureHistories([first, second])).toMatchObject([{ fingerprint: { id }, occurrences: { length: 2 } }]);
+});
+
+it.each([
+  { expected: ['power'], fault: 'power', needs: ['power', 'kill'], isExpected: true },
+  { expected: ['power'], fault: 'power', isExpected: true },
+  { expected: ['power'], fault: 'power', needs: ['kill'] },
+  { expected: ['power'], fault: 'kill' },
+  { expected: ['kill'], fault: 'power', isExpected: true },
+  { expected: ['kill'], fault: 'power', needs: ['power'] },
+  { expected: ['kill'], fault: 'kill', needs: [] },
+  { expected: ['kill'] },
+  { expected: [], fault: 'kill' },
+  { expected: ['partition'], fault: 'pause', needs: ['pause'], isExpected: true },
+])('expecting a loss that needs $expected, one at $fault that needs $needs is excused: $isExpected', async (given) => {
+  const { id } = await examine(LOST, undefined, { needs: given.expected });
+  const { fingerprints } = await examine(LOST, undefined, given);
+  expect(runNight(fingerprints, [id]).items[0]?.isExpected).toBe(given.isExpected);
+});
+
+it.each(['kill', 'power'])('the id that 0.4.0 gave every loss still excuses one that needs %s', async (kind) => {
+  const { id, fingerprints } = await examine(LOST, undefined, { needs: [kind] });
+  const night = runNight(fingerprints, [computeFailureId('violation', 'one store', ['linearizability', 'write-lost'])]);
+  expect(describeWideExpectations(night)).toEqual([expect.stringContaining(`replace it with ${id}`)]);
+});
+
+it('a failure keeps its id once its cause is known, and another cause is another failure', async () => {
+  const nights: NightlyRun[] = [];
+  for (const needs of [undefined, ['kill'], ['partition'], ['kill']])
+    nights.push(runNight((await examine(STALE, undefined, { needs })).fingerprints, [], nights));
+  const ids = nights.map(({ items }) => items[0]?.fingerprint?.id);
+  expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 2, 0]);
 });

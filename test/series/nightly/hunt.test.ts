@@ -9,7 +9,7 @@ import { planNightlyRun } from '../../../series/nightly/plan.ts';
 import type { HuntItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
-import { buildSummary, scriptRunner } from '../summaries.ts';
+import { buildSummary, OUTAGE, scriptRunner } from '../summaries.ts';
 import { buildItem, buildNightlyRun } from './records.ts';
 
 const plan = planNightlyRun(parseConfig('budget: 10m\nworkload: register\nhunt: { finds: 2 }', 'a test'), {
@@ -19,15 +19,26 @@ const plan = planNightlyRun(parseConfig('budget: 10m\nworkload: register\nhunt: 
 const planned = { ...(plan.items.at(-1) as HuntItem), seed: 0 };
 
 /** The seeds have these outcomes, and then the hunters take no more. */
-function huntThrough(outcomes: TrialOutcome[], known = new KnownFailures(), asked: string[] = []) {
+function huntThrough(outcomes: (TrialOutcome | 'outage')[], known = new KnownFailures(), asked: string[] = []) {
+  const outageSeed = outcomes.indexOf('outage');
   return withScratchDatabase((store) => {
     const runner = scriptRunner((spec, { purpose }) =>
-      purpose === 'recording' ? storeScriptedTrial(spec, 'wrong', { store }) : buildSummary('pass'),
+      purpose === 'recording'
+        ? storeScriptedTrial(spec, spec.seed === outageSeed ? 'late' : 'wrong', { store })
+        : buildSummary('pass'),
     );
     const hunters = (): SeedExecutor => ({
       seedsPerJob: 1,
       capacity: () => Math.min(1, outcomes.length),
-      run: async ({ from }) => [buildSummary(outcomes.shift()!, { seed: from, world: 'simulator', operations: 10 })],
+      async run({ from }) {
+        const outcome = outcomes.shift()!;
+        const fields = { seed: from, world: 'simulator', operations: 10 } as const;
+        return [
+          outcome === 'outage'
+            ? buildSummary('violation', { ...fields, oracle: OUTAGE })
+            : buildSummary(outcome, fields),
+        ];
+      },
     });
     return runHuntItem(
       { ...planned, asked },
@@ -46,8 +57,8 @@ function huntThrough(outcomes: TrialOutcome[], known = new KnownFailures(), aske
   });
 }
 
-it('a night’s hunt ends after the configured number of new finds, and counts their operations once', async () => {
-  expect(await huntThrough(['violation', 'pass', 'violation', 'violation'])).toMatchObject([
+it('a night’s hunt lists a failure once, ends after the configured number of different ones, and counts their operations once', async () => {
+  expect(await huntThrough(['violation', 'violation', 'outage', 'violation'])).toMatchObject([
     {
       id: 'hunt',
       outcome: 'violation',

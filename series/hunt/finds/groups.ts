@@ -1,0 +1,56 @@
+/**
+ * Sorts a hunt's violations into groups that probably have one bug each: the same symptom, with the same cause. This
+ * is likeness, so it only decides what is stored and listed. Excusing a failure takes its id.
+ */
+
+import { type CauseEvidence, restartsNodes } from '../../identity/cause.ts';
+import { isLoss, isOutOfOrder, STALE_OR_LOST } from '../../identity/identity.ts';
+import type { TrialSummary } from '../../summary.ts';
+import type { KeptFind } from './kept-find.ts';
+
+export interface Symptom {
+  readonly identity: string;
+  readonly cause: CauseEvidence | undefined;
+}
+
+export interface FindGroup {
+  symptom: Symptom;
+  readonly finds: TrialSummary[];
+  /** Null if none of them could be stored. */
+  example: KeptFind | null;
+  /** Set while the failure has shown only beside another, with which the example's report opens. */
+  besideSentence?: string | undefined;
+}
+
+export const symptomOf = ({ symptoms, oracle, cause }: TrialSummary): Symptom => ({
+  identity: symptoms?.[0] ?? JSON.stringify(oracle),
+  cause,
+});
+
+/** Prefers a group with the likeliest cause. With `isStrict`, a loss across a restart joins no other. */
+export function findGroup(groups: readonly FindGroup[], symptom: Symptom, isStrict = false): FindGroup | undefined {
+  const { identity, cause } = symptom;
+  const alike = groups.filter((group) => hasIdentity(group, identity));
+  const likeliest = alike.find(({ symptom: other }) => !cause || !other.cause || other.cause.cause === cause.cause);
+  if (likeliest !== undefined || (isStrict && isLossAcrossRestart(symptom))) return likeliest;
+  // A group without a proved cause may have the one that a later find shows.
+  return (
+    alike.find(({ symptom: other }) => allows(cause, other.cause)) ??
+    alike.find(({ symptom: other }) => !isLossAcrossRestart(other) && allows(other.cause, cause))
+  );
+}
+
+/** Storage engines have many different bugs with this one symptom. */
+const isLossAcrossRestart = ({ identity, cause }: Symptom): boolean =>
+  isLoss(identity) && cause !== undefined && restartsNodes(cause.cause);
+
+const allows = (evidence: CauseEvidence | undefined, other: CauseEvidence | undefined): boolean =>
+  other !== undefined && evidence?.possible.includes(other.cause) === true;
+
+/** A crash gets its native stack only when it is stored, so the identity of the first find's summary counts too. */
+function hasIdentity({ symptom, finds: [first], besideSentence }: FindGroup, identity: string): boolean {
+  const summarized = first && besideSentence === undefined ? symptomOf(first) : symptom;
+  if (identity === symptom.identity || identity === summarized.identity) return true;
+  if (isLoss(symptom.identity)) return isLoss(identity) || identity === STALE_OR_LOST;
+  return isOutOfOrder(identity) && isOutOfOrder(symptom.identity);
+}

@@ -1,0 +1,110 @@
+/**
+ * The cause of a failure: the harshest class of fault that it needs. It tells two bugs with the same wrong answer
+ * apart, such as a write that a power cut loses and one that a kill loses. The classes are wide, because a bug that
+ * needs an election shows after a partition on one night, and after a pause on the next.
+ *
+ * Only an experiment proves a cause (shrink/blame/). Without one, the record tells which causes are possible.
+ */
+
+import type { Anomaly, Blame } from '../../checker/verdict.ts';
+import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
+import { findFaultsDuring, showsNoEffect } from '../../diagnosis/faults/nearby.ts';
+import { isStall } from '../../diagnosis/faults/periods.ts';
+import { isSimulatedCrash } from '../../diagnosis/faults/restarts.ts';
+import type { TrialRecord } from '../../diagnosis/record.ts';
+import { endTimeOf } from '../../history/operation.ts';
+import { faultTraits } from '../../nemesis/lookup.ts';
+import type { FaultTraits } from '../../nemesis/traits.ts';
+import type { Oracle } from '../../trial/verdict/oracle.ts';
+import { type IdentifiedAnomaly, isLoss } from './identity.ts';
+
+/**
+ * From mild to harsh. Ids hash these names, so they must not change. A "disruption" leaves every node's memory and
+ * files as they are: a partition, a pause, a delay. Custom faults count as such too.
+ */
+const CAUSES = ['none', 'disruption', 'clock', 'membership', 'clean-stop', 'kill', 'power', 'disk'] as const;
+export type Cause = (typeof CAUSES)[number];
+
+/** The simulator's own faults, by their names in a verdict's `blame`. Its disks are only slow. */
+const BACKGROUND_CAUSES: { readonly [kind: string]: Cause } = {
+  'background:process': 'kill',
+  'background:clock': 'clock',
+};
+
+export const compareCauses = (a: Cause, b: Cause): number => CAUSES.indexOf(a) - CAUSES.indexOf(b);
+const sortHarshestFirst = (causes: readonly Cause[]): Cause[] => [...new Set(causes)].sort(compareCauses).reverse();
+export const restartsNodes = (cause: Cause): boolean => compareCauses(cause, 'clean-stop') >= 0;
+
+/** A crash and a broken invariant name their place in the code, which tells bugs apart better than a fault does. */
+export const isToldApartByCause = (failed: Pick<Oracle, 'violation'> | null): boolean =>
+  failed?.violation === 'linearizability' || failed?.violation === 'liveness';
+
+function classifyTraits({ files, processes, letsClose, members, shiftsClocks }: FaultTraits): Cause {
+  // A store also compacts its files by itself.
+  if (files === 'compacted') return 'none';
+  if (files !== null) return files === 'unsynced-lost' ? 'power' : 'disk';
+  if (letsClose) return 'clean-stop';
+  if (processes === 'crashed') return 'kill';
+  if (members !== null) return 'membership';
+  return shiftsClocks ? 'clock' : 'disruption';
+}
+
+export const causeOfKind = (kind: string): Cause => BACKGROUND_CAUSES[kind] ?? classifyTraits(faultTraits(kind));
+
+export const causeOfBlame = ({ needs }: Pick<Blame, 'needs'>): Cause =>
+  sortHarshestFirst(needs.map(({ kind }) => causeOfKind(kind)))[0] ?? 'none';
+
+/** What a trial shows about the cause of one of its symptoms. */
+export interface CauseEvidence {
+  readonly isProved: boolean;
+  /** If it is not proved: that of the harshest fault during the anomaly. */
+  readonly cause: Cause;
+  /** Includes `cause`. */
+  readonly possible: readonly Cause[];
+}
+
+export const proveCause = (cause: Cause): CauseEvidence => ({ isProved: true, cause, possible: [cause] });
+
+/** `identified` has all the trial's anomalies. Undefined for a symptom that is not told apart by its cause. */
+export function findCause(
+  record: TrialRecord,
+  identified: readonly IdentifiedAnomaly[],
+  identity = identified[0]?.identity,
+): CauseEvidence | undefined {
+  const alike = identified.filter((one) => one.identity === identity && isToldApartByCause(one.anomaly));
+  const each = alike.map(({ anomaly }) => readCause(record, anomaly)).sort((a, b) => compareCauses(a.cause, b.cause));
+  const [mildest] = each;
+  if (mildest === undefined) return undefined;
+  // A power cut cannot excuse the trial's losses if one of them came with only a kill.
+  const possible = isLoss(identity) ? mildest.possible : sortHarshestFirst(each.flatMap((one) => one.possible));
+  const { blame } = record.verdict;
+  const isBlamed = blame && (identity === identified[0]?.identity || possible.includes(causeOfBlame(blame)));
+  return isBlamed ? proveCause(causeOfBlame(blame)) : { ...mildest, possible };
+}
+
+/** Goes by the faults between the contradicted operation and the impossible answer. */
+function readCause(record: TrialRecord, anomaly: Anomaly): CauseEvidence {
+  const [from, to] = findInterval(record, anomaly);
+  const during = findFaultsDuring(diagnose(record).periods, from, to)
+    .filter((period) => !showsNoEffect(period) && !isStall(period))
+    .map(({ traits }) => classifyTraits(traits));
+  if (record.nodeEvents.some((event) => isSimulatedCrash(event) && event.at >= from && event.at <= to))
+    during.push('kill');
+  const [cause = 'none'] = sortHarshestFirst(during);
+  // A restart does all that a kill does. In a cluster it also makes the others go on without the node.
+  const implied: Cause[] = restartsNodes(cause) ? ['kill'] : ['none'];
+  if (cause !== 'none' && record.trial.nodes.length > 1) implied.push('disruption');
+  const isRelevant = (other: Cause): boolean => restartsNodes(other) || !restartsNodes(cause);
+  return { isProved: false, cause, possible: sortHarshestFirst([...during.filter(isRelevant), ...implied]) };
+}
+
+/** Any earlier fault may have caused an outage, or an answer that is wrong by itself. */
+function findInterval(record: TrialRecord, anomaly: Anomaly): [from: number, to: number] {
+  const { missing, witnesses, core } = diagnoseAnomaly(record, anomaly);
+  if (missing) return [missing.write.invokedAt, missing.read ? endTimeOf(missing.read) : Infinity];
+  const proof = witnesses?.contradicted ? [witnesses.contradicted, witnesses.impossible] : core;
+  return [
+    proof.length < 2 ? 0 : proof.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity),
+    proof.reduce((last, operation) => Math.max(last, endTimeOf(operation)), anomaly.at),
+  ];
+}

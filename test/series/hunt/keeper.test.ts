@@ -1,0 +1,80 @@
+import { expect, it } from 'vitest';
+import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
+import { runHunt } from '../../../series/hunt/driver.ts';
+import { FindKeeper } from '../../../series/hunt/finds/keeper.ts';
+import { createHostedHunt } from '../../../series/hunt/hunt.ts';
+import { NotRepeatable } from '../../../series/hunt/worlds.ts';
+import { type Cause, proveCause } from '../../../series/identity/cause.ts';
+import type { TrialSummary } from '../../../series/summary.ts';
+import { Tally } from '../../../series/tally.ts';
+import { storeScriptedTrial } from '../scripted-trial.ts';
+import { buildSummary, scriptRunner } from '../summaries.ts';
+
+const LOST = 'linearizability: write-lost';
+
+/** Hunts one seed for each find. No time is left for experiments, and each recording has the trace "same". */
+function huntAndKeep(finds: Partial<TrialSummary>[], interruptsAt = Infinity) {
+  return withScratchDatabase(async (store) => {
+    const events: string[] = [];
+    const runner = scriptRunner(async (spec) => {
+      events.push(`store ${spec.seed}`);
+      return { ...(await storeScriptedTrial(spec, 'wrong', { store })), traceHash: 'same' };
+    });
+    const interruption = new AbortController();
+    const shared = { tally: new Tally(), signal: interruption.signal };
+    const parts = { main: createHostedHunt({ workload: 'register' }, [], 100) };
+    const keeper = new FindKeeper({ ...shared, parts, store, runner, cutoff: AbortSignal.abort() });
+    async function run({ from: seed }: { from: number }) {
+      events.push(`run ${seed}`);
+      if (seed === interruptsAt) interruption.abort();
+      const fields = { seed, world: 'simulator', traceHash: 'same', symptoms: [LOST] } as const;
+      return [buildSummary('violation', { ...fields, ...finds[seed] })];
+    }
+    const createExecutor = () => ({ seedsPerJob: 1, capacity: () => 1, run });
+    await runHunt(parts, {
+      ...shared,
+      from: 0,
+      seedsMax: finds.length,
+      keepGoing: true,
+      followUp: keeper,
+      createExecutor,
+    });
+    await keeper.catchUp();
+    const groups = keeper.groups.map((group) => ({ example: group.example?.find.seed, count: group.finds.length }));
+    return { events, groups, errors: keeper.errors };
+  });
+}
+
+const needing = (cause: Cause) => ({ cause: proveCause(cause) });
+
+it('stores the first find of each group when it appears, and counts the others', async () => {
+  expect(await huntAndKeep([needing('power'), needing('power'), needing('kill'), needing('power')])).toEqual({
+    events: ['run 0', 'store 0', 'run 1', 'run 2', 'store 2', 'run 3'],
+    groups: [
+      { example: 0, count: 3 },
+      { example: 2, count: 1 },
+    ],
+    errors: [],
+  });
+});
+
+it('stores a find that came with the interruption', async () => {
+  const { events } = await huntAndKeep([needing('power'), needing('kill'), needing('disk')], 1);
+  expect(events).toEqual(['run 0', 'store 0', 'run 1', 'store 1']);
+});
+
+it('prefers a seed to a planning trial as the example', async () => {
+  expect((await huntAndKeep([{ purpose: 'planning' }, {}, {}])).groups).toEqual([{ example: 1, count: 3 }]);
+});
+
+it('lists a crash that only comes beside another failure', async () => {
+  const { groups } = await huntAndKeep([{}, { symptoms: [LOST, 'crash: assertion'] }]);
+  expect(groups.map(({ example }) => example)).toEqual([0, 1]);
+});
+
+it('stores a later find if the first does not repeat or has no record', async () => {
+  expect(await huntAndKeep([{ traceHash: 'other' }, { world: 'processes' }, {}])).toMatchObject({
+    groups: [{ example: 2, count: 3 }],
+    errors: [expect.any(NotRepeatable)],
+  });
+});
