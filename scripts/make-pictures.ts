@@ -38,7 +38,7 @@ const PICTURES: readonly Picture[] = [
       'run --system postgres --workload list-append --faults none --time 4s --set isolation=repeatable-read --expect serializable',
   },
   { file: 'raft.png', command: 'hunt --system ./raft.js' },
-  { file: 'tutorial.png', command: 'hunt --system ./system.mjs --faults kill --no-shrink' },
+  { file: 'tutorial.png', command: 'hunt --system ./system.mjs --world processes --faults kill --no-shrink' },
   // This one needs etcd 3.4.16 first on the PATH.
   { file: 'value-path.png', command: 'run --spec etcd-lost-write.json', height: 900, part: '#events > .sequence' },
   { file: 'comparison.png', command: 'compare redis redis:wait=1 etcd raft --workload set', height: 1240 },

@@ -187,11 +187,18 @@ function formatLogsCommand(summary: ReproSummary): string | null {
 }
 
 /** The anomaly's sentence, or why the reruns proved nothing, or how sure it is that the failure is gone. */
-function explainOutcome({ recurrence, decisiveRun, sentence, title, outcome }: ReproSummary): string | undefined {
+function explainOutcome({
+  recurrence,
+  decisiveRun,
+  sentence,
+  title,
+  outcome,
+  flags,
+}: ReproSummary): string | undefined {
   if (isCleanButUndecided(recurrence)) return UNCHANGED_CODE_ADVICE;
   if (decisiveRun === undefined) return outcome === 'pass' || outcome === 'vacuous' ? recurrence?.why : undefined;
-  // The headline has the name already, unless this is another anomaly.
-  const name = decisiveRun.title === title ? undefined : decisiveRun.title;
+  // The headline has the name already, unless this is another anomaly. A verbose sentence begins with it.
+  const name = decisiveRun.title === title || (flags.verbose && sentence) ? undefined : decisiveRun.title;
   const failure = describeFailure({ title: name, summary: sentence ?? decisiveRun.summary });
   return `seed ${decisiveRun.seed}: ${recurrence?.outcome === 'vacuous' ? recurrence.why : failure}`;
 }

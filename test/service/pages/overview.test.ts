@@ -17,7 +17,7 @@ it('the overview lists each failed item once, with or without a fingerprint', as
   const service = await runService(directory);
   onTestFinished(() => stopAndRemove(service));
   const overview = await (await service.ask('/')).text();
-  expect(overview.match(/\b(lost|interrupted)\b/g)).toEqual(['interrupted', 'lost']);
+  expect(overview.match(/\b(lost|interrupted)\b/g)).toEqual(['lost', 'interrupted']);
   expect(overview).toMatch(/<h1>[^.<]*\.<\/h1>/);
   expect(await (await service.ask('/nights')).text()).toMatch(/Lost \(raft\) <span[^>]*>open</);
 });
