@@ -125,3 +125,9 @@ it('a full line counts the entries that it leaves out', () => {
   const run = buildNightlyRun(1, [lost], { unplanned, noHunt: 'no-time' });
   expect(inTerminal(buildNightlyPage(run, []))).toContain('(+1 not shown)');
 });
+
+it('a green run that had no time for the failed check still gives a commit to bisect from', () => {
+  const green = buildNightlyRun(1, [buildItem({ id: 'other', check: 'other' })], { commit: 'aaa' });
+  const [failure] = buildNightlyPage(buildNightlyRun(2, [lost], { commit: 'bbb' }), [green]).failures;
+  expect(failure?.range?.lastPassed?.commit).toBe('aaa');
+});
