@@ -4,19 +4,8 @@
  */
 
 import { createHash } from 'node:crypto';
+import type { CRASH_DIGESTS } from './digest-names.ts';
 import { maskValues, normalizeFrame } from './text.ts';
-
-/** Fields of a crash's reason or anomaly. It has one of the first three, and the last present one decides. */
-export const CRASH_DIGESTS = [
-  // It printed neither a stack nor an error, so unrelated crashes share this digest.
-  'exitDigest',
-  'messageDigest',
-  // Of a stack that it printed, or of an assertion that names its place.
-  'stackDigest',
-  // Of a stack that gdb has read: its innermost function alone, and then its first frames.
-  'functionDigest',
-  'nativeDigest',
-] as const;
 
 export type CrashDigests = { readonly [name in (typeof CRASH_DIGESTS)[number]]?: number };
 

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { CRASH_DIGESTS } from '../crashes/digest.ts';
+import { CRASH_DIGESTS } from '../crashes/digest-names.ts';
 import type { Json } from '../json.ts';
 import { json, someOf } from './fields.ts';
 import { reasonSchema } from './reason.ts';

@@ -6,7 +6,7 @@
 import type { Anomaly } from '../../checker/verdict.ts';
 import { diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import { isWrongAnswer } from '../../diagnosis/stale-answer.ts';
-import { CRASH_DIGESTS } from '../../history/crashes/digest.ts';
+import { CRASH_DIGESTS } from '../../history/crashes/digest-names.ts';
 import type { Json } from '../../history/operation.ts';
 import { truncate } from '../../runtime/text.ts';
 import type { Content } from '../escape.ts';

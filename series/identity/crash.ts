@@ -4,7 +4,8 @@
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
-import { CRASH_DIGESTS, type CrashDigests } from '../../history/crashes/digest.ts';
+import type { CrashDigests } from '../../history/crashes/digest.ts';
+import { CRASH_DIGESTS } from '../../history/crashes/digest-names.ts';
 import { parseLegacyReason } from '../../history/reasons/legacy-sentences.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../history/store/nightly-run.ts';

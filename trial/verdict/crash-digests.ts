@@ -1,7 +1,8 @@
 /** Notes in a verdict what identifies its crashes. The outcome and the anomalies themselves stay as they are. */
 
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
-import { CRASH_DIGESTS, type CrashDigests, computeDigest } from '../../history/crashes/digest.ts';
+import { type CrashDigests, computeDigest } from '../../history/crashes/digest.ts';
+import { CRASH_DIGESTS } from '../../history/crashes/digest-names.ts';
 import { formatCrashText, formatSanitizerText } from '../../history/crashes/text.ts';
 
 export function addCrashDigests(
