@@ -14,13 +14,15 @@ import type { TrialSummary } from './summary.ts';
 export const describeFailure = ({ title, summary }: Pick<TrialSummary, 'title' | 'summary'>): string =>
   title === undefined ? summary : `${title}: ${summary}`;
 
-export function describeStoredResult(data: TrialData): string {
-  const { title, sentence } = summarizeVerdict(data);
+export function describeStoredResult(data: TrialData, omitsBlame = false): string {
+  const { title, sentence } = summarizeVerdict(data, omitsBlame);
   return describeFailure({ title: title ?? undefined, summary: sentence });
 }
 
 export interface ShrunkDescription {
   readonly sentence: string;
+  /** The same without the needed faults. */
+  readonly bareSentence: string;
   /** The numbered steps of its script, if it has one. */
   readonly steps: readonly string[];
   /** The same, abridged for a terminal. */
@@ -38,6 +40,7 @@ export function describeShrunkTrial(database: ResultsDatabase, id: string): Shru
   const data = loadTrialData(database, id);
   return {
     sentence: describeStoredResult(data),
+    bareSentence: describeStoredResult(data, true),
     steps: formatScriptSteps(data),
     briefSteps: formatScriptSteps(data, BRIEF_STEPS_MAX),
     shapeNote: describeShapes(data.verdict, diagnose(data).primary).join(' '),

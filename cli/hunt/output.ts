@@ -236,8 +236,9 @@ function describeGroup(group: FindGroup, result: HuntResult, flags: HuntFlags): 
 function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags): Result {
   const stored = findStored(find, result);
   const shrunk = stored?.shrunk;
+  const whole = shrunk?.sentence ?? (flags.verbose ? stored?.sentence : stored?.shortSentence);
   const sentence =
-    shrunk?.sentence ?? (flags.verbose ? stored?.sentence : stored?.shortSentence) ?? describeFailure(find);
+    (flags.keepGoing && !flags.verbose ? (shrunk ?? stored)?.bareSentence : whole) ?? describeFailure(find);
   const { shapeNote = '' } = shrunk ?? find;
   return {
     headline: `${formatTrialName(find)}: ${sentence}`,

@@ -13,7 +13,8 @@ import { isStall } from '../../diagnosis/faults/periods.ts';
 import { isSimulatedCrash } from '../../diagnosis/faults/restarts.ts';
 import type { TrialRecord } from '../../diagnosis/record.ts';
 import { endTimeOf } from '../../history/operation.ts';
-import { faultTraits } from '../../nemesis/lookup.ts';
+import { reachedSiteOf } from '../../nemesis/crash-point.ts';
+import { compactsLogs, faultTraits } from '../../nemesis/lookup.ts';
 import type { FaultTraits } from '../../nemesis/traits.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { type IdentifiedAnomaly, isLoss } from './identity.ts';
@@ -61,6 +62,8 @@ export interface CauseEvidence {
   readonly cause: Cause;
   /** Includes `cause`. */
   readonly possible: readonly Cause[];
+  /** Whether a fault during the anomaly met code that ordinary calls do not run, such as a checkpoint. No id has this. */
+  readonly isInRareCode?: boolean | undefined;
 }
 
 export const proveCause = (cause: Cause): CauseEvidence => ({ isProved: true, cause, possible: [cause] });
@@ -85,7 +88,8 @@ export function findCause(
 /** Goes by the faults between the contradicted operation and the impossible answer. */
 function readCause(record: TrialRecord, anomaly: Anomaly): CauseEvidence {
   const [from, to] = findInterval(record, anomaly);
-  const during = findFaultsDuring(diagnose(record).periods, from, to)
+  const periods = findFaultsDuring(diagnose(record).periods, from, to);
+  const during = periods
     .filter((period) => !showsNoEffect(period) && !isStall(period))
     .map(({ traits }) => classifyTraits(traits));
   if (record.nodeEvents.some((event) => isSimulatedCrash(event) && event.at >= from && event.at <= to))
@@ -95,8 +99,14 @@ function readCause(record: TrialRecord, anomaly: Anomaly): CauseEvidence {
   const implied: Cause[] = restartsNodes(cause) ? ['kill'] : ['none'];
   if (cause !== 'none' && record.trial.nodes.length > 1) implied.push('disruption');
   const isRelevant = (other: Cause): boolean => restartsNodes(other) || !restartsNodes(cause);
-  return { isProved: false, cause, possible: sortHarshestFirst([...during.filter(isRelevant), ...implied]) };
+  const possible = sortHarshestFirst([...during.filter(isRelevant), ...implied]);
+  const routine = record.verdict.coverage?.sites?.routine ?? [];
+  const isInRareCode = periods.some((period) => compactsLogs(period) || isRareSite(reachedSiteOf(period), routine));
+  return { isProved: false, cause, possible, isInRareCode };
 }
+
+const isRareSite = (site: string | undefined, routine: readonly string[]): boolean =>
+  site !== undefined && !routine.includes(site);
 
 /** Any earlier fault may have caused an outage, or an answer that is wrong by itself. */
 function findInterval(record: TrialRecord, anomaly: Anomaly): [from: number, to: number] {

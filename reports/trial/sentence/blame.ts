@@ -6,7 +6,7 @@ import { findCaseBeforeFaults } from '../../../diagnosis/faults/before-faults.ts
 import { type Need, needsPowerCut } from '../../../diagnosis/faults/needed.ts';
 import { callOfSite, fileOfSite, phaseOfSite, previousCallOfSite } from '../../../history/crash-sites.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { blocksLinks, dropsUnsynced, faultTraits, strikesRepeatedly } from '../../../nemesis/lookup.ts';
+import { blocksLinks, compactsLogs, dropsUnsynced, faultTraits, strikesRepeatedly } from '../../../nemesis/lookup.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { truncateMiddle } from '../../wording.ts';
@@ -62,7 +62,8 @@ function describeNeed({ kind, site }: Need, count: number, isFurther: boolean): 
   if (background !== undefined) return background;
   const [name = kind, role] = truncate(kind, 60).split(':');
   const isPartition = blocksLinks(name) && !strikesRepeatedly(name);
-  const noun = faultTraits(name).words?.noun ?? (isPartition ? name : `${name} fault`);
+  const plainNoun = isPartition ? name : `${name} fault`;
+  const noun = faultTraits(name).words?.noun ?? (compactsLogs(name) ? 'compaction' : plainNoun);
   const one = isFurther ? `another ${noun}` : addArticle(noun);
   const faults = count === 1 ? one : pluralize(count, isFurther ? `more ${noun}` : noun);
   return `${faults}${role === undefined ? '' : ` (${role})`}${site === undefined ? '' : ` at ${describeSite(site)}`}`;

@@ -24,15 +24,21 @@ export interface ShortVerdict {
   readonly sentence: string;
 }
 
-export function summarizeVerdict(data: TrialData): ShortVerdict {
+/** `omitsBlame` is for a list that shows the needed faults separately. */
+export function summarizeVerdict(data: TrialData, omitsBlame = false): ShortVerdict {
   const anomaly = diagnose(data).primary;
   if (anomaly === undefined) return { title: null, sentence: buildHeadedVerdict(data).body };
-  return summarizeAnomaly(data, anomaly);
+  return summarizeAnomaly(data, anomaly, omitsBlame);
 }
 
-export function summarizeAnomaly(data: TrialData, anomaly: Anomaly): ShortVerdict & { readonly title: string } {
+export function summarizeAnomaly(
+  data: TrialData,
+  anomaly: Anomaly,
+  omitsBlame = false,
+): ShortVerdict & { readonly title: string } {
   const context = createSentenceContext(data, anomaly);
-  const sentences = [describeWhatHappened(context), ...describeCrashPlace(data, anomaly), ...describeBlame(context)];
+  const sentences = [describeWhatHappened(context), ...describeCrashPlace(data, anomaly)];
+  if (!omitsBlame || context.blame === undefined) sentences.push(...describeBlame(context));
   return { title: anomalyTitleOf(data, anomaly), sentence: sentences.join(' ') };
 }
 

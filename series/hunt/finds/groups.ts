@@ -30,7 +30,12 @@ export const symptomOf = ({ symptoms, oracle, cause }: TrialSummary): Symptom =>
 /** Prefers a group with the likeliest cause. With `isStrict`, a loss across a restart joins no other. */
 export function findGroup(groups: readonly FindGroup[], symptom: Symptom, isStrict = false): FindGroup | undefined {
   const { identity, cause } = symptom;
-  const alike = groups.filter((group) => hasIdentity(group, identity));
+  const ofIdentity = groups.filter((group) => hasIdentity(group, identity));
+  const inSameCode = ofIdentity.filter((group) => isInSameCode(group, symptom));
+  const alike = [
+    ...inSameCode,
+    ...ofIdentity.filter(({ symptom: other }) => !cause?.isProved || !other.cause?.isProved),
+  ];
   const likeliest = alike.find(({ symptom: other }) => !cause || !other.cause || other.cause.cause === cause.cause);
   if (likeliest !== undefined || (isStrict && isLossAcrossRestart(symptom))) return likeliest;
   // A group without a proved cause may have the one that a later find shows.
@@ -43,6 +48,10 @@ export function findGroup(groups: readonly FindGroup[], symptom: Symptom, isStri
 /** Storage engines have many different bugs with this one symptom. */
 const isLossAcrossRestart = ({ identity, cause }: Symptom): boolean =>
   isLoss(identity) && cause !== undefined && restartsNodes(cause.cause);
+
+/** A kill in a checkpoint and a kill in an append lose writes for different reasons. */
+export const isInSameCode = (group: FindGroup, symptom: Symptom): boolean =>
+  !isLossAcrossRestart(symptom) || group.symptom.cause?.isInRareCode === symptom.cause?.isInRareCode;
 
 const allows = (evidence: CauseEvidence | undefined, other: CauseEvidence | undefined): boolean =>
   other !== undefined && evidence?.possible.includes(other.cause) === true;

@@ -5,7 +5,7 @@
  */
 
 import { traitsOf } from '../../../world/traits.ts';
-import { type Cause, causeOfBlame, proveCause } from '../../identity/cause.ts';
+import { type CauseEvidence, causeOfBlame, proveCause } from '../../identity/cause.ts';
 import { lacksPrintedStack } from '../../identity/crash.ts';
 import { standsAlone } from '../../identity/identity.ts';
 import { isCounted } from '../../purposes.ts';
@@ -13,7 +13,7 @@ import type { FollowUp } from '../../series.ts';
 import type { Experiment } from '../../shrink/blame/experiment.ts';
 import { type ExperimentOptions, runExperiment } from '../../shrink/blame/run-experiment.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { type FindGroup, findGroup, type Symptom, symptomOf } from './groups.ts';
+import { type FindGroup, findGroup, isInSameCode, type Symptom, symptomOf } from './groups.ts';
 import {
   addExperiment,
   canBeKept,
@@ -116,8 +116,10 @@ export class FindKeeper implements FollowUp {
     if (!traitsOf(find).isDeterministic || kept?.isReproduced === false) return undefined;
     if (signal.aborted || cutoff.aborted || (kept === null && !this.#isWorthExperiment(symptom))) return undefined;
     // A find that gets no report needs no proof. It is enough that it comes down to a proved group.
-    const isKnownCause = (cause: Cause): boolean =>
-      kept === null && findGroup(this.groups, { ...symptom, cause: proveCause(cause) })?.example?.blame !== undefined;
+    const isKnownCause = (cause: CauseEvidence): boolean =>
+      kept === null &&
+      findGroup(this.groups, { ...symptom, cause: { ...cause, ...proveCause(cause.cause) } })?.example?.blame !==
+        undefined;
     const startedAt = performance.now();
     const experiment = await runExperiment(specOf(find, parts), find, {
       ...this.#options,
@@ -131,8 +133,9 @@ export class FindKeeper implements FollowUp {
 
   #isWorthExperiment(symptom: Symptom): boolean {
     const group = findGroup(this.groups, symptom, true);
-    if (group === undefined) return true;
-    const isOpen = group.example?.blame === undefined || (symptom.cause?.possible.length ?? 0) > 1;
+    if (group === undefined || !isInSameCode(group, symptom)) return true;
+    if (symptom.cause?.cause === 'none' && group.symptom.cause?.isProved) return false;
+    const isOpen = group.example?.blame === undefined || symptom.cause !== undefined;
     return isOpen && this.#experimentMs < EXPERIMENT_SHARE_MAX * this.#options.tally.effort.wallMs;
   }
 
@@ -171,4 +174,6 @@ function needsExample({ example, finds, besideSentence }: FindGroup, find: Trial
 
 /** Without a proof, the reduced trial still tells more than the find did. */
 const readCause = (experiment: Experiment | undefined): Symptom['cause'] =>
-  experiment?.blame ? proveCause(causeOfBlame(experiment.blame)) : experiment?.reduced.trial.cause;
+  experiment?.blame
+    ? { ...experiment.reduced.trial.cause, ...proveCause(causeOfBlame(experiment.blame)) }
+    : experiment?.reduced.trial.cause;

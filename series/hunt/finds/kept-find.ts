@@ -45,6 +45,8 @@ export interface KeptFind {
   readonly sentence: string;
   /** Its name and one sentence. The record may tell more than the summary of the seed, such as a source line. */
   readonly shortSentence: string;
+  /** The same without the needed faults. */
+  readonly bareSentence: string;
   /** Those of the record, in which a crash may have its native stack. */
   readonly symptoms: readonly string[];
   readonly blame: Blame | undefined;
@@ -107,6 +109,7 @@ export function readKeptFind(find: TrialSummary, trial: KeptTrial, database: Res
     trial,
     sentence: describeTrialVerdict(data),
     shortSentence: describeStoredResult(data),
+    bareSentence: describeStoredResult(data, true),
     symptoms: listSymptoms(identifyAnomalies(data)),
     blame: data.verdict.blame,
     isReproduced: isSameTrace && !hasReason(data.verdict, 'program-unrepeatable'),

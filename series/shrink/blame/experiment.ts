@@ -7,7 +7,7 @@
  */
 
 import type { Blame } from '../../../checker/verdict.ts';
-import { type Cause, causeOfBlame } from '../../identity/cause.ts';
+import { type Cause, type CauseEvidence, causeOfBlame } from '../../identity/cause.ts';
 import { applySteps } from '../search.ts';
 import { createSimulatedTest, type Reproduce, type SimulatedFailure } from '../simulated-test.ts';
 import { hasFinalFaults } from '../steps/kinds-of-fault.ts';
@@ -27,7 +27,7 @@ export interface Experiment {
 export interface ExperimentLimits {
   readonly signal: AbortSignal;
   /** If the reduced trial has such a cause, the experiment ends without proving it. */
-  readonly isKnownCause?: (cause: Cause) => boolean;
+  readonly isKnownCause?: (cause: CauseEvidence) => boolean;
 }
 
 /** So many of at most so many variations must fail. Quick trials can afford to look for rarer failures. */
@@ -63,7 +63,7 @@ export async function findNeededFaults(
     const needs = listNeeds(failing, describeFailingRun(original));
     if (needs.length === 0) return { reduced, blame: { needs, runs } };
     const cause = causeOfBlame({ needs });
-    if (cause === reduced.trial.cause?.cause && isKnownCause?.(cause)) return { reduced };
+    if (cause === reduced.trial.cause?.cause && isKnownCause?.(reduced.trial.cause)) return { reduced };
     const effort = hasFinalFaults(failing) ? null : await findTellingVariations(reduced, createTest());
     if (effort === null) return { reduced, isCutShort: signal.aborted };
     unclearRuns = 0;

@@ -58,6 +58,11 @@ it('stores the first find of each group when it appears, and counts the others',
   });
 });
 
+it('tells a loss in a checkpoint from one in an append', async () => {
+  const finds = [true, false, true].map((isInRareCode) => ({ cause: { ...proveCause('kill'), isInRareCode } }));
+  expect((await huntAndKeep(finds)).groups.map(({ count }) => count)).toEqual([2, 1]);
+});
+
 it('stores a find that came with the interruption', async () => {
   const { events } = await huntAndKeep([needing('power'), needing('kill'), needing('disk')], 1);
   expect(events).toEqual(['run 0', 'store 0', 'run 1', 'store 1']);
