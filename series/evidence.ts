@@ -48,6 +48,9 @@ const WAIVERS: { readonly [code in ReasonCode]?: { readonly free?: Waiver; reado
   'kind-never-succeeded': { picked: succeededInAnotherPhase },
 };
 
+/** Whether a vacuous trial was only too small, and its store still served. */
+export const isOnlyTooSmall = ({ reasons }: TrialSummary): boolean => reasons.every(({ code }) => code in WAIVERS);
+
 /** For a run with an ignored violation. Under faults, even a sound store may fail most calls. */
 const SUCCESS_SHARE_MIN = 0.2;
 

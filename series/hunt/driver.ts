@@ -51,6 +51,7 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
   if (!shouldContinue || signal?.aborted || seedsLeft === 0) return;
   // A broken simulated trial may mean a runaway program, which must not run unconfined on the real machine.
   if (tally.brokenOrUnknown.some(({ outcome }) => outcome === 'broken')) return;
+  if (tally.trials === 0) tally.simulatorRefusal ??= 'no simulated seed ended in time; give a longer budget';
   tally.firstProcessSeed = chooseFirstProcessSeed(onProcesses, next, seedsLeft);
   await runPart(onProcesses, { from: tally.firstProcessSeed, seedsMax: seedsLeft }, 1, options);
 }

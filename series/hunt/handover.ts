@@ -83,6 +83,7 @@ export function planSimulatorShare(
 }
 
 function isRefused(trial: TrialSummary): boolean {
+  if (trial.reasons.some(({ code }) => code === 'contradiction-untrusted')) return false;
   const { code = '', data } = trial.reasons[0] ?? {};
   // A node that spins may have an endless loop in its recovery, which processes would seldom reach.
   return isCounted(trial) && trial.outcome === 'broken' && SIMULATOR_REFUSALS.includes(code) && data?.name !== 'spin';

@@ -17,13 +17,14 @@ import { reachedSiteOf } from '../../nemesis/crash-point.ts';
 import { compactsLogs, faultTraits } from '../../nemesis/lookup.ts';
 import type { FaultTraits } from '../../nemesis/traits.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
+import { traitsOf } from '../../world/traits.ts';
 import { type IdentifiedAnomaly, isLoss } from './identity.ts';
 
 /**
  * From mild to harsh. Ids hash these names, so they must not change. A "disruption" leaves every node's memory and
  * files as they are: a partition, a pause, a delay. Custom faults count as such too.
  */
-const CAUSES = ['none', 'disruption', 'clock', 'membership', 'clean-stop', 'kill', 'power', 'disk'] as const;
+export const CAUSES = ['none', 'disruption', 'clock', 'membership', 'clean-stop', 'kill', 'power', 'disk'] as const;
 export type Cause = (typeof CAUSES)[number];
 
 /** The simulator's own faults, by their names in a verdict's `blame`. Its disks are only slow. */
@@ -81,7 +82,9 @@ export function findCause(
   // A power cut cannot excuse the trial's losses if one of them came with only a kill.
   const possible = isLoss(identity) ? mildest.possible : sortHarshestFirst(each.flatMap((one) => one.possible));
   const { blame } = record.verdict;
-  const isBlamed = blame && (identity === identified[0]?.identity || possible.includes(causeOfBlame(blame)));
+  // Wrong answers beside the first mostly come from the same bug. A loss is too grave to assume that.
+  const isAlike = blame && !isLoss(identity) && possible.includes(causeOfBlame(blame));
+  const isBlamed = blame && (identity === identified[0]?.identity || isAlike);
   return isBlamed ? proveCause(causeOfBlame(blame)) : { ...mildest, possible };
 }
 
@@ -98,6 +101,8 @@ function readCause(record: TrialRecord, anomaly: Anomaly): CauseEvidence {
   // A restart does all that a kill does. In a cluster it also makes the others go on without the node.
   const implied: Cause[] = restartsNodes(cause) ? ['kill'] : ['none'];
   if (cause !== 'none' && record.trial.nodes.length > 1) implied.push('disruption');
+  // No experiment will follow, so a bug that needs no fault would get another id at each restart.
+  if (record.trial.world !== null && traitsOf(record.trial).hasRealTime) implied.push('none');
   const isRelevant = (other: Cause): boolean => restartsNodes(other) || !restartsNodes(cause);
   const possible = sortHarshestFirst([...during.filter(isRelevant), ...implied]);
   const routine = record.verdict.coverage?.sites?.routine ?? [];

@@ -27,6 +27,7 @@ import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
 import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/seed-executor.ts';
 import { learnedSchema, NOTHING_LEARNED } from '../hunt/servers/learned.ts';
+import { CAUSES } from '../identity/cause.ts';
 import { isCounted } from '../purposes.ts';
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
@@ -93,6 +94,14 @@ const summarySchema = z.object({
   outcome: z.enum(OUTCOMES),
   shape: nameSchema.nullable(),
   ...findingSchema.shape,
+  cause: z
+    .object({
+      isProved: z.boolean(),
+      cause: z.enum(CAUSES),
+      possible: z.array(z.enum(CAUSES)),
+      isInRareCode: z.boolean().optional(),
+    })
+    .optional(),
   displaced: z.array(findingSchema).optional(),
   reasons: z.array(reasonSchema),
   operations: countSchema,

@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
+import { isOnlyTooSmall } from '../evidence.ts';
 import { type FailureSignature, isSameFailure, opensWithFailure, standsAlone } from '../identity/identity.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { AcceptanceTest } from './search.ts';
@@ -31,6 +32,9 @@ export const chooseFailure = (spec: CompleteSpec, { oracle, symptoms }: FailureS
 export function judgeRerun(trial: TrialSummary | null, failure: FailureSignature): Awaited<ReturnType<Reproduce>> {
   if (trial === null || trial.outcome === 'broken' || trial.outcome === 'unknown') return 'unclear';
   if (opensWithFailure(trial, failure)) return trial;
+  // A crash or an outage may have ended the trial before the reads that would have shown the failure.
+  const hasStopped = trial.oracle !== null && trial.oracle.violation !== 'linearizability';
+  if (hasStopped || (trial.outcome === 'vacuous' && !isOnlyTooSmall(trial))) return 'unclear';
   // One bug often gives several kinds of wrong answer.
   const mayBeSame = !standsAlone(failure.symptoms?.[0] ?? '') && isSameOracle(trial.oracle, failure.oracle);
   return mayBeSame || isSameFailure(trial, failure) ? 'unclear' : 'absent';
@@ -55,7 +59,7 @@ export function createSimulatedTest(reproduce: Reproduce, signal: AbortSignal): 
   };
 }
 
-function parseSpecOrNull(candidate: CompleteSpec): CompleteSpec | null {
+export function parseSpecOrNull(candidate: CompleteSpec): CompleteSpec | null {
   try {
     return parseSpec(candidate);
   } catch {

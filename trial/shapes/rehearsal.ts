@@ -11,9 +11,11 @@ import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { operationTraitsOf } from '../../history/declarations/built-in.ts';
 import { listWrites } from '../../history/declarations/keys-and-values.ts';
 import { storesValue } from '../../history/declarations/questions.ts';
+import type { Json } from '../../history/json.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
+import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
 import { type Coroutine, sleep } from '../phases/coroutine.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS } from '../phases/probe.ts';
@@ -26,11 +28,15 @@ const CALLS = 120;
 const KEYS = 4;
 const TRIES = 3;
 
+const maskNumbers = (result: Json): string => JSON.stringify(result).replace(/\d+/g, '0');
+
 export class Rehearsal {
   readonly #trial: TrialContext;
   readonly #findings: ShapeFindings;
   /** The calls that succeeded with plain data. */
   readonly #calls: (AnsweredCall & { readonly client: TrialClient })[] = [];
+  /** The writes whose answers change from call to call, as a revision or a time does. */
+  readonly #varying = new Set<string>();
   #replays = 0;
 
   constructor(trial: TrialContext, findings: ShapeFindings) {
@@ -68,7 +74,10 @@ export class Rehearsal {
       if (answer.outcome === 'ok') this.#calls.push({ client, invocation, answer });
       if (answer.isTimeout && ++timeouts === TRIES) return `plain calls ${describeAnswer(answer)}`;
     }
-    return null;
+    const { reads, changes } = workload.kinds();
+    const rehearsed = new Set(this.#calls.map(({ invocation }) => operationKindOf(invocation)));
+    const missing = [...reads, ...changes].find((kind) => !rehearsed.has(kind));
+    return missing === undefined ? null : `no ${missing} succeeded among the calls that try them`;
   }
 
   *#drawCalls(): Generator<readonly [TrialClient, Invocation]> {
@@ -116,14 +125,20 @@ export class Rehearsal {
     encoding.prefixStart = `x${++this.#replays}x`;
     for (const { client, invocation, answer: plain } of calls) {
       const answer = yield* this.#call(client, invocation);
-      // A write may return a revision or a time.
-      const mayDiffer = storesValue(invocation) && operationTraitsOf(invocation).answer === undefined;
-      const differs = comparesResults && !mayDiffer && !isDeepStrictEqual(answer.result, plain.result);
+      const differs = comparesResults && !this.#isSameResult(invocation, plain.result, answer.result);
       if (answer.outcome === 'ok' && !differs) continue;
       this.#trial.clients.reconnect(client);
       return `${formatClientCall(invocation)} ${describeAnswer(answer)}, but with plain data it ${describeAnswer(plain)}`;
     }
     return null;
+  }
+
+  /** The numbers in a write's answer may differ, if they did so before any value was padded. */
+  #isSameResult(invocation: Invocation, plain: Json, shaped: Json): boolean {
+    if (isDeepStrictEqual(shaped, plain)) return true;
+    const isWrite = storesValue(invocation) && operationTraitsOf(invocation).answer === undefined;
+    if (isWrite && this.#findings.encoding.shapes.valueBytes === undefined) this.#varying.add(invocation.f);
+    return this.#varying.has(invocation.f) && maskNumbers(shaped) === maskNumbers(plain);
   }
 
   *#call(client: TrialClient, invocation: Invocation): Coroutine<ClientAnswer> {

@@ -87,7 +87,7 @@ export class FindKeeper implements FollowUp {
     if (isBetter) stored ??= await this.#store(find);
     group.finds.push(find);
     if (stored !== null && !(stored instanceof Error)) {
-      stored = addExperiment(stored, experiment, this.#options.store);
+      stored = this.#addExperiment(stored, experiment);
       this.kept.push(stored);
       if (isBetter) Object.assign(group, { symptom, example: stored, besideSentence: undefined });
       this.#addGroupsBeside(stored);
@@ -126,9 +126,19 @@ export class FindKeeper implements FollowUp {
       symptoms: kept?.symptoms,
       signal: AbortSignal.any([signal, cutoff]),
       isKnownCause,
-    });
+    }).catch((error: Error) => void this.errors.push(error));
     this.#experimentMs += performance.now() - startedAt;
     return experiment;
+  }
+
+  /** The find stands even if its verdict cannot be revised, as on a full disk. */
+  #addExperiment(kept: KeptFind, experiment: Experiment | undefined): KeptFind {
+    try {
+      return addExperiment(kept, experiment, this.#options.store);
+    } catch (error) {
+      this.errors.push(error as Error);
+      return kept;
+    }
   }
 
   #isWorthExperiment(symptom: Symptom): boolean {

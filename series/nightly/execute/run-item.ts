@@ -112,11 +112,12 @@ async function examineViolation(
   return shrinkFind(kept, spec, { ...shrinking, shrinkMs }).catch(() => kept);
 }
 
-/** A matrix may fail hundreds of times in the same way. */
-function shouldExperiment(trial: RecordedTrial, { store, finished = [] }: ItemContext): boolean {
+/** A matrix may fail hundreds of times in the same way. But to look like an expected failure is no excuse. */
+function shouldExperiment(trial: RecordedTrial, { store, known, finished = [] }: ItemContext): boolean {
   if (!traitsOf(trial).isDeterministic || trial.cause === undefined) return false;
+  if (known?.expectsAny) return true;
   const [first] = symptomsOf(loadTrialData(store, trial.stored.id));
-  const likeliestIds = [first?.id, first?.possibleIds?.[0]];
+  const likeliestIds = [first?.id, first?.possibleIds?.[trial.cause.possible.indexOf(trial.cause.cause)]];
   return !finished.some(({ symptoms = [] }) => symptoms.some(({ id }) => likeliestIds.includes(id)));
 }
 

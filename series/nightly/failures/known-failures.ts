@@ -183,7 +183,9 @@ export class KnownFailures {
   }
 
   /** A failure whose id names no cause stands for only one bug, unless the configuration has that id. */
-  #hasOtherCause({ id, cause }: TrackedFailure, symptom: Fingerprint): boolean {
+  #hasOtherCause({ id, cause, state }: TrackedFailure, symptom: Fingerprint): boolean {
+    // A loss in a kill that has been fixed no longer explains a loss in a power cut.
+    if (state === 'gone' && standsAlone(symptom) && id !== symptom.id && symptom.possibleIds?.includes(id)) return true;
     const differs = cause !== undefined && symptom.cause !== undefined && cause !== symptom.cause;
     return differs && id !== symptom.id && !this.#configured.has(id);
   }

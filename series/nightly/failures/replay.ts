@@ -7,7 +7,6 @@
  * changes the nightly run's outcome: an inconclusive replay leaves the failure open, and says why.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import type { NightlyItem, Replay } from '../../../history/store/nightly-run.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
@@ -107,11 +106,10 @@ const hasOnlyWrongAnswers = ({
   reasons.every(({ code }) => code !== 'also-broken' && code !== 'ended-early') &&
   symptoms.every((symptom) => symptom.startsWith('linearizability'));
 
-/** A replay of the same spec needs the same faults, and so keeps the failure's id without another experiment. */
+/** A replay with the same trace needs the same faults. */
 function inheritBlame(database: ResultsDatabase, recorded: TrialRow, replayId: string): void {
   const { blame } = parseStoredVerdict(recorded);
-  const scheduleOf = ({ spec }: TrialRow): unknown => Object(spec).schedule;
-  if (blame && isDeepStrictEqual(scheduleOf(recorded), scheduleOf(database.getTrial(replayId))))
+  if (blame && recorded.traceHash === database.getTrial(replayId).traceHash)
     reviseStoredTrial(database, replayId, { blame });
 }
 

@@ -9,8 +9,8 @@
 import type { Blame } from '../../../checker/verdict.ts';
 import { type Cause, type CauseEvidence, causeOfBlame } from '../../identity/cause.ts';
 import { applySteps } from '../search.ts';
-import { createSimulatedTest, type Reproduce, type SimulatedFailure } from '../simulated-test.ts';
-import { hasFinalFaults } from '../steps/kinds-of-fault.ts';
+import { createSimulatedTest, parseSpecOrNull, type Reproduce, type SimulatedFailure } from '../simulated-test.ts';
+import { hasFinalFaults, proposeWithoutEach } from '../steps/kinds-of-fault.ts';
 import { describeFailingRun, type StepEffort } from '../steps/step.ts';
 import { listBlameSteps, REDUCING_STEPS } from '../steps/table.ts';
 import { listVariations } from '../variations.ts';
@@ -64,7 +64,8 @@ export async function findNeededFaults(
     if (needs.length === 0) return { reduced, blame: { needs, runs } };
     const cause = causeOfBlame({ needs });
     if (cause === reduced.trial.cause?.cause && isKnownCause?.(reduced.trial.cause)) return { reduced };
-    const effort = hasFinalFaults(failing) ? null : await findTellingVariations(reduced, createTest());
+    const canRemoveEach = !hasFinalFaults(failing) && proposeWithoutEach(failing).every(parseSpecOrNull);
+    const effort = canRemoveEach ? await findTellingVariations(reduced, createTest()) : null;
     if (effort === null) return { reduced, isCutShort: signal.aborted };
     unclearRuns = 0;
     const { best } = await applySteps(reduced, listBlameSteps(effort), createTest(), signal);

@@ -114,3 +114,13 @@ it('a failure keeps its id once its cause is known, and another cause is another
   const ids = nights.map(({ items }) => items[0]?.fingerprint?.id);
   expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 2, 0]);
 });
+
+it('an expected loss in a kill excuses one in a power cut with a warning, and only until it is fixed', async () => {
+  const { id } = await examine(LOST, undefined, { needs: ['kill'] });
+  const { fingerprints } = await examine(LOST, undefined, { fault: 'power' });
+  const night = runNight(fingerprints, [id]);
+  expect(describeWideExpectations(night)).toEqual([expect.stringContaining('may be another bug')]);
+  const known = new KnownFailures([], night.expected);
+  known.markGone(id);
+  expect(known.excuses(fingerprints, SYSTEM)).toBe(false);
+});

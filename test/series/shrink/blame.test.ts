@@ -76,6 +76,8 @@ it.each([20_000, 200_000, 400_000, 700_000])('hardly ever blames a fault for a r
 it.each<Partial<TrialSummary>>([
   { outcome: 'broken' },
   { outcome: 'unknown' },
+  { outcome: 'vacuous', reasons: [{ code: 'final-read-failed', data: {}, text: '' }] },
+  { outcome: 'violation', oracle: { violation: 'crash', invariant: null }, symptoms: ['crash: another'] },
   { outcome: 'violation', oracle: WRONG_ANSWER, symptoms: ['another wrong answer'] },
 ])('blames no fault if the trial without it ends as $outcome', async (otherwise) => {
   expect(await findNeeds(hasPowerCut, { otherwise })).toBeUndefined();
