@@ -142,7 +142,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
     .addOption(new Option('--learn').hideHelp())
     .option(
       '--no-shrink',
-      'keep only the trial that was found; do not spend up to a minute more on a smaller one that fails the same way',
+      'keep only the trial that was found; do not spend up to a minute more, for each failure, on a smaller one',
     )
     .option(
       '--threads <n>',

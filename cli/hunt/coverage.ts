@@ -1,5 +1,6 @@
 /** Says what a hunt covered: one line of gaps, and among the details their reasons and the pairs of faults. */
 
+import { faultTraits } from '../../nemesis/lookup.ts';
 import { pluralize } from '../../runtime/text.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
 import { describeLeftOut, findOmissions, listUntestedScenarios, UNNAMED_FAULT } from '../../series/hunt/untested.ts';
@@ -20,13 +21,16 @@ export function listHuntGaps(parts: HuntParts, tally: Tally): string[] {
     [...tally.finds.keys()].flatMap(({ tested, methods }) => [...tested, ...(methods?.succeeded ?? [])]),
   );
   const isInNoFailure = (name: string): boolean => !inFailures.has(name);
+  const scenarios = listUntestedScenarios(parts, tally);
+  // The scenario "power cut" stands for the fault "power".
+  const lacksScenario = (name: string): boolean => !scenarios.includes(faultTraits(name).words?.noun ?? '');
   const { outcomes, stopped, overloaded } = tally;
   const unreached = listUnreachedStates(hunt, tally).length;
   const leftOutNames = Object.entries(leftOut).map(([name, why]) =>
     why === UNNAMED_FAULT ? 'faults not in --faults' : name,
   );
   return [
-    listNames('untested', [...listUntestedScenarios(parts, tally), ...untested.filter(isInNoFailure)]),
+    listNames('untested', [...scenarios, ...untested.filter(isInNoFailure).filter(lacksScenario)]),
     listNames('untested client methods', untestedMethods.filter(isInNoFailure)),
     listNames('left out', [...new Set(leftOutNames)]),
     ...gaps,

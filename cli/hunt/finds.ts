@@ -28,6 +28,7 @@ export class CommandFinds {
     this.#line = createStatusLine(process.stderr, context.flags);
     this.#options = {
       ...context,
+      cutoff: AbortSignal.any([context.signal, context.cutoff]),
       parts,
       store,
       isResumed: () => context.senders.some((sender) => sender.isResumed),

@@ -129,7 +129,8 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, on
 
 export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
   const { tally, main, finds, next, unsimulated } = result;
-  const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
+  const kinds = flags.keepGoing && finds.length > 1 ? ` in ${pluralize(result.groups.length, 'group')}` : '';
+  const totals = `${describeTotals(result)}${kinds}${tally.interrupted ? ', interrupted' : ''}`;
   // Coverage is meaningless if the hunt stopped at its first failure, or if nothing passed.
   const hasRunToEnd = (finds.length === 0 || flags.keepGoing) && !tally.gaveUp;
   const hasCoverage = hasRunToEnd && tally.outcomes.pass > 0;
@@ -226,11 +227,23 @@ function describeGroup(group: FindGroup, result: HuntResult, flags: HuntFlags): 
       notes: [count, ['note', 'it occurred beside another failure, with which the report opens']],
       report: group.example && linkToTrial(group.example.trial, flags.store).report,
     };
-  const blame = findStored(find, result)?.blame;
-  const why = traitsOf(find).isDeterministic ? 'reruns did not show it' : 'it was found on processes';
-  const needs: Row = ['needs', flags.keepGoing && (blame ? describeNeeds(blame) : `unknown: ${why}`)];
+  const needs: Row = ['needs', flags.keepGoing && describeNeededFaults(findStored(find, result))];
   const { notes = [], ...described } = describeFind(find, result, flags);
   return { ...described, notes: [count, needs, ...notes] };
+}
+
+function describeNeededFaults(stored: KeptFind | undefined): string {
+  if (stored === undefined) return 'not known';
+  const { find, blame, shrunk, experiment } = stored;
+  if (blame !== undefined) return describeNeeds(blame);
+  if (traitsOf(find).hasRealTime) {
+    // `tested` begins with the workload.
+    const hadNoFault = find.tested.length === 1 && find.cause?.cause === 'none';
+    return hadNoFault || shrunk?.after.faults === 0 ? 'no fault' : 'not known, because it was found on processes';
+  }
+  return experiment === undefined || experiment.isCutShort
+    ? 'not known, because the reruns did not finish; `ordeal shrink` makes them'
+    : 'not known, because the reruns were inconclusive';
 }
 
 function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags): Result {

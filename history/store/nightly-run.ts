@@ -51,7 +51,7 @@ export const fingerprintSchema = z
     isStackUnread: z.boolean().optional(),
     /** Set if the reason for that is a missing gdb. */
     lacksGdb: z.boolean().optional(),
-    /** For a loss that its trial's report does not open with: a sentence that names the write and the read. */
+    /** For a wrong answer that its trial's report does not open with: a sentence of its own. */
     headline: text.optional(),
   })
   .overwrite(migrateFingerprint);

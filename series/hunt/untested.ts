@@ -124,6 +124,8 @@ export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
 
 /** The end of the progress line of a hunt with few seeds. */
 export function describeUntested(hunt: Hunt, tally: Tally): string {
-  const untested = slowPlanOf(hunt) ? findUntested(hunt, tally) : [];
+  if (slowPlanOf(hunt) === null) return '';
+  const inFailures = new Set([...tally.finds.keys()].flatMap(({ tested }) => tested));
+  const untested = findUntested(hunt, tally).filter((name) => !inFailures.has(name));
   return untested.length === 0 ? '' : `; ${untested.length} untested: ${escapeToOneLine(untested.join(', '))}`;
 }

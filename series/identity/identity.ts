@@ -79,6 +79,8 @@ export const isLoss = (identity: string | undefined): boolean => identity === LO
 export const isOutOfOrder = (identity: string): boolean =>
   [STALE_READ, STALE_OR_LOST].includes(identity) || /^linearizability: (reads-disagree|no-order)/.test(identity);
 
+export const isOfCompareAndSet = (identity: string): boolean => /^linearizability: .*\bcas\b/.test(identity);
+
 /** One bug often gives several kinds of wrong answer. Crashes, sanitizers' reports and losses are kept apart. */
 export const standsAlone = (identity: string): boolean => identity.startsWith('crash') || isLoss(identity);
 

@@ -39,6 +39,7 @@ it.each([
   [{ valuesCutAt: 127 }, {}, 'violation', /^$/],
   [{ valueMax: 130 }, {}, 'pass', /^no values over 128 bytes/],
   [{ keepsHighest: true }, {}, 'pass', /^no large values .*fetch/],
+  [{ returnsPrevious: true }, {}, 'pass', /^no large values .*store/],
   [{}, { copy: {} }, 'pass', /^no long keys .*fetch/],
   [{}, { fetch: { readOnly: true } }, 'pass', /^no long keys .*fetch/],
 ])("a user's workload on a store with %j, declared with %j, is a %s", async (options, changes, outcome, gap) => {

@@ -43,9 +43,9 @@ function describeNewLeader(spans: readonly NodeSpan[], answeredAt: number): stri
   const when = `${formatOffset(to - answeredAt).trim()} its answer`;
   if (gap === undefined) return `${node} became leader ${when}.`;
   // The last span ends with the trial, before the final poll.
-  if (election === spans.at(-1)) return `${node} was the new leader at the next poll after its answer.`;
+  if (election === spans.at(-1)) return `${node} became leader around that time: the next poll saw it lead.`;
   return to > answeredAt
-    ? `${node} was the new leader at the next poll, ${when}.`
+    ? `${node} became leader around that time: a poll first saw it lead ${when}.`
     : `${node} was first seen as the new leader ${when}.`;
 }
 

@@ -4,7 +4,7 @@
  */
 
 import { type CauseEvidence, restartsNodes } from '../../identity/cause.ts';
-import { isLoss, isOutOfOrder, STALE_OR_LOST } from '../../identity/identity.ts';
+import { isLoss, isOfCompareAndSet, isOutOfOrder, STALE_OR_LOST } from '../../identity/identity.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { KeptFind } from './kept-find.ts';
 
@@ -61,5 +61,7 @@ function hasIdentity({ symptom, finds: [first], besideSentence }: FindGroup, ide
   const summarized = first && besideSentence === undefined ? symptomOf(first) : symptom;
   if (identity === symptom.identity || identity === summarized.identity) return true;
   if (isLoss(symptom.identity)) return isLoss(identity) || identity === STALE_OR_LOST;
-  return isOutOfOrder(identity) && isOutOfOrder(symptom.identity);
+  // After a restart, a compare-and-set may be the first call that meets an old value.
+  const isAfterRestart = symptom.cause !== undefined && restartsNodes(symptom.cause.cause);
+  return [identity, symptom.identity].every((one) => isOutOfOrder(one) || (isAfterRestart && isOfCompareAndSet(one)));
 }

@@ -25,7 +25,7 @@ import {
 } from './kept-find.ts';
 
 export interface KeeperOptions extends KeepOptions, Pick<ExperimentOptions, 'examines' | 'onExperimenting'> {
-  /** Ends the experiments. Finds are still stored after it. */
+  /** Ends the experiments, and must also do so at an interruption. Finds are still stored after it. */
   readonly cutoff: AbortSignal;
   /** Whether to store a find although its group may have an example. */
   readonly isWanted?: (find: TrialSummary) => boolean;
@@ -112,9 +112,9 @@ export class FindKeeper implements FollowUp {
   }
 
   async #experiment(find: TrialSummary, symptom: Symptom, kept: KeptFind | null): Promise<Experiment | undefined> {
-    const { parts, signal, cutoff } = this.#options;
+    const { parts, cutoff } = this.#options;
     if (!traitsOf(find).isDeterministic || kept?.isReproduced === false) return undefined;
-    if (signal.aborted || cutoff.aborted || (kept === null && !this.#isWorthExperiment(symptom))) return undefined;
+    if (cutoff.aborted || (kept === null && !this.#isWorthExperiment(symptom))) return undefined;
     // A find that gets no report needs no proof. It is enough that it comes down to a proved group.
     const isKnownCause = (cause: CauseEvidence): boolean =>
       kept === null &&
@@ -124,7 +124,7 @@ export class FindKeeper implements FollowUp {
     const experiment = await runExperiment(specOf(find, parts), find, {
       ...this.#options,
       symptoms: kept?.symptoms,
-      signal: AbortSignal.any([signal, cutoff]),
+      signal: cutoff,
       isKnownCause,
     }).catch((error: Error) => void this.errors.push(error));
     this.#experimentMs += performance.now() - startedAt;

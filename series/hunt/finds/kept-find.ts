@@ -165,7 +165,9 @@ async function storeTrial(find: TrialSummary, options: KeepOptions): Promise<Kep
 /** Shrinking may also revise the faults that the original needs. */
 export async function shrinkFind(kept: KeptFind, spec: CompleteSpec, options: ShrinkFindOptions): Promise<KeptFind> {
   const shrunk = await findSmaller(kept, spec, options);
-  return shrunk === null ? kept : { ...readKeptFind(kept.find, kept.trial, options.store), shrunk };
+  return shrunk === null
+    ? kept
+    : { ...readKeptFind(kept.find, kept.trial, options.store), experiment: kept.experiment, shrunk };
 }
 
 /** Null if the failure does not recur. */

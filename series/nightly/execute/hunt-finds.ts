@@ -7,8 +7,9 @@ import { because } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
+import { traitsOf } from '../../../world/traits.ts';
 import type { FindGroup } from '../../hunt/finds/groups.ts';
-import { FindKeeper } from '../../hunt/finds/keeper.ts';
+import { FindKeeper, type KeeperOptions } from '../../hunt/finds/keeper.ts';
 import {
   canBeKept,
   type KeepOptions,
@@ -21,6 +22,7 @@ import {
 } from '../../hunt/finds/kept-find.ts';
 import { formatSeedRerun } from '../../hunt/hunt.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
+import { restartsNodes } from '../../identity/cause.ts';
 import { formatTrialName, isCounted, purposeOf } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../fingerprint.ts';
@@ -46,7 +48,11 @@ export class HuntFinds {
   readonly #newGroups = new Set<FindGroup>();
   readonly #listedKinds = new Set<string>();
 
-  constructor(item: HuntItem, context: KeepContext, shrinkMs: (find: TrialSummary) => number) {
+  constructor(
+    item: HuntItem,
+    context: KeepContext & Pick<KeeperOptions, 'cutoff'>,
+    shrinkMs: (find: TrialSummary) => number,
+  ) {
     this.#item = item;
     this.#context = context;
     this.#shrinkMs = shrinkMs;
@@ -54,7 +60,6 @@ export class HuntFinds {
     this.keeper = new FindKeeper({
       ...context,
       examines,
-      cutoff: context.signal,
       // To look like an expected failure is no excuse.
       isWanted: (find) => examines && !this.#listedKinds.has(kindOfFind(find)),
       onGrouped: (find, group, kept) => this.#add(find, group, kept),
@@ -136,7 +141,7 @@ function describeFind(
       fingerprint,
     };
   }
-  const result = buildFindResult(names, keptFind, context);
+  const result = withoutAssumedCauses(buildFindResult(names, keptFind, context), keptFind, context);
   return {
     ...result,
     sentence: keptFind.isReproduced ? result.sentence : `${result.sentence} But ${NOT_REPRODUCED_MESSAGE}.`,
@@ -144,6 +149,23 @@ function describeFind(
     // The hunt's own result already counts this trial's operations.
     measures: { ...result.measures, seeds: 0, operations: 0 },
   };
+}
+
+/**
+ * A loss at a power cut might need only a kill. On processes nobody can tell. In the simulator, an expected loss in a
+ * kill excuses it only if a rerun has shown as much.
+ */
+export function withoutAssumedCauses(
+  result: ItemResult,
+  { find, experiment }: KeptFind,
+  { known }: ItemContext,
+): ItemResult {
+  const [first, ...others] = result.symptoms ?? [];
+  const cause = find.cause?.cause ?? 'none';
+  const isAssumed = restartsNodes(cause) && cause === (experiment?.reduced.trial.cause?.cause ?? cause);
+  if (!known?.expectsAny || !first?.standsAlone || !traitsOf(find).isDeterministic || !isAssumed) return result;
+  const { possibleIds: _, ...fingerprint } = first;
+  return { ...result, fingerprint, symptoms: [fingerprint, ...others] };
 }
 
 /**

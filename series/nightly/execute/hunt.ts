@@ -70,7 +70,11 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
   const shrinkRoomMs = (): number =>
     shrinkingEnds.aborted ? 0 : Math.max(leftMs(), context.limitMs - context.budgetMs);
-  const finds = new HuntFinds(item, keepContext, (find) => Math.min(shrinkMs(find), shrinkRoomMs()));
+  // An experiment may decide whether a find is expected, and is then worth as much overtime as a seed.
+  const experimentsEnd = examines ? AbortSignal.any([signal, cutoff]) : shrinkingEnds;
+  const finds = new HuntFinds(item, { ...keepContext, cutoff: experimentsEnd }, (find) =>
+    Math.min(shrinkMs(find), shrinkRoomMs()),
+  );
   let mainSeedCount = 1;
   await runHunt(parts, {
     from: item.seed,

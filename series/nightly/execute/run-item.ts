@@ -23,7 +23,7 @@ import type { PlanItem, TrialItem } from '../plan-item.ts';
 import { runCanaryItem } from './canary.ts';
 import { runCorpusItem } from './corpus.ts';
 import { runHuntItem } from './hunt.ts';
-import { buildFindResult, SHRINK_MS } from './hunt-finds.ts';
+import { buildFindResult, SHRINK_MS, withoutAssumedCauses } from './hunt-finds.ts';
 
 /** Never rejects. Trials run in the runner's threads and child processes, so none can crash the nightly run. */
 export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
@@ -73,7 +73,8 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
           signal: hardEnd,
         })
       : { trial: trial.stored, shrunk: null };
-  const result = buildFindResult({ ...item, again: formatRunCommand(spec) }, find, context);
+  const exported = buildFindResult({ ...item, again: formatRunCommand(spec) }, find, context);
+  const result = 'find' in find ? withoutAssumedCauses(exported, find, context) : exported;
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
   const doubt = single.tally.doubts[0]?.reasons[0];
   const reservation = doubt

@@ -10,7 +10,7 @@ import { summarizeAnomaly } from '../../../reports/trial/sentence/short-verdict.
 import type { TrialData } from '../../../reports/trial/trial-data.ts';
 import { resolveModelOption } from '../../../trial/imported/import-options.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
-import { identifyAnomalies, isLoss, standsAlone } from '../../identity/identity.ts';
+import { identifyAnomalies, standsAlone } from '../../identity/identity.ts';
 import { isMissedWrite, normalizeShape } from '../../identity/shape.ts';
 import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from '../fingerprint.ts';
 
@@ -35,7 +35,8 @@ export function examineTrial(tested: WithDefinitions, data: TrialData): Symptom[
   const context = buildFingerprintContext(data, identified);
   const symptoms = symptomsOf(data, identified).map((fingerprint, rank) => {
     const first = identified.find((one) => fingerprintOfAnomaly(one, context).id === fingerprint.id);
-    const headline = first && rank > 0 && isLoss(first.identity) && summarizeAnomaly(data, first.anomaly).sentence;
+    const headline =
+      first && rank > 0 && fingerprint.code === undefined && summarizeAnomaly(data, first.anomaly).sentence;
     return { fingerprint: { ...fingerprint, ...(headline && { headline }) }, example: first?.anomaly ?? null };
   });
   return isComplete ? symptoms : [...symptoms, { fingerprint: fingerprintOfUnexamined(context), example: null }];

@@ -20,7 +20,7 @@ async function describeMoment(records: Parameters<typeof trialWith>[0]): Promise
 it.each([
   [
     [poll(4, 'not leading', 1), poll(6.2, 'leader', 2)],
-    'n3 was the new leader at the next poll, 100 ms after its answer.',
+    'n3 became leader around that time: a poll first saw it lead 100 ms after its answer.',
   ],
   [[poll(4, 'leader', 1), poll(6, 'leader', 3)], 'n3 was first seen as the new leader 100 ms before its answer.'],
   [[poll(3, 'not leading', 1), poll(4, 'leader', 2), poll(7, 'leader', 2)], ''],

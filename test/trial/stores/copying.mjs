@@ -5,7 +5,7 @@ import { defineNode } from 'ordeal';
 export default defineNode({
   name: 'copying',
   nodes: 1,
-  options: { keysCutAt: 1e6, valuesCutAt: 1e6, valueMax: 1e6, keepsHighest: false },
+  options: { keysCutAt: 1e6, valuesCutAt: 1e6, valueMax: 1e6, keepsHighest: false, returnsPrevious: false },
   operations: ['store', 'copy', 'fetch'],
   start({ options }) {
     const rows = new Map();
@@ -18,7 +18,7 @@ export default defineNode({
         if (f === 'copy') rows.set(slotOf(value.to), held);
         else if (!options.keepsHighest || held === null || value - held > 0)
           rows.set(slotOf(key), value.slice?.(0, options.valuesCutAt) ?? value);
-        reply.ok();
+        reply.ok(options.returnsPrevious && f === 'store' ? held : undefined);
       },
     };
   },

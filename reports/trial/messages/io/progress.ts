@@ -48,6 +48,13 @@ function describeStage(progress: ValueProgress, value: string): [fact: string, .
     ];
   }
   const fact = describeCopy(progress, value);
+  const isWritten = progress.stage !== 'write-unfinished' && progress.stage !== 'write-failed';
+  const hasSurvived = progress.kill && !progress.kill.isPowerCut && !progress.isUndone && !progress.discardedBy;
+  if (isWritten && hasSurvived && progress.stage !== 'synced')
+    return [
+      `had written ${value} to ${progress.write.file} before it was killed, and still answered without it`,
+      'A kill keeps what was written, even without a sync.',
+    ];
   if (progress.isUndone) return [fact, 'A power cut undid the write.'];
   if (progress.discardedBy === undefined) return [fact];
   const { kind, number } = progress.discardedBy;
