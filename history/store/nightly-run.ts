@@ -39,7 +39,7 @@ export const fingerprintSchema = z
     code: name.optional(),
     /** For a violation: the ids that earlier releases gave it, oldest first. Records up to 0.3.0 lack this field. */
     formerIds: z.array(name).optional(),
-    /** The class of fault that an experiment has shown it to need, such as "kill". It is part of the id. */
+    /** The class of fault that an experiment has shown it to need, such as "power-loss". It is part of the id. */
     cause: name.optional(),
     /** Without such an experiment: the ids that one could give it. */
     possibleIds: z.array(name).optional(),

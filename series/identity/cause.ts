@@ -24,18 +24,27 @@ import { type IdentifiedAnomaly, isLoss } from './identity.ts';
  * From mild to harsh. Ids hash these names, so they must not change. A "disruption" leaves every node's memory and
  * files as they are: a partition, a pause, a delay. Custom faults count as such too.
  */
-export const CAUSES = ['none', 'disruption', 'clock', 'membership', 'clean-stop', 'kill', 'power', 'disk'] as const;
+export const CAUSES = [
+  'none',
+  'disruption',
+  'clock-skew',
+  'reconfiguration',
+  'shutdown',
+  'process-crash',
+  'power-loss',
+  'disk-damage',
+] as const;
 export type Cause = (typeof CAUSES)[number];
 
 /** The simulator's own faults, by their names in a verdict's `blame`. Its disks are only slow. */
 const BACKGROUND_CAUSES: { readonly [kind: string]: Cause } = {
-  'background:process': 'kill',
-  'background:clock': 'clock',
+  'background:process': 'process-crash',
+  'background:clock': 'clock-skew',
 };
 
 export const compareCauses = (a: Cause, b: Cause): number => CAUSES.indexOf(a) - CAUSES.indexOf(b);
 const sortHarshestFirst = (causes: readonly Cause[]): Cause[] => [...new Set(causes)].sort(compareCauses).reverse();
-export const restartsNodes = (cause: Cause): boolean => compareCauses(cause, 'clean-stop') >= 0;
+export const restartsNodes = (cause: Cause): boolean => compareCauses(cause, 'shutdown') >= 0;
 
 /** A crash and a broken invariant name their place in the code, which tells bugs apart better than a fault does. */
 export const isToldApartByCause = (failed: Pick<Oracle, 'violation'> | null): boolean =>
@@ -44,11 +53,11 @@ export const isToldApartByCause = (failed: Pick<Oracle, 'violation'> | null): bo
 function classifyTraits({ files, processes, letsClose, members, shiftsClocks }: FaultTraits): Cause {
   // A store also compacts its files by itself.
   if (files === 'compacted') return 'none';
-  if (files !== null) return files === 'unsynced-lost' ? 'power' : 'disk';
-  if (letsClose) return 'clean-stop';
-  if (processes === 'crashed') return 'kill';
-  if (members !== null) return 'membership';
-  return shiftsClocks ? 'clock' : 'disruption';
+  if (files !== null) return files === 'unsynced-lost' ? 'power-loss' : 'disk-damage';
+  if (letsClose) return 'shutdown';
+  if (processes === 'crashed') return 'process-crash';
+  if (members !== null) return 'reconfiguration';
+  return shiftsClocks ? 'clock-skew' : 'disruption';
 }
 
 export const causeOfKind = (kind: string): Cause => BACKGROUND_CAUSES[kind] ?? classifyTraits(faultTraits(kind));
@@ -63,7 +72,9 @@ export interface CauseEvidence {
   readonly cause: Cause;
   /** Includes `cause`. */
   readonly possible: readonly Cause[];
-  /** Whether a fault during the anomaly met code that ordinary calls do not run, such as a checkpoint. No id has this. */
+  /**
+   * Whether a fault during the anomaly met code that ordinary calls do not run, such as a checkpoint. No id has this.
+   */
   readonly isInRareCode?: boolean | undefined;
 }
 
@@ -96,10 +107,10 @@ function readCause(record: TrialRecord, anomaly: Anomaly): CauseEvidence {
     .filter((period) => !showsNoEffect(period) && !isStall(period))
     .map(({ traits }) => classifyTraits(traits));
   if (record.nodeEvents.some((event) => isSimulatedCrash(event) && event.at >= from && event.at <= to))
-    during.push('kill');
+    during.push('process-crash');
   const [cause = 'none'] = sortHarshestFirst(during);
   // A restart does all that a kill does. In a cluster it also makes the others go on without the node.
-  const implied: Cause[] = restartsNodes(cause) ? ['kill'] : ['none'];
+  const implied: Cause[] = restartsNodes(cause) ? ['process-crash'] : ['none'];
   if (cause !== 'none' && record.trial.nodes.length > 1) implied.push('disruption');
   // No experiment will follow, so a bug that needs no fault would get another id at each restart.
   if (record.trial.world !== null && traitsOf(record.trial).hasRealTime) implied.push('none');

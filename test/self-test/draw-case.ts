@@ -253,7 +253,9 @@ function fitNetwork(drawn: Case): Case {
   };
 }
 
-/** Only servers that Ordeal starts get power cuts. They sync only their data, so they must not depend on other files. */
+/**
+ * Only servers that Ordeal starts get power cuts. They sync only their data, so they must not depend on other files.
+ */
 function fitPower(drawn: Case): Case {
   const { description, mistake, faults, quirks, flaws } = drawn;
   const isPossible = ['javascript', 'yaml'].includes(description) && [null, 'data-elsewhere'].includes(mistake);

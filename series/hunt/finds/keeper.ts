@@ -29,7 +29,9 @@ export interface KeeperOptions extends KeepOptions, Pick<ExperimentOptions, 'exa
   readonly cutoff: AbortSignal;
   /** Whether to store a find although its group may have an example. */
   readonly isWanted?: (find: TrialSummary) => boolean;
-  /** The next find waits for this. `kept` is null if the find needed no record, and an error if it could not get one. */
+  /**
+   * The next find waits for this. `kept` is null if the find needed no record, and an error if it could not get one.
+   */
   readonly onGrouped?: (find: TrialSummary, group: FindGroup, kept: KeptFind | Error | null) => Promise<void>;
   /** The hunt ends once this is false. */
   readonly wantsMore?: () => boolean;

@@ -95,7 +95,9 @@ async function findTellingVariations(
   return null;
 }
 
-/** Without a script, clients send bursts around each fault. One that was not near the anomaly may matter only for that. */
+/**
+ * Without a script, clients send bursts around each fault. One that was not near the anomaly may matter only for that.
+ */
 function mayOnlyAddLoad(failure: SimulatedFailure, cause: Cause): boolean {
   const possible = failure.trial.cause?.possible;
   return describeFailingRun(failure).form === 'load' && possible?.includes(cause) === false;

@@ -1,4 +1,6 @@
-/** A change feed. Its state is the list of a range's changes, each `[key, value or null]`, and it keeps only the latest. */
+/**
+ * A change feed. Its state is the list of a range's changes, each `[key, value or null]`, and it keeps only the latest.
+ */
 
 import type { Invocation, Json } from '../../../history/operation.ts';
 

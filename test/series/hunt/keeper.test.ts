@@ -48,7 +48,9 @@ function huntAndKeep(finds: Partial<TrialSummary>[], interruptsAt = Infinity) {
 const needing = (cause: Cause) => ({ cause: proveCause(cause) });
 
 it('stores the first find of each group when it appears, and counts the others', async () => {
-  expect(await huntAndKeep([needing('power'), needing('power'), needing('kill'), needing('power')])).toEqual({
+  expect(
+    await huntAndKeep([needing('power-loss'), needing('power-loss'), needing('process-crash'), needing('power-loss')]),
+  ).toEqual({
     events: ['run 0', 'store 0', 'run 1', 'run 2', 'store 2', 'run 3'],
     groups: [
       { example: 0, count: 3 },
@@ -59,12 +61,14 @@ it('stores the first find of each group when it appears, and counts the others',
 });
 
 it('tells a loss in a checkpoint from one in an append', async () => {
-  const finds = [true, false, true].map((isInRareCode) => ({ cause: { ...proveCause('kill'), isInRareCode } }));
+  const finds = [true, false, true].map((isInRareCode) => ({
+    cause: { ...proveCause('process-crash'), isInRareCode },
+  }));
   expect((await huntAndKeep(finds)).groups.map(({ count }) => count)).toEqual([2, 1]);
 });
 
 it('stores a find that came with the interruption', async () => {
-  const { events } = await huntAndKeep([needing('power'), needing('kill'), needing('disk')], 1);
+  const { events } = await huntAndKeep([needing('power-loss'), needing('process-crash'), needing('disk-damage')], 1);
   expect(events).toEqual(['run 0', 'store 0', 'run 1', 'store 1']);
 });
 
