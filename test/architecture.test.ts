@@ -145,8 +145,6 @@ const HOMONYMS: readonly (readonly [words: readonly string[], paths: RegExp])[] 
   [['power', 'membership', 'transfer'], /spec\/system-faults/],
   // The noun for any fault that blocks links.
   [['partition'], /faults\/describe/],
-  // A budget for slow trials.
-  [['slow'], /cli\/hunt\/command/],
   // The id of an HTML element.
   [['message-type'], /browser\/controls/],
 ];

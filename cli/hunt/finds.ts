@@ -68,7 +68,11 @@ export class CommandFinds {
     const { parts, signal } = this.#options;
     if (signal.aborted) return kept;
     const isSlow = this.#isSlow(find);
-    const shrinkMs = this.#huntsAllBugs ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[isSlow ? 'slow' : 'quick'];
+    const shrinkMs = this.#huntsAllBugs
+      ? SHRINK_BUDGET_ALL_MS
+      : isSlow
+        ? SHRINK_BUDGET_MS.slow
+        : SHRINK_BUDGET_MS.quick;
     const notice = `${formatTrialName(find)} failed; shrinking for up to ${shrinkMs / 1000} s (Ctrl-C keeps what was found)`;
     this.#line.clear();
     if (isSlow && !this.#context.flags.quiet) printStderr(`${notice}\n`);

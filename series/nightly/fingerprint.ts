@@ -67,12 +67,12 @@ export function fingerprintOfTrial(database: ResultsDatabase, trial: TrialRow): 
     const [found] = database.readOperations(trial.id, index);
     return found;
   };
-  const { systemName, storeKey } = trial.provenance;
+  const { systemName, storeKey, idsHaveCauses } = trial.provenance;
   const title = listedTitle(database, trial);
   // A list has hundreds of trials, so a history is loaded only if it may show a loss.
   if (storeKey !== undefined && LOSS_TITLES.includes(title ?? ''))
     return symptomsOf(loadTrialHistory(database, trial))[0] ?? null;
-  const causeOf = () => verdict.blame && proveCause(causeOfBlame(verdict.blame));
+  const causeOf = () => (idsHaveCauses && verdict.blame ? proveCause(causeOfBlame(verdict.blame)) : undefined);
   return fingerprintOf(verdict, { system: trial.system, storeKey, systemName, operation, title, causeOf });
 }
 
@@ -113,7 +113,8 @@ export function buildFingerprintContext(data: TrialData, identified: readonly Id
     storeKey: provenance.storeKey,
     systemName: provenance.systemName,
     operation: (index) => findOperation(data, index),
-    causeOf: (identity) => causes.get(identity),
+    // A trial of an earlier release keeps the ids that it had.
+    causeOf: (identity) => (provenance.idsHaveCauses ? causes.get(identity) : undefined),
   };
 }
 

@@ -73,7 +73,7 @@ it('a hunt that is broken at every seed stops, and says why once', async () => {
   writeSolo(folder, 'Math.random();');
   const { code, out } = await ordealInProcess(
     folder,
-    ...'hunt --system ./solo.mjs --world processes --budget 1h --threads 1 --keep-going'.split(' '),
+    ...'hunt --system ./solo.mjs --budget 1h --threads 1 --keep-going'.split(' '),
   );
   expect(code).toBe(4);
   expect(out.match(/Math\.random/g)).toEqual(['Math.random']);

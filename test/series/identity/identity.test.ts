@@ -39,7 +39,10 @@ async function examine(calls: string, storeKey = 'one store', { fault, needs }: 
   const blame = needs && { blame: { needs: needs.map((kind) => ({ kind })), runs: 1 } };
   const struck = { ...NO_FAULT_DETAILS, index: 0, targets: ['n1'], startedAt: 3.2, endedAt: 3.8, tookEffect: true };
   const faults = fault ? [{ ...struck, kind: fault }] : [];
-  const data = { ...trialOfHistory('', operations, { ...verdict, ...blame }, { storeKey }, []), faults };
+  const data = {
+    ...trialOfHistory('', operations, { ...verdict, ...blame }, { storeKey, idsHaveCauses: true }, []),
+    faults,
+  };
   const fingerprints = listAllFingerprints({}, { ...data, trial: { ...data.trial, system: SYSTEM } });
   const signature = { oracle: oracleOf(verdict), symptoms: listSymptoms(identifyAnomalies(data)) };
   return { ...signature, fingerprints, id: fingerprints[0]!.id };
