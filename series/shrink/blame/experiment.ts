@@ -57,7 +57,13 @@ export async function findNeededFaults(
     return result;
   };
   const createTest = () => createSimulatedTest(reproduceOnce, signal);
-  let { best: reduced } = await applySteps(start, REDUCING_STEPS, createTest(), signal);
+  let reduced = start;
+  const reducingTest = createTest();
+  for (const step of REDUCING_STEPS) {
+    reduced = (await applySteps(reduced, [step], reducingTest, signal)).best;
+    const { cause } = reduced.trial;
+    if (reduced !== start && cause?.possible.length === 1 && isKnownCause?.(cause)) return { reduced };
+  }
   for (;;) {
     const failing = describeFailingRun(reduced);
     const needs = listNeeds(failing, describeFailingRun(original));
