@@ -27,7 +27,7 @@ export const symptomOf = ({ symptoms, oracle, cause }: TrialSummary): Symptom =>
   cause,
 });
 
-/** Prefers a group with the likeliest cause. With `isStrict`, a loss across a restart joins no other. */
+/** Prefers a group with the likeliest cause. With `isStrict`, a failure of storage joins no other. */
 export function findGroup(groups: readonly FindGroup[], symptom: Symptom, isStrict = false): FindGroup | undefined {
   const { identity, cause } = symptom;
   const ofIdentity = groups.filter((group) => hasIdentity(group, identity));
@@ -37,17 +37,20 @@ export function findGroup(groups: readonly FindGroup[], symptom: Symptom, isStri
     ...ofIdentity.filter(({ symptom: other }) => !cause?.isProved || !other.cause?.isProved),
   ];
   const likeliest = alike.find(({ symptom: other }) => !cause || !other.cause || other.cause.cause === cause.cause);
-  if (likeliest !== undefined || (isStrict && isLossAcrossRestart(symptom))) return likeliest;
+  if (likeliest !== undefined || (isStrict && isOfStorage(symptom))) return likeliest;
   // A group without a proved cause may have the one that a later find shows.
   return (
     alike.find(({ symptom: other }) => allows(cause, other.cause)) ??
-    alike.find(({ symptom: other }) => !isLossAcrossRestart(other) && allows(other.cause, cause))
+    alike.find(({ symptom: other }) => !isOfStorage(other) && allows(other.cause, cause))
   );
 }
 
 /** Storage engines have many different bugs with this one symptom. */
 const isLossAcrossRestart = ({ identity, cause }: Symptom): boolean =>
   isLoss(identity) && cause !== undefined && restartsNodes(cause.cause);
+
+const isOfStorage = (symptom: Symptom): boolean =>
+  isLossAcrossRestart(symptom) || symptom.cause?.cause === 'disk-damage';
 
 /** A kill in a checkpoint and a kill in an append lose writes for different reasons. */
 export const isInSameCode = (group: FindGroup, symptom: Symptom): boolean =>
