@@ -32,12 +32,14 @@ export function chooseNeededFaults(
   // A need with few matches chooses first, so that another does not take its only one.
   for (const { need, matches } of choices.sort((a, b) => a.matches.length - b.matches.length)) {
     const free = matches.find((period) => !atSites.includes(period) && !others.includes(period));
-    (need.site === undefined ? others : atSites).push(
-      ...matches.filter((period) => free && isSameAttack(period, free)),
-    );
+    (need.site === undefined ? others : atSites).push(...matches.filter((period) => free && isSameNeed(period, free)));
   }
   return [...atSites, ...periods.filter((period) => others.includes(period))];
 }
+
+/** An experiment does not take a chase apart, so all its strikes count. */
+const isSameNeed = (a: FaultPeriod, b: FaultPeriod): boolean =>
+  isSameAttack(a, b) || (a.index === b.index && a.strike !== undefined);
 
 export const needsPowerCut = ({ needs }: Blame): boolean => needs.some(({ kind }) => dropsUnsynced(kind));
 

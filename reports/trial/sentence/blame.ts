@@ -61,8 +61,8 @@ function describeNeed({ kind, site }: Need, count: number, isFurther: boolean): 
   const background = BACKGROUND_NAMES.get(kind);
   if (background !== undefined) return background;
   const [name = kind, role] = truncate(kind, 60).split(':');
-  const isPartition = blocksLinks(name) && !strikesRepeatedly(name);
-  const plainNoun = isPartition ? name : `${name} fault`;
+  if (strikesRepeatedly(name)) return `attacks on the leader (${name})`;
+  const plainNoun = blocksLinks(name) ? name : `${name} fault`;
   const noun = faultTraits(name).words?.noun ?? (compactsLogs(name) ? 'compaction' : plainNoun);
   const one = isFurther ? `another ${noun}` : addArticle(noun);
   const faults = count === 1 ? one : pluralize(count, isFurther ? `more ${noun}` : noun);
