@@ -29,14 +29,14 @@ export const createCutoffSignal = (budgetMs: number | undefined): AbortSignal =>
 export interface CutoffOptions<Job> {
   readonly cutoff: AbortSignal;
   /** How long the job runs by design. */
-  plannedMs?(job: Job): number;
+  plannedMs(job: Job): number;
   /** Called for a job that was aborted at the cutoff, and was not overdue. */
   onStopped(job: Job): void;
   /**
    * The result of a job that ran far longer beyond its planned time than any other. It may have been about to show an
-   * outage or a hang. Without this function, no job is overdue.
+   * outage or a hang.
    */
-  overdue?(job: Job, seconds: number): TrialSummary;
+  overdue(job: Job, seconds: number): TrialSummary;
 }
 
 export function withCutoff<Job>(executor: JobExecutor<Job>, options: CutoffOptions<Job>): JobExecutor<Job> {
@@ -63,10 +63,10 @@ export function withCutoff<Job>(executor: JobExecutor<Job>, options: CutoffOptio
     running.add(stop);
     const trials = await executor.run(job, { signal: stop.signal, closing, onTaken });
     running.delete(stop);
-    const overrunMs = (stoppedAt ?? performance.now()) - startedAt - (options.plannedMs?.(job) ?? 0);
+    const overrunMs = (stoppedAt ?? performance.now()) - startedAt - options.plannedMs(job);
     if (trials.length > 0) longestOverrunMs = Math.max(longestOverrunMs, overrunMs);
     if (trials.length > 0 || signal.aborted || !cutoff.aborted) return trials;
-    if (options.overdue && overrunMs > Math.max(OVERDUE.minMs, OVERDUE.factor * longestOverrunMs))
+    if (overrunMs > Math.max(OVERDUE.minMs, OVERDUE.factor * longestOverrunMs))
       return [options.overdue(job, Math.round(overrunMs / 1000))];
     options.onStopped(job);
     return [];

@@ -4,12 +4,13 @@
  * part also ends when processes need the rest: for a trial at full speed, or to test what the simulator has not.
  */
 
+import { because } from '../../history/reasons/reason.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { isCounted, SIMULATOR_REFUSALS } from '../purposes.ts';
-import type { TrialSummary } from '../summary.ts';
+import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { GRACE_MS, withCutoff } from './budget.ts';
-import { type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
+import { formatSeedRerun, type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
 import { buildStandardTrial, STANDARD_SEED_PERIOD } from './processes/standard/seeds.ts';
 import type { SeedExecutor } from './seed-executor.ts';
 import type { HuntLimits } from './seeds.ts';
@@ -19,6 +20,8 @@ const PROCESS_SHARE = 0.2;
 const PROCESS_SHARE_OF_QUICK_SEEDS = 0.01;
 /** The least time that a trial on processes is given to start, recover and be judged. */
 const OVERHEAD_MIN_MS = 5000;
+/** A simulated seed may be hung if it has run for this long, and for half of the hunt. */
+const HUNG_AFTER_MIN_MS = 60_000;
 
 export interface SimulatorShare {
   /** Null means no limit. */
@@ -47,6 +50,7 @@ export function planSimulatorShare(
   const needsProcesses = (): boolean =>
     tally.outcome === 'vacuous' &&
     (tally.missing > 0 || tally.untested.some((name) => listPlannedFaults(onProcesses).includes(name)));
+  const hungAfterMs = Math.max(HUNG_AFTER_MIN_MS, leftMs / 2);
   const handover = new AbortController();
   // Processes cannot stand in for a fault that only the simulator has.
   const isRequired = listPlannedFaults(simulated).some(
@@ -70,7 +74,13 @@ export function planSimulatorShare(
     limit(executor) {
       const limited = withCutoff(executor, {
         cutoff: handover.signal,
+        plannedMs: () => hungAfterMs,
         onStopped: (batch) => tally.stopped.push(batch.from),
+        overdue({ from: seed }, overrunSeconds) {
+          const seconds = overrunSeconds + Math.round(hungAfterMs / 1000);
+          const reason = because('simulation-overdue', { seconds, command: formatSeedRerun(simulated, from, seed) });
+          return summarizeWithoutVerdict({ seed, world: simulated.world }, 'unknown', reason);
+        },
       });
       const isHalfDone = (): boolean => tally.trials >= (seeds ?? Infinity) / 2;
       return {
