@@ -41,7 +41,7 @@ export const LEASES = ['timed', 'tokenless', 'untimed', 'neither', 'unnamed'] as
 export const HOLD_MS = 200;
 
 /** These need long keys and values. A store that fills up refuses all further changes. */
-export const SIZE_QUIRKS = ['limits-sizes', 'fills-up', 'compares-numbers'] as const;
+export const SIZE_QUIRKS = ['limits-sizes', 'fills-up', 'compares-numbers', 'returns-previous'] as const;
 export const SIZE_FLAWS = ['loses-long-keys', 'hides-one-length', 'hangs-at-one-length'] as const;
 
 /** How a user's own workload is judged: by a built-in model, or by a judge with more or less right declarations. */

@@ -377,6 +377,9 @@ function withRoomForWatches(drawn: Case): Case {
 /** The oracle cannot tell which of the other flaws a user's workload would notice. */
 function fitOwnWorkload(drawn: Case): Case {
   const { workload, ownWorkload, flaws, mistake } = drawn;
+  // Only a user's judge looks at what a write returns.
+  if (drawn.quirks.includes('returns-previous') && drawn.description === 'defineNode' && flaws.length === 0)
+    return { ...drawn, offersDelete: false, ownWorkload: 'declared' };
   const isSound = mistake === null && !repeatsFailure(drawn) && flaws.every((flaw) => flaw === 'renumbers-events');
   if (ownWorkload === null || !isSound || !READS_RANGES.includes(workload)) return { ...drawn, ownWorkload: null };
   return { ...drawn, offersDelete: false, ownWorkload: workload === 'watch' ? 'built-in-model' : ownWorkload };

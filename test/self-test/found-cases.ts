@@ -186,6 +186,11 @@ export const SIMULATED_NODES: FoundCases = {
     outcome: 'pass',
     says: /no large values/,
   },
+  'a write that returns the previous value': {
+    fields: { ...SIMULATED, description: 'defineNode', quirks: ['returns-previous', 'slow'] },
+    outcome: 'pass',
+    says: /no large values/,
+  },
   'a watch that includes its end': {
     fields: { ...SIMULATED, mistake: 'watch-includes-end' },
     outcome: 'broken',

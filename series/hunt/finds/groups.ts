@@ -27,7 +27,10 @@ export const symptomOf = ({ symptoms, oracle, cause }: TrialSummary): Symptom =>
   cause,
 });
 
-/** Prefers a group with the likeliest cause. With `isStrict`, a failure of storage joins no other. */
+/**
+ * Prefers a group with the symptom's likeliest cause, and then one with a possible cause. With `isStrict`, a loss
+ * across a restart or a failure at a disk error matches only the former.
+ */
 export function findGroup(groups: readonly FindGroup[], symptom: Symptom, isStrict = false): FindGroup | undefined {
   const { identity, cause } = symptom;
   const ofIdentity = groups.filter((group) => hasIdentity(group, identity));

@@ -1,4 +1,4 @@
-/** A user's own workload of scans or watches. It has keys and ranges that the built-in ones never use. */
+/** A user's own workload of scans, watches or exchanges. It has keys and ranges that the built-in ones never use. */
 
 import type { Judge, Workload } from 'ordeal';
 import { thisCase } from '../store/this-case.ts';
@@ -52,4 +52,19 @@ const watches: Workload = {
   last: (groups) => groups.flatMap((group) => [buildWatch(group, 'y'), buildWatch(group)]),
 };
 
-export default thisCase.workload === 'watch' ? watches : scans;
+/** It does not declare that a write returns the previous value. */
+const exchanges: Workload = {
+  name: 'own-exchange',
+  operations: {},
+  next({ draw, key: drawKey, unique }) {
+    const key = drawKey();
+    return draw(2) === 0 ? { f: 'read', key } : { f: 'write', key, value: unique(key) };
+  },
+  last: (keys) => keys.map((key) => ({ f: 'read', key })),
+  judge: (history) =>
+    history
+      .filter(({ outcome, result }) => outcome === 'ok' && typeof result === 'string')
+      .map((call) => ({ text: 'nobody wrote a text', operations: [call] })),
+};
+
+export default thisCase.workload === 'register' ? exchanges : thisCase.workload === 'watch' ? watches : scans;

@@ -17,6 +17,8 @@ type Data = Map<string | null, Json>;
 const GARBAGE_EVERY = 5;
 const CHECKPOINT_VALUES_MIN = 6;
 
+const returnsPrevious = (): boolean => thisCase.quirks.includes('returns-previous') && thisCase.ownWorkload !== null;
+
 export class Primary {
   readonly #log: Log;
   readonly #correct: Data = new Map();
@@ -107,7 +109,7 @@ export class Primary {
     this.#log.sync(() => {
       const told = ['tokenless', 'neither'].includes(thisCase.lease) ? result !== false : result;
       recordAnswer(trial, { ...request, result: told, isWrong, isLost: times === 0, status });
-      reply({ result: told });
+      reply({ result: request.f === 'write' && returnsPrevious() ? before : told });
     });
   }
 

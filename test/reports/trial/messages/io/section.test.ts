@@ -245,6 +245,7 @@ describe('the fact above the path', () => {
     ['a rename', [COPY, sync(5015, { kind: 'rename', to: 'db' }), sync(5020, { file: 'db' })], 'not seen to sync it'],
     ['a sync after a power cut', [undo(100), kill(5020, true), sync(5030)], 'lost power. A power cut undid'],
     ['a cut that spares the value', [undo(108), kill(5020, true)], 'never synced it before it lost power. client'],
+    ['a mere kill', [COPY, kill(5020, false)], 'A kill keeps what was written'],
     ['a failed write', [{ ...COPY, ...end(3, 'ENOSPC') }, sync(5040)], 'its write to wal failed'],
     ['an unfinished write', [{ ...COPY, end: null }, kill(5020, false)], 'had not finished writing'],
     ['a mapped file', [sync(5020)], 'was not seen writing the value'],
