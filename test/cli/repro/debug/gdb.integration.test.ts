@@ -42,7 +42,8 @@ describe.skipIf((await lacksPtrace()) || lacks('gdb'))('repro --debug of a simul
       ...['enable', 'ignore 1 1000', 'continue'],
     ];
     const flags = commands.map((command) => `-ex ${quoteForPosixShell(command)}`).join(' ');
-    const { output } = await startProgram(folder, 'sh', '-c', `exec ${replay.command} -nx -batch ${flags}`).ended;
+    // With two pipes, an error of gdb could arrive in the middle of a later line.
+    const { output } = await startProgram(folder, 'sh', '-c', `exec ${replay.command} -nx -batch ${flags} 2>&1`).ended;
     expect(output).toMatch(/in serve .*store\.c:31/);
     const [, value] = /\$1 = (\d+)\n/.exec(output) ?? [];
     expect(output).toContain(`Value returned is $2 = ${value}\n`);
