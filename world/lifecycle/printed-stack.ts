@@ -19,6 +19,10 @@ const RUBY_CLASS = /(?<=\()[A-Z][\w:]+(?=\)$)/;
 /** Programs use these for errors of every kind. */
 const GENERAL_CLASS =
   /^(?:panic|fatal|(?:java\.lang\.)?(?:Runtime|Assertion|IllegalState)?(?:Error|Exception)(?: \[ERR_ASSERTION\])?)$/;
+/** The language's own errors. Their messages quote the data, so one bug has many. */
+const BUILT_IN_CLASS =
+  /^(?:(?:Syntax|Type|Range|Reference|URI|Value|Key|Index|Attribute|Name|EOF|Overflow)Error|struct\.error)|(?:Decode|Unpickling)Error$|\[E(?:RR_|rrno )|: E[A-Z]+$/;
+const RAISING_STATEMENT = /\b(?:throw|raise|assert)|(?:Error|Exception)\(/;
 /** Python has no frames for these since 3.12. */
 const COMPREHENSION = /^<(?:list|dict|set)comp>$/;
 /** Python prints a wrapped error above this line, and Node.js below the frames of the error that wraps it. */
@@ -36,11 +40,19 @@ export function listStackParts(
   const [innermost] = frames;
   if (innermost === undefined) return null;
   const errorClass = findErrorClass(message, innermost);
-  const isAmbiguous = GENERAL_CLASS.test(errorClass) && (hidesCause(frames) || innermost.readStatement() === undefined);
+  const isAmbiguous =
+    (GENERAL_CLASS.test(errorClass) && (hidesCause(frames) || innermost.readStatement() === undefined)) ||
+    isFromLibrary(errorClass, innermost);
   const causeLines = selectCauseLines(trace, output);
   const cause = parseFinalTrace(causeLines);
   const causeParts = (cause && listStackParts(cause, cause.error, causeLines, toRealPath)) ?? [];
   return [isAmbiguous ? normalizeMessage(message) : errorClass, ...listFrameParts(frames), ...causeParts];
+}
+
+/** An embedded store reports all its failures at the one call that opens it, and often with one class of error. */
+function isFromLibrary(errorClass: string, { file = '', readStatement }: CrashFrame): boolean {
+  const statement = /\.(?:[cm]?[jt]s|py)$/.test(file) ? readStatement() : undefined;
+  return statement !== undefined && !RAISING_STATEMENT.test(statement) && !BUILT_IN_CLASS.test(errorClass);
 }
 
 /** Output that ends with the trace of the wrapped error, if any. A store may wrap all its errors in one place. */

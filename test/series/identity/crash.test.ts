@@ -102,6 +102,22 @@ describe('a crash with a stack', () => {
     expect(identify('apple', 2)).not.toBe(identify('apple', 1));
   });
 
+  it.each([
+    ['a.mjs', 'Error [InternalError]: WHAT\n    at load (FILE:1:1)', 2],
+    ['a.mjs', 'SqliteError: WHAT\n    at load (FILE:1:1)', 2],
+    ['a.py', 'Traceback (most recent call last):\n  File "FILE", line 1, in load\nsqlite3.DatabaseError: WHAT', 2],
+    ['a.mjs', 'SyntaxError: WHAT\n    at load (FILE:1:1)', 1],
+    [
+      'a.py',
+      'Traceback (most recent call last):\n  File "FILE", line 1, in load\njson.decoder.JSONDecodeError: WHAT',
+      1,
+    ],
+  ])('keeps the message of a library, but not that of the language (%#)', (name, trace, count) => {
+    const output = trace.replace('FILE', writeSource(name, 'db = open(path)'));
+    const ids = ['log 1 is empty', 'log 2 is empty', 'no index'].map((what) => idOf(output.replace('WHAT', what)));
+    expect(new Set(ids).size).toBe(count);
+  });
+
   it('is told apart by the callers of the functions that report it', () => {
     const identify = (caller: string) =>
       idOf(
