@@ -41,8 +41,6 @@ export interface ExplainRequest {
 
 /** The fraction of the time limit spent scanning the whole partition. The rest is spent finding a small core. */
 const SCAN_TIME_SHARE = 0.4;
-/** A smaller core is not worth a longer wait. Only a rejection that is still unconfirmed gets the rest of the time. */
-const CORE_MS = 5000;
 
 /**
  * Explains why a partition was rejected. Returns null if no independent method confirms the anomaly in time. If that
@@ -85,10 +83,7 @@ export function explainAnomaly(request: ExplainRequest): Anomaly | readonly numb
       )
     );
   }
-  const remainingMs = (): number => startedMs + timeMs - performance.now();
-  const shrunk =
-    findSmallCore(model, rejection, Math.min(CORE_MS, remainingMs())) ??
-    (remainingMs() > CORE_MS ? findSmallCore(model, rejection, remainingMs()) : null);
+  const shrunk = findSmallCore(model, rejection, startedMs + timeMs - performance.now());
   if (shrunk === null) return null;
   // The independent search found a linearization, which refutes the rejection.
   if ('order' in shrunk) return shrunk.order;

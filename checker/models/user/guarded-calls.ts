@@ -10,7 +10,7 @@ import { guardModel, inspectValue } from '../../porcupine-ts/src/guard-model.ts'
 import type { Model as CheckedModel, GivenModel } from '../../porcupine-ts/src/model.ts';
 import { ModelError } from '../history-model.ts';
 import { collectHints } from './hints.ts';
-import { createDefaultStateKey } from './state-key.ts';
+import { createDefaultStateKeys } from './state-key.ts';
 import type { Finding, Judge, Model } from './user-model.ts';
 
 /** Lets an error name the operation. It is a symbol, so that inputs with equal contents stay interchangeable. */
@@ -24,7 +24,7 @@ export function guardUserModel(
 ): CheckedModel<unknown, Invocation, Json> {
   const errorPrefixOf = (method: string): string => `${method} of the model ${name} threw: `;
   const init = wrapErrors(() => userModel.init(), errorPrefixOf('init'));
-  const keyOf = createDefaultStateKey(name, init);
+  const { orderedKey, unorderedKey } = createDefaultStateKeys(name, init);
   // A step may sort or consume its arguments, and is called with the same operation many times.
   const step = (state: unknown, input: IndexedInvocation, result: Json | undefined): unknown => {
     const { f, key, value } = input;
@@ -36,9 +36,9 @@ export function guardUserModel(
     }
   };
   const hints = collectHints(name, userModel, operations);
-  const key = wrapErrors((state: unknown) => userModel.key?.(state) ?? keyOf(state), errorPrefixOf('key'));
+  const key = wrapErrors((state: unknown) => userModel.key?.(state) ?? orderedKey(state), errorPrefixOf('key'));
   const comparesByEqual = userModel.key === undefined && hints.equal !== undefined;
-  const usable = guardModel({
+  const given = {
     ...hints,
     ...(!comparesByEqual && { key }),
     name,
@@ -55,7 +55,8 @@ export function guardUserModel(
           'null is a state, so return undefined if the step is impossible',
       );
     },
-  } as GivenModel<unknown, Invocation, Json>);
+  } as GivenModel<unknown, Invocation, Json>;
+  const usable = guardModel(given, userModel.key === undefined && !comparesByEqual ? unorderedKey : undefined);
   return {
     ...usable,
     init: wrapErrors(usable.init),

@@ -8,7 +8,7 @@ import type { Invocation, Json, Operation } from '../../../history/operation.ts'
 import { inspectValue } from '../../porcupine-ts/src/guard-model.ts';
 import { ModelError } from '../history-model.ts';
 import { scanSource } from './scan-source.ts';
-import { createDefaultStateKey } from './state-key.ts';
+import { createDefaultStateKeys } from './state-key.ts';
 import { type BasicModel, OPTIONAL_FUNCTIONS, type OptionalFunction } from './user-model.ts';
 
 type Hint = (...args: unknown[]) => unknown;
@@ -110,7 +110,9 @@ function isAlsoHint(model: BasicModel, name: OptionalFunction, hint: Hint, opera
     case 'equal':
     case 'hash':
       // They are needed only if states cannot be compared by their contents.
-      return model.key === undefined && !holds(() => createDefaultStateKey('', initial)(initial()) !== undefined);
+      return (
+        model.key === undefined && !holds(() => createDefaultStateKeys('', initial).orderedKey(initial()) !== undefined)
+      );
     default:
       return false;
   }

@@ -5,22 +5,29 @@
 
 import { inspectValue } from '../../porcupine-ts/src/guard-model.ts';
 import { StateSerializer } from '../../porcupine-ts/src/state-serializer.ts';
+import { UnorderedKey } from '../../porcupine-ts/src/states/unordered-key.ts';
 import { ModelError } from '../history-model.ts';
 
+export interface DefaultStateKeys {
+  readonly orderedKey: (state: unknown) => string;
+  /** For the search, which tests afterwards that the model does not read the order of a state's fields. */
+  readonly unorderedKey: UnorderedKey;
+}
+
 /**
- * The returned function throws ModelError if a state has a part whose contents cannot be inspected, because `step`
- * could change it unnoticed. A function that every call of `init` shares, such as a comparator, is taken for a
- * constant.
+ * Both keys throw ModelError if a state has a part whose contents cannot be inspected, because `step` could change it
+ * unnoticed. A function that every call of `init` shares, such as a comparator, is taken for a constant.
  */
-export function createDefaultStateKey(name: string, init: () => unknown): (state: unknown) => string {
+export function createDefaultStateKeys(name: string, init: () => unknown): DefaultStateKeys {
   const initialParts = new Set<object>();
   new StateSerializer((part) => initialParts.add(part)).serialize(init());
-  const texts = new StateSerializer((part) => {
+  const refuseOpaque = (part: object): void => {
     if (typeof part === 'function' && initialParts.has(part)) return;
     throw new ModelError(
       `a state of the model ${name} holds ${inspectValue(part)}, whose contents cannot be compared: ` +
         'add key(state), which returns a string that is equal exactly when states are',
     );
-  });
-  return (state) => texts.serialize(state);
+  };
+  const texts = new StateSerializer(refuseOpaque);
+  return { orderedKey: (state) => texts.serialize(state), unorderedKey: new UnorderedKey(refuseOpaque) };
 }

@@ -3,9 +3,16 @@
 import { buildRejection, explainViolation, type Rejection } from './explain/violation.ts';
 import { guardModel } from './guard-model.ts';
 import { EXPLAIN_MAX, Limits } from './limits.ts';
-import { type GivenModel, type Model, type NondeterministicModel, type Partition, USER_DEFINED } from './model.ts';
+import {
+  ASSUMPTIONS,
+  type GivenModel,
+  type Model,
+  type NondeterministicModel,
+  type Partition,
+  USER_DEFINED,
+} from './model.ts';
 import { TimeoutCheck } from './model-checks/forgotten-timeouts.ts';
-import { requireMergedStatesAlike } from './model-checks/merged-states.ts';
+import { findWrongMerge } from './model-checks/merged-states.ts';
 import { withRejectionCheck } from './model-checks/rejects-nothing.ts';
 import { type CheckOperation, requireObjects, validateOperations } from './operation.ts';
 import {
@@ -25,6 +32,7 @@ import { Portfolio } from './search/user-models/portfolio.ts';
 import { buildTimeline, type Timeline } from './timeline.ts';
 import { buildUndecidedResult, NO_EFFORT } from './undecided.ts';
 import { validateForModel } from './validate-operation.ts';
+import { verify } from './verify.ts';
 
 /** The step budget for a key's first turn. Turns start short and grow, so that easy keys do not wait for hard ones. */
 const firstTurnSteps = (operations: number): number => Math.max(2500, 4 * operations);
@@ -110,6 +118,7 @@ export const checkPartitions = <S, I, O>(
     const limits = new Limits(options, started, createProgressReporter(parts.length, resultsSoFar, options, started));
     // A model sets this flag if its search throws on invalid operations anyway, which saves a pass.
     if (model.searchRefusesMisfits !== true) for (const part of parts) validateForModel(model, part.operations);
+    model[ASSUMPTIONS]?.adopt();
     searchAll(model, parts, limits, options, confirmViolation);
     explainViolations(model, parts, options, started);
     const results = parts.map(
@@ -174,17 +183,52 @@ const runTurn = <S, I, O>(
   limits: Limits,
 ): void => {
   const { key, operations, effort } = part;
-  const tableBytes = operations.length * BYTES_PER_OPERATION;
-  if (tableBytes > limits.memoryMax) {
+  if (operations.length * BYTES_PER_OPERATION > limits.memoryMax) {
     part.cause = 'memory';
     return;
   }
-  const stepsBefore = effort.steps;
-  const began = performance.now() - effort.ms;
   const timeline = buildTimeline(operations);
   const needsTimeoutCheck = model[USER_DEFINED] === true && operations.some(({ output }) => output === undefined);
   const timeoutCheck = needsTimeoutCheck ? new TimeoutCheck(model) : null;
-  const search = createSearch(timeoutCheck?.sampling ?? model, timeline, limits.memoryMax - tableBytes);
+  const decision = runSearch(timeoutCheck?.sampling ?? model, part, timeline, turnSteps, limits);
+  if (decision === null) return;
+  const { linearization, search } = decision;
+  const searchAgain = (): Decision | null => runSearch(model, part, timeline, turnSteps, limits);
+  if (model[USER_DEFINED] === true && !isTrustworthy(model, timeline, decision, searchAgain, limits)) return;
+  part.result = {
+    key,
+    outcome: linearization === null ? 'violation' : 'pass',
+    operations: operations.length,
+    linearization,
+    violation: null,
+    unknown: null,
+    concurrencyMax: timeline.concurrencyMax,
+    ...effort,
+  };
+  if (linearization !== null) return;
+  part.rejection = buildRejection(search, timeline);
+  timeoutCheck?.requireTimeoutsHandled(part.rejection, limits.interrupted);
+};
+
+interface Decision {
+  readonly search: Search;
+  /** Null for a violation. */
+  readonly linearization: readonly number[] | null;
+}
+
+/** Null if the turn has ended without a decision. */
+const runSearch = <S, I, O>(
+  model: Model<S, I, O>,
+  part: PartitionState<I, O>,
+  timeline: Timeline<I, O>,
+  turnSteps: number,
+  limits: Limits,
+): Decision | null => {
+  const { operations, effort } = part;
+  const tableBytes = operations.length * BYTES_PER_OPERATION;
+  const stepsBefore = effort.steps;
+  const began = performance.now() - effort.ms;
+  const search = createSearch(model, timeline, limits.memoryMax - tableBytes);
   const tryShortcuts = createShortcuts(model, timeline, search, limits);
   let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
@@ -199,23 +243,40 @@ const runTurn = <S, I, O>(
     effort.ms = performance.now() - began;
     if (tableBytes + search.memoryBytes > limits.memoryMax) part.cause = 'memory';
     // Discard a result found after a limit was exceeded.
-    if (!isAllowed || part.cause !== undefined) return;
+    if (!isAllowed || part.cause !== undefined) return null;
   }
-  if (status === 'more') return;
-  part.result = {
-    key,
-    outcome: status,
-    operations: operations.length,
-    linearization: status === 'pass' ? (shortcut?.linearization ?? linearizedIdsOf(search, timeline)) : null,
-    violation: null,
-    unknown: null,
-    concurrencyMax: timeline.concurrencyMax,
-    ...effort,
+  if (status === 'more') return null;
+  const linearization = status === 'pass' ? (shortcut?.linearization ?? linearizedIdsOf(search, timeline)) : null;
+  return { search, linearization };
+};
+
+/**
+ * Tests what the decision assumed about a user's model. If that was wrong, the next round searches without it.
+ * @throws ModelContractError if the model's own `key` or `equal` merges different states
+ */
+const isTrustworthy = <S, I, O>(
+  model: Model<S, I, O>,
+  { operations }: Timeline<I, O>,
+  { linearization }: Decision,
+  searchAgain: () => Decision | null,
+  limits: Limits,
+): boolean => {
+  const assumptions = model[ASSUMPTIONS];
+  const wrongMerge = linearization === null ? findWrongMerge(model, operations, limits.interrupted) : null;
+  if (wrongMerge !== null && !assumptions?.hasMergedOrders) throw wrongMerge;
+  if (!assumptions?.wereUsed) return true;
+  let isRejectedAgain = false;
+  const rejectAgain = (): boolean => {
+    isRejectedAgain = searchAgain()?.linearization === null;
+    return isRejectedAgain;
   };
-  if (status === 'pass') return;
-  part.rejection = buildRejection(search, timeline);
-  if (model[USER_DEFINED] === true) requireMergedStatesAlike(model, timeline.operations, limits.interrupted);
-  timeoutCheck?.requireTimeoutsHandled(part.rejection, limits.interrupted);
+  const haveHeld =
+    linearization === null
+      ? wrongMerge === null && assumptions.audit(rejectAgain)
+      : verify(model, operations, linearization) === null;
+  assumptions.requireInitialUnchanged();
+  if (!haveHeld) assumptions.giveUp();
+  return haveHeld && (linearization !== null || isRejectedAgain);
 };
 
 /**

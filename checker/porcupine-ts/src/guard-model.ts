@@ -5,6 +5,7 @@
  */
 
 import {
+  ASSUMPTIONS,
   describeState,
   type GivenModel,
   type Model,
@@ -14,15 +15,17 @@ import {
   VETTED,
 } from './model.ts';
 import { determinize } from './nondeterministic.ts';
-import { guardAgainstMutation } from './states/mutation-guard.ts';
+import { withAssumptions } from './states/assumptions.ts';
 import { createStateKey } from './states/state-key.ts';
+import type { UnorderedKey } from './states/unordered-key.ts';
 import { isPlainObject, whyNotJson } from './value.ts';
 
 /**
+ * @param unorderedKey a faster stand-in for a `key` that only serializes the state
  * @returns the model, with `key` added if missing and with functions that throw on invalid return values
  * @throws TypeError if a function is missing, or `init` does not return a state
  */
-export const guardModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> => {
+export const guardModel = <S, I, O>(model: GivenModel<S, I, O>, unorderedKey?: UnorderedKey): Model<S, I, O> => {
   if (typeof model !== 'object' || model === null)
     throw new TypeError(`a model is a record of functions, not ${model}`);
   if (model[VETTED] === true) return model as Model<S, I, O>;
@@ -31,7 +34,17 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> 
   if (typeof model.key !== 'function' && typeof (model as ModelByEquality<S, I, O>).equal !== 'function')
     throw new TypeError(`the model ${model.name} has neither a function key nor a function equal: one is needed`);
   const { partition } = model;
-  const key = createStateKey(model);
+  const isNondeterministic = 'nondeterministic' in model && Boolean(model.nondeterministic);
+  const { assumptions, ...functions } = withAssumptions<S, I, O>({
+    name: model.name,
+    init: () => requireInitialState(model),
+    step: guardStep(model),
+    key: createStateKey(model),
+    hasKey: model.key !== undefined,
+    unorderedKey,
+    isNondeterministic,
+    describe: inspectValue,
+  });
   const guarded: Model<S, I, O> = {
     // `equal` may compare objects by identity, so inputs with equal contents need not be interchangeable. An undefined
     // `effect` tells the search so.
@@ -39,9 +52,8 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> 
     ...model,
     [VETTED]: true,
     [USER_DEFINED]: true,
-    init: () => requireInitialState(model),
-    step: guardAgainstMutation(model, guardStep(model), key, inspectValue),
-    key,
+    [ASSUMPTIONS]: assumptions,
+    ...functions,
     describeState: (state) =>
       model.describeState === undefined && whyNotJson(state) !== null
         ? inspectValue(state)
@@ -49,7 +61,6 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> 
     ...(partition === undefined ? {} : { partition: guardPartition(model, partition) }),
   };
   // Callers never look inside a state, so a set of states can stand in for one.
-  const isNondeterministic = 'nondeterministic' in model && Boolean(model.nondeterministic);
   return isNondeterministic ? (determinize(guarded) as unknown as Model<S, I, O>) : guarded;
 };
 

@@ -6,6 +6,7 @@
 
 import type { CheckOperation } from './operation.ts';
 import type { Relaxation, Search } from './search/search.ts';
+import type { Assumptions } from './states/assumptions.ts';
 import type { Timeline } from './timeline.ts';
 
 /** A JSON value. The built-in models use this type for their inputs, outputs and stored values. */
@@ -19,6 +20,9 @@ export const BRANCHING: unique symbol = Symbol('branching');
 /** Marks a model that was wrapped, and so is not built in. It gets `model-checks/` and `search/user-models/`. */
 export const USER_DEFINED: unique symbol = Symbol('user-defined');
 
+/** Holds what the searches assume about a user's model, and must test afterwards (`states/assumptions.ts`). */
+export const ASSUMPTIONS: unique symbol = Symbol('assumptions');
+
 /** A user's model does not behave as `Model` requires. */
 export class ModelContractError extends TypeError {}
 
@@ -27,6 +31,7 @@ export interface Model<State, Input, Output> {
   readonly [VETTED]?: true;
   readonly [BRANCHING]?: unknown;
   readonly [USER_DEFINED]?: true;
+  readonly [ASSUMPTIONS]?: Assumptions;
 
   /**
    * The initial state, never undefined. Later states may be null only if this is null, and false only if this is a

@@ -3,7 +3,15 @@
  * set of all states that the system may be in. Every search and the verifier then work unchanged.
  */
 
-import { BRANCHING, describeState, type Model, ModelContractError, USER_DEFINED, VETTED } from './model.ts';
+import {
+  ASSUMPTIONS,
+  BRANCHING,
+  describeState,
+  type Model,
+  ModelContractError,
+  USER_DEFINED,
+  VETTED,
+} from './model.ts';
 
 export interface StateSet<S> {
   readonly states: readonly S[];
@@ -13,7 +21,7 @@ export interface StateSet<S> {
 /** Only the functions that mean the same for a set. `observes` does not, because a read may rule out some states. */
 type Shared<S, I, O> = Pick<
   Model<S, I, O>,
-  'name' | 'key' | 'describeState' | 'describe' | 'partition' | 'misfit' | 'effect' | 'provides'
+  'name' | 'key' | 'describeState' | 'describe' | 'partition' | 'misfit' | 'effect' | 'provides' | typeof ASSUMPTIONS
 >;
 
 interface Branching<S, I, O> extends Shared<S, I, O> {
@@ -24,7 +32,7 @@ interface Branching<S, I, O> extends Shared<S, I, O> {
 const DESCRIBED_STATES_MAX = 4;
 
 export const determinize = <S, I, O>(model: Branching<S, I, O>): Model<StateSet<S>, I, O> => {
-  const { name, describe, partition, misfit, effect, provides } = model;
+  const { name, describe, partition, misfit, effect, provides, [ASSUMPTIONS]: assumptions } = model;
   const requireList = (method: string, list: unknown): readonly S[] => {
     if (Array.isArray(list) && !list.includes(undefined)) return list;
     throw new ModelContractError(`${method} of the model ${name} must return a list of states: it is nondeterministic`);
@@ -57,6 +65,7 @@ export const determinize = <S, I, O>(model: Branching<S, I, O>): Model<StateSet<
     ...(misfit && { misfit }),
     ...(effect && { effect }),
     ...(provides && { provides }),
+    ...(assumptions && { [ASSUMPTIONS]: assumptions }),
   };
 };
 

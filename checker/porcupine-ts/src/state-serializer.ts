@@ -2,10 +2,10 @@
  * Serializes a model's state for the search's memo, so that different states get different texts. JSON is not enough:
  * it shows every Map as `{}`, so the search would skip a new state as already visited, and could report a false
  * violation. Different texts for equal states only cost time. So the order of a Map, a Set or an object's fields is
- * part of the text, in case a model depends on it.
+ * part of the text, in case a model depends on it. `states/unordered-key.ts` leaves it out.
  */
 
-import { isPlainObject } from './value.ts';
+import { isPlainObject, tagOf } from './value.ts';
 
 /**
  * Matches the source of a class that has private fields: `.#name`, or what compilers turn that into, such as
@@ -30,7 +30,7 @@ export class StateSerializer {
   serialize(state: unknown): string {
     try {
       // The prefix keeps the text from being taken for JSON.
-      return `=${this.#serializeValue(state)}`;
+      return `=${this.serializeValue(state)}`;
     } catch (error) {
       // The state contains itself, or is nested too deeply.
       if (error instanceof RangeError) return this.#serializeOpaque(state as object);
@@ -38,7 +38,7 @@ export class StateSerializer {
     }
   }
 
-  #serializeValue(value: unknown): string {
+  protected serializeValue(value: unknown): string {
     switch (typeof value) {
       case 'string':
         return `${value.length}"${value}`;
@@ -50,13 +50,13 @@ export class StateSerializer {
       case 'function':
         return this.#serializeOpaque(value);
       case 'object':
-        return value === null ? 'null' : this.#serializeObject(value);
+        return value === null ? 'null' : this.serializeObject(value);
       default:
         return Object.is(value, -0) ? '-0' : String(value);
     }
   }
 
-  #serializeObject(value: object): string {
+  protected serializeObject(value: object): string {
     if (Array.isArray(value) && value.constructor.name === 'Array') return this.#serializeList(value);
     if (isPlainObject(value)) return this.#serializeFields(value);
     const prototype: object = Object.getPrototypeOf(value);
@@ -67,15 +67,25 @@ export class StateSerializer {
     if (contents !== null) return kind + contents + this.#serializeFields(value);
     const { toJSON } = value as Fields;
     return typeof toJSON === 'function'
-      ? kind + this.#serializeList([toJSON.call(value)])
+      ? kind + this.serializeExport(toJSON.call(value))
       : this.#serializeOpaque(value);
+  }
+
+  /** What `toJSON` shows of an instance whose fields cannot be read. */
+  protected serializeExport(json: unknown): string {
+    return this.#serializeList([json]);
+  }
+
+  /** The order in which to list an object's field names, a Map's keys or a Set's members. */
+  protected sortNames<Name>(names: Name[]): Name[] {
+    return names;
   }
 
   /** What an instance holds besides its fields; null if that cannot be read. */
   #serializeContents(value: object): string | null {
-    // Unlike instanceof, the tag also holds for values from another realm, such as a test runner's sandbox.
-    const tag = Object.prototype.toString.call(value).slice('[object '.length, -1);
-    if (tag === 'Map' || tag === 'Set') return this.#serializeList([...(value as Iterable<unknown>)]);
+    const tag = tagOf(value);
+    if (tag === 'Map') return this.#serializeEntries(value as Map<unknown, unknown>);
+    if (tag === 'Set') return this.#serializeList(this.sortNames([...(value as Set<unknown>)]));
     if (tag === 'Date') return `[${(value as Date).getTime()}]`;
     if (tag === 'RegExp') return this.#serializeList([String(value)]);
     if (tag === 'ArrayBuffer' || tag === 'SharedArrayBuffer') return `[${new Uint8Array(value as ArrayBuffer)}]`;
@@ -85,14 +95,22 @@ export class StateSerializer {
   #serializeList(items: readonly unknown[]): string {
     if (items.findIndex(needsMoreThanJson) < 0) return JSON.stringify(items);
     let text = '(';
-    for (const item of items) text += `${this.#serializeValue(item)},`;
+    for (const item of items) text += `${this.serializeValue(item)},`;
+    return `${text})`;
+  }
+
+  #serializeEntries(map: Map<unknown, unknown>): string {
+    let text = '(';
+    // A subclass may override these methods, as a cache does whose `get` moves the entry.
+    for (const name of this.sortNames([...Map.prototype.keys.call(map)]))
+      text += `${this.serializeValue(name)}:${this.serializeValue(Map.prototype.get.call(map, name))},`;
     return `${text})`;
   }
 
   #serializeFields(value: object): string {
     let text = '{';
-    for (const name of Reflect.ownKeys(value))
-      text += `${this.#serializeValue(name)}:${this.#serializeValue((value as Fields)[name])},`;
+    for (const name of this.sortNames(Reflect.ownKeys(value)))
+      text += `${this.serializeValue(name)}:${this.serializeValue((value as Fields)[name])},`;
     return `${text}}`;
   }
 

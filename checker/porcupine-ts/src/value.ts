@@ -12,6 +12,9 @@ export const isPlainObject = (value: object): boolean => {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 };
 
+/** Such as "Map". Unlike instanceof, this also holds for values from another realm, such as a test runner's sandbox. */
+export const tagOf = (value: object): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
+
 /**
  * Describes why a value is not JSON data; null if it is. Non-JSON values have no unique JSON text, so they could not be
  * compared.

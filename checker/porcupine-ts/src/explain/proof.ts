@@ -4,47 +4,88 @@
  */
 
 import { ENUMERATION_MAX, enumerate } from '../enumerate.ts';
-import { describeOperation, describeState, type Model, VETTED } from '../model.ts';
-import type { LegalPrefix, Violation } from '../outcome.ts';
+import { describeOperation, describeState, type Model } from '../model.ts';
+import type { LegalPrefix, Outcome, Violation } from '../outcome.ts';
 import type { Operations } from '../search/relaxed.ts';
-import { type TextbookResult, textbookSearch } from '../textbook-search.ts';
+import { resumableTextbookSearch, type TextbookResult } from '../textbook-search.ts';
+import type { Core } from './core.ts';
 
 /** Memory limit for the textbook search, whose cache grows quickly on a core that could not be shrunk. */
 const MEMORY_MAX_BYTES = 2 ** 28;
+
+export interface Confirmation extends Pick<Violation, 'confirmedBy' | 'longest'> {
+  readonly outcome: Outcome;
+}
 
 /** @param timeLeft milliseconds */
 export const confirmCore = <S, I, O>(
   model: Model<S, I, O>,
   core: Operations<I, O>,
   timeLeft: () => number,
-): Pick<Violation, 'confirmedBy' | 'longest'> => {
-  if (core.length <= ENUMERATION_MAX) {
-    const { outcome, longest } = enumerate(model, core, () => timeLeft() <= 0);
-    return {
-      confirmedBy: outcome === 'violation' ? 'enumeration' : null,
-      longest: longest.map(({ ids, state }) => buildLegalPrefix(model, core, ids, state)),
+): Confirmation => startConfirmation(model, core)(() => timeLeft() <= 0);
+
+export interface ConfirmedCore<S, I, O> {
+  readonly core: Core<S, I, O>;
+  readonly confirmation: Confirmation;
+}
+
+/** Begins in the state that the core starts from, if it has one. */
+export const confirmFromStart = <S, I, O>(
+  model: Model<S, I, O>,
+  core: Core<S, I, O>,
+  timeLeft: () => number,
+): ConfirmedCore<S, I, O> => {
+  const { start, operations } = core;
+  const modelFromStart = start === null ? model : { ...model, init: () => start.state };
+  return { core, confirmation: confirmCore(modelFromStart, operations, timeLeft) };
+};
+
+/** Each call of the returned function goes on from where `mustPause` ended the one before. */
+export const startConfirmation = <S, I, O>(
+  model: Model<S, I, O>,
+  core: Operations<I, O>,
+): ((mustPause: (steps: number) => boolean) => Confirmation) => {
+  if (core.length <= ENUMERATION_MAX)
+    return (mustPause) => {
+      const { outcome, longest } = enumerate(model, core, () => mustPause(0));
+      return {
+        outcome,
+        confirmedBy: outcome === 'violation' ? 'enumeration' : null,
+        longest: longest.map(({ ids, state }) => buildLegalPrefix(model, core, ids, state)),
+      };
     };
-  }
-  const { outcome, longest } = searchCore(model, core, timeLeft());
-  return {
-    confirmedBy: outcome === 'violation' ? 'textbook search' : null,
-    longest: [buildLegalPrefix(model, core, longest, replayOrder(model, core, longest))],
+  let mustPauseNow: (steps: number) => boolean;
+  let result: TextbookResult | undefined;
+  const search = searchCore(model, core, (steps, bytes) => bytes >= MEMORY_MAX_BYTES || mustPauseNow(steps));
+  return (mustPause) => {
+    mustPauseNow = mustPause;
+    if (result === undefined || result.outcome === 'unknown') result = search.next().value;
+    const { outcome, longest } = result;
+    return {
+      outcome,
+      confirmedBy: outcome === 'violation' ? 'textbook search' : null,
+      longest: [buildLegalPrefix(model, core, longest, replayOrder(model, core, longest))],
+    };
   };
 };
 
 /** The textbook search, except that an operation that never returned is not tried where it changes nothing. */
-const searchCore = <S, I, O>(model: Model<S, I, O>, core: Operations<I, O>, timeMs: number): TextbookResult => {
+const searchCore = <S, I, O>(
+  model: Model<S, I, O>,
+  core: Operations<I, O>,
+  mustPause: (steps: number, bytes: number) => boolean,
+): Generator<TextbookResult, TextbookResult> => {
   // `keyAmong` gives one key to all states that the core's operations cannot distinguish, which shrinks the search.
   const key = model.keyAmong?.(core) ?? model.key;
   const step = (state: S, { input, output, return: end }: Operations<I, O>[number]): S | undefined => {
     const next = model.step(state, input, output);
     return next !== undefined && end === null && key(next) === key(state) ? undefined : next;
   };
-  // Each operation is its own input, so that `step` sees whether it returned. VETTED skips the checks of user models.
-  return textbookSearch(
-    { name: model.name, [VETTED]: true, init: model.init, step, key },
+  // Each operation is its own input, so that `step` sees whether it returned.
+  return resumableTextbookSearch(
+    { name: model.name, init: model.init, step, key },
     core.map((operation) => ({ ...operation, input: operation })),
-    { timeMs, memoryBytes: MEMORY_MAX_BYTES },
+    mustPause,
   );
 };
 

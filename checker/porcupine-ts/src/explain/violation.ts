@@ -8,9 +8,10 @@ import type { Violation } from '../outcome.ts';
 import { listCalledBefore, type Operations } from '../search/relaxed.ts';
 import type { Search } from '../search/search.ts';
 import { buildTimeline, type Timeline } from '../timeline.ts';
-import { type Core, findCore, SMALL_CORE_OPERATIONS } from './core.ts';
+import { findCore, SMALL_CORE_OPERATIONS } from './core.ts';
 import { findImpasse } from './impasse.ts';
-import { confirmCore } from './proof.ts';
+import { confirmFromStart } from './proof.ts';
+import { confirmThenShrink } from './user-models.ts';
 
 /** Default time limit. */
 const EXPLAIN_MS = 15_000;
@@ -18,10 +19,6 @@ const EXPLAIN_MS = 15_000;
 const CORE_TIME_SHARE = 0.8;
 /** Step budget for finding a witness in a projected history. */
 const WITNESS_STEPS = 20_000;
-/** With a user's model, seeking a core may take this many steps more than the search did. */
-const EXTRA_CORE_STEPS = 15_000;
-/** Fraction of the time after which an unconfirmed core is sought again, without a limit on steps. */
-const QUICK_TIME_SHARE = 0.5;
 
 /** A search's findings about a violation. */
 export interface Rejection<I, O> {
@@ -60,45 +57,23 @@ export const explainViolation = <S, I, O>(
   const history = listCalledBefore(timeline, furthestEvent);
   const witnessed = new Set(witness);
   const suspects = witness && history.filter((operation) => witnessed.has(operation));
-  const buildViolation = ({ start, ...core }: Core<S, I, O>, timeShare: number): Violation => {
-    const modelFromStart = start === null ? model : { ...model, init: () => start.state };
-    const ids = core.operations.map(({ id }) => id);
-    return {
-      core: start === null ? ids : [start.operation.id, ...ids],
-      about: projection?.about ?? null,
-      startsFrom: start === null ? null : { operation: start.operation.id, state: describeState(model, start.state) },
-      ...confirmCore(modelFromStart, core.operations, () => timeLeft(timeShare)),
-      minimal: core.minimal,
-      stuckAt: operations[stuckIndex]!.id,
-    };
+  const { core, confirmation } = model[USER_DEFINED]
+    ? confirmThenShrink(model, { history, suspects, steps: rejection.steps }, timeLeft)
+    : confirmFromStart(model, findCore(model, history, suspects, isOver), timeLeft);
+  const { start, minimal } = core;
+  const ids = core.operations.map(({ id }) => id);
+  const violation: Violation = {
+    core: start === null ? ids : [start.operation.id, ...ids],
+    about: projection?.about ?? null,
+    startsFrom: start === null ? null : { operation: start.operation.id, state: describeState(model, start.state) },
+    confirmedBy: confirmation.confirmedBy,
+    longest: confirmation.longest,
+    minimal,
+    stuckAt: operations[stuckIndex]!.id,
   };
-  // Most users' models have no small core, and each operation that is made optional multiplies their states.
-  const quick = model[USER_DEFINED]
-    ? buildViolation(
-        findCoreWithin(EXTRA_CORE_STEPS + rejection.steps, model, history, suspects, isOver),
-        QUICK_TIME_SHARE,
-      )
-    : null;
-  const violation = quick?.confirmedBy ? quick : buildViolation(findCore(model, history, suspects, isOver), 1);
   if (violation.core.length <= SMALL_CORE_OPERATIONS || projection !== null) return violation;
   const impasse = findImpasse(model, rejection, () => timeLeft() <= 0);
   return impasse === null ? violation : { ...violation, stuckAt: impasse.id, impasse };
-};
-
-/** Limits both the calls of `step` and the length of each search, which may run on cached steps alone. */
-const findCoreWithin = <S, I, O>(
-  stepsMax: number,
-  model: Model<S, I, O>,
-  history: Operations<I, O>,
-  suspects: Operations<I, O> | null,
-  isOver: () => boolean,
-): Core<S, I, O> => {
-  let steps = 0;
-  const step: typeof model.step = (state, input, output) => {
-    steps++;
-    return model.step(state, input, output);
-  };
-  return findCore({ ...model, step }, history, suspects, () => steps > stepsMax || isOver(), stepsMax);
 };
 
 /**

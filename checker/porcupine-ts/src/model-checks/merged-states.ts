@@ -15,12 +15,12 @@ const SEARCH_STEPS_MAX = 500;
 /** Ends the search early if states are large. */
 const SERIALIZED_CHARACTERS_MAX = 50_000;
 
-/** @throws ModelContractError */
-export const requireMergedStatesAlike = <S, I, O>(
+/** Returns the error for the model's author, or null if the short search finds nothing wrong. */
+export const findWrongMerge = <S, I, O>(
   searched: Model<S, I, O>,
   operations: readonly CheckOperation<I, O>[],
   isOver: () => boolean,
-): void => {
+): ModelContractError | null => {
   const model = (searched[BRANCHING] ?? searched) as Model<unknown, I, O>;
   const isNondeterministic = model !== searched;
   const accepts = (next: unknown): boolean => next !== undefined && !(isNondeterministic && isEmptyList(next));
@@ -61,8 +61,8 @@ export const requireMergedStatesAlike = <S, I, O>(
   } catch {
     // The states are too large, or the model cannot cope with an order that the first search never tried.
   }
-  if (proof === undefined) return;
-  throw new ModelContractError(
+  if (proof === undefined) return null;
+  return new ModelContractError(
     `${'equal' in model ? 'equal' : 'key'} of the model ${model.name} takes different states for the same: ${proof}. ` +
       'It must cover every part of the state that step reads; if it has another purpose, rename it',
   );

@@ -1,46 +1,113 @@
 /**
  * Detects a step that changes the state it was given. A search returns to earlier states, so that could give either
- * verdict. Every step is checked: a small state against a copy, which is cheap, and any other by its key or its text.
+ * verdict. A small state is compared with a copy at every step, which is cheap. Any other is compared by its key or its
+ * text, which may cost far more than the step. So while `isSampling`, only some of those steps are checked.
  */
 
-import type { GivenModel, Model } from '../model.ts';
+import { kindOf } from '../model-checks/try-step.ts';
 import { StateSerializer } from '../state-serializer.ts';
+import type { SuppliedFunctions } from './assumptions.ts';
+import { Snapshots } from './snapshots.ts';
 
 type Fields = Record<string, unknown>;
 
 /** A state with more parts than this is not copied, since its key may well be cheaper. */
 const PARTS_MAX = 200;
+/** Of each kind of operation, the samples are the first steps, and then ever fewer. */
+const FIRST_SAMPLES = 16;
+const SAMPLE_GROWTH = 1.5;
+const KINDS_MAX = 100;
 
-/** @param describe formats a state or an input for the error */
-export const guardAgainstMutation = <S, I, O>(
-  model: GivenModel<S, I, O>,
-  step: Model<S, I, O>['step'],
-  key: Model<S, I, O>['key'],
-  describe: (value: unknown) => string,
-): typeof step => {
-  const serializer = new StateSerializer();
-  // `equal` is of no use here: a state that was changed in place still equals itself.
-  const identify = model.key === undefined ? (state: S) => serializer.serialize(state) : key;
-  const copier = new Copier();
-  let latest: S | undefined;
-  let copy: S | undefined;
-  let identity: string | number | undefined;
-  return (state, input, output) => {
-    if (typeof state !== 'object' && typeof state !== 'function') return step(state, input, output);
-    if (state !== latest) {
-      latest = state;
-      copy = copier.copy(state);
-      if (copy === undefined) identity = identify(state);
+export class MutationGuard<S, I, O> {
+  isSampling = false;
+  hasSkippedSteps = false;
+  private readonly model: SuppliedFunctions<S, I, O>;
+  private readonly identify: (state: S) => string | number;
+  private readonly copier = new Copier();
+  private readonly stepsByKind = new Map<unknown, { count: number; nextSample: number }>();
+  private snapshots: Snapshots | null = null;
+  private initial: { readonly state: S; readonly identity: string | number } | undefined;
+  private latest: S | undefined;
+  private copy: S | undefined;
+  private identity: string | number | undefined;
+
+  constructor(model: SuppliedFunctions<S, I, O>) {
+    this.model = model;
+    const serializer = new StateSerializer();
+    // `equal` is of no use here: a state that was changed in place still equals itself.
+    this.identify = model.hasKey ? model.key : (state) => serializer.serialize(state);
+  }
+
+  readonly step = (state: S, input: I, output: O | undefined): S | undefined => {
+    const { model, identify } = this;
+    if (typeof state !== 'object' && typeof state !== 'function') return model.step(state, input, output);
+    if (state !== this.latest) {
+      this.latest = state;
+      this.copy = this.copier.copy(state);
+      this.identity = undefined;
     }
-    const next = step(state, input, output);
+    const { copy } = this;
+    if (copy === undefined) {
+      if (this.skips(state, input)) return model.step(state, input, output);
+      this.identity ??= identify(state);
+    }
+    const next = model.step(state, input, output);
     if (copy !== undefined && matchesCopy(state, copy)) return next;
     // A step may change what the key ignores, such as a cache.
-    if (identify(state) === (copy === undefined ? identity : identify(copy))) return next;
+    if (identify(state) === (copy === undefined ? this.identity : identify(copy))) return next;
     throw new TypeError(
-      `step of the model ${model.name} changed its state to ${describe(state)} on ${describe(input)}; return a changed copy instead`,
+      `step of the model ${model.name} changed its state to ${model.describe(state)} on ${model.describe(input)}; return a changed copy instead`,
     );
   };
-};
+
+  /** Runs a search with all its steps checked. Returns false if one of them may have changed a state. */
+  audit(search: () => void): boolean {
+    // Only the user's own key can see into private fields and closures.
+    const hasOwnKey = this.model.hasKey && this.model.unorderedKey === undefined;
+    const snapshots = hasOwnKey ? null : new Snapshots();
+    const { isSampling } = this;
+    this.snapshots = snapshots;
+    this.isSampling = false;
+    try {
+      search();
+    } finally {
+      this.snapshots = null;
+      this.isSampling = isSampling;
+    }
+    return snapshots?.areUnchanged() ?? true;
+  }
+
+  /** Each call of `init` may return the same parts, and then a change to them would reach every later search. */
+  requireInitialUnchanged(): void {
+    const { initial, model } = this;
+    if (initial === undefined || this.identify(initial.state) === initial.identity) return;
+    throw new TypeError(
+      `step of the model ${model.name} changed its initial state to ${model.describe(initial.state)}; return a changed copy instead`,
+    );
+  }
+
+  private skips(state: S, input: I): boolean {
+    this.snapshots?.add(state);
+    if (!this.isSampling) return this.snapshots !== null;
+    if (this.initial === undefined) {
+      const initial = this.model.init();
+      this.initial = { state: initial, identity: this.identify(initial) };
+    }
+    if (this.isSample(input)) return false;
+    this.hasSkippedSteps = true;
+    return true;
+  }
+
+  private isSample(input: I): boolean {
+    const { stepsByKind } = this;
+    const kind = stepsByKind.size < KINDS_MAX ? kindOf(input) : undefined;
+    const steps = stepsByKind.get(kind) ?? { count: 0, nextSample: 0 };
+    if (steps.count === 0) stepsByKind.set(kind, steps);
+    if (++steps.count < steps.nextSample) return false;
+    if (steps.count >= FIRST_SAMPLES) steps.nextSample = steps.count * SAMPLE_GROWTH;
+    return true;
+  }
+}
 
 /** Copies small states made of arrays, plain objects and primitives. After any other state, it copies no more. */
 class Copier {

@@ -1,0 +1,90 @@
+/**
+ * The searches assume two things about a user's model, because being sure of them at each step would cost more than the
+ * search: that `step` leaves a large state unchanged, and that it does not read the order of a state's fields.
+ *
+ * No verdict rests on them untested. A pass is replayed, which needs neither. After a violation, the search runs again
+ * under an audit. If either test fails, the assumptions are given up, and the search starts over.
+ */
+
+import type { Model } from '../model.ts';
+import { FieldOrderCheck } from '../model-checks/field-order.ts';
+import { MutationGuard } from './mutation-guard.ts';
+import type { UnorderedKey } from './unordered-key.ts';
+
+/** A user's functions, already checked for invalid results. If it is nondeterministic, they return lists of states. */
+export interface SuppliedFunctions<S, I, O> extends Pick<Model<S, I, O>, 'name' | 'init' | 'step' | 'key'> {
+  /** False if `key` was made from `equal`. */
+  readonly hasKey: boolean;
+  readonly unorderedKey: UnorderedKey | undefined;
+  readonly isNondeterministic: boolean;
+  /** Formats a state or an input for an error. */
+  describe(value: unknown): string;
+}
+
+export interface Assumptions {
+  /** Only a caller that tests its results may adopt them. Does nothing once they are given up. */
+  adopt(): void;
+  giveUp(): void;
+  readonly wereUsed: boolean;
+  /** Whether states in different orders may have got the same key. */
+  readonly hasMergedOrders: boolean;
+  /**
+   * Returns false if an assumption may have been wrong.
+   * @param search returns whether it has rejected the history again
+   */
+  audit(search: () => boolean): boolean;
+  /** @throws TypeError */
+  requireInitialUnchanged(): void;
+}
+
+export const withAssumptions = <S, I, O>(
+  model: SuppliedFunctions<S, I, O>,
+): Pick<Model<S, I, O>, 'init' | 'step' | 'key'> & { readonly assumptions: Assumptions } => {
+  const { unorderedKey } = model;
+  const guard = new MutationGuard(model);
+  let areAdopted = false;
+  let areGivenUp = false;
+  let orderCheck: FieldOrderCheck<S, I, O> | null = null;
+  const setAdopted = (isAdopted: boolean): void => {
+    areAdopted = isAdopted;
+    // Even a replay steps from several states of a nondeterministic model, and these may share their parts.
+    guard.isSampling = isAdopted && !model.isNondeterministic;
+  };
+  const assumptions: Assumptions = {
+    adopt: () => setAdopted(!areGivenUp),
+    giveUp() {
+      areGivenUp = true;
+      setAdopted(false);
+    },
+    get wereUsed() {
+      return (areAdopted && guard.hasSkippedSteps) || assumptions.hasMergedOrders;
+    },
+    get hasMergedOrders() {
+      return areAdopted && unorderedKey?.hasMovedNames === true;
+    },
+    audit(search) {
+      const check = unorderedKey?.hasMovedNames ? new FieldOrderCheck(model, unorderedKey) : null;
+      let isRejected = false;
+      orderCheck = check;
+      const keepsStates = guard.audit(() => {
+        isRejected = search();
+      });
+      orderCheck = null;
+      return keepsStates && !(isRejected && check?.mayReadOrder());
+    },
+    requireInitialUnchanged: () => guard.requireInitialUnchanged(),
+  };
+  return {
+    assumptions,
+    init: model.init,
+    step(state, input, output) {
+      const next = guard.step(state, input, output);
+      orderCheck?.observe(state, input, output, next);
+      return next;
+    },
+    key:
+      unorderedKey === undefined
+        ? model.key
+        : (state) => (areAdopted ? unorderedKey.serialize(state) : model.key(state)),
+  };
+};
