@@ -89,7 +89,7 @@ export class KeyVerdicts {
       const label = key === null ? 'the history' : `key ${JSON.stringify(key)}`;
       let valid: KeyVerdict['valid'] = 'unknown';
       if (result.outcome === 'pass') {
-        const replayError = whyCertificateInvalid(model, part.operations, result);
+        const replayError = part.isVerified ? null : whyCertificateInvalid(model, part.operations, result);
         if (replayError === null) continue;
         checkerBugs.push(because('order-invalid', { part: label, why: replayError }));
       } else if (part.rejection === undefined) {

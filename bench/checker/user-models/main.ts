@@ -1,8 +1,9 @@
 /**
  * Times the check alone on users' models without hints, side by side with another checker. Each cell has the processor
- * milliseconds of the first check in a fresh process, and in brackets those of the fastest repeat.
+ * milliseconds of the first check in a fresh process, and in brackets those of the fastest repeat. The column
+ * "by contents" has neither `key` nor `equal`, and is judged as `ordeal check` does: certified, and explained.
  *
- *   npx tsx bench/checker/user-models/main.ts [PEER] [--seed 1] [--limit-ms 5000]
+ *   npx tsx bench/checker/user-models/main.ts [PEER] [--seed 1] [--limit-ms 10000] [--only jobs]
  *
  * PEER is a program that behaves like `peer.go`.
  */
@@ -25,11 +26,21 @@ const ROWS: readonly (Load & { readonly model: keyof typeof SUBJECTS })[] = [
   { model: 'accounts', operations: 20_000, clients: 5, timeouts: 0, isStale: false },
   { model: 'accounts', operations: 2000, clients: 20, timeouts: 0, isStale: false },
   { model: 'accounts', operations: 1000, clients: 5, timeouts: 20, isStale: true },
+  { model: 'jobs', operations: 5000, clients: 5, timeouts: 0, isStale: false },
+  { model: 'jobs', operations: 200, clients: 5, timeouts: 0, isStale: true },
+  { model: 'jobs-in-map', operations: 5000, clients: 5, timeouts: 0, isStale: false },
+  { model: 'jobs-in-map', operations: 200, clients: 5, timeouts: 0, isStale: true },
+  { model: 'shelves', operations: 5000, clients: 5, timeouts: 0, isStale: false },
+  { model: 'shelves', operations: 200, clients: 5, timeouts: 0, isStale: true },
 ];
 
 const { values, positionals: peers } = parseArgs({
   allowPositionals: true,
-  options: { seed: { type: 'string', default: '1' }, 'limit-ms': { type: 'string', default: '5000' } },
+  options: {
+    seed: { type: 'string', default: '1' },
+    'limit-ms': { type: 'string', default: '10000' },
+    only: { type: 'string' },
+  },
 });
 const historyFile = join(scratchDirectory, 'history.json');
 const outfile = join(scratchDirectory, 'time-check.mjs');
@@ -38,6 +49,7 @@ buildSync({ entryPoints, outfile, bundle: true, platform: 'node', format: 'esm' 
 const checkers = [
   { name: 'with `key`', program: process.execPath, args: [outfile, 'key'] },
   { name: 'with `equal`', program: process.execPath, args: [outfile, 'equal'] },
+  { name: 'by contents', program: process.execPath, args: [outfile, 'contents'] },
   ...peers.map((program) => ({ name: 'peer', program, args: [] })),
 ];
 
@@ -45,7 +57,7 @@ const printRow = (cells: readonly (string | number)[]): void => console.log(`| $
 const headings = ['model', 'operations', 'clients', 'timeouts', 'verdict', ...checkers.map(({ name }) => name)];
 printRow(headings);
 printRow(headings.map(() => '---'));
-for (const { model, ...load } of ROWS) {
+for (const { model, ...load } of ROWS.filter((row) => row.model === (values.only ?? row.model))) {
   writeFileSync(historyFile, JSON.stringify(simulateHistory(SUBJECTS[model], load, Number(values.seed))));
   const verdicts = new Set<string>();
   const cells = checkers.map(({ program, args }) => {

@@ -20,6 +20,8 @@ type request struct {
 	F     string
 	Value struct {
 		Records, Body, From, To, Amount int
+		Status, Shelf                   int
+		Job                             string
 		At                              *int
 		Token, Fence                    *string
 	}
@@ -70,9 +72,70 @@ func stepAccounts(state, input, output any) (bool, any) {
 	return true, balances
 }
 
+type jobs map[string]int
+
+func stepJobs(state, input, output any) (bool, any) {
+	statuses, in, out := state.(jobs), input.(*request), output.(answer)
+	before := statuses[in.Value.Job]
+	if len(out) > 0 && out[0] != before {
+		return false, state
+	}
+	if in.F == "read" || in.Value.Status != before+1 {
+		return true, state
+	}
+	next := make(jobs, len(statuses)+1)
+	for job, status := range statuses {
+		next[job] = status
+	}
+	next[in.Value.Job] = in.Value.Status
+	return true, next
+}
+
+func areJobsEqual(a, b any) bool {
+	first, second := a.(jobs), b.(jobs)
+	for job, status := range first {
+		if second[job] != status {
+			return false
+		}
+	}
+	return len(first) == len(second)
+}
+
+type shelf struct {
+	item              string
+	stock, deliveries int
+}
+
+type shelves [500]shelf
+
+func initShelves() any {
+	all := new(shelves)
+	for at := range all {
+		all[at].item = fmt.Sprint("item-", at)
+	}
+	return all
+}
+
+func stepShelves(state, input, output any) (bool, any) {
+	all, in, out := state.(*shelves), input.(*request), output.(answer)
+	if len(out) > 0 && out[0] != all[in.Value.Shelf].stock {
+		return false, state
+	}
+	if in.F == "read" {
+		return true, state
+	}
+	next := *all
+	next[in.Value.Shelf].stock += in.Value.Amount
+	next[in.Value.Shelf].deliveries++
+	return true, &next
+}
+
 var models = map[string]porcupine.Model{
-	"stream":   {Init: func() any { return stream{} }, Step: stepStream},
-	"accounts": {Init: func() any { return [5]int{1000, 1000, 1000, 1000, 1000} }, Step: stepAccounts},
+	"stream":      {Init: func() any { return stream{} }, Step: stepStream},
+	"accounts":    {Init: func() any { return [5]int{1000, 1000, 1000, 1000, 1000} }, Step: stepAccounts},
+	"jobs":        {Init: func() any { return jobs{} }, Step: stepJobs, Equal: areJobsEqual},
+	"jobs-in-map": {Init: func() any { return jobs{} }, Step: stepJobs, Equal: areJobsEqual},
+	"shelves":     {Init: initShelves, Step: stepShelves, Equal: func(a, b any) bool { return *a.(*shelves) == *b.(*shelves) }},
 }
 
 var verdicts = map[porcupine.CheckResult]string{

@@ -33,9 +33,10 @@ export function simulateHistory(subject: Subject<unknown, unknown>, load: Load, 
   let lost = 0;
   const serve = (request: Request<unknown>): NonNullable<OpenCall['reply']> => {
     const isStale = isStaleDue && request.f === 'read' && called > 0.8 * load.operations;
-    if (isStale) isStaleDue = false;
     const state = states.at(isStale ? 0 : -1);
     const output = subject.answer(state, request);
+    // The old state must also differ from those that overlapping calls could explain.
+    if (isStale && String(output) !== String(subject.answer(states.at(-2 * load.clients), request))) isStaleDue = false;
     if (request.f === 'read') return { isLost: false, output };
     const isLost = lost < Math.floor(((load.timeouts + 1) * called) / (load.operations + 1));
     if (isLost) lost++;

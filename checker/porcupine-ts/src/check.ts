@@ -84,6 +84,8 @@ export interface PartitionState<I, O> extends Partition<I, O> {
   result?: PartitionResult;
   /** Set for a violation: where the search got stuck, from which the explanation starts. */
   rejection?: Rejection<I, O>;
+  /** Set for a pass whose linearization `verify` has already accepted. */
+  isVerified?: boolean;
   /** Why this key can't be decided. Unset while a decision is still possible, or if the cause applies to all keys. */
   cause?: UnknownReason['cause'];
   readonly effort: { method: string; steps: number; ms: number };
@@ -205,6 +207,7 @@ const runTurn = <S, I, O>(
     concurrencyMax: timeline.concurrencyMax,
     ...effort,
   };
+  part.isVerified = linearization !== null && model[ASSUMPTIONS]?.wereUsed === true;
   if (linearization !== null) return;
   part.rejection = buildRejection(search, timeline);
   timeoutCheck?.requireTimeoutsHandled(part.rejection, limits.interrupted);

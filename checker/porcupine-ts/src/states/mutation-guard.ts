@@ -14,8 +14,8 @@ type Fields = Record<string, unknown>;
 /** A state with more parts than this is not copied, since its key may well be cheaper. */
 const PARTS_MAX = 200;
 /** Of each kind of operation, the samples are the first steps, and then ever fewer. */
-const FIRST_SAMPLES = 16;
-const SAMPLE_GROWTH = 1.5;
+const FIRST_SAMPLES = 4;
+const SAMPLE_GROWTH = 2;
 const KINDS_MAX = 100;
 
 export class MutationGuard<S, I, O> {

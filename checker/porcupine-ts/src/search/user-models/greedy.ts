@@ -3,6 +3,8 @@
  * search), and makes these guesses:
  *
  * - An operation that leaves the state unchanged, and does not answer as changes do, is a read: linearize it at once.
+ * - An operation that changed the previous state changes this one too. Its step may copy a large state, so it waits
+ *   until its prefix is extended.
  * - An operation took effect near the middle of its interval.
  * - A prefix is more likely to be right if a read has just confirmed its state.
  * - Two sets of operations with the same hash are the same.
@@ -36,7 +38,11 @@ const KEPT_BYTES_MAX = 2 ** 24;
 
 /** The beginning of an order. Its last operation, `index`, changed the state. */
 interface Prefix<S> extends Trail {
+  /** The state after that operation; if `isDeferred`, the one before it. */
   readonly state: S;
+  readonly isDeferred: boolean;
+  /** The open operations that could have come last instead. */
+  readonly rivals: readonly number[];
   /** The next event, and the operations called before it that are not in `earlier`. */
   readonly position: number;
   readonly open: readonly number[];
@@ -52,6 +58,7 @@ interface Prefix<S> extends Trail {
 interface Candidate<S> {
   readonly index: number;
   readonly state: S;
+  readonly isDeferred: boolean;
   readonly moment: number;
 }
 
@@ -85,6 +92,8 @@ export class GreedySearch<S, I, O> implements Attempt {
       index: -1,
       earlier: null,
       state: model.init(),
+      isDeferred: false,
+      rivals: [],
       position: 0,
       open: [],
       length: 0,
@@ -111,15 +120,22 @@ export class GreedySearch<S, I, O> implements Attempt {
       const prefix = waiting[this.bestScore];
       if (prefix === undefined || prefix === null || this.bestScore < this.lowestScore) return 'given up';
       waiting[this.bestScore] = prefix.sibling;
+      const state = prefix.isDeferred ? this.applyLast(prefix) : prefix.state;
+      if (state === undefined) continue;
       const open: number[] = [];
       // The longest prefix so far is new. So a search that never turns back needs no keys.
       if (prefix.length > this.longest) this.recordProgress(prefix.length);
-      else if (!this.recordVisit(prefix, open)) continue;
+      else if (!this.recordVisit(prefix, state, open)) continue;
       this.steps++;
-      const status = this.extend(prefix, open, interrupted);
+      const status = this.extend(prefix, state, open, interrupted);
       if (status !== 'more') return status;
     }
     return 'more';
+  }
+
+  private applyLast({ index, state }: Prefix<S>): S | undefined {
+    const { input, output } = this.timeline.operations[index]!;
+    return this.model.step(state, input, output);
   }
 
   /** Also forgets what lies far behind, so that a long history needs no more memory than a short one. */
@@ -134,8 +150,8 @@ export class GreedySearch<S, I, O> implements Attempt {
   }
 
   /** False if an earlier visit had the same changes and state, and had linearized all the reads that this one has. */
-  private recordVisit(prefix: Prefix<S>, open: readonly number[]): boolean {
-    const key = `${prefix.changes} ${this.model.key(prefix.state)}`;
+  private recordVisit(prefix: Prefix<S>, state: S, open: readonly number[]): boolean {
+    const key = `${prefix.changes} ${this.model.key(state)}`;
     const visits = this.visits.get(key);
     const isPending = (index: number): boolean => this.calls[index]! >= prefix.position || prefix.open.includes(index);
     if (visits === undefined) this.visits.set(key, [open]);
@@ -151,10 +167,9 @@ export class GreedySearch<S, I, O> implements Attempt {
    * then makes a new prefix.
    * @param open receives the operations that stay open
    */
-  private extend(prefix: Prefix<S>, open: number[], interrupted: () => boolean): AttemptStatus {
+  private extend(prefix: Prefix<S>, state: S, open: number[], interrupted: () => boolean): AttemptStatus {
     const { model, changeAnswers } = this;
     const { events, operations } = this.timeline;
-    const { state } = prefix;
     const candidates: Candidate<S>[] = [];
     let { position, length, doubt } = prefix;
     let earlier: Trail | null = length === 0 ? null : { index: prefix.index, earlier: prefix.earlier };
@@ -168,7 +183,9 @@ export class GreedySearch<S, I, O> implements Attempt {
       // An interruption ends the key's turn, and the next turn starts a new search.
       if (open.length > OPEN_MAX || interrupted()) return 'given up';
       const operation = operations[index]!;
-      const next = model.step(state, operation.input, operation.output);
+      const isDeferred = operation.return !== null && prefix.rivals.includes(index);
+      const next = isDeferred ? undefined : model.step(state, operation.input, operation.output);
+      if (isDeferred) candidates.push({ index, state, isDeferred, moment: this.guessMoment(index) });
       if (next !== undefined) {
         const isSame = Object.is(next, state) || (this.copyChecksLeft > 0 && this.isCopy(next, state));
         if (!isSame && changeAnswers.size < CHANGE_ANSWERS_MAX) changeAnswers.add(operation.output);
@@ -179,7 +196,7 @@ export class GreedySearch<S, I, O> implements Attempt {
           continue;
         }
         if (!isSame || operation.return !== null)
-          candidates.push({ index, state: next, moment: this.guessMoment(index) });
+          candidates.push({ index, state: next, isDeferred, moment: this.guessMoment(index) });
       }
       open.push(index);
     }
@@ -189,10 +206,11 @@ export class GreedySearch<S, I, O> implements Attempt {
     }
     if (position > this.furthestEvent) this.furthestEvent = position;
     if (candidates.length > 1) candidates.sort(byMoment);
+    const rivals = candidates.map(({ index }) => index);
     length++;
     doubt += DOUBT_PER_CHANGE - (doubt >> DOUBT_FADING_SHIFT);
     for (let rank = candidates.length - 1; rank >= 0; rank--) {
-      const { index, state } = candidates[rank]!;
+      const { index, state, isDeferred } = candidates[rank]!;
       const changes = prefix.changes ^ hashIndex(index);
       const ownDoubt = doubt + DOUBT_PER_RANK * rank;
       const score = Math.max(0, length - ownDoubt);
@@ -200,6 +218,8 @@ export class GreedySearch<S, I, O> implements Attempt {
         index,
         earlier,
         state,
+        isDeferred,
+        rivals,
         position,
         open,
         length,

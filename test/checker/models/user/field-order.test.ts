@@ -1,0 +1,201 @@
+/** Models whose states are maps, on histories with too many overlapping inserts to try each order of the fields. */
+
+import { describe, expect, it, vi } from 'vitest';
+import { judge } from '../../../../checker/judge.ts';
+import type { Model } from '../../../../checker/models/user/user-model.ts';
+import type { Json, Operation } from '../../../../history/operation.ts';
+
+type Call = readonly [f: string, value: Json, result: Json, invokedAt: number, completedAt: number];
+
+const buildHistory = (calls: readonly Call[]): Operation[] =>
+  calls.map(([f, value, result, invokedAt, completedAt], index) => ({
+    ...{ index, process: index, key: null, outcome: 'ok', error: null, node: null },
+    ...{ f, value, result, invokedAt, completedAt },
+  }));
+
+/** Two overlapping adds at a time. `order` is the true one, in which the pairs listed in `swapped` are swapped. */
+function addInPairs(pairs: number, swapped: readonly number[] = []) {
+  const calls: Call[] = [];
+  const order: string[] = [];
+  for (let pair = 0; pair < pairs; pair++) {
+    const names = [`a${pair}`, `b${pair}`];
+    calls.push(...names.map((name, at): Call => ['add', name, true, 10 * pair + at, 10 * pair + 5 + at]));
+    order.push(...(swapped.includes(pair) ? names.reverse() : names));
+  }
+  const andThen = (f: string, value: Json, result: Json): Operation[] =>
+    buildHistory([...calls, [f, value, result, 10 * pairs, 10 * pairs + 1]]);
+  return { order, andThen };
+}
+
+interface Container<State> {
+  readonly empty: () => State;
+  readonly add: (state: State, name: string) => State;
+  readonly list: (state: State) => string[];
+}
+
+class Registry {
+  names: Record<string, true>;
+  constructor(names: Record<string, true>) {
+    this.names = names;
+  }
+}
+
+const container = <State>(parts: Container<State>) => parts as Container<unknown>;
+const CONTAINERS: Record<string, Container<unknown>> = {
+  'an object': container({ empty: () => ({}), add: (state, name) => ({ ...state, [name]: 1 }), list: Object.keys }),
+  'a Map inside a list': container<[Map<string, object>]>({
+    empty: () => [new Map()],
+    add: ([map], name) => [structuredClone(map).set(name, { name })],
+    list: ([map]) => [...map.keys()],
+  }),
+  'a Set': container({
+    empty: () => new Set<string>(),
+    add: (set, name) => new Set(set).add(name),
+    list: (set) => [...set],
+  }),
+  'an instance': container({
+    empty: () => new Registry({}),
+    add: ({ names }, name) => new Registry({ ...names, [name]: true }),
+    list: ({ names }) => Object.keys(names),
+  }),
+};
+
+type Question = (names: readonly string[], value: Json) => Json;
+
+const buildModel = ({ empty, add, list }: Container<unknown>, ask: Question): Model => ({
+  init: empty,
+  step(state, { f, value }, result) {
+    const answer = f === 'add' ? !list(state).includes(value as string) : ask(list(state), value);
+    if (result !== undefined && JSON.stringify(result) !== JSON.stringify(answer)) return undefined;
+    return f === 'add' && answer ? add(state, value as string) : state;
+  },
+});
+
+const FEW_STEPS = 600;
+const judgeWith = (operations: Operation[], own: Model, stepsMax = 20_000) =>
+  judge(operations, { model: { name: 'mine', own }, stepsMax });
+
+const sorted: Question = (names) => names.toSorted();
+const ORDERED_QUESTIONS: Record<string, Question> = {
+  'a list': (names) => [...names],
+  'a joined text': (names) => names.join(),
+  'a checksum': (names) => [...names.join()].reduce((sum, letter) => (31 * sum + letter.charCodeAt(0)) % 1000003, 0),
+  'the next name': (names, name) => names[names.indexOf(name as string) + 1] ?? null,
+  'a position': (names, name) => names.indexOf(name as string),
+  'whether it is the newest': (names, name) => names.at(-1) === name,
+};
+
+describe.each(Object.entries(CONTAINERS))('a state that is %s', (_, parts) => {
+  it('is rejected in few steps, if the model ignores its order', async () => {
+    const { order, andThen } = addInPairs(24);
+    const model = buildModel(parts, sorted);
+    for (const history of [andThen('add', 'a1', true), andThen('ask', null, order.slice(1).sort())])
+      expect(await judgeWith(history, model, FEW_STEPS)).toMatchObject({ outcome: 'violation' });
+    expect(await judgeWith(andThen('ask', null, order.toSorted()), model)).toMatchObject({ outcome: 'pass' });
+  });
+
+  it.each(Object.entries(ORDERED_QUESTIONS))('is not accused if its order shows in %s', async (_, ask) => {
+    const model = buildModel(parts, ask);
+    const late = addInPairs(24, [21, 23]);
+    const passing = late.andThen('ask', 'a23', ask(late.order, 'a23'));
+    expect(await judgeWith(passing, model)).toMatchObject({ outcome: 'pass' });
+    // No search that keeps the order finds this one in time.
+    const early = addInPairs(24, [0, 5, 23]);
+    const { outcome } = await judgeWith(early.andThen('ask', 'a23', ask(early.order, 'a23')), model, FEW_STEPS);
+    expect(['pass', 'unknown']).toContain(outcome);
+  });
+
+  it('is not passed by an answer that no order of its fields allows', async () => {
+    const { order, andThen } = addInPairs(4);
+    const history = andThen('ask', null, order.toReversed());
+    const model = buildModel(parts, (names) => [...names]);
+    expect(await judgeWith(history, model)).toMatchObject({ outcome: 'violation' });
+  });
+});
+
+it('keeps the order for a cache that evicts long before an answer shows it', async () => {
+  const cache: Model<Record<string, true>> = {
+    init: () => ({}),
+    step(names, { f, value }, result) {
+      if (f === 'add') return { ...names, [value as string]: true };
+      if (f === 'evict') return Object.fromEntries(Object.entries(names).slice(1));
+      return result === undefined || result === (value as string) in names ? names : undefined;
+    },
+  };
+  const reads = Array.from({ length: 600 }, (_, at): Call => ['has', 'c', false, 20 + 2 * at, 21 + 2 * at]);
+  const history = (kept: string) =>
+    buildHistory([
+      ['add', 'a', null, 0, 5],
+      ['add', 'b', null, 1, 6],
+      ['evict', null, null, 10, 11],
+      ...reads,
+      ['has', kept, true, 2000, 2001],
+    ]);
+  for (const [kept, outcome] of Object.entries({ a: 'pass', b: 'pass', c: 'violation' }))
+    expect({ kept, outcome: (await judgeWith(history(kept), cache as Model)).outcome }).toEqual({ kept, outcome });
+});
+
+describe('a large state', () => {
+  const RECORDS = 300;
+  type Records = { count: number }[];
+  /** The step for the record 7 may change it in place. */
+  const buildCounters = (isInPlace: boolean, onRead = () => {}): Model<Records> => ({
+    init: () =>
+      Array.from({ length: RECORDS }, () => ({
+        count: 0,
+        get label() {
+          onRead();
+          return 'record';
+        },
+      })),
+    step(records, { value }, result) {
+      const record = records[value as number] as Records[number];
+      if (result !== undefined && result !== record.count) return undefined;
+      if (isInPlace && value === 7) record.count++;
+      return isInPlace && value === 7 ? records : records.with(value as number, { count: record.count + 1 });
+    },
+  });
+  const counts = (length: number): Call[] => Array.from({ length }, (_, at) => ['count', 0, at, 10 * at, 10 * at + 15]);
+
+  it('is not read whole at each step', async () => {
+    const onRead = vi.fn();
+    const history = buildHistory([...counts(400), ['count', 1, 5, 5000, 5001]]);
+    expect(await judgeWith(history, buildCounters(false, onRead) as Model)).toMatchObject({ outcome: 'violation' });
+    expect(onRead.mock.calls.length / RECORDS).toBeLessThan(history.length / 2);
+  });
+
+  it('is refused, and not accused, if a rare step changes it', async () => {
+    const history = buildHistory([
+      ...counts(100),
+      ['count', 7, 0, 5000, 5020],
+      ['count', 0, 100, 5001, 5010],
+      ['count', 7, 5, 5030, 5031],
+    ]);
+    const verdict = await judgeWith(history, buildCounters(true) as Model);
+    expect(verdict).toMatchObject({ outcome: 'broken', reasons: [expect.stringContaining('changed its state')] });
+  });
+});
+
+it('confirms a violation within any time that is enough for the searches alone', async () => {
+  const parts = CONTAINERS['an object'] as Container<unknown>;
+  const model = buildModel(parts, sorted);
+  const history = addInPairs(24).andThen('add', 'a1', true);
+  // On this clock, each step takes a millisecond.
+  let steps = 0;
+  const own: Model = {
+    init: model.init,
+    step(...args) {
+      steps++;
+      return model.step(...args);
+    },
+  };
+  const clock = vi.spyOn(performance, 'now').mockImplementation(() => steps);
+  try {
+    for (const timeMs of [2000, 4000, 10_000]) {
+      const { outcome } = await judge(history, { model: { name: 'mine', own }, timeMs });
+      expect({ timeMs, outcome }).toEqual({ timeMs, outcome: 'violation' });
+    }
+  } finally {
+    clock.mockRestore();
+  }
+});
