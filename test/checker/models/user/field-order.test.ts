@@ -122,17 +122,32 @@ it('keeps the order for a cache that evicts long before an answer shows it', asy
       return result === undefined || result === (value as string) in names ? names : undefined;
     },
   };
-  const reads = Array.from({ length: 600 }, (_, at): Call => ['has', 'c', false, 20 + 2 * at, 21 + 2 * at]);
+  const reads = Array.from({ length: 1500 }, (_, at): Call => ['has', 'c', false, 20 + 2 * at, 21 + 2 * at]);
   const history = (kept: string) =>
     buildHistory([
       ['add', 'a', null, 0, 5],
       ['add', 'b', null, 1, 6],
       ['evict', null, null, 10, 11],
       ...reads,
-      ['has', kept, true, 2000, 2001],
+      ['has', kept, true, 4000, 4001],
     ]);
   for (const [kept, outcome] of Object.entries({ a: 'pass', b: 'pass', c: 'violation' }))
     expect({ kept, outcome: (await judgeWith(history(kept), cache as Model)).outcome }).toEqual({ kept, outcome });
+});
+
+it('does not pass an answer that only an earlier state with the same fields allows', async () => {
+  const model: Model<object> = {
+    init: () => ({}),
+    step(names, { f, value }, result) {
+      if (f === 'oldest') return result === undefined || result === Object.keys(names)[0] ? names : undefined;
+      return f === 'add' ? { ...names, [value as string]: true } : {};
+    },
+  };
+  const calls = ['add a', 'add b', 'clear', 'add b', 'add a', 'oldest'].map((text, at): Call => {
+    const [f = '', name = null] = text.split(' ');
+    return [f, name, f === 'oldest' ? 'a' : null, 10 * at, 10 * at + 1];
+  });
+  expect(await judgeWith(buildHistory(calls), model as Model)).toMatchObject({ outcome: 'violation' });
 });
 
 describe('a large state', () => {
@@ -191,9 +206,9 @@ it('confirms a violation within any time that is enough for the searches alone',
   };
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => steps);
   try {
-    for (const timeMs of [2000, 4000, 10_000]) {
+    for (const timeMs of [400, 500, 600, 700, 800, 1000, 1500]) {
       const { outcome } = await judge(history, { model: { name: 'mine', own }, timeMs });
-      expect({ timeMs, outcome }).toEqual({ timeMs, outcome: 'violation' });
+      expect.soft({ timeMs, outcome }).toEqual({ timeMs, outcome: 'violation' });
     }
   } finally {
     clock.mockRestore();
