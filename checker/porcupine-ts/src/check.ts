@@ -29,6 +29,7 @@ import type { Search, SearchStatus } from './search/search.ts';
 import { withSecondSearch } from './search/second-search.ts';
 import { createShortcuts, type Shortcut } from './search/shortcuts.ts';
 import { Portfolio } from './search/user-models/portfolio.ts';
+import type { AuditResult } from './states/assumptions.ts';
 import { buildTimeline, type Timeline } from './timeline.ts';
 import { buildUndecidedResult, NO_EFFORT } from './undecided.ts';
 import { validateForModel } from './validate-operation.ts';
@@ -196,7 +197,7 @@ const runTurn = <S, I, O>(
   if (decision === null) return;
   const { linearization, search } = decision;
   const searchAgain = (): Decision | null => runSearch(model, part, timeline, turnSteps, limits);
-  if (model[USER_DEFINED] === true && !isTrustworthy(model, timeline, decision, searchAgain, limits)) return;
+  if (model[USER_DEFINED] === true && !isTrustworthy(model, part, decision, searchAgain, limits)) return;
   part.result = {
     key,
     outcome: linearization === null ? 'violation' : 'pass',
@@ -207,7 +208,6 @@ const runTurn = <S, I, O>(
     concurrencyMax: timeline.concurrencyMax,
     ...effort,
   };
-  part.isVerified = linearization !== null && model[ASSUMPTIONS]?.wereUsed === true;
   if (linearization !== null) return;
   part.rejection = buildRejection(search, timeline);
   timeoutCheck?.requireTimeoutsHandled(part.rejection, limits.interrupted);
@@ -259,27 +259,22 @@ const runSearch = <S, I, O>(
  */
 const isTrustworthy = <S, I, O>(
   model: Model<S, I, O>,
-  { operations }: Timeline<I, O>,
+  part: PartitionState<I, O>,
   { linearization }: Decision,
   searchAgain: () => Decision | null,
   limits: Limits,
 ): boolean => {
   const assumptions = model[ASSUMPTIONS];
-  const wrongMerge = linearization === null ? findWrongMerge(model, operations, limits.interrupted) : null;
+  const wrongMerge = linearization === null ? findWrongMerge(model, part.operations, limits.interrupted) : null;
   if (wrongMerge !== null && !assumptions?.hasMergedOrders) throw wrongMerge;
   if (!assumptions?.wereUsed) return true;
-  let isRejectedAgain = false;
-  const rejectAgain = (): boolean => {
-    isRejectedAgain = searchAgain()?.linearization === null;
-    return isRejectedAgain;
-  };
-  const haveHeld =
-    linearization === null
-      ? wrongMerge === null && assumptions.audit(rejectAgain)
-      : verify(model, operations, linearization) === null;
+  let audit: AuditResult = 'failed';
+  if (linearization !== null) part.isVerified = verify(model, part.operations, linearization) === null;
+  else if (wrongMerge === null) audit = assumptions.audit(() => searchAgain()?.linearization === null);
   assumptions.requireInitialUnchanged();
-  if (!haveHeld) assumptions.giveUp();
-  return haveHeld && (linearization !== null || isRejectedAgain);
+  if (part.isVerified || audit === 'held') return true;
+  if (audit === 'failed') assumptions.giveUp();
+  return false;
 };
 
 /**

@@ -21,6 +21,8 @@ export interface SuppliedFunctions<S, I, O> extends Pick<Model<S, I, O>, 'name' 
   describe(value: unknown): string;
 }
 
+export type AuditResult = 'held' | 'failed' | 'unfinished';
+
 export interface Assumptions {
   /** Only a caller that tests its results may adopt them. Does nothing once they are given up. */
   adopt(): void;
@@ -28,11 +30,8 @@ export interface Assumptions {
   readonly wereUsed: boolean;
   /** Whether states in different orders may have got the same key. */
   readonly hasMergedOrders: boolean;
-  /**
-   * Returns false if an assumption may have been wrong.
-   * @param search returns whether it has rejected the history again
-   */
-  audit(search: () => boolean): boolean;
+  /** @param search returns whether it has rejected the history again */
+  audit(search: () => boolean): AuditResult;
   /** @throws TypeError */
   requireInitialUnchanged(): void;
 }
@@ -70,7 +69,8 @@ export const withAssumptions = <S, I, O>(
         isRejected = search();
       });
       orderCheck = null;
-      return keepsStates && !(isRejected && check?.mayReadOrder());
+      if (!keepsStates || (isRejected && check?.mayReadOrder())) return 'failed';
+      return isRejected ? 'held' : 'unfinished';
     },
     requireInitialUnchanged: () => guard.requireInitialUnchanged(),
   };

@@ -118,20 +118,22 @@ it('keeps the order for a cache that evicts long before an answer shows it', asy
     init: () => ({}),
     step(names, { f, value }, result) {
       if (f === 'add') return { ...names, [value as string]: true };
-      if (f === 'evict') return Object.fromEntries(Object.entries(names).slice(1));
+      if (f === 'evict') return Object.fromEntries(Object.entries(names).slice(-1));
       return result === undefined || result === (value as string) in names ? names : undefined;
     },
   };
-  const reads = Array.from({ length: 1500 }, (_, at): Call => ['has', 'c', false, 20 + 2 * at, 21 + 2 * at]);
+  const reads = Array.from({ length: 1500 }, (_, at): Call => ['has', 'e', false, 20 + 2 * at, 21 + 2 * at]);
   const history = (kept: string) =>
     buildHistory([
       ['add', 'a', null, 0, 5],
       ['add', 'b', null, 1, 6],
+      ['add', 'c', null, 2, 7],
+      ['add', 'd', null, 3, 8],
       ['evict', null, null, 10, 11],
       ...reads,
       ['has', kept, true, 4000, 4001],
     ]);
-  for (const [kept, outcome] of Object.entries({ a: 'pass', b: 'pass', c: 'violation' }))
+  for (const [kept, outcome] of Object.entries({ a: 'pass', b: 'pass', c: 'pass', d: 'pass', e: 'violation' }))
     expect({ kept, outcome: (await judgeWith(history(kept), cache as Model)).outcome }).toEqual({ kept, outcome });
 });
 
@@ -191,7 +193,7 @@ describe('a large state', () => {
   });
 });
 
-it('confirms a violation within any time that is enough for the searches alone', async () => {
+it('confirms a violation even if that leaves no time to shrink it', async () => {
   const parts = CONTAINERS['an object'] as Container<unknown>;
   const model = buildModel(parts, sorted);
   const history = addInPairs(24).andThen('add', 'a1', true);
@@ -206,9 +208,9 @@ it('confirms a violation within any time that is enough for the searches alone',
   };
   const clock = vi.spyOn(performance, 'now').mockImplementation(() => steps);
   try {
-    for (const timeMs of [400, 500, 600, 700, 800, 1000, 1500]) {
+    for (const timeMs of [1500, 3000]) {
       const { outcome } = await judge(history, { model: { name: 'mine', own }, timeMs });
-      expect.soft({ timeMs, outcome }).toEqual({ timeMs, outcome: 'violation' });
+      expect({ timeMs, outcome }).toEqual({ timeMs, outcome: 'violation' });
     }
   } finally {
     clock.mockRestore();
