@@ -3,14 +3,7 @@
 import { buildRejection, explainViolation, type Rejection } from './explain/violation.ts';
 import { guardModel } from './guard-model.ts';
 import { EXPLAIN_MAX, Limits } from './limits.ts';
-import {
-  ASSUMPTIONS,
-  type GivenModel,
-  type Model,
-  type NondeterministicModel,
-  type Partition,
-  USER_DEFINED,
-} from './model.ts';
+import { type GivenModel, type Model, type NondeterministicModel, type Partition, USER_DEFINED } from './model.ts';
 import { TimeoutCheck } from './model-checks/forgotten-timeouts.ts';
 import { findWrongMerge } from './model-checks/merged-states.ts';
 import { withRejectionCheck } from './model-checks/rejects-nothing.ts';
@@ -29,7 +22,7 @@ import type { Search, SearchStatus } from './search/search.ts';
 import { withSecondSearch } from './search/second-search.ts';
 import { createShortcuts, type Shortcut } from './search/shortcuts.ts';
 import { Portfolio } from './search/user-models/portfolio.ts';
-import type { AuditResult } from './states/assumptions.ts';
+import { type AuditResult, assumptionsOf } from './states/assumptions.ts';
 import { buildTimeline, type Timeline } from './timeline.ts';
 import { buildUndecidedResult, NO_EFFORT } from './undecided.ts';
 import { validateForModel } from './validate-operation.ts';
@@ -121,7 +114,7 @@ export const checkPartitions = <S, I, O>(
     const limits = new Limits(options, started, createProgressReporter(parts.length, resultsSoFar, options, started));
     // A model sets this flag if its search throws on invalid operations anyway, which saves a pass.
     if (model.searchRefusesMisfits !== true) for (const part of parts) validateForModel(model, part.operations);
-    model[ASSUMPTIONS]?.adopt();
+    assumptionsOf(model)?.adopt();
     searchAll(model, parts, limits, options, confirmViolation);
     explainViolations(model, parts, options, started);
     const results = parts.map(
@@ -264,7 +257,7 @@ const isTrustworthy = <S, I, O>(
   searchAgain: () => Decision | null,
   limits: Limits,
 ): boolean => {
-  const assumptions = model[ASSUMPTIONS];
+  const assumptions = assumptionsOf(model);
   const wrongMerge = linearization === null ? findWrongMerge(model, part.operations, limits.interrupted) : null;
   if (wrongMerge !== null && !assumptions?.hasMergedOrders) throw wrongMerge;
   if (!assumptions?.wereUsed) return true;

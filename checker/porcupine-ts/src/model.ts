@@ -6,7 +6,6 @@
 
 import type { CheckOperation } from './operation.ts';
 import type { Relaxation, Search } from './search/search.ts';
-import type { Assumptions } from './states/assumptions.ts';
 import type { Timeline } from './timeline.ts';
 
 /** A JSON value. The built-in models use this type for their inputs, outputs and stored values. */
@@ -31,7 +30,7 @@ export interface Model<State, Input, Output> {
   readonly [VETTED]?: true;
   readonly [BRANCHING]?: unknown;
   readonly [USER_DEFINED]?: true;
-  readonly [ASSUMPTIONS]?: Assumptions;
+  readonly [ASSUMPTIONS]?: unknown;
 
   /**
    * The initial state, never undefined. Later states may be null only if this is null, and false only if this is a

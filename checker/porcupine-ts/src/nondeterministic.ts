@@ -65,7 +65,7 @@ export const determinize = <S, I, O>(model: Branching<S, I, O>): Model<StateSet<
     ...(misfit && { misfit }),
     ...(effect && { effect }),
     ...(provides && { provides }),
-    ...(assumptions && { [ASSUMPTIONS]: assumptions }),
+    ...(assumptions !== undefined && { [ASSUMPTIONS]: assumptions }),
   };
 };
 

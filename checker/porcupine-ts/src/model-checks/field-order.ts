@@ -1,15 +1,15 @@
 /**
  * Finds out whether a model reads the order of a state's fields, after a search that ignored that order has rejected a
- * history. Each step of that search is taken again with the order reversed. Most models that read it then accept another
- * answer, or reach another state.
+ * history. Each step of that search is taken again with the order reversed. Most models that read it then accept
+ * another answer, or reach another state.
  *
  * An answer that the search never accepted may be right in only one order, which reversing would miss. It is also tried
  * in the order in which it mentions the names, and in random ones. If its function was never accepted either and it
  * mentions no name, as with a checksum, then nothing is known, and the order must count.
  */
 
-import type { SuppliedFunctions } from '../states/assumptions.ts';
 import { createReorderer, type Entry } from '../states/reorder.ts';
+import type { SuppliedFunctions } from '../states/supplied-functions.ts';
 import type { UnorderedKey } from '../states/unordered-key.ts';
 import { kindOf } from './try-step.ts';
 

@@ -6,20 +6,10 @@
  * under an audit. If either test fails, the assumptions are given up, and the search starts over.
  */
 
-import type { Model } from '../model.ts';
+import { ASSUMPTIONS, type Model } from '../model.ts';
 import { FieldOrderCheck } from '../model-checks/field-order.ts';
 import { MutationGuard } from './mutation-guard.ts';
-import type { UnorderedKey } from './unordered-key.ts';
-
-/** A user's functions, already checked for invalid results. If it is nondeterministic, they return lists of states. */
-export interface SuppliedFunctions<S, I, O> extends Pick<Model<S, I, O>, 'name' | 'init' | 'step' | 'key'> {
-  /** False if `key` was made from `equal`. */
-  readonly hasKey: boolean;
-  readonly unorderedKey: UnorderedKey | undefined;
-  readonly isNondeterministic: boolean;
-  /** Formats a state or an input for an error. */
-  describe(value: unknown): string;
-}
+import type { SuppliedFunctions } from './supplied-functions.ts';
 
 export type AuditResult = 'held' | 'failed' | 'unfinished';
 
@@ -35,6 +25,10 @@ export interface Assumptions {
   /** @throws TypeError */
   requireInitialUnchanged(): void;
 }
+
+/** Undefined for a built-in model. */
+export const assumptionsOf = (model: { readonly [ASSUMPTIONS]?: unknown }): Assumptions | undefined =>
+  model[ASSUMPTIONS] as Assumptions | undefined;
 
 export const withAssumptions = <S, I, O>(
   model: SuppliedFunctions<S, I, O>,

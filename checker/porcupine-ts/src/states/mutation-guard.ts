@@ -6,8 +6,8 @@
 
 import { kindOf } from '../model-checks/try-step.ts';
 import { StateSerializer } from '../state-serializer.ts';
-import type { SuppliedFunctions } from './assumptions.ts';
 import { Snapshots } from './snapshots.ts';
+import type { SuppliedFunctions } from './supplied-functions.ts';
 
 type Fields = Record<string, unknown>;
 

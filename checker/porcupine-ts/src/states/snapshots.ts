@@ -1,6 +1,7 @@
 /**
- * Finds out afterwards whether any of many states was changed in place. States share most of their parts, and each part
- * is copied and compared only once, without the parts inside it. So this costs about as much as the model's own copying.
+ * Finds out afterwards whether any of many states was changed in place. States share most of their parts, and each
+ * part is copied and compared only once, without the parts inside it. So this costs about as much as the model's own
+ * copying.
  */
 
 import { StateSerializer } from '../state-serializer.ts';

@@ -1,7 +1,7 @@
 /**
- * A state's key that ignores the order of an object's fields, a Map's entries and a Set's members, as Go's maps do. With
- * the order, each pair of overlapping inserts would double the states of a search for good. It also remembers the text
- * of each part, so a step that copies one record of a large state pays only for that record and its container.
+ * A state's key that ignores the order of an object's fields, a Map's entries and a Set's members, as Go's maps do.
+ * With the order, each pair of overlapping inserts would double the states of a search for good. It also remembers the
+ * text of each part, so a step that copies one record of a large state pays only for that record and its container.
  *
  * Both rest on assumptions, which `assumptions.ts` tests.
  */
