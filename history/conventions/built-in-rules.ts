@@ -8,6 +8,7 @@ import type { ValueRules } from '../formats/value-rules.ts';
 import { CallRewriter } from './call-rewriter.ts';
 import { resolveDataFields } from './data-fields.ts';
 import { ReplyObjects } from './reply-objects.ts';
+import { resolveEchoes } from './required-answers.ts';
 import { weighShape } from './weigh-shape.ts';
 import { applyConventions } from './workloads/conventions.ts';
 import { expandDrains } from './workloads/drains.ts';
@@ -25,7 +26,7 @@ export const createBuiltInRules = (model: string): RunRules => ({
   createReplyDetector: (fields) => new ReplyObjects(fields),
   finishRun(run, expect) {
     requireNoKeysInText(run);
-    const notes = applyConventions(run, /^auto$|\bset\b/.test(model));
+    const notes = [...resolveEchoes(run, model), ...applyConventions(run, /^auto$|\bset\b/.test(model))];
     const mayBeKv = (model === 'auto' || model === 'kv') && expect.every((level) => level === 'linearizable');
     const resolved = resolveDataFields(run, mayBeKv);
     const convert = isKafka(run.operations) ? convertKafkaToLog : expandDrains;

@@ -105,10 +105,16 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
       this.replies.valueFields[index] = extractResult(this.dialect.shape, f, invokedValue, value ?? null);
     const result = rawResult === undefined ? null : builder.requireResult(f, invokedValue, rawResult);
     if (rawResult === undefined && (signals & SAYS_NO) === 0) builder.noteMissingResult(f);
-    // A completion that only repeats the argument has no result. But a put may replace a value with itself.
-    const keepsEcho = isRead(f) || f === 'echo' || (f === 'put' && result === resultField);
-    if (keepsEcho || !sameJson(result, operation.value)) operation.result = result;
-    if (f === 'txn') requireConsistentResult(operation, false, fields.line);
+    if (f === 'txn') {
+      // The steps have places for their answers, so a list that only repeats them need not be kept.
+      if (!sameJson(result, operation.value)) operation.result = result;
+      requireConsistentResult(operation, false, fields.line);
+      return;
+    }
+    const mayBeEcho = (resultField ?? null) === null && value !== undefined && reported !== 'absent' && !isRead(f);
+    // A call that may turn out to have failed says nothing about the others.
+    if (mayBeEcho && result === null && (signals & SAYS_NO) !== 0) return;
+    if (!mayBeEcho || builder.echoes.observe(operation, result)) operation.result = result;
   }
 
   readOperation(operation: MutableOperation, given: ReportedOutcome | null): ReportedOutcome | null {

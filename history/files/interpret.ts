@@ -33,8 +33,8 @@ export function interpretHistory(
   const { format: requestedFormat = 'auto', model, expect = [] } = options;
   const { operations, reading: dialect } = raw;
   try {
-    // These two fields are working data of the reader, and are left out of the result.
-    const { functions: _, unread: __, ...history } = chooseRules(model).finishRun(raw, expect);
+    // These fields are working data of the reader, and are left out of the result.
+    const { functions: _, unread: __, echoes: ___, ...history } = chooseRules(model).finishRun(raw, expect);
     const notes = [...history.notes];
     const isKeyedEdn = dialect?.syntax === 'EDN' && dialect.keyed && isEventDialect(dialect);
     const detected = isKeyedEdn && operations.every(fitsPorcupineKv) ? 'porcupine-kv' : history.format;

@@ -9,6 +9,7 @@
 
 import { hasKeys } from '../formats/dialect/shapes.ts';
 import { joinUnread } from '../formats/doubts/find-doubts.ts';
+import { Echoes } from '../formats/echoes.ts';
 import type { RawHistory } from '../formats/file-history.ts';
 import { createLocators, findLocation } from '../formats/file-history.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
@@ -35,6 +36,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   const clock = chooseCommonClock(files);
   const folder = commonFolder(all.map(({ path }) => path));
   const sources = new Map<MutableOperation, { readonly file: NamedHistory; readonly index: number }>();
+  const copies = new Map<MutableOperation, MutableOperation>();
   const parts = files.map((file) => {
     if (sources.size + file.operations.length > READ_LIMITS.operationsMax / 2)
       throw new HistoryError(`the files have more than ${READ_LIMITS.operationsMax / 2} operations together`);
@@ -47,6 +49,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
         completedAt: completedAt === null ? null : convertTime(completedAt),
       };
       sources.set(copy, { file, index });
+      copies.set(operation, copy);
       return copy;
     });
     return {
@@ -78,6 +81,10 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     ...(files[0]?.reading && { reading: files[0].reading }),
     unread: joinUnread(
       all.flatMap(({ unread, path }) => (unread ? { ...unread, file: path.slice(folder.length) } : [])),
+    ),
+    echoes: Echoes.join(
+      files.flatMap(({ echoes }) => echoes ?? []),
+      (operation) => copies.get(operation) ?? operation,
     ),
     judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [

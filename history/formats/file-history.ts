@@ -3,6 +3,7 @@
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
 import type { UnreadData } from './doubts/unread-fields.ts';
+import type { Echoes } from './echoes.ts';
 import { HistoryError } from './format.ts';
 import { formatLocation, type Location, toLine } from './location.ts';
 import type { ParseSummary } from './read-audit.ts';
@@ -41,6 +42,7 @@ export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 export type RawHistory = Omit<ReadHistory, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
   readonly unread?: UnreadData | undefined;
+  readonly echoes?: Echoes;
 };
 
 type Locators = Pick<ReadHistory, 'lineOf' | 'locationOf' | 'fileOf'>;

@@ -74,8 +74,11 @@ class LiteralCalls implements CallReader {
     const value = builder.fields.record[FIELD.value];
     this.#readReply(operation, status, invokedValue);
     if (operation.value === null) builder.markIfFinal(operation);
-    if (operation.outcome === 'ok' && value !== undefined)
-      this.#keep('value', operation, builder.requireResult(operation.f, invokedValue, value));
+    if (operation.outcome !== 'ok' || value === undefined) return;
+    const answer = builder.requireResult(operation.f, invokedValue, value);
+    // The other values are observed at the end, when it is known which functions have results.
+    if (answer === null) builder.echoes.observe(operation, null);
+    this.#keep('value', operation, answer);
   }
 
   readOperation(operation: MutableOperation, status: ReportedOutcome | null): ReportedOutcome | null {
@@ -131,16 +134,17 @@ class LiteralCalls implements CallReader {
   }
 
   finish({ fields, records }: ParseSummary): string[] {
-    const { operations } = this.#builder;
+    const { operations, echoes } = this.#builder;
     const notes: string[] = [];
     const answered = new Set<string>();
     for (const field of ANSWER_FIELDS) {
       const answers = this.#answers[field];
       if (answers === undefined) continue;
-      // If answers have a field of their own, a value that always repeats the argument is none.
+      if (field === 'value') this.#observeEchoes(answers, answered);
+      // Unless answers have a field of their own, the model gets even an echo.
       const mayBeEcho =
         field === 'value' && Boolean(fields.result ?? fields.swapped ?? fields.found ?? this.#answers.outcome);
-      const names = this.#findFunctions(answers, (answer, { value }) => !mayBeEcho || !sameJson(answer, value));
+      const names = this.#findFunctions(answers, (_, { f }) => !mayBeEcho || echoes.hasAnswers(f));
       const dropped = [...names].filter((f) => answered.has(f));
       if (field !== 'value' && dropped.length > 0) this.#requireNoDenial(field, `${fields[field]?.at(-1)}`, dropped);
       if (dropped.length > 0)
@@ -159,6 +163,16 @@ class LiteralCalls implements CallReader {
     return answered.size === 0 && records === 'operations' && fields.value && !fields.result
       ? [NO_RESULTS_NOTE]
       : notes;
+  }
+
+  /** The functions that are `answered` already keep their results. */
+  #observeEchoes(values: readonly (Json | undefined)[], answered: ReadonlySet<string>): void {
+    const { operations, echoes } = this.#builder;
+    values.forEach((value, at) => {
+      const operation = operations[at] as MutableOperation;
+      echoes.observe(operation, value as Json);
+      if (answered.has(operation.f)) echoes.forget(operation.f);
+    });
   }
 
   /** Throws if a flag says no beside an answer that does not. A flag that only other functions set is unused. */
@@ -186,6 +200,7 @@ class LiteralCalls implements CallReader {
     const { operations } = this.#builder;
     const isEverywhere = operations.every((_, at) => this.#expected[at] !== undefined);
     const names = this.#findFunctions(this.#expected, (expected) => !isEverywhere || !isBlank(expected));
+    for (const f of names) this.#builder.echoes.forget(f);
     for (const [at, operation] of names.size === 0 ? [] : operations.entries())
       if (names.has(operation.f)) operation.value = [this.#expected[at] ?? null, operation.value];
   }

@@ -17,6 +17,7 @@ import type { RecordFields } from '../dialect/fields.ts';
 import type { RecordKind } from '../dialect/record-kind.ts';
 import { describeShape, extractArgument, extractResult, hasKeys } from '../dialect/shapes.ts';
 import { bareName, isBlank, isNo, isYes } from '../dialect/vocabulary.ts';
+import { Echoes } from '../echoes.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../format.ts';
 import { formatLocation } from '../location.ts';
 import type { ReadAudit } from '../read-audit.ts';
@@ -45,6 +46,7 @@ export abstract class HistoryBuilder {
   readonly invocationLines = new NumberList();
   readonly completionLines = new NumberList();
   readonly calls: CallReader;
+  readonly echoes = new Echoes();
   /** The name of each function in `operations`, by its spelling in the file. */
   readonly functions = new Map<Json, string>();
   /** The positions of the operations of each client that has no number. */

@@ -5,7 +5,7 @@
 
 import type { FileTraits } from '../../notation.ts';
 import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
-import { isRead } from '../../operation-names.ts';
+import { dependsOnState, isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { FIELD } from '../dialect/field-names.ts';
 import { isPair } from '../dialect/shapes.ts';
@@ -54,8 +54,16 @@ export class ExportedEventsBuilder extends EventsBuilder {
     if (record[RESULT] !== undefined || operation.outcome !== 'ok') return;
     const given = this.#readValueWithoutKey(operation.key);
     if (given === undefined) this.noteMissingResult(operation.f);
-    else if (isRead(operation.f) || !sameJson(given, operation.value)) operation.result = given;
+    else if (this.#isAnswer(operation, given)) operation.result = given;
     requireConsistentResult(operation, false, line);
+  }
+
+  #isAnswer(operation: MutableOperation, value: Json): boolean {
+    const { f } = operation;
+    if (isRead(f)) return true;
+    // For these, the writer mixes answers and arguments in :value. An answer that equals its argument is in :ordeal/result.
+    if (f === 'txn' || dependsOnState(f)) return !sameJson(value, operation.value);
+    return this.echoes.observe(operation, value);
   }
 
   #readValueWithoutKey(key: string | null): Json | undefined {

@@ -68,7 +68,7 @@ export function finishHistory(builder: HistoryBuilder, parseSummary: ParseSummar
   };
   const notation = { traits, clients, ...(clock && { clock }), ...(anonymous && { anonymous }) };
   const functions = new Map([...builder.functions].map(([spelled, name]) => [bareName(String(spelled)), name]));
-  return { operations, notes, ...createLocators(locationOf), notation, functions };
+  return { operations, notes, ...createLocators(locationOf), notation, functions, echoes: builder.echoes };
 }
 
 /**

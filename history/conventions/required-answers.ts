@@ -1,0 +1,48 @@
+/**
+ * Settles the functions whose completions all repeat the argument (formats/echoes.ts), by what the built-in models
+ * expect of them.
+ */
+
+import type { RawHistory } from '../formats/file-history.ts';
+import { endTimeOf, type Json, type Operation } from '../operation.ts';
+import { hasRole, isRead } from '../operation-names.ts';
+
+const answersByRole = hasRole('asks', 'issues');
+/** Their answer is optional, and is judged if there is one. On a lost key it equals the argument. */
+const ACCUMULATING = ['inc', 'dec', 'append'];
+
+/** Changes the operations in place, and returns notes for the user. */
+export function resolveEchoes({ echoes, operations, functions, reading }: RawHistory, model: string): string[] {
+  // An export states each answer that equals its argument.
+  if (echoes === undefined || reading?.records === 'own events') return [];
+  const isLog = model === 'log' || functions.has('poll');
+  const mustAnswer = (f: string): boolean =>
+    answersByRole(f) ||
+    f === 'send' ||
+    (f === 'append' && isLog) ||
+    (f === 'acquire' && (model === 'fenced-lock' || model === 'lease'));
+  // A counter that tells its total does so in both directions.
+  if (echoes.hasAnswers('inc') || echoes.hasAnswers('dec')) for (const f of ['inc', 'dec']) echoes.takeAsAnswers(f);
+  echoes.takeAsAnswers('echo');
+  return [...echoes.calls].flatMap(([f, calls]) => {
+    const fact = `every completion of ${f} repeats its argument`;
+    if (mustAnswer(f)) {
+      echoes.takeAsAnswers(f);
+      return calls.length > 1 ? `${fact}, which is taken as its answer` : [];
+    }
+    return ACCUMULATING.includes(f) && !showsAccumulation(operations, calls)
+      ? `${fact}, so it is taken to have no answer; if these are answers, put them in a field "result"`
+      : [];
+  });
+}
+
+/** Whether a read after one of the calls found more than any single argument, which these calls never answered. */
+function showsAccumulation(operations: readonly Operation[], calls: readonly Operation[]): boolean {
+  const firstEnds = new Map<Operation['key'], number>();
+  for (const call of calls) firstEnds.set(call.key, Math.min(endTimeOf(call), firstEnds.get(call.key) ?? Infinity));
+  const args = new Set<Json>(operations.map(({ value }) => value));
+  return operations.some(
+    ({ f, key, outcome, result, invokedAt }) =>
+      isRead(f) && outcome === 'ok' && result && !args.has(result) && invokedAt > (firstEnds.get(key) ?? Infinity),
+  );
+}
