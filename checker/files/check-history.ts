@@ -4,14 +4,14 @@
  */
 
 import { describeLocation, type ReadHistory } from '../../history/formats/file-history.ts';
-import { because, buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
+import { buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { judgeWellFormed } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { accountForMalformed } from '../malformed.ts';
 import { ModelError } from '../models/history-model.ts';
 import { lacksRealTimes, NEEDS_REAL_TIMES } from '../models/lease/real-times.ts';
 import { findMisplacedAnswer } from '../models/user/misplaced-answers.ts';
-import { applyKnownSynonyms } from '../models/user/synonyms.ts';
+import { applyKnownSynonyms } from '../models/user/synonyms/apply.ts';
 import { addAuditReasons } from '../unjudged.ts';
 import { markVacuousIfUntested } from '../vacuous.ts';
 import { tryAlternativeInterpretations } from './alternative-interpretations.ts';
@@ -19,7 +19,7 @@ import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './ch
 import { judgeExcerpt } from './excerpts.ts';
 import { applyExportedJudging } from './exported-judging.ts';
 import { unifyLargeNumbers } from './large-floats.ts';
-import { listPassCaveats } from './pass-caveats.ts';
+import { listPassCaveats, listUnjudgedParts } from './pass-caveats.ts';
 import { retractSessionGuarantees } from './unnamed-clients.ts';
 
 /** `file` is the name to use in the result. */
@@ -31,12 +31,7 @@ export async function checkHistory(
 ): Promise<CheckedFile> {
   // `notation` has the file's names for clients, and traits such as whether it drains a queue.
   const { format, notation, reading: parseSummary } = history;
-  const { operations, notes: synonymNotes } =
-    typeof requested.model === 'object'
-      ? applyKnownSynonyms(requested.model, history.operations)
-      : { ...history, notes: [] };
-  const notes = [...synonymNotes, ...history.notes];
-  const fileFields = { ops: operations.length, format, ...(parseSummary && { reading: parseSummary }) };
+  const fileFields = { ops: history.operations.length, format, ...(parseSummary && { reading: parseSummary }) };
   // A history that Ordeal exported records, as `judging`, the options with which it was judged.
   const options = await applyExportedJudging(requested, history.judging ?? null);
   if (options instanceof Error)
@@ -56,6 +51,13 @@ export async function checkHistory(
     const refusal = { problem, suggestedModel: error instanceof ModelError ? error.suggestedModel : undefined };
     return { ...buildBrokenResult(file, `${file}: ${problem}`, performance.now() - startedMs), ...fileFields, refusal };
   };
+  const renamed =
+    typeof requested.model === 'object'
+      ? applyKnownSynonyms(requested.model, history.operations, options.timeMs)
+      : null;
+  if (renamed instanceof Error) return reportInvalid(renamed);
+  const { operations } = renamed ?? history;
+  const notes = [...(renamed?.notes ?? []), ...history.notes];
   if (options.holdMs && lacksRealTimes(operations, notation)) return reportInvalid(new ModelError(NEEDS_REAL_TIMES));
   const hasResultField = parseSummary === undefined || parseSummary.fields.result !== undefined;
   const misplaced =
@@ -64,7 +66,11 @@ export async function checkHistory(
     const message = `the model expects an answer from ${misplaced.f}, which has a value but no result; if that value is the answer, return it as "result" from a --map`;
     return reportInvalid(new ModelError(message, misplaced.index));
   }
-  const judged = judgeWellFormed(operations, { ...judgeOptions, everyAnswer });
+  const judged = judgeWellFormed(operations, {
+    ...judgeOptions,
+    everyAnswer,
+    ...(renamed && { model: renamed.model }),
+  });
   if (judged instanceof Error) return reportInvalid(judged);
   const { verdict: plainVerdict, wellFormed, malformed } = judged;
   const unified = plainVerdict.outcome === 'violation' && unifyLargeNumbers(history.operations);
@@ -86,14 +92,12 @@ export async function checkHistory(
   const combined = accountForMalformed(audited, malformed, operations);
   if (combined instanceof Error) return reportInvalid(combined);
   const caveats = combined.outcome === 'pass' ? await listPassCaveats(history, combined, judgeOptions) : [];
-  const fields = combined.outcome === 'pass' ? notation?.traits?.unjudgedFields : undefined;
-  const fieldReasons =
-    fields === undefined ? [] : [because('partly-judged', { what: `what the file has in ${fields}` })];
+  const unjudgedParts = combined.outcome === 'pass' ? listUnjudgedParts(notation?.traits) : [];
   // Store the options of the first verdict, without guessed initial values: a later check makes the same guesses.
   const withCaveats = {
     ...combined,
     judging: plainVerdict.judging,
-    ...buildVerdictReasons([...caveats, ...reasonsOf(combined), ...fieldReasons]),
+    ...buildVerdictReasons([...caveats, ...reasonsOf(combined), ...unjudgedParts]),
   };
   const judgedBy = typeof options.model === 'object' ? options.model : combined.model;
   const verdict = retractSessionGuarantees(markVacuousIfUntested(withCaveats, operations, judgedBy), notation);

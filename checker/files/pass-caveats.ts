@@ -5,6 +5,9 @@
 
 import type { ReadHistory } from '../../history/formats/file-history.ts';
 import { formatNames } from '../../history/lists.ts';
+import type { FileTraits } from '../../history/notation.ts';
+import { because, type Reason } from '../../history/reasons/reason.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { judge } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { EXCLUSION_UNCHECKED } from '../models/lease/lease.ts';
@@ -14,6 +17,14 @@ import type { Verdict } from '../verdict.ts';
 
 const LOSS_CHECK_TIME_MS = 5000;
 const CLIENTS_SHOWN_MAX = 5;
+
+/** What the reader kept from the model. */
+export function listUnjudgedParts({ unjudgedFields, splitTransactions }: FileTraits = {}): Reason[] {
+  return [
+    unjudgedFields && `what the file has in ${unjudgedFields}`,
+    splitTransactions && `the atomicity and isolation of ${pluralize(splitTransactions, 'transaction')}`,
+  ].flatMap((what) => (what ? because('partly-judged', { what }) : []));
+}
 
 export async function listPassCaveats(
   history: ReadHistory,

@@ -39,6 +39,8 @@ const PROOF_FACTS = {
   premises: list(number),
   minimal: flag,
   possibleStates: list(text),
+  /** What the `describe` of a user's model calls the operations of the core. */
+  descriptions: list(z.object({ operation: number, text })),
   /** The part of the answers that matters. */
   about: json,
   startsFrom: z.object({ operation: number, state: json }),

@@ -30,6 +30,8 @@ export const fileTraitsSchema = z.object({
   unnamed: z.string().exactOptional(),
   /** The ignored fields that seem to hold arguments or answers, separated by commas. */
   unjudgedFields: z.string().exactOptional(),
+  /** How many transactions were split into steps that are judged separately. */
+  splitTransactions: z.int().positive().exactOptional(),
 });
 
 export const notationSchema = z.object({

@@ -4,7 +4,9 @@
  */
 
 import { decodeBigInts } from '../../../history/large-integers.ts';
-import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
+import { type Invocation, isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
+import { truncate } from '../../../runtime/text.ts';
+import type { Anomaly } from '../../verdict.ts';
 import { acceptAnyForm, type HistoryModel, partitionByKey } from '../history-model.ts';
 import { isObservedMismatch } from '../mismatch.ts';
 import { UNKNOWN_TRAITS } from '../traits.ts';
@@ -22,7 +24,7 @@ export function adaptUserModel(
 }
 
 /** The types still say Json, so that users' models that never meet a large integer need not narrow it. */
-function withBigInts(operation: Operation): Operation {
+export function withBigInts(operation: Operation): Operation {
   const value = decodeBigInts(operation.value) as Json;
   const result = decodeBigInts(operation.result) as Json;
   return value === operation.value && result === operation.result ? operation : { ...operation, value, result };
@@ -31,7 +33,7 @@ function withBigInts(operation: Operation): Operation {
 /** The resulting model accepts every operation name in the history. */
 function adaptStateMachine(name: string, userModel: Model, operations: readonly Operation[]): HistoryModel {
   const model = guardUserModel(name, userModel, operations);
-  return {
+  const adapted: HistoryModel = {
     name,
     summary: '',
     conventions: '',
@@ -53,6 +55,46 @@ function adaptStateMachine(name: string, userModel: Model, operations: readonly 
       };
     },
   };
+  if (model.describe === undefined) return adapted;
+  const describe = (operation: Operation): string => {
+    const { input, output } = adapted.translate(operation);
+    return String(model.describe?.(input as Invocation, output));
+  };
+  return {
+    ...adapted,
+    reviseVerdict: (verdict, judged) => ({
+      ...verdict,
+      anomalies: verdict.anomalies.map((anomaly) => addDescriptions(anomaly, judged, describe)),
+    }),
+  };
+}
+
+/** As many as a report draws. */
+const DESCRIBED_MAX = 36;
+const DESCRIPTION_CHARACTERS_MAX = 240;
+
+/** Stores the model's words for the core's operations, because a report is also written without the model. */
+function addDescriptions(
+  anomaly: Anomaly,
+  operations: readonly Operation[],
+  describe: (operation: Operation) => string,
+): Anomaly {
+  const core = new Set(anomaly.core);
+  const distanceOf = ({ index, invokedAt }: Operation): number =>
+    index === anomaly.culprit ? -1 : Math.abs(invokedAt - anomaly.at);
+  const descriptions = operations
+    .filter(({ index }) => core.has(index))
+    .sort((a, b) => distanceOf(a) - distanceOf(b))
+    .slice(0, DESCRIBED_MAX)
+    .flatMap((operation) => {
+      try {
+        return { operation: operation.index, text: truncate(describe(operation), DESCRIPTION_CHARACTERS_MAX) };
+      } catch {
+        // A mistake in a text must not hide a confirmed violation.
+        return [];
+      }
+    });
+  return { ...anomaly, facts: { ...anomaly.facts, descriptions } };
 }
 
 function adaptJudge(name: string, judge: Judge): WholeModel {

@@ -7,7 +7,7 @@ import { decodeBigInts } from '../../../history/large-integers.ts';
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
 import { inspectValue } from '../../porcupine-ts/src/guard-model.ts';
 import { ModelError } from '../history-model.ts';
-import { scanSource } from './scan-source.ts';
+import { findCalledMembers } from './called-members.ts';
 import { createDefaultStateKey } from './state-key.ts';
 import { type BasicModel, OPTIONAL_FUNCTIONS, type OptionalFunction } from './user-model.ts';
 
@@ -31,7 +31,7 @@ const SIGNATURES: Record<OptionalFunction, { readonly arity: number; accepts(res
   partition: { arity: 1, accepts: (parts) => Array.isArray(parts) && parts.every(isPart) },
   replay: { arity: 0, accepts: (apply) => !apply || typeof apply === 'function' },
   keyAmong: { arity: 1, accepts: (key) => !key || typeof key === 'function' },
-  focus: { arity: 4, accepts: (focus) => !focus || isPart(focus) },
+  focus: { arity: 4, accepts: (focus) => (focus ?? null) === null || isPart(focus) },
   specialised: { arity: 2, accepts: (search) => !search || typeof Object(search).advance === 'function' },
 };
 
@@ -45,12 +45,12 @@ export function collectHints(
     const member: unknown = Reflect.get(model, name);
     if (typeof member !== 'function') return [];
     const hint = guardHint(modelName, name, member.bind(model));
-    const isHelper =
+    const isHelper = (): boolean =>
       member.length > SIGNATURES[name].arity ||
-      isCalledByModel(model, name) ||
       // As in `this[operation.f](state)`.
-      operations.some(({ f }) => f === name);
-    return isHelper && !isAlsoHint(model, name, hint, operations) ? [] : [[name, hint] as const];
+      operations.some(({ f }) => f === name) ||
+      findCalledMembers(model, operations).has(name);
+    return isAlsoHint(model, name, hint, operations) || !isHelper() ? [[name, hint] as const] : [];
   });
   return Object.fromEntries(hints);
 }
@@ -73,18 +73,6 @@ function guardHint(modelName: string, name: OptionalFunction, hint: Hint): Hint 
         '(docs/reference/library.md); if yours has another purpose, rename it',
     );
   };
-}
-
-/** Reads the source, because a model can reach a helper without `this`, and in a branch that is seldom taken. */
-function isCalledByModel(model: BasicModel, name: string): boolean {
-  const called = new Set(['init', 'step', 'key']);
-  for (const caller of called) {
-    const member: unknown = Reflect.get(model, caller);
-    if (typeof member !== 'function') continue;
-    for (const [callee] of scanSource(member).code.matchAll(/(?<=\bthis\.)\w+|\b\w+(?=\()/g)) called.add(callee);
-  }
-  // Only the source of a class shows its private methods.
-  return called.has(name) || scanSource(model.constructor).code.includes(`this.${name}(`);
 }
 
 /**

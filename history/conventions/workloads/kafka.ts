@@ -43,6 +43,7 @@ export function convertKafkaToLog(parsed: ParsedHistory): ParsedHistory {
   const mayRebalance = parsed.operations.some(({ f }) => f === 'subscribe');
   /** By process, the next offset of each key. Null for a consumer that the store may move at any time. */
   const nextOffsetsByProcess = new Map<number, Map<string, number> | null>();
+  let splitTransactions = 0;
   for (const operation of parsed.operations) {
     const { index, process, f, outcome, invokedAt } = operation;
     // After `subscribe`, a rebalance may move the consumer at any time. After `assign`, only its own calls do.
@@ -51,7 +52,9 @@ export function convertKafkaToLog(parsed: ParsedHistory): ParsedHistory {
     else if (!nextOffsetsByProcess.has(process)) nextOffsetsByProcess.set(process, mayRebalance ? null : new Map());
     const nextOffsets = nextOffsetsByProcess.get(process);
     if (!hasSteps(operation)) nextOffsets?.clear();
-    const parts = parseSteps(operation, parsed).flatMap((step) =>
+    const steps = parseSteps(operation, parsed);
+    if (steps.length > 1) splitTransactions++;
+    const parts = steps.flatMap((step) =>
       isSend(step) ? parseSend(step) : splitPollByKey(step, outcome, nextOffsets),
     );
     if (parts.length === 0) {
@@ -83,7 +86,8 @@ export function convertKafkaToLog(parsed: ParsedHistory): ParsedHistory {
     notes.push(
       `the file lacks the answer of ${others.length + 1} ok ${others.length === 0 ? 'poll' : 'polls'} (the first on ${describeLocation(firstUnrecorded.index, locations)}); Maelstrom's history.txt has all answers`,
     );
-  return { ...parsed, operations, notes, ...locations, notation: { ...parsed.notation, clients } };
+  const traits = splitTransactions > 0 && { traits: { ...parsed.notation?.traits, splitTransactions } };
+  return { ...parsed, operations, notes, ...locations, notation: { ...parsed.notation, clients, ...traits } };
 }
 
 function parseSteps(operation: Operation, parsed: ParsedHistory): readonly Step[] {

@@ -173,9 +173,7 @@ describe('completions that repeat their argument', () => {
     const text = [...writeJepsenEdn(toOperations(calls))]
       .join('')
       .replace(/:value 1(.*), :ordeal\/result (\d)/g, ':value $2$1');
-    expect((await checkFiles([text], { tuples: undefined })).operations.map(({ result }) => result)).toEqual([
-      1, 2, 3, 1,
-    ]);
+    expect((await checkFiles([text])).operations.map(({ result }) => result)).toEqual([1, 2, 3, 1]);
   });
 
   it("reach a user's model if another file of the run has other answers", async () => {

@@ -99,3 +99,16 @@ it('the types let a hint be passed on as a callback, beside a helper with the na
   const described: string[] = [1].map(model.describeState ?? String);
   expect(described).toEqual(['1.0']);
 });
+
+it('a hint stays one if the model only mentions it, and a helper is found however it is called', () => {
+  const listHints = (body: string): string[] => {
+    const model = compile(`{ init, observes: () => false, step(...args) { ${body}; return next(...args) } }`);
+    const { observes } = model as Model;
+    const names = Object.keys(collectHints('mine', model, historyOf(12)));
+    expect((model as Model).observes).toBe(observes);
+    return names;
+  };
+  expect(listHints('const observes = () => 1; observes()')).toEqual(['observes']);
+  expect(listHints("this['obs' + 'erves']()")).toEqual([]);
+  expect(listHints('if (next(...args) === undefined) this.observes()')).toEqual([]);
+});

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { checkFiles } from '../../../../checker/files/check-files.ts';
+import { checkHistory } from '../../../../checker/files/check-history.ts';
 import { createRandom } from '../../../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../../../checker/judge.ts';
 import { convertKafkaToLog } from '../../../../history/conventions/workloads/kafka.ts';
@@ -174,4 +175,18 @@ it("takes the answers that Maelstrom's history.edn lacks from the history.txt of
   };
   expect(await outcomeWith(1)).toBe('pass');
   expect(await outcomeWith(2)).toBe('unknown');
+});
+
+it('a pass says how many transactions were not judged as a whole', async () => {
+  const listReasons = async (...steps: Step[]) => {
+    const rows = steps.map((step, at) => JSON.stringify({ process: 0, ...step, start: 2 * at, end: 2 * at + 1 }));
+    const history = await readHistory(Readable.from([rows.join('\n')]));
+    const { outcome, verdict } = await checkHistory('file', history, {});
+    return { outcome, reasons: verdict?.reasons };
+  };
+  expect(await listReasons(send(0), txn(send(1)), poll(0, 1))).toEqual({ outcome: 'pass', reasons: [] });
+  expect(await listReasons(txn(send(0), send(1)), poll(0, 1))).toEqual({
+    outcome: 'pass',
+    reasons: ['not judged: the atomicity and isolation of 1 transaction'],
+  });
 });

@@ -1,61 +1,55 @@
-/**
- * Serves a user's model that knows a file's function only by Ordeal's synonym, such as `put` for `set`. Up to 0.3.0
- * every file was renamed, so such models exist. The choice goes by what the model does with each name, and never by
- * which name gives a pass.
- */
+/** Finds the functions that a user's state machine knows only by a synonym, by calling `step` with each name. */
 
-import { standardFunctionName } from '../../../history/formats/dialect/vocabulary.ts';
-import type { Operation } from '../../../history/operation.ts';
-import { changesState, collectFunctionNames, returnsFoundValue } from '../../../history/operation-names.ts';
-import { isSameState, THREW, tryStep } from '../../porcupine-ts/src/model-checks/try-step.ts';
-import type { HistoryModel } from '../history-model.ts';
-import { adaptUserModel } from './adapter.ts';
-import { runModelCheck, sampleOperations } from './model-check.ts';
-import { scanSource } from './scan-source.ts';
-import type { UserModel } from './user-model.ts';
+import { standardFunctionName } from '../../../../history/formats/dialect/vocabulary.ts';
+import type { Operation } from '../../../../history/operation.ts';
+import { changesState, collectFunctionNames, returnsFoundValue } from '../../../../history/operation-names.ts';
+import { isSameState, THREW, tryStep } from '../../../porcupine-ts/src/model-checks/try-step.ts';
+import type { HistoryModel } from '../../history-model.ts';
+import { adaptUserModel } from '../adapter.ts';
+import { REPLAYED_MAX, runModelCheck, sampleOperations } from '../model-check.ts';
+import type { UserModel } from '../user-model.ts';
+import { listStandardNames, listSynonyms, MADE_UP_NAME, type Renaming } from './names.ts';
 
-const MADE_UP_NAME = 'no-such-function';
 const STATES_MAX = 24;
-const TWIN_NAMES = [
-  ['read', 'get'],
-  ['write', 'put'],
-];
 
-function listStandardNames(f: string): string[] {
-  const standard = standardFunctionName(f);
-  return TWIN_NAMES.find((twins) => twins.includes(standard)) ?? [standard];
-}
-
-/** The operations to judge, and a note if any were renamed. */
-export function applyKnownSynonyms(
-  model: UserModel,
-  operations: Operation[],
-): { operations: Operation[]; notes: string[] } {
-  const synonyms = new Map(findSynonyms(model, operations));
-  if (synonyms.size === 0) return { operations, notes: [] };
-  const list = [...synonyms].map(([f, synonym]) => `${f} as ${synonym}`).join(', ');
-  return {
-    operations: operations.map((operation) => ({ ...operation, f: synonyms.get(operation.f) ?? operation.f })),
-    notes: [`the model knows these functions only by other names, so it got ${list}`],
-  };
-}
-
-function findSynonyms(userModel: UserModel, operations: readonly Operation[]): [string, string][] {
-  const { own } = userModel;
-  const { strings } = scanSource(typeof own === 'function' ? own : own.step);
+export function findStateMachineSynonyms(userModel: UserModel, operations: readonly Operation[]): Renaming {
   const names = [...collectFunctionNames(operations)];
-  const candidates = names
-    .filter((f) => !strings.has(f))
-    .flatMap((f) => listStandardNames(f).map((synonym): [string, string] => [f, synonym]))
-    .filter(([f, synonym]) => f !== synonym);
-  if (candidates.length === 0) return [];
-  // A judge cannot be asked about one call, so its source decides.
-  if (typeof own === 'function')
-    return candidates.filter(([, synonym]) => strings.has(synonym) && !names.includes(synonym));
-  return runModelCheck(() => {
-    const effectsOf = createEffectFinder(adaptUserModel(userModel, operations) as HistoryModel, operations);
-    return candidates.filter(([f, synonym]) => knowsOnlySynonym(f, synonym, names, effectsOf));
+  const candidates = names.filter((f) => listSynonyms(f).length > 0);
+  if (candidates.length === 0) return new Map();
+  const found = runModelCheck(() => {
+    const model = adaptUserModel(userModel, operations) as HistoryModel;
+    // A few calls settle most names.
+    const samples = sampleOperations(operations);
+    const doubted = candidates.filter((f) => !showsKnownName(f, model, samples));
+    if (doubted.length === 0) return [];
+    const effectsOf = createEffectFinder(model, operations);
+    return doubted
+      .flatMap((f) => listSynonyms(f).map((synonym) => [f, synonym] as const))
+      .filter(([f, synonym]) => knowsOnlySynonym(f, synonym, names, effectsOf))
+      .filter(([f]) => !showsKnownName(f, model, operations.slice(0, REPLAYED_MAX)));
   });
+  return new Map(found);
+}
+
+/** Replays the calls, and tells whether `step` ever treats `f` otherwise than a made-up name. */
+function showsKnownName(f: string, historyModel: HistoryModel, operations: readonly Operation[]): boolean {
+  const model = historyModel.createStateMachine(null);
+  const states = new Map<Operation['key'], unknown>();
+  for (const operation of operations) {
+    if (operation.outcome === 'fail') continue;
+    const state = states.has(operation.key) ? states.get(operation.key) : model.init();
+    const step = (name: string): unknown => {
+      const { input, output } = historyModel.translate({ ...operation, f: name });
+      const next = tryStep(model, state, input, output);
+      return next === THREW ? undefined : next;
+    };
+    const next = step(operation.f);
+    if (next !== undefined) states.set(operation.key, next);
+    if (operation.f !== f) continue;
+    const other = step(MADE_UP_NAME);
+    if (next === undefined || other === undefined ? next !== other : !isSameState(model, next, other)) return true;
+  }
+  return false;
 }
 
 /** What `step` does under one name, for each sampled state, argument and answer. A change shows the new state. */
