@@ -291,14 +291,22 @@ const LISTED_FUNCTIONS_MAX = 10;
 
 /** Keeps the error short by naming only the closest model and the functions that it lacks. */
 function describeUnknownFunctions(used: readonly string[]): string {
-  const unknownTo = (model: HistoryModel): readonly string[] => used.filter((f) => !supportsFunction(model, f));
+  const functionsOf = (model: HistoryModel | WholeModel): readonly string[] =>
+    'functions' in model ? Object.keys(model.functions) : model.reads === 'everything' ? [] : Object.keys(model.reads);
+  const unknownTo = (model: HistoryModel | WholeModel): readonly string[] =>
+    used.filter((f) => !functionsOf(model).includes(f));
   const formatList = (names: readonly string[]): string =>
     `${names.slice(0, LISTED_FUNCTIONS_MAX).join(', ')}${names.length > LISTED_FUNCTIONS_MAX ? ', …' : ''}`;
-  const nearest = [...LINEARIZABLE_MODELS].sort((a, b) => unknownTo(a).length - unknownTo(b).length)[0];
+  const nearest = [...LINEARIZABLE_MODELS, ...WHOLE_MODELS].sort(
+    (a, b) => unknownTo(a).length - unknownTo(b).length,
+  )[0];
+  // "auto" does not choose every model that knows all the functions.
+  if (nearest !== undefined && unknownTo(nearest).length === 0)
+    return `no model was recognised for ${formatList(used)}; --model ${nearest.name} knows ${used.length === 1 ? 'it' : 'them'}`;
   const nearestHint =
     nearest === undefined || unknownTo(nearest).length === used.length
       ? ''
-      : `; nearest is ${nearest.name}, which lacks ${formatList(unknownTo(nearest))} and knows ${Object.keys(nearest.functions).join(', ')}`;
+      : `; nearest is ${nearest.name}, which lacks ${formatList(unknownTo(nearest))} and knows ${functionsOf(nearest).join(', ')}`;
   return `no model knows ${used.length === 1 ? '' : 'all of '}${formatList(used)}${nearestHint} (models and what they know: ordeal check --help; for a model of your own: --model FILE)`;
 }
 

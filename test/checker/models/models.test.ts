@@ -301,6 +301,8 @@ describe('models of recorded histories', () => {
     );
     expect(error).toContain('no model knows all of enqueue, requeue; nearest is queue, which lacks requeue and knows');
     expect(error?.length).toBeLessThan(250);
+    const nearlyLog = ['send', 'commit_offsets', 'rewind'].map((f, at) => line(f).replace('0', `${at}`));
+    expect((await judgeText(nearlyLog.join('\n'), {})).error).toContain('nearest is log, which lacks rewind');
     expect((await judgeText(line('dance'), {})).error).toMatch(/no model knows dance \(.*--model FILE/);
   });
 });
