@@ -1,5 +1,6 @@
 /** Formats numbers, values and operations, so that they read the same in every part of a report and on the terminal. */
 
+import type { Anomaly } from '../checker/verdict.ts';
 import { operationTraitsOf } from '../history/declarations/built-in.ts';
 import { rangeOf } from '../history/declarations/keys-and-values.ts';
 import {
@@ -43,7 +44,7 @@ export function formatValue(recorded: Json): string {
   if (recorded === null) return 'nothing';
   // Quote numeric strings, because they do not behave like numbers: "10" sorts before "9".
   const isPlain = typeof recorded === 'string' && /^[\w.:-]+$/.test(recorded) && !/^-?\d+(\.\d+)?$/.test(recorded);
-  return truncate(isPlain ? recorded : JSON.stringify(recorded));
+  return truncate(isPlain ? recorded : JSON.stringify(recorded).replace(OMITTED_FIELDS, ELLIPSIS));
 }
 
 /** An answer as JSON, except that an absent value has the name that it has everywhere else. */
@@ -117,8 +118,10 @@ function formatTransactionSteps(
   return steps;
 }
 
-/** Placeholder for omitted list elements. */
+/** Placeholder for omitted list elements. For omitted fields, it is both the name and the value of a field. */
 export const ELLIPSIS = '…';
+
+const OMITTED_FIELDS = /"…":"…"/g;
 
 /** Formats a shortened list, e.g. "[… 5, 6]". Returns null for any other value. */
 function formatListExcerpt(found: Json): string | null {
@@ -205,10 +208,14 @@ export function clientNameOf(process: number, notation?: Notation): string {
   return truncate(notation?.clients?.[process] ?? String(process));
 }
 
-/** "client 3", or "client ann". */
+/** "client 3", "client ann", or "a client" if the file names none. */
 export function formatClient({ process }: Pick<Operation, 'process'>, notation?: Notation): string {
-  return `client ${clientNameOf(process, notation)}`;
+  return notation?.anonymous ? 'a client' : `client ${clientNameOf(process, notation)}`;
 }
+
+/** What the `describe` of a user's model calls an operation of the anomaly's core. */
+export const findDescription = ({ facts }: Anomaly, { index }: Operation): string | undefined =>
+  facts.descriptions?.find(({ operation }) => operation === index)?.text || undefined;
 
 /** Returns the letter for a core's n-th operation, counting from 0: "A", "B", …, "Z", "AA". */
 export function letterOf(n: number): string {

@@ -32,7 +32,7 @@ function listCulprits({ verdict, operations, notation, placeOf }: CheckedFile): 
     .map(({ index, process, invokedAt, completedAt }) => ({
       operation: index,
       place: placeOf?.(index) ?? null,
-      client: notation?.clients?.[process] ?? String(process),
+      client: notation?.anonymous ? null : (notation?.clients?.[process] ?? String(process)),
       start: formatTime(invokedAt),
       end: formatTime(completedAt),
     }));

@@ -114,7 +114,11 @@ function createRows(operation: Operation, model: TimelineModel, view: View): HTM
     'tr',
     {},
     createElement('th', { scope: 'row', class: 'n' }, link),
-    createElement('td', {}, clientNameOf(process, model.page.trial.notation)),
+    createElement(
+      'td',
+      {},
+      model.page.trial.notation?.anonymous ? '–' : clientNameOf(process, model.page.trial.notation),
+    ),
     createElement('td', {}, describeRequest(operation)),
     createElement(
       'td',

@@ -79,6 +79,7 @@ function formatLaneLabel(
   const lane = model.lanes[position];
   const { notation } = model.page.trial;
   if (lane === undefined) return '';
+  if (notation?.anonymous) return 'calls';
   if (cursor !== null) return formatClient(findNearestOperation(lane, cursor) ?? { process: -1 }, notation);
   const { culprit = null, core = [] } = model.page.anomalies[anomaly] ?? {};
   const named = [culprit ?? -1, ...core]

@@ -110,7 +110,7 @@ function formatOperationsTable(context: ReportContext, core: ShownCore, scale: T
   const formatRow = (operation: Operation, i: number): string =>
     formatCells([
       letterOf(i),
-      formatClient(operation, context.data.notation),
+      context.data.notation?.anonymous ? '–' : formatClient(operation, context.data.notation),
       `${formatOperationLabel(operation)}${operation.key === null ? '' : ` on ${describeKey(operation.key)}`}`,
       operation.outcome,
       formatTime(operation.invokedAt, scale),

@@ -10,7 +10,7 @@ import { findOperation } from '../../../diagnosis/record.ts';
 import { actsOn, isReadStep, stepNameOf } from '../../../history/declarations/questions.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
-import { formatClient, letterOf } from '../../wording.ts';
+import { clientNameOf, letterOf } from '../../wording.ts';
 import { selectShownCore } from '../core/selection.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { shortenDistinctly } from '../sentence/long-values.ts';
@@ -81,7 +81,9 @@ export function buildTransactionGraph({ data }: ReportContext, anomaly: Anomaly)
     // The transaction's location in an imported file, such as "line 5", or else its node.
     const origin = data.placeOf?.(operation.index) ?? (operation.node === null ? null : `via ${operation.node}`);
     const outcome = { ok: null, fail: 'failed', info: 'no answer' }[operation.outcome];
-    const title = [formatClient(operation, data.notation), outcome, origin].filter((part) => part !== null).join(', ');
+    const title = [`client ${clientNameOf(operation.process, data.notation)}`, outcome, origin]
+      .filter((part) => part !== null)
+      .join(', ');
     const relevantValues = new Map(
       relevantSteps.flatMap(([transaction, step, relevantValue]) =>
         transaction === operation.index ? [[step, relevantValue]] : [],

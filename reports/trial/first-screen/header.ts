@@ -64,8 +64,8 @@ function renderCaveats(data: TrialData): (Markup | null)[] {
 
 /** Shows text in parentheses in a lighter font weight, so that the main clause stands out. */
 function renderWithAsides(sentence: string): Markup {
-  // Splitting with a capture group puts the parenthesised parts at the odd indexes.
-  const parts = sentence.split(/(\([^()]*\))/);
+  // Splitting with a capture group puts the parenthesised parts at the odd indexes. A call's arguments follow no space.
+  const parts = sentence.split(/(?<!\S)(\([^()]*\))/);
   return html`${parts.map((part, i) => (i % 2 === 1 ? html`<span class="aside">${part}</span>` : part))}`;
 }
 

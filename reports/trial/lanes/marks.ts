@@ -5,13 +5,15 @@ import { findOperation } from '../../../diagnosis/record.ts';
 import { isReadOnlyOperation, isSetWrite } from '../../../history/declarations/questions.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { Mark } from '../../static-timeline/timeline.ts';
-import { formatClient, formatValue, letterOf } from '../../wording.ts';
+import { findDescription, formatClient, formatValue, letterOf, truncateMiddle } from '../../wording.ts';
 import { formatCoreLabel, isCulprit, selectShownCore } from '../core/selection.ts';
 import type { SentenceContext } from '../sentence/context.ts';
 
 export interface LaneMark extends Mark {
   readonly lane: string;
 }
+
+const LABEL_CHARACTERS_MAX = 48;
 
 export function listOperationMarks(context: SentenceContext): LaneMark[] {
   const { data, anomaly } = context;
@@ -24,7 +26,12 @@ export function listOperationMarks(context: SentenceContext): LaneMark[] {
     : named.filter((operation) => operation != null);
   return operations.map((operation, position): LaneMark => {
     const { index, node, process, invokedAt: from, completedAt, outcome } = operation;
-    const client = formatClient(operation, data.notation);
+    const isAnonymous = data.notation?.anonymous === true;
+    // Each bar needs a lane, which its place in the file can name if no client does.
+    const client = isAnonymous
+      ? (data.placeOf?.(index) ?? `call ${letterOf(position)}`)
+      : formatClient(operation, data.notation);
+    const description = findDescription(anomaly, operation);
     const isStale = operation === stale?.read;
     const part = isStale ? 'from an old state' : describePart(context, operation);
     return {
@@ -33,8 +40,11 @@ export function listOperationMarks(context: SentenceContext): LaneMark[] {
       ...(hasCore && { letter: letterOf(position) }),
       lane: node ?? data.notation?.clients?.[process] ?? client,
       to: outcome === 'info' ? null : completedAt,
-      label: formatCoreLabel(operation, operations),
-      note: [node !== null && client, part].filter(Boolean).join(', '),
+      label:
+        description === undefined
+          ? formatCoreLabel(operation, operations)
+          : truncateMiddle(description, LABEL_CHARACTERS_MAX),
+      note: [node !== null && !isAnonymous && client, part].filter(Boolean).join(', '),
       isWrong: isStale || isCulprit(anomaly, index),
     };
   });

@@ -18,15 +18,17 @@ import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { formatCount, pluralize, truncate } from '../../../runtime/text.ts';
+import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
   describeKey,
+  findDescription,
   formatClient,
   formatKeyName,
   formatValue,
   nameProcessesAsClients,
   spellNumber,
+  truncateMiddle,
 } from '../../wording.ts';
 import { describeLoss, describeLossCount } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -287,5 +289,18 @@ function describeUnorderable(context: SentenceContext, scale: TimeScale, detail:
     operations.length === 0 || detail !== 'full'
       ? ''
       : `, from ${formatTimeRange(from, Math.max(...operations.map(endTimeOf)), scale)},`;
-  return `no order of ${subject}${formatCoreLocations(context)}${key}${timeRange} explains what they returned`;
+  return `no order of ${subject}${formatCoreLocations(context)}${key}${timeRange} explains what they returned${quoteDescriptions(context)}`;
+}
+
+const QUOTED_MAX = 4;
+const QUOTED_CHARACTERS_MAX = 80;
+
+/** The core in the words of a user's model. Of a larger one, only the impossible answer. */
+function quoteDescriptions({ anomaly, core }: SentenceContext): string {
+  const isWhole = core.length <= QUOTED_MAX;
+  const quotes = core
+    .filter(({ index }) => isWhole || index === anomaly.culprit)
+    .flatMap((operation) => findDescription(anomaly, operation) ?? [])
+    .map((text) => `“${truncateMiddle(text, QUOTED_CHARACTERS_MAX)}”`);
+  return quotes.length === 0 ? '' : `${isWhole ? ':' : ', such as'} ${joinWithAnd(quotes)}`;
 }

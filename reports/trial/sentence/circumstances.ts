@@ -54,7 +54,8 @@ function nameWrongCall({ witnesses, data }: SentenceContext): string | null {
   const { impossible, contradicted } = witnesses;
   const noun = operationNounOf(impossible.f);
   if (contradicted?.f !== impossible.f) return `the ${noun}`;
-  if (contradicted.process !== impossible.process) return `${formatClient(impossible, data.notation)}'s ${noun}`;
+  if (contradicted.process !== impossible.process && !data.notation?.anonymous)
+    return `${formatClient(impossible, data.notation)}'s ${noun}`;
   return `the ${contradicted.invokedAt > impossible.invokedAt ? 'earlier' : 'later'} ${noun}`;
 }
 

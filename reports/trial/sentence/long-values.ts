@@ -4,9 +4,10 @@
  */
 
 import { isCompareAndSet, isTransaction } from '../../../history/declarations/questions.ts';
-import type { Json, Operation } from '../../../history/operation.ts';
+import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
+import { sameJson } from '../../../history/same-json.ts';
 import { truncate } from '../../../runtime/text.ts';
-import { isSmallRecord } from '../../wording.ts';
+import { ELLIPSIS, isSmallRecord } from '../../wording.ts';
 
 /** A common prefix up to this length is kept, since the difference still fits in every label. */
 const COMMON_PREFIX_MAX = 12;
@@ -18,19 +19,8 @@ const SHORT_VALUE_MAX = 20;
 /** For display only: the operation, with its values cut to where they first differ from those of the others. */
 export function trimCommonPrefixes(operation: Operation, others: readonly Operation[]): Operation {
   if (isTransaction(operation)) return operation;
-  const texts = others.flatMap(valuesOf).flatMap((json) => longTextOf(json) ?? []);
-  const cut = (json: Json): Json => {
-    const text = longTextOf(json);
-    if (text === null) return json;
-    const common = Math.max(
-      0,
-      ...texts.filter((other) => other !== text).map((other) => commonPrefixLength(text, other)),
-    );
-    // The cut must not part a surrogate pair.
-    return common <= COMMON_PREFIX_MAX
-      ? json
-      : `…${text.slice(common - CONTEXT_CHARACTERS).replace(/^[\udc00-\udfff]/, '')}`;
-  };
+  const values = others.flatMap(valuesOf);
+  const cut = (json: Json): Json => trimValue(json, values);
   const { f, value, result } = operation;
   return {
     ...operation,
@@ -57,10 +47,37 @@ const valuesOf = ({ f, value, result }: Operation): readonly Json[] =>
   isCompareAndSet({ f }) && Array.isArray(value) ? value : [value, result];
 
 /** Lists are left alone, because sentences name the element that matters. */
-function longTextOf(json: Json): string | null {
-  if (Array.isArray(json) || isSmallRecord(json)) return null;
-  const text = typeof json === 'string' ? json : JSON.stringify(json);
-  return text.length > SHORT_VALUE_MAX ? text : null;
+function trimValue(json: Json, others: readonly Json[]): Json {
+  if (isRecord(json)) return isSmallRecord(json) ? json : trimRecord(json, others.filter(isRecord));
+  if (typeof json !== 'string' || json.length <= SHORT_VALUE_MAX) return json;
+  const texts = others.filter((other): other is string => typeof other === 'string' && other.length > SHORT_VALUE_MAX);
+  const common = Math.max(
+    0,
+    ...texts.filter((other) => other !== json).map((other) => commonPrefixLength(json, other)),
+  );
+  // The cut must not part a surrogate pair.
+  return common <= COMMON_PREFIX_MAX
+    ? json
+    : `…${json.slice(common - CONTEXT_CHARACTERS).replace(/^[\udc00-\udfff]/, '')}`;
+}
+
+type Fields = { readonly [name: string]: Json };
+
+/** Leaves out the first fields, as far as a different record has them too. */
+function trimRecord(record: Fields, others: readonly Fields[]): Json {
+  const fields = Object.entries(record);
+  const countShared = (other: Fields): number =>
+    fields.findIndex(([name, value]) => !sameJson(value, other[name] ?? null));
+  const shared = Math.max(-1, ...others.map(countShared));
+  const [first, ...rest] = shared < 0 ? [] : fields.slice(shared);
+  if (first === undefined) return record;
+  const [name, value] = first;
+  const siblings = others.map((other) => other[name] ?? null);
+  return {
+    ...(shared > 0 && { [ELLIPSIS]: ELLIPSIS }),
+    [name]: trimValue(value, siblings),
+    ...Object.fromEntries(rest),
+  };
 }
 
 function commonPrefixLength(a: string, b: string): number {

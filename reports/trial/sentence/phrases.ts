@@ -5,6 +5,7 @@
 
 import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
 import { isBuiltInModel } from '../../../checker/models/registry.ts';
+import { findOperation } from '../../../diagnosis/record.ts';
 import { rangeOf } from '../../../history/declarations/keys-and-values.ts';
 import {
   actsOn,
@@ -22,6 +23,7 @@ import { formatWatchAnswer } from '../../watch-label.ts';
 import {
   describeKey,
   describeRequest,
+  findDescription,
   formatClient,
   formatEntries,
   formatValue,
@@ -63,12 +65,19 @@ export function buildPhrases(
     operation.index !== impossible.index &&
     operation.key === impossible.key &&
     rangeOf(impossible) === null;
-  const call = `${formatClient(operation, notation)}'s ${describeRequest(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;
+  const description = findDescription(context.anomaly, operation);
+  const nameCall = (shown: Operation): string => {
+    const request = description === undefined ? describeRequest(shown) : `call “${description}”`;
+    return `${notation?.anonymous ? 'the' : `${formatClient(operation, notation)}'s`} ${request}`;
+  };
+  const call = `${nameCall(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;
   const before = (other: OperationPhrases): string => {
     if (detail === 'short') return 'earlier';
     const later = (other as Phrases).operation;
     const determiner =
-      later.f === operation.f && later.process !== operation.process ? `${formatClient(later, notation)}'s` : 'the';
+      later.f === operation.f && later.process !== operation.process && !notation?.anonymous
+        ? `${formatClient(later, notation)}'s`
+        : 'the';
     const began = `before ${determiner} ${operationNounOf(later.f)} began`;
     const gapNs = Math.max(0, computeDisplayedGap(endTimeOf(operation), later.invokedAt, scale));
     return scale.unit === 'event' ? began : `${formatGap(gapNs, scale)} ${began}`;
@@ -78,7 +87,7 @@ export function buildPhrases(
     object: operation.key === null ? null : describeKey(operation.key),
     call,
     before,
-    name: `${formatClient(operation, notation)}'s ${describeRequest(isKeyNamedAlready ? { ...operation, key: null } : operation)}${formatLocation('')}`,
+    name: `${nameCall(isKeyNamedAlready ? { ...operation, key: null } : operation)}${formatLocation('')}`,
     answered: (aside) => `${call} ${describeAnswer(context, operation, aside)}`,
     hadAnswered: `had ${describeAnswer(context, operation)}`,
     error: operation.error === null ? '' : ` (“${truncate(operation.error, 80)}”)`,
@@ -95,7 +104,9 @@ function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation
   const { result, value: argument } = operation;
   // To a user's model, a name such as `cas` may mean anything.
   if (anomaly.shape === 'no-order' && !isBuiltInModel(data.verdict.model))
-    return operation.outcome === 'fail' ? 'was refused' : `returned ${formatWholeAnswer(result)}`;
+    return operation.outcome === 'fail'
+      ? 'was refused'
+      : `returned ${formatWholeAnswer(findOperation(data, operation.index)?.result ?? result)}`;
   const { of: keyRead, found: valueRead, piece: relevantPart } = anomaly.facts;
   if (isTransaction(operation))
     return operation.index === anomaly.culprit && typeof keyRead === 'string'
