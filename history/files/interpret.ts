@@ -34,7 +34,7 @@ export function interpretHistory(
   const { operations, reading: dialect } = raw;
   try {
     // These fields are working data of the reader, and are left out of the result.
-    const { functions: _, unread: __, echoes: ___, ...history } = chooseRules(model).finishRun(raw, expect);
+    const { functions, unread, echoes, clearedBlanks, ...history } = chooseRules(model).finishRun(raw, expect);
     const notes = [...history.notes];
     const isKeyedEdn = dialect?.syntax === 'EDN' && dialect.keyed && isEventDialect(dialect);
     const detected = isKeyedEdn && operations.every(fitsPorcupineKv) ? 'porcupine-kv' : history.format;

@@ -14,7 +14,8 @@ import type { RawHistory } from '../formats/file-history.ts';
 import { createLocators, findLocation } from '../formats/file-history.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
-import { type MutableOperation, sortByInvocation } from '../operation.ts';
+import { type MutableOperation, type Operation, sortByInvocation } from '../operation.ts';
+import { collectFunctionNames } from '../operation-names.ts';
 import { joinClients } from './join-clients.ts';
 
 export interface NamedHistory extends RawHistory {
@@ -33,6 +34,7 @@ const isOneClient = ({ notation, reading }: RawHistory): boolean =>
 export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): RawHistory {
   const files = all.filter(({ operations }) => operations.length > 0);
   requireConsistentKeys(files);
+  restoreBlankAnswers(files);
   const clock = chooseCommonClock(files);
   const folder = commonFolder(all.map(({ path }) => path));
   const sources = new Map<MutableOperation, { readonly file: NamedHistory; readonly index: number }>();
@@ -113,6 +115,17 @@ function requireConsistentKeys(files: readonly NamedHistory[]): void {
     throw new HistoryError(`the values of ${keyed.path} seem to hold keys, and those of ${plain.path} do not`)
       .advising('; if all do, pass --tuples', { tuples: true })
       .advising('; if none do, pass --no-tuples', { tuples: false });
+}
+
+/** One client's answers may all be 0 or "". They are answers if the same function returns values in another file. */
+function restoreBlankAnswers(files: readonly NamedHistory[]): void {
+  for (const blank of new Set(files.flatMap(({ clearedBlanks }) => [...(clearedBlanks?.keys() ?? [])]))) {
+    const isValue = ({ outcome, result }: Operation): boolean =>
+      outcome === 'ok' && typeof result === typeof blank && result !== blank;
+    const answering = collectFunctionNames(files.flatMap(({ operations }) => operations.filter(isValue)));
+    const calls = files.flatMap(({ clearedBlanks }) => clearedBlanks?.get(blank) ?? []);
+    for (const call of calls) if (answering.has(call.f)) call.result ??= blank;
+  }
 }
 
 /** Lists each note once. A note that only some files have is prefixed with the first of them. */

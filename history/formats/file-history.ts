@@ -1,7 +1,7 @@
 /** A history that was read from files, and the locations (file and line) of its operations. */
 
 import type { Notation } from '../notation.ts';
-import type { Json, Operation } from '../operation.ts';
+import type { Json, MutableOperation, Operation } from '../operation.ts';
 import type { UnreadData } from './doubts/unread-fields.ts';
 import type { Echoes } from './echoes.ts';
 import { HistoryError } from './format.ts';
@@ -42,7 +42,9 @@ export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 export type RawHistory = Omit<ReadHistory, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
   readonly unread?: UnreadData | undefined;
+  /** These two hold what was taken for no answer, which another file of the run may correct. */
   readonly echoes?: Echoes;
+  readonly clearedBlanks?: ReadonlyMap<Json, readonly MutableOperation[]>;
 };
 
 type Locators = Pick<ReadHistory, 'lineOf' | 'locationOf' | 'fileOf'>;

@@ -5,6 +5,7 @@
  */
 
 import { isBlank } from '../../formats/dialect/vocabulary.ts';
+import { pushToGroup } from '../../lists.ts';
 import { FINAL_READ, isRecord, type Json } from '../../operation.ts';
 import { returnsFoundValue } from '../../operation-names.ts';
 import type { ProvisionalCalls } from './provisional-calls.ts';
@@ -28,8 +29,12 @@ export function clearBlankResults(calls: ProvisionalCalls): void {
     );
     if (returnsData) continue;
     // A write without a value may have it in its completion.
-    for (const operation of calls.operations)
-      if (operation.f === f && (operation.value !== null || operation.result !== 0)) operation.result = null;
+    for (const operation of calls.operations) {
+      const { value, outcome, result } = operation;
+      if (operation.f !== f || result === null || (value === null && result === 0)) continue;
+      if (outcome === 'ok' && isUpdate(f)) pushToGroup(calls.builder.clearedBlanks, result, operation);
+      operation.result = null;
+    }
   }
 }
 

@@ -47,6 +47,8 @@ export abstract class HistoryBuilder {
   readonly completionLines = new NumberList();
   readonly calls: CallReader;
   readonly echoes = new Echoes();
+  /** The updates whose result was taken for an unused field, by that result. */
+  readonly clearedBlanks = new Map<Json, MutableOperation[]>();
   /** The name of each function in `operations`, by its spelling in the file. */
   readonly functions = new Map<Json, string>();
   /** The positions of the operations of each client that has no number. */

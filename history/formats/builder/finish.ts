@@ -68,7 +68,8 @@ export function finishHistory(builder: HistoryBuilder, parseSummary: ParseSummar
   };
   const notation = { traits, clients, ...(clock && { clock }), ...(anonymous && { anonymous }) };
   const functions = new Map([...builder.functions].map(([spelled, name]) => [bareName(String(spelled)), name]));
-  return { operations, notes, ...createLocators(locationOf), notation, functions, echoes: builder.echoes };
+  const { echoes, clearedBlanks } = builder;
+  return { operations, notes, ...createLocators(locationOf), notation, functions, echoes, clearedBlanks };
 }
 
 /**

@@ -142,6 +142,17 @@ it.each(STORES)('%s gives a table and events the same verdict, with %s', (model,
   ),
 );
 
+it("one client's answers of 0 count if another client's file has other numbers", async () => {
+  const calls: Call[] = [
+    ['put', 0, null],
+    ['put', 4, 0],
+    ['put', 5, 4],
+    ['get', null, 5],
+  ];
+  const { operations } = await checkFiles(toFilePerClient(toOperations(calls, 'k')));
+  expect(operations.map(({ result }) => result)).toEqual([null, 0, 4, 5]);
+});
+
 describe('completions that repeat their argument', () => {
   const check = (...calls: Call[]) => checkFiles([toEvents(toOperations(calls))]);
 
