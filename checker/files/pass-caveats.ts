@@ -7,7 +7,6 @@ import type { ReadHistory } from '../../history/formats/file-history.ts';
 import { formatNames } from '../../history/lists.ts';
 import type { FileTraits } from '../../history/notation.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
-import { pluralize } from '../../runtime/text.ts';
 import { judge } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { EXCLUSION_UNCHECKED } from '../models/lease/lease.ts';
@@ -22,7 +21,8 @@ const CLIENTS_SHOWN_MAX = 5;
 export function listUnjudgedParts({ unjudgedFields, splitTransactions }: FileTraits = {}): Reason[] {
   return [
     unjudgedFields && `what the file has in ${unjudgedFields}`,
-    splitTransactions && `the atomicity and isolation of ${pluralize(splitTransactions, 'transaction')}`,
+    splitTransactions &&
+      `the atomicity and isolation of ${splitTransactions} transaction${splitTransactions === 1 ? '' : 's'}`,
   ].flatMap((what) => (what ? because('partly-judged', { what }) : []));
 }
 

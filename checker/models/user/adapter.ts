@@ -5,7 +5,6 @@
 
 import { decodeBigInts } from '../../../history/large-integers.ts';
 import { type Invocation, isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
-import { truncate } from '../../../runtime/text.ts';
 import type { Anomaly } from '../../verdict.ts';
 import { acceptAnyForm, type HistoryModel, partitionByKey } from '../history-model.ts';
 import { isObservedMismatch } from '../mismatch.ts';
@@ -71,7 +70,6 @@ function adaptStateMachine(name: string, userModel: Model, operations: readonly 
 
 /** As many as a report draws. */
 const DESCRIBED_MAX = 36;
-const DESCRIPTION_CHARACTERS_MAX = 240;
 
 /** Stores the model's words for the core's operations, because a report is also written without the model. */
 function addDescriptions(
@@ -88,7 +86,7 @@ function addDescriptions(
     .slice(0, DESCRIBED_MAX)
     .flatMap((operation) => {
       try {
-        return { operation: operation.index, text: truncate(describe(operation), DESCRIPTION_CHARACTERS_MAX) };
+        return { operation: operation.index, text: describe(operation) };
       } catch {
         // A mistake in a text must not hide a confirmed violation.
         return [];

@@ -61,7 +61,8 @@ export class ExportedEventsBuilder extends EventsBuilder {
   #isAnswer(operation: MutableOperation, value: Json): boolean {
     const { f } = operation;
     if (isRead(f)) return true;
-    // For these, the writer mixes answers and arguments in :value. An answer that equals its argument is in :ordeal/result.
+    // For these, the writer mixes answers and arguments in :value. An answer that equals its argument is in
+    // :ordeal/result.
     if (f === 'txn' || dependsOnState(f)) return !sameJson(value, operation.value);
     return this.echoes.observe(operation, value);
   }

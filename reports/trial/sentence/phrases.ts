@@ -67,7 +67,10 @@ export function buildPhrases(
     rangeOf(impossible) === null;
   const description = findDescription(context.anomaly, operation);
   const nameCall = (shown: Operation): string => {
-    const request = description === undefined ? describeRequest(shown) : `call “${description}”`;
+    const request =
+      description === undefined
+        ? describeRequest(shown)
+        : `call “${truncateMiddle(description, REPLY_CHARACTERS_MAX)}”`;
     return `${notation?.anonymous ? 'the' : `${formatClient(operation, notation)}'s`} ${request}`;
   };
   const call = `${nameCall(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;

@@ -44,7 +44,7 @@ export function findJudgeSynonyms(
     const own = reuseResult(judge, first, operations.length);
     const samples = createSampleProbes(judge, operations);
     // For most judges this settles every name, without another call on the whole history.
-    runModelCheck(() => [removeKnownNames(doubted, samples)]);
+    runModelCheck(() => [removeKnownNames(doubted, listRenamings(doubted), samples)]);
     const found = withTimeLimit(() => chooseRenaming(doubted, names, whole, samples));
     return found instanceof ModelError ? found : { ...found, own };
   } catch (error) {
@@ -84,8 +84,8 @@ function listRenamings(functions: ReadonlySet<string>): Renaming[] {
 }
 
 /** Removes the names that the judge knows as they are. Tries the cheapest evidence first. */
-function removeKnownNames(doubted: Set<string>, probes: readonly Probe[]): void {
-  for (const renaming of listRenamings(doubted))
+function removeKnownNames(doubted: Set<string>, renamings: readonly Renaming[], probes: readonly Probe[]): void {
+  for (const renaming of renamings)
     for (const probe of probes)
       for (const f of doubted) {
         const others = new Map([...renaming].filter(([other]) => doubted.has(other) && other !== f));
@@ -103,17 +103,17 @@ function chooseRenaming(
   if (listRenamings(doubted).every((renaming) => whole.run(renaming).findings === findings))
     return { renaming: AS_RECORDED, notes: [] };
   const probes = [...samples, whole];
-  removeKnownNames(doubted, probes);
-  const known = [...doubted].map((f) => ({ f, synonyms: listKnownSynonyms(f, listRenamings(doubted), probes) }));
-  const likely: Renaming = new Map(
-    known.flatMap(({ f, synonyms }) => synonyms.slice(0, 1).map((name) => [f, name] as const)),
-  );
+  removeKnownNames(doubted, [AS_RECORDED], [whole]);
+  const likely = guessRenaming(doubted, probes);
+  removeKnownNames(doubted, [likely], probes);
+  for (const f of likely.keys()) if (!doubted.has(f)) likely.delete(f);
   const renaming = new Map<string, string>();
   const notes: string[] = [];
   const unclear: (readonly [f: string, synonym: string])[] = [];
-  for (const { f, synonyms } of known) {
-    const [synonym] = synonyms;
-    if (synonym === undefined) continue;
+  for (const [f, synonym] of likely) {
+    const synonyms = listSynonyms(f).filter(
+      (name) => name === synonym || probes.some((probe) => knowsSynonym(f, name, likely, probe)),
+    );
     const isUnambiguous = synonyms.every((name) => actsAs(rename(likely, f, name), likely, probes));
     // A file that has both names may mean two things by them.
     if (synonyms.some((name) => names.includes(name)))
@@ -137,15 +137,22 @@ const actsAs = (one: Renaming, other: Renaming, probes: readonly Probe[]): boole
   probes.every((probe) => isSameReaction(probe.run(one), probe.run(other)));
 
 /** A synonym that only makes the judge give up does not count. */
-const listKnownSynonyms = (f: string, renamings: readonly Renaming[], probes: readonly Probe[]): string[] =>
-  listSynonyms(f).filter((synonym) =>
-    probes.some((probe) =>
-      renamings.some((others) => {
-        const reaction = probe.run(rename(others, f, synonym));
-        return !isRefusal(reaction) && !isSameReaction(reaction, probe.run(rename(others, f, MADE_UP_NAME)));
-      }),
-    ),
-  );
+function knowsSynonym(f: string, synonym: string, others: Renaming, probe: Probe): boolean {
+  const reaction = probe.run(rename(others, f, synonym));
+  return !isRefusal(reaction) && !isSameReaction(reaction, probe.run(rename(others, f, MADE_UP_NAME)));
+}
+
+/** For each function, the first synonym that the judge is seen to know. */
+function guessRenaming(functions: ReadonlySet<string>, probes: readonly Probe[]): Map<string, string> {
+  const guess = new Map<string, string>();
+  for (const probe of probes)
+    for (const others of listRenamings(functions))
+      for (const f of functions) {
+        const synonym = guess.get(f) ?? listSynonyms(f).find((name) => knowsSynonym(f, name, others, probe));
+        if (synonym !== undefined) guess.set(f, synonym);
+      }
+  return guess;
+}
 
 /** A name that is treated like a made-up one reaches the judge's last `else`, which may still be meant for it. */
 function lacksBranchFor(f: string, others: Renaming, names: readonly string[], probes: readonly Probe[]): boolean {

@@ -102,7 +102,7 @@ export function createSampleProbes(judge: Judge, operations: readonly Operation[
     });
   const withFirstArguments = withArgumentsAsAnswers((earlier) => earlier[0]);
   const withLatestArguments = withArgumentsAsAnswers((earlier) => earlier.at(-1));
-  return [sample, withWrongAnswers, withFirstArguments, withLatestArguments, withoutAnswers, reversed].map(
-    (variant) => new Probe(judge, variant, true),
-  );
+  const variants = [sample, withWrongAnswers, withFirstArguments, withLatestArguments, withoutAnswers, reversed];
+  const distinct = new Map(variants.map((variant) => [JSON.stringify(variant), variant]));
+  return [...distinct.values()].map((variant) => new Probe(judge, variant, true));
 }
