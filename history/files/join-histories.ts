@@ -9,11 +9,13 @@
 
 import { hasKeys } from '../formats/dialect/shapes.ts';
 import { joinUnread } from '../formats/doubts/find-doubts.ts';
+import { Echoes } from '../formats/echoes.ts';
 import type { RawHistory } from '../formats/file-history.ts';
 import { createLocators, findLocation } from '../formats/file-history.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
-import { type MutableOperation, sortByInvocation } from '../operation.ts';
+import { type MutableOperation, type Operation, sortByInvocation } from '../operation.ts';
+import { collectFunctionNames } from '../operation-names.ts';
 import { joinClients } from './join-clients.ts';
 
 export interface NamedHistory extends RawHistory {
@@ -32,9 +34,11 @@ const isOneClient = ({ notation, reading }: RawHistory): boolean =>
 export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): RawHistory {
   const files = all.filter(({ operations }) => operations.length > 0);
   requireConsistentKeys(files);
+  restoreBlankAnswers(files);
   const clock = chooseCommonClock(files);
   const folder = commonFolder(all.map(({ path }) => path));
   const sources = new Map<MutableOperation, { readonly file: NamedHistory; readonly index: number }>();
+  const copies = new Map<MutableOperation, MutableOperation>();
   const parts = files.map((file) => {
     if (sources.size + file.operations.length > READ_LIMITS.operationsMax / 2)
       throw new HistoryError(`the files have more than ${READ_LIMITS.operationsMax / 2} operations together`);
@@ -47,6 +51,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
         completedAt: completedAt === null ? null : convertTime(completedAt),
       };
       sources.set(copy, { file, index });
+      copies.set(operation, copy);
       return copy;
     });
     return {
@@ -79,6 +84,10 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     unread: joinUnread(
       all.flatMap(({ unread, path }) => (unread ? { ...unread, file: path.slice(folder.length) } : [])),
     ),
+    echoes: Echoes.join(
+      files.flatMap(({ echoes }) => echoes ?? []),
+      (operation) => copies.get(operation) ?? operation,
+    ),
     judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,
@@ -106,6 +115,17 @@ function requireConsistentKeys(files: readonly NamedHistory[]): void {
     throw new HistoryError(`the values of ${keyed.path} seem to hold keys, and those of ${plain.path} do not`)
       .advising('; if all do, pass --tuples', { tuples: true })
       .advising('; if none do, pass --no-tuples', { tuples: false });
+}
+
+/** One client's answers may all be 0 or "". They are answers if the same function returns values in another file. */
+function restoreBlankAnswers(files: readonly NamedHistory[]): void {
+  for (const blank of new Set(files.flatMap(({ clearedBlanks }) => [...(clearedBlanks?.keys() ?? [])]))) {
+    const isValue = ({ outcome, result }: Operation): boolean =>
+      outcome === 'ok' && typeof result === typeof blank && result !== blank;
+    const answering = collectFunctionNames(files.flatMap(({ operations }) => operations.filter(isValue)));
+    const calls = files.flatMap(({ clearedBlanks }) => clearedBlanks?.get(blank) ?? []);
+    for (const call of calls) if (answering.has(call.f)) call.result ??= blank;
+  }
 }
 
 /** Lists each note once. A note that only some files have is prefixed with the first of them. */
