@@ -75,6 +75,28 @@ export function generateSet(count: number): Operation[] {
   return toOperations(history);
 }
 
+/** As in the benchmarks of linearizability monitors, each element is added once and removed at most once. */
+export function generateSetWithRemovals(count: number): Operation[] {
+  const members = new Set<number>();
+  let added = 0;
+  let removed = 0;
+  const history = generateBusyHistory(
+    historyShape(count),
+    (random) => {
+      const choice = random.nextInt(3);
+      if (choice === 0) return { f: 'contains', value: removed + random.nextInt(added - removed + CLIENTS) };
+      return choice === 1 && removed < added ? { f: 'remove', value: removed++ } : { f: 'add', value: added++ };
+    },
+    ({ f, value }) => {
+      if (f === 'contains') return members.has(value);
+      if (f === 'remove') return members.delete(value);
+      members.add(value);
+      return true;
+    },
+  );
+  return toOperations(history);
+}
+
 export function generateRegisterTransactions(count: number): Operation[] {
   const state = new Map<number, number>();
   let next = 1;

@@ -24,6 +24,7 @@ import {
   generateRegisters,
   generateRegisterTransactions,
   generateSet,
+  generateSetWithRemovals,
   writeListAppend,
 } from './history-files.ts';
 
@@ -55,6 +56,7 @@ const GENERATED: Readonly<Record<string, GeneratedHistory>> = {
   kv: { count: 200_000, write: createWriter(generateKeyValues, writeNdjson) },
   queue: { count: 200_000, write: createWriter(generateQueue, writeNdjson) },
   set: { count: 200_000, write: createWriter(generateSet, writeNdjson) },
+  'set-removals': { count: 500_000, write: createWriter(generateSetWithRemovals, writeNdjson) },
   'foreign-json': { count: 100_000, write: createWriter(generateKeyValues, formatForeignJson) },
   csv: { count: 200_000, write: createWriter(generateRegisters, formatCsv) },
 };
