@@ -1,43 +1,104 @@
 /**
- * A first pass of the linearizability check (linearizability.ts) over a long history with many keys. Most keys pass
- * after a few search steps. Checking them in small batches keeps their operations in the processor's cache, and lets
- * the checker's copies be freed right away. The remaining keys get the full search, which shares its time among them
- * and explains violations.
+ * A first pass of the linearizability check (linearizability.ts) over a long history with many independent parts: its
+ * keys, or the elements of a set. Most parts pass after a few search steps. Checking them in small batches keeps their
+ * operations in the processor's cache, and lets the checker's copies be freed right away. The remaining parts get the
+ * full search, which shares its time among them and explains violations.
  */
 
-import { groupByKey } from '../history/lists.ts';
+import { canonicalJson } from '../history/formats/syntax/map-keys.ts';
 import type { Operation } from '../history/operation.ts';
+import { type HistoryModel, ModelError } from './models/history-model.ts';
+import { isConstraining } from './models/registry.ts';
+import { HistoryError } from './porcupine-ts/src/operation.ts';
 
 /** Shorter histories fit the cache as they are. */
 export const LONG_HISTORY_OPERATIONS = 50_000;
 const BATCH_OPERATIONS = 1000;
 const STEPS_PER_OPERATION = 10;
+const END = -1;
 
-/**
- * Returns the operations of the keys that are not known to pass.
- * @param passes checks a batch within `stepsMax` search steps, and must verify the linearization that it finds
- */
-export function dropEasyKeys(
+/** Both must verify the linearization of a pass. */
+export interface QuickChecks {
+  /** Whether the operations on one element are a linearization as they stand. */
+  passesInCallOrder(operations: readonly Operation[]): boolean;
+  passesWithin(stepsMax: number, batch: readonly Operation[]): boolean;
+}
+
+/** Returns the operations of the parts that are not known to pass. */
+export function dropEasyParts(
   operations: readonly Operation[],
-  passes: (batch: readonly Operation[], stepsMax: number) => boolean,
+  model: HistoryModel,
+  keyCount: number,
+  checks: QuickChecks,
 ): readonly Operation[] {
-  const keys = groupByKey(operations);
-  const remaining = new Set<string | null>();
+  const isByElement = model.hasIndependentElements?.(operations) === true;
+  if (!isByElement && !(model.byKey && keyCount > 1)) return operations;
+  const partOf = isByElement ? nameElement : ({ key }: Operation) => key;
+  const remainingParts = new Set<unknown>();
+  const remainingKeys = new Set<string | null>();
+  const keep = (undecided: readonly Operation[]): void => {
+    for (const operation of undecided) {
+      remainingParts.add(partOf(operation));
+      remainingKeys.add(operation.key);
+    }
+  };
   let batch: Operation[] = [];
   const tryBatch = (): void => {
-    if (!passes(batch, STEPS_PER_OPERATION * (batch.length + BATCH_OPERATIONS)))
-      for (const { key } of batch) remaining.add(key);
+    const stepsMax = STEPS_PER_OPERATION * (batch.length + BATCH_OPERATIONS);
+    if (!passesIfValid(() => checks.passesWithin(stepsMax, batch))) keep(batch);
     batch = [];
   };
-  for (const [key, keyOperations] of keys) {
-    if (keyOperations.length > LONG_HISTORY_OPERATIONS) remaining.add(key);
-    else for (const operation of keyOperations) batch.push(operation);
+  forEachPart(operations, partOf, (part) => {
+    // An element has few operations, which seldom overlap. Setting up a search would take most of the time.
+    if (isByElement && passesIfValid(() => checks.passesInCallOrder(part))) return;
+    if (part.length > LONG_HISTORY_OPERATIONS) keep(part);
+    else for (const operation of part) batch.push(operation);
     if (batch.length >= BATCH_OPERATIONS) tryBatch();
-  }
+  });
   if (batch.length > 0) tryBatch();
-  return remaining.size === keys.size
-    ? operations
-    : remaining.size === 0
-      ? []
-      : operations.filter(({ key }) => remaining.has(key));
+  if (remainingParts.size === 0) return [];
+  // An explanation looks at all failed operations of its key, whatever their element.
+  return operations.filter((operation) =>
+    isConstraining(operation, model) ? remainingParts.has(partOf(operation)) : remainingKeys.has(operation.key),
+  );
+}
+
+/** Most elements are numbers, which need no text. */
+const nameElement = ({ key, value }: Operation): number | string =>
+  key === null && typeof value === 'number' ? value : canonicalJson([key, value]);
+
+/** An invalid operation is left to the full search, which names the first one of the history. */
+function passesIfValid(passes: () => boolean): boolean {
+  try {
+    return passes();
+  } catch (error) {
+    if (error instanceof ModelError || error instanceof HistoryError) return false;
+    throw error;
+  }
+}
+
+/**
+ * Visits the parts in the order of their first operations. They are kept as linked lists, because an array for each of
+ * a million parts would keep the garbage collector busy.
+ */
+function forEachPart(
+  operations: readonly Operation[],
+  partOf: (operation: Operation) => unknown,
+  visit: (part: readonly Operation[]) => void,
+): void {
+  const next = new Int32Array(operations.length).fill(END);
+  const firstPositions: number[] = [];
+  const lastPositions = new Map<unknown, number>();
+  for (let at = 0; at < operations.length; at++) {
+    const name = partOf(operations[at] as Operation);
+    const previous = lastPositions.get(name);
+    if (previous === undefined) firstPositions.push(at);
+    else next[previous] = at;
+    lastPositions.set(name, at);
+  }
+  for (const first of firstPositions) {
+    const part: Operation[] = [];
+    for (let at = first; at !== END; at = next[at] as number) part.push(operations[at] as Operation);
+    visit(part);
+  }
 }

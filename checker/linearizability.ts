@@ -5,9 +5,9 @@
  */
 
 import type { Operation } from '../history/operation.ts';
-import { collectFunctionNames, isRead } from '../history/operation-names.ts';
+import { isRead } from '../history/operation-names.ts';
 import { buildVerdictReasons, reasonsOf } from '../history/reasons/reason.ts';
-import { dropEasyKeys, LONG_HISTORY_OPERATIONS } from './easy-keys.ts';
+import { dropEasyParts, LONG_HISTORY_OPERATIONS } from './easy-keys.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { KeyVerdicts, whyCertificateInvalid } from './key-verdicts.ts';
 import {
@@ -23,8 +23,11 @@ import { describeIgnoredAnswers } from './models/user/ignored-answers.ts';
 import { checkPartitions } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import { withRejectionCheck } from './porcupine-ts/src/model-checks/rejects-nothing.ts';
-import type { CheckOperation } from './porcupine-ts/src/operation.ts';
+import { type CheckOperation, validateOperations } from './porcupine-ts/src/operation.ts';
 import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
+import { buildTimeline } from './porcupine-ts/src/timeline.ts';
+import { validateForModel } from './porcupine-ts/src/validate-operation.ts';
+import { verify } from './porcupine-ts/src/verify.ts';
 import { countHistory, type HistoryCounts } from './statistics.ts';
 import { markUnrejectableVacuous } from './vacuous.ts';
 import type { Verdict } from './verdict.ts';
@@ -112,7 +115,17 @@ function searchAndCertify(
     effort.concurrencyMax = Math.max(effort.concurrencyMax, concurrencyMax);
     effort.steps += steps;
   };
-  const passes = (batch: readonly Operation[], stepsMax: number): boolean => {
+  const passesInCallOrder = (part: readonly Operation[]): boolean => {
+    const calls = translateOperations(part, historyModel);
+    validateOperations(calls);
+    validateForModel(model, calls);
+    if (calls.length > effort.concurrencyMax)
+      effort.concurrencyMax = Math.max(effort.concurrencyMax, buildTimeline(calls).concurrencyMax);
+    effort.steps += calls.length;
+    const order = calls.map(({ id }) => id);
+    return verify(model, calls, order) === null;
+  };
+  const passesWithin = (stepsMax: number, batch: readonly Operation[]): boolean => {
     const { onProgress: _, ...limits } = buildCheckOptions(options, startedMs);
     const { result, parts } = checkPartitions(model, translateOperations(batch, historyModel), { ...limits, stepsMax });
     addEffort(result);
@@ -120,9 +133,8 @@ function searchAndCertify(
       whyCertificateInvalid(model, parts[at]?.operations ?? [], part) === null;
     return result.outcome === 'pass' && result.partitions.every(hasValidCertificate);
   };
-  const isLong =
-    all.length > LONG_HISTORY_OPERATIONS && historyModel.byKey && counts.keys > 1 && options.stepsMax === undefined;
-  const operations = isLong ? dropEasyKeys(all, passes) : all;
+  const isLong = all.length > LONG_HISTORY_OPERATIONS && options.stepsMax === undefined;
+  const operations = isLong ? dropEasyParts(all, historyModel, counts.keys, { passesInCallOrder, passesWithin }) : all;
   const calls = translateOperations(operations, historyModel);
   const verdicts = new KeyVerdicts({ model, historyModel, initial, operations, options, startedMs });
   const { result, parts } = checkPartitions(
@@ -156,11 +168,10 @@ export function translateOperations(
 ): CheckOperation<unknown, Value>[] {
   model.validateHistory?.(operations);
   const calls = new Array<CheckOperation<unknown, Value>>(operations.length);
-  const unknownName = [...collectFunctionNames(operations)].find((f) => !supportsFunction(model, f));
   let count = 0;
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
-    if (operation.f === unknownName)
+    if (!supportsFunction(model, operation.f))
       throw createUnknownFunctionError(operation, model.name, Object.keys(model.functions));
     if (!isConstraining(operation, model)) continue;
     const { index, process, invokedAt, completedAt, outcome } = operation;

@@ -72,6 +72,7 @@ export const setModel: HistoryModel = {
   },
   initial: null,
   byKey: false,
+  hasIndependentElements: (operations) => operations.every(({ f }) => f !== 'read'),
   createStateMachine: () => partitionByKey(set()),
   translate(operation): TranslatedOperation {
     const { f, key, value, result, outcome } = operation;

@@ -137,6 +137,11 @@ export interface HistoryModel extends NamedModel {
   /** Whether partitions are named by `keyTag(key)`. Otherwise the model chooses their names. */
   readonly byKey: boolean;
   /**
+   * Whether each of these operations concerns only the element in its `value`, so that a long history can be checked
+   * one element at a time: see easy-keys.ts.
+   */
+  hasIndependentElements?(operations: readonly Operation[]): boolean;
+  /**
    * Translates an ok or info operation, or an observed mismatch. Throws ModelError if the operation is invalid for the
    * model.
    */
