@@ -34,6 +34,8 @@ export const whyNotJson = (value: unknown, depth = 0): string | null => {
  * @throws HistoryError if the value is not JSON data
  */
 export const toCanonicalJson = (value: Value): string => {
+  // This is the same text, and several times faster than JSON.stringify.
+  if (Number.isFinite(value)) return `${value}`;
   requireJson(value);
   return serialize(value);
 };

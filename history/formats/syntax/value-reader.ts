@@ -385,8 +385,7 @@ export class ValueReader extends ByteReader {
     const c = this.peek(1);
     if (c === BYTE.OPEN_BRACE) {
       this.position += 2;
-      const texts = new Map(this.#readList(BYTE.CLOSE_BRACE, depth).map((item) => [canonicalJson(item), item]));
-      return [...texts.keys()].sort().map((text) => texts.get(text) ?? null);
+      return sortSet(this.#readList(BYTE.CLOSE_BRACE, depth));
     }
     this.position++;
     // A regular expression: its backslashes are literal.
@@ -403,6 +402,14 @@ export class ValueReader extends ByteReader {
     this.position++;
     return this.#readMap(depth + 1, tag.slice(1));
   }
+}
+
+/** The distinct items, in the order of their JSON texts. */
+function sortSet(items: Json[]): Json[] {
+  // The default order of `sort` is that of the texts too, and for integers V8 does not build them.
+  if (items.every(Number.isFinite)) return items.sort().filter((item, at) => item !== items[at + 1]);
+  const texts = new Map(items.map((item) => [canonicalJson(item), item]));
+  return [...texts.keys()].sort().map((text) => texts.get(text) ?? null);
 }
 
 export const describeDuplicateKey = (name: string): string =>

@@ -30,6 +30,8 @@ interface Element {
    * number of reads.
    */
   firstRead: number;
+  /** The index of the latest read so far that contains it. */
+  lastRead: number;
   /** The `contains` operations that missed the element, and those that found it. */
   readonly missing: number[];
   readonly found: number[];
@@ -42,7 +44,7 @@ export const decideGrowingSet = (timeline: Timeline<SetStep, Value>): Decision |
   const elements: Element[] = [];
   const elementOf = (value: Value): Element => {
     const id = ids.idOf(value);
-    elements[id] ??= { value, add: NONE, firstRead: NONE, missing: [], found: [] };
+    elements[id] ??= { value, add: NONE, firstRead: NONE, lastRead: NONE, missing: [], found: [] };
     return elements[id];
   };
   const reads: number[] = [];
@@ -64,25 +66,24 @@ export const decideGrowingSet = (timeline: Timeline<SetStep, Value>): Decision |
 
   let previousSize = 0;
   for (const [at, read] of reads.entries()) {
-    const elementsRead = new Set<Element>();
     let seenBefore = 0;
     for (const value of outputOf(read)) {
       const element = elementOf(value);
       if (element.add === NONE) return { outcome: 'violation', witness: [read], about: [value] };
-      if (elementsRead.has(element)) return { outcome: 'violation', witness: [read, element.add], about: [value] };
-      elementsRead.add(element);
+      if (element.lastRead === at) return { outcome: 'violation', witness: [read, element.add], about: [value] };
+      element.lastRead = at;
       if (element.firstRead === NONE) element.firstRead = at;
       else seenBefore++;
     }
     // This read is no smaller than the previous one, yet lacks one of its elements, so neither contains the other.
     if (seenBefore < previousSize) {
       const before = outputOf(reads[at - 1]!);
-      const lost = before.find((value) => !elementsRead.has(elementOf(value)))!;
-      const fresh = [...elementsRead].find(({ firstRead }) => firstRead === at)!;
+      const lost = before.find((value) => elementOf(value).lastRead !== at)!;
+      const fresh = outputOf(read).map(elementOf).find(({ firstRead }) => firstRead === at)!;
       const adds = [elementOf(lost).add, fresh.add];
       return { outcome: 'violation', witness: [reads[at - 1]!, read, ...adds], about: [lost, fresh.value] };
     }
-    previousSize = elementsRead.size;
+    previousSize = outputOf(read).length;
   }
   const neverAdded = elements.find(({ add, found }) => add === NONE && found.length > 0);
   if (neverAdded !== undefined) return { outcome: 'violation', witness: [neverAdded.found[0]!] };
