@@ -7,6 +7,7 @@
  */
 
 import { createByteList, createInt32List } from '../growing-array.ts';
+import { ValueNumbers } from './value-numbers.ts';
 
 /** Keys, clients, list elements and register values. Pass other data as strings. */
 export type Value = string | number | boolean | null;
@@ -52,7 +53,7 @@ export interface TransactionHistory {
   readonly keys: readonly Value[];
   readonly values: readonly Value[];
   /** Maps each value to its index in `values`. */
-  readonly valueNumbers: ReadonlyMap<Value, number>;
+  readonly valueNumbers: Pick<ValueNumbers, 'get'>;
   /** For each key, the longest list that was read. */
   readonly lists: readonly (readonly Value[])[];
   /** The reads that contradict their key's longest list, indexed by step. Only a limited number are kept. */
@@ -81,16 +82,16 @@ export class HistoryBuilder {
   private readonly stepKind;
   private readonly stepKey;
   private readonly stepValue;
-  private readonly clientNumbers = new Map<Value, number>();
-  private readonly keyNumbers = new Map<Value, number>();
-  private readonly valueNumbers = new Map<Value, number>();
+  private readonly clientNumbers;
+  private readonly keyNumbers;
+  private readonly valueNumbers;
   private readonly lists: Value[][] = [];
   private readonly incompatibleReads = new Map<number, readonly Value[]>();
   private incompatibleElements = 0;
   /** The transaction that receives the next steps. */
   private current = -1;
 
-  /** The expected numbers of transactions and steps only save copying. */
+  /** The expected numbers of transactions and steps only save time. */
   constructor(kind: HistoryKind, transactions = 256, steps = 1024) {
     this.kind = kind;
     this.client = createInt32List(transactions);
@@ -101,12 +102,15 @@ export class HistoryBuilder {
     this.stepKind = createByteList(steps);
     this.stepKey = createInt32List(steps);
     this.stepValue = createInt32List(steps);
+    this.clientNumbers = new ValueNumbers(transactions);
+    this.keyNumbers = new ValueNumbers(steps);
+    this.valueNumbers = new ValueNumbers(steps);
   }
 
   /** A client begins a transaction. Returns its number. */
   invoke(client: Value): number {
     const transaction = this.client.length;
-    this.client.push(intern(this.clientNumbers, client));
+    this.client.push(this.clientNumbers.intern(client));
     this.outcome.push(INFO);
     this.stepsFrom.push(0);
     this.stepsTo.push(0);
@@ -128,16 +132,16 @@ export class HistoryBuilder {
 
   /** An append to a list, or a write of a register. */
   write(key: Value, value: Value): void {
-    this.addStep(WRITE, intern(this.keyNumbers, key), intern(this.valueNumbers, value));
+    this.addStep(WRITE, this.keyNumbers.intern(key), this.valueNumbers.intern(value));
   }
 
   readRegister(key: Value, value: Value): void {
-    this.addStep(READ, intern(this.keyNumbers, key), intern(this.valueNumbers, value));
+    this.addStep(READ, this.keyNumbers.intern(key), this.valueNumbers.intern(value));
   }
 
   /** A read that found the first `length` of these values. */
   readList(key: Value, values: readonly Value[], length = values.length): void {
-    const keyNumber = intern(this.keyNumbers, key);
+    const keyNumber = this.keyNumbers.intern(key);
     const list = this.outcome.values[this.current] === OK ? this.listOf(keyNumber) : [];
     const common = Math.min(length, list.length);
     let matched = 0;
@@ -152,7 +156,7 @@ export class HistoryBuilder {
   }
 
   finish(): TransactionHistory {
-    for (let key = 0; key < this.keyNumbers.size; key++) this.listOf(key);
+    for (let key = 0; key < this.keyNumbers.values.length; key++) this.listOf(key);
     return {
       kind: this.kind,
       size: this.client.length,
@@ -164,8 +168,8 @@ export class HistoryBuilder {
       stepKind: this.stepKind.used,
       stepKey: this.stepKey.used,
       stepValue: this.stepValue.used,
-      keys: [...this.keyNumbers.keys()],
-      values: [...this.valueNumbers.keys()],
+      keys: this.keyNumbers.values,
+      values: this.valueNumbers.values,
       valueNumbers: this.valueNumbers,
       lists: this.lists,
       incompatibleReads: this.incompatibleReads,
@@ -185,10 +189,3 @@ export class HistoryBuilder {
     return this.lists[key]!;
   }
 }
-
-const intern = (numbers: Map<Value, number>, value: Value): number => {
-  const known = numbers.get(value);
-  if (known !== undefined) return known;
-  numbers.set(value, numbers.size);
-  return numbers.size - 1;
-};

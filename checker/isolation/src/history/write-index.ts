@@ -8,7 +8,10 @@ import { FAIL, HistoryRefused, type TransactionHistory, WRITE } from './history.
 export class WriteIndex {
   /** Maps each step to its transaction. */
   readonly transactionOf: Int32Array;
-  /** A hash table of steps for each key, so that work on one key stays in the cache. -1 marks an empty slot. */
+  /**
+   * First a slot for each value, which belongs to the first key that got it: many tests write a value to one key only.
+   * Then a hash table of steps for each key, so that work on one key stays in the cache. -1 marks an empty slot.
+   */
   private readonly slots: Int32Array;
   /** Where the table of each key begins. An extra last entry marks the end. */
   private readonly tableOffsets: Int32Array;
@@ -16,10 +19,11 @@ export class WriteIndex {
 
   /** Throws HistoryRefused if a value was written twice to a key, because reads of it would be ambiguous. */
   constructor(history: TransactionHistory) {
-    const { size, stepsFrom, stepsTo, stepKind, stepKey, keys } = history;
+    const { size, stepsFrom, stepsTo, stepKind, stepKey, keys, values } = history;
     this.history = history;
     this.transactionOf = new Int32Array(stepKind.length);
     const tableOffsets = new Int32Array(keys.length + 1);
+    tableOffsets[0] = values.length;
     for (let transaction = 0; transaction < size; transaction++)
       for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
         this.transactionOf[step] = transaction;
@@ -32,9 +36,9 @@ export class WriteIndex {
     for (let step = 0; step < stepKind.length; step++) if (stepKind[step] === WRITE) this.add(step);
   }
 
-  /** The step that wrote the value; -1 if nobody did. */
+  /** The step that wrote the value; -1 if nobody did, or if the value is -1. */
   find(key: number, value: number): number {
-    return this.slots[this.slotOf(key, value)]!;
+    return value < 0 ? -1 : this.slots[this.slotOf(key, value)]!;
   }
 
   private add(step: number): void {
@@ -58,7 +62,9 @@ export class WriteIndex {
 
   /** Finds the value's slot, or the empty one where it belongs, by linear probing. */
   private slotOf(key: number, value: number): number {
-    const { stepValue } = this.history;
+    const { stepKey, stepValue } = this.history;
+    const firstWrite = this.slots[value]!;
+    if (firstWrite < 0 || stepKey[firstWrite] === key) return value;
     const start = this.tableOffsets[key]!;
     const end = this.tableOffsets[key + 1]!;
     let slot = start + ((Math.imul(value, 0x9e3779b1) >>> 1) % (end - start));
