@@ -7,12 +7,12 @@ import type { EdgeProver } from '../anomalies/evidence.ts';
 import { PROCESS, REALTIME, RW, WR } from '../graph/edges.ts';
 import type { TransactionHistory } from '../history/history.ts';
 import type { WriteIndex } from '../history/write-index.ts';
-import { INITIAL, type RegisterRead, type RegisterVersions } from './versions.ts';
+import { INITIAL, type RegisterVersions } from './versions.ts';
 
 export const createRegisterEdgeProver = (
   history: TransactionHistory,
   { transactionOf }: WriteIndex,
-  { versions, versionOf, reads, readsAfterOwnWrite }: RegisterVersions,
+  { versions, versionOf, reads, readsAfterOwnWrite, versionReadBy }: RegisterVersions,
 ): EdgeProver => {
   const indexInTransaction = (step: number): number => step - history.stepsFrom[transactionOf[step]!]!;
   return ({ from, to, kind }, wroteBefore) => {
@@ -20,10 +20,10 @@ export const createRegisterEdgeProver = (
     if (kind === REALTIME) return { kind: 'realtime', from, to };
     const keyOf = (step: number) => history.keys[history.stepKey[step]!]!;
     if (kind === WR) {
-      const isFromWriter = ({ transaction, version }: RegisterRead): boolean =>
-        transaction === to && version !== INITIAL && transactionOf[version] === from;
-      const read = (reads.find(isFromWriter) ?? readsAfterOwnWrite.find(isFromWriter))!;
-      const { version, step } = read;
+      const isFromWriter = (read: number): boolean =>
+        transactionOf[read] === to && versionReadBy[read] !== INITIAL && transactionOf[versionReadBy[read]!] === from;
+      const step = (reads.find(isFromWriter) ?? readsAfterOwnWrite.find(isFromWriter))!;
+      const version = versionReadBy[step]!;
       return {
         kind: 'wr',
         from,
@@ -38,8 +38,10 @@ export const createRegisterEdgeProver = (
       .filter((version) => version >= 0)
       .sort((a, b) => history.stepKey[a]! - history.stepKey[b]!);
     if (kind === RW) {
-      const sourceReads = reads.filter(({ transaction }) => transaction === from);
-      const missed = sourceReads.flatMap(({ key, version, step }) => {
+      const sourceReads = Array.from(reads.filter((step) => transactionOf[step] === from));
+      const missed = sourceReads.flatMap((step) => {
+        const key = history.stepKey[step];
+        const version = versionReadBy[step]!;
         const write = targetVersions.find((other) => history.stepKey[other] === key && other !== version);
         return write === undefined ? [] : [{ version, step, write }];
       });
@@ -62,7 +64,7 @@ export const createRegisterEdgeProver = (
       const earlierVersion = versions[history.stepKey[version]!]!.find((other) => transactionOf[other] === from);
       if (earlierVersion === undefined) continue;
       // A read of the later version shows that the earlier one had been overwritten.
-      const reader = reads.find((read) => read.version === version);
+      const read = reads.find((step) => versionReadBy[step] === version);
       return {
         kind: 'ww',
         from,
@@ -70,9 +72,7 @@ export const createRegisterEdgeProver = (
         key: keyOf(version),
         fromStep: indexInTransaction(earlierVersion),
         toStep: indexInTransaction(version),
-        ...(reader === undefined
-          ? {}
-          : { proof: { transaction: reader.transaction, step: indexInTransaction(reader.step) } }),
+        ...(read === undefined ? {} : { proof: { transaction: transactionOf[read]!, step: indexInTransaction(read) } }),
       };
     }
     throw new Error(`no steps of transactions ${from} and ${to} show why one comes first`);

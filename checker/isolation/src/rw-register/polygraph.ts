@@ -18,18 +18,23 @@ import type { WriteIndex } from '../history/write-index.ts';
 import type { Polygraph } from '../write-order/polygraph.ts';
 import { INITIAL, type RegisterVersions } from './versions.ts';
 
+/** At most three realtime edges, and one process edge. */
+const EDGES_PER_TRANSACTION = 4;
+
 /** Builds the edges that the history shows directly: wr, process and realtime. */
 export const buildObservedEdges = (
   history: TransactionHistory,
   { transactionOf }: WriteIndex,
   versions: RegisterVersions,
 ): Edges => {
-  const edges = new Edges(history.size);
+  const edges = new Edges(history.size, versions.reads.length + EDGES_PER_TRANSACTION * history.size);
   addTimeEdges(edges, history, versions.isCommitted);
   // The last reader that got an edge from each writer, to avoid repeated edges.
   const lastReader = new Int32Array(history.size).fill(-1);
   for (const reads of [versions.reads, versions.readsAfterOwnWrite])
-    for (const { transaction, version } of reads) {
+    for (let at = 0; at < reads.length; at++) {
+      const transaction = transactionOf[reads[at]!]!;
+      const version = versions.versionReadBy[reads[at]!]!;
       if (version === INITIAL || lastReader[transactionOf[version]!] === transaction) continue;
       lastReader[transactionOf[version]!] = transaction;
       edges.add(transactionOf[version]!, transaction, WR);
@@ -47,26 +52,29 @@ export const buildRegisterPolygraph = (
   observed: Edges,
   forbidsLostUpdates: boolean,
 ): Pick<Polygraph, 'edges' | 'chains'> => {
-  const { reads, versions } = registers;
+  const { reads, versions, versionReadBy } = registers;
   const edges = observed.copy();
   // The initial versions are numbered after the steps.
   const initialOf = (key: number): number => transactionOf.length + key;
   const hasWriter = (version: number): boolean => version < transactionOf.length;
   const versionCount = initialOf(versions.length);
-  const versionRead = (readIndex: number): number =>
-    reads[readIndex]!.version === INITIAL ? initialOf(reads[readIndex]!.key) : reads[readIndex]!.version;
+  const versionRead = (readIndex: number): number => {
+    const step = reads[readIndex]!;
+    return versionReadBy[step] === INITIAL ? initialOf(history.stepKey[step]!) : versionReadBy[step]!;
+  };
+  const readerOf = (readIndex: number): number => transactionOf[reads[readIndex]!]!;
 
   /** For each version, the next one in its chain, or -1. */
   const successor = new Int32Array(versionCount).fill(-1);
   const hasPredecessor = new Uint8Array(versionCount);
   if (forbidsLostUpdates)
-    forEachReadModifyWrite(history, registers, (readIndex, written) => {
+    forEachReadModifyWrite(history, transactionOf, registers, (readIndex, written) => {
       if (successor[versionRead(readIndex)]! >= 0 || hasPredecessor[written] === 1) return;
       successor[versionRead(readIndex)] = written;
       hasPredecessor[written] = 1;
     });
 
-  const readersOf = buildGraph(versionCount, reads.length, versionRead, (readIndex) => reads[readIndex]!.transaction);
+  const readersOf = buildGraph(versionCount, reads.length, versionRead, readerOf);
   /** Adds the edges within the chain that begins with a version, and returns its last version. */
   const addChainEdges = (head: number): number => {
     let version = head;
@@ -98,24 +106,21 @@ export const buildRegisterPolygraph = (
     if (hasWriter(tail)) for (const writer of writers) edges.add(transactionOf[tail]!, writer, WW);
     addRwEdges(edges, Array.from(targetsOf(readersOf, tail)), writers);
   }
-  const readers = buildGraph(
-    keys.length,
-    reads.length,
-    (readIndex) => chainEndedBy[versionRead(readIndex)]!,
-    (readIndex) => reads[readIndex]!.transaction,
-  );
+  const readers = buildGraph(keys.length, reads.length, (readIndex) => chainEndedBy[versionRead(readIndex)]!, readerOf);
   return { edges, chains: { key: keys.used, firstWriter: firstWriter.used, lastWriter: lastWriter.used, readers } };
 };
 
 /** Finds each read whose transaction went on to write the key, and the version that it wrote. */
 const forEachReadModifyWrite = (
   { stepsFrom, stepsTo, stepKey, keys }: TransactionHistory,
+  transactionOf: Int32Array,
   { reads, versionOf }: RegisterVersions,
   visit: (read: number, written: number) => void,
 ): void => {
   const lastWrite = new Int32Array(keys.length).fill(-1);
   for (let readIndex = 0, current = -1; readIndex < reads.length; readIndex++) {
-    const { transaction, key } = reads[readIndex]!;
+    const transaction = transactionOf[reads[readIndex]!]!;
+    const key = stepKey[reads[readIndex]!]!;
     const from = stepsFrom[transaction]!;
     const to = stepsTo[transaction]!;
     if (transaction !== current)

@@ -6,6 +6,7 @@
 
 import type { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
 import { groupItems, itemsInGroup } from '../graph/groups.ts';
+import { createInt32List } from '../growing-array.ts';
 import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from '../history/history.ts';
 import type { WriteIndex } from '../history/write-index.ts';
 
@@ -21,15 +22,6 @@ const NOT_READ = -2;
  */
 const NONE = -1;
 
-export interface RegisterRead {
-  readonly transaction: number;
-  readonly key: number;
-  /** The step that wrote the version, or INITIAL. */
-  readonly version: number;
-  /** The step that read it. */
-  readonly step: number;
-}
-
 export interface RegisterVersions {
   /**
    * For each transaction, 1 if it committed. An indeterminate one counts as committed if one of its writes was read.
@@ -42,15 +34,17 @@ export interface RegisterVersions {
   /** For each key, the versions of committed transactions, as they were recorded. */
   readonly versions: readonly Int32Array[];
   /**
-   * All reads that precede their transaction's own write to the key, sorted by transaction. A read that repeats the
+   * The steps of all reads that precede their transaction's own write to the key, sorted by transaction. A read that repeats the
    * transaction's first read of the key is left out.
    */
-  readonly reads: readonly RegisterRead[];
+  readonly reads: Int32Array;
   /**
    * Reads that missed the transaction's own write. They prove that a version was visible, but not that later ones were
    * invisible.
    */
-  readonly readsAfterOwnWrite: readonly RegisterRead[];
+  readonly readsAfterOwnWrite: Int32Array;
+  /** For each of these steps, the version that it read: the step that wrote it, or INITIAL. */
+  readonly versionReadBy: Int32Array;
 }
 
 /** @param initialValue the history's number for null, which every register holds at first; NONE if null never occurs */
@@ -65,17 +59,20 @@ export const inferRegisterVersions = (
   const versionOf = mapWritesToVersions(history);
   const isCommitted = new Uint8Array(size);
   const findWriteReadBy = (step: number): number => writes.find(stepKey[step]!, stepValue[step]!);
+  const hasIndeterminate = outcome.includes(INFO);
   for (let transaction = 0; transaction < size; transaction++) {
     if (outcome[transaction] !== OK) continue;
     isCommitted[transaction] = 1;
+    if (!hasIndeterminate) continue;
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
       const write = stepKind[step] === READ ? findWriteReadBy(step) : NONE;
       if (write !== NONE && outcome[transactionOf[write]!] === INFO) isCommitted[transactionOf[write]!] = 1;
     }
   }
 
-  const reads: RegisterRead[] = [];
-  const readsAfterOwnWrite: RegisterRead[] = [];
+  const reads = createInt32List(stepKind.length);
+  const readsAfterOwnWrite = createInt32List();
+  const versionReadBy = new Int32Array(stepKind.length);
   /** The last transaction that accessed each key. The next four arrays hold that transaction's state for the key. */
   const touchedBy = new Int32Array(keys.length).fill(NONE);
   /** The value that the transaction should read, given its own earlier write or read; NONE before its first access. */
@@ -135,17 +132,24 @@ export const inferRegisterVersions = (
         continue;
       }
       if (write !== NONE && versionOf[write] !== write) anomalies.record('G1b', step, write);
-      const version = write === NONE ? INITIAL : versionOf[write]!;
+      versionReadBy[step] = write === NONE ? INITIAL : versionOf[write]!;
       if (isFirstAccess) firstReadFrom[key] = write;
-      if (hasWritten[key] === 1) readsAfterOwnWrite.push({ transaction, key, version, step });
-      else if (isFirstAccess || !isExpected) reads.push({ transaction, key, version, step });
+      if (hasWritten[key] === 1) readsAfterOwnWrite.push(step);
+      else if (isFirstAccess || !isExpected) reads.push(step);
     }
   }
   const versionsByKey = groupItems(keys.length, stepKey.length, (step) =>
     versionOf[step] === step && isCommitted[transactionOf[step]!] === 1 ? stepKey[step]! : NONE,
   );
   const versions = keys.map((_, key) => itemsInGroup(versionsByKey, key));
-  return { isCommitted, versionOf, versions, reads, readsAfterOwnWrite };
+  return {
+    isCommitted,
+    versionOf,
+    versions,
+    reads: reads.used,
+    readsAfterOwnWrite: readsAfterOwnWrite.used,
+    versionReadBy,
+  };
 };
 
 const mapWritesToVersions = (history: TransactionHistory): Int32Array => {

@@ -24,7 +24,7 @@ import type { Decision } from '../judgement.ts';
 import { type ConsistencyModel, implies, type Level, PLAIN, STRONG, type Strength } from '../levels/levels.ts';
 import { countLeading } from '../lists.ts';
 import { estimateCommitTimes } from './commit-times.ts';
-import { INITIAL, type RegisterRead, type RegisterVersions } from './versions.ts';
+import { INITIAL, type RegisterVersions } from './versions.ts';
 
 export const isWeakLevel = (level: Level): boolean => implies('causal', level);
 
@@ -33,8 +33,8 @@ const CONSTRAINT_BYTES = 100;
 /** This many constraints are always kept, even if they repeat, so that each stale read is counted. */
 const ALWAYS_KEPT_CONSTRAINTS = 100_000;
 
-/** Receives a read, and a writer of its key that the reader must see. */
-type OnVisibleWriter = (read: RegisterRead, writer: number) => void;
+/** Receives the step of a read, and a writer of its key that the reader must see. */
+type OnVisibleWriter = (read: number, writer: number) => void;
 
 /** The reader had to see the writer, but read the version of `source`, which is -1 for the initial one. */
 interface CommitOrderConstraint {
@@ -59,7 +59,8 @@ export class WeakLevelChecker {
 
   /** Null if this method does not apply: causal needs sessions, and memory for their clocks. */
   decide({ level, strength }: ConsistencyModel, budget: Budget): Decision | null {
-    const edges = this.observed.copy();
+    // Read committed adds no constraints.
+    const edges = level === 'read-committed' ? this.observed : this.observed.copy();
     budget.spend(5 * (edges.length + this.versions.reads.length));
     const constraints: CommitOrderConstraint[] = [];
     // Wide reads give the same constraint many times. This table remembers most pairs of writers that have one.
@@ -67,7 +68,9 @@ export class WeakLevelChecker {
     // False once constraints were dropped for lack of memory or time. A cycle still counts then, but its absence does
     // not.
     let hasAllConstraints = true;
-    const addConstraint: OnVisibleWriter = ({ transaction, version }, writer) => {
+    const addConstraint: OnVisibleWriter = (read, writer) => {
+      const transaction = this.transactionOf[read]!;
+      const version = this.versions.versionReadBy[read]!;
       const source = version === INITIAL ? -1 : this.transactionOf[version]!;
       if (writer === source || writer === transaction) return;
       const pair = source * edges.transactions + writer;
@@ -122,7 +125,7 @@ export class WeakLevelChecker {
     const { events, client, outcome, size, keys, stepKey } = this.history;
     const { reads, versionOf } = this.versions;
     const writersByReader = reverseGraph(this.observed.toGraph(WR));
-    const readsByTransaction = groupItems(size, reads.length, (at) => reads[at]!.transaction);
+    const readsByTransaction = groupItems(size, reads.length, (at) => this.transactionOf[reads[at]!]!);
     const keysWritten = buildGraph(
       size,
       stepKey.length,
@@ -151,11 +154,12 @@ export class WeakLevelChecker {
       const firstRead = readsByTransaction.offsets[event]!;
       for (let at = firstRead; at < readsByTransaction.offsets[event + 1]!; at++) {
         const read = reads[at]!;
-        previousRead[at] = lastRead[read.key]!;
-        lastRead[read.key] = at;
-        const sessionWriter = lastInSession.get(client[event]! * keys.length + read.key);
+        const key = stepKey[read]!;
+        previousRead[at] = lastRead[key]!;
+        lastRead[key] = at;
+        const sessionWriter = lastInSession.get(client[event]! * keys.length + key);
         if (sessionWriter !== undefined) onVisible(read, sessionWriter);
-        for (const { writer } of latestWriters[read.key]!) onVisible(read, writer);
+        for (const { writer } of latestWriters[key]!) onVisible(read, writer);
       }
       for (const writer of targetsOf(writersByReader, event)) {
         const from = keysWritten.offsets[writer]!;
@@ -175,7 +179,7 @@ export class WeakLevelChecker {
    */
   private visitCausallyVisible(strength: Strength, budget: Budget, onVisible: OnVisibleWriter): boolean {
     if (strength === PLAIN) return false;
-    const { client, outcome, size } = this.history;
+    const { client, outcome, size, stepKey } = this.history;
     const sessionNumbers = new Map<number, number>();
     const sessionOf = new Int32Array(size).fill(-1);
     const writersByKey = this.versions.versions.map((versions) => {
@@ -214,12 +218,14 @@ export class WeakLevelChecker {
           );
     }
     for (const read of this.versions.reads) {
-      if (!budget.spend(3 * writersByKey[read.key]!.size)) return true;
-      for (const [session, writers] of writersByKey[read.key]!) {
-        const lastSeenByReader = clocks[sessionCount * read.transaction + session]!;
+      const writersBySession = writersByKey[stepKey[read]!]!;
+      const version = this.versions.versionReadBy[read]!;
+      if (!budget.spend(3 * writersBySession.size)) return true;
+      for (const [session, writers] of writersBySession) {
+        const lastSeenByReader = clocks[sessionCount * this.transactionOf[read]! + session]!;
         // Writers that were visible to the version's own writer already precede the version.
         const lastSeenBySource =
-          read.version === INITIAL ? -1 : clocks[sessionCount * this.transactionOf[read.version]! + session]!;
+          version === INITIAL ? -1 : clocks[sessionCount * this.transactionOf[version]! + session]!;
         if (lastSeenByReader <= lastSeenBySource) continue;
         const count = countLeading(writers, (writer) => writer <= lastSeenByReader);
         if (count > 0 && writers[count - 1]! > lastSeenBySource) onVisible(read, writers[count - 1]!);
