@@ -123,12 +123,11 @@ export function findVacuousHistoryReasons(operations: readonly Operation[], mode
   if (ok.length === 0) return [because('none-succeeded', { count: operations.length })];
   if (resolvedModel !== undefined && !('judge' in resolvedModel) && hasStateDependentAnswer(resolvedModel, ok))
     return [];
-  const observations = ok.filter(observesState);
-  if (observations.length === 0) return [because('none-returned', { count: ok.length })];
+  if (!ok.some(observesState)) return [because('none-returned', { count: ok.length })];
   const hasWrites = operations.some(
     ({ f, value, outcome }) => outcome !== 'fail' && !isReadOnly(f) && (f !== 'txn' || !isReadOnlyTransaction(value)),
   );
-  if (hasWrites || observations.some(({ result }) => result !== null)) return [];
+  if (hasWrites || ok.some((operation) => operation.result !== null && observesState(operation))) return [];
   return [because('nothing-written')];
 }
 

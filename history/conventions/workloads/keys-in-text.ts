@@ -14,9 +14,11 @@ export function requireNoKeysInText(history: RawHistory): void {
   // We know how Jepsen, etcd and Ordeal write their keys.
   if (unread === undefined || reading === undefined) return;
   const written = new Set<string>();
-  for (const { f, key, value } of operations) {
+  for (const operation of operations) {
+    const { f, key } = operation;
     if (key !== null) return;
     if (f !== 'write' && f !== 'put') continue;
+    const { value } = operation;
     if (typeof value !== 'string' || !SEPARATOR.test(value)) return;
     written.add(value);
   }

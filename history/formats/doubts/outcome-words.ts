@@ -51,13 +51,17 @@ export function suspectSuccesses(
 ): Suspicion | null {
   const positions = findPositions(
     operations,
-    ({ f, outcome, result }) => outcome === 'ok' && !(isConditional(f) && result === false),
+    (operation) => operation.outcome === 'ok' && !(isConditional(operation.f) && operation.result === false),
   );
   const groups = groupByWord(atCompletion, operations, positions);
   const [success, rival] = rankSuccessWords(groups);
   if (success === undefined) return null;
-  const refusing = new Set(operations.filter(({ result }) => typeof result === 'boolean').map(({ f }) => f));
-  const listSuspects = (word: string) => listSetApart(groups, word, (f) => hasUserMarks || refusing.has(f));
+  let refusing: ReadonlySet<string> | undefined;
+  const isRefusing = (f: string): boolean => {
+    refusing ??= new Set(operations.filter(({ result }) => typeof result === 'boolean').map(({ f }) => f));
+    return refusing.has(f);
+  };
+  const listSuspects = (word: string) => listSetApart(groups, word, (f) => hasUserMarks || isRefusing(f));
   const read = (suspects: readonly WordGroup[], meaningOf: (group: WordGroup) => MarkMeaning) =>
     buildReading(name, suspects, groups, meaningOf);
   if (!holdsCodes(name, groups, success)) {

@@ -24,8 +24,10 @@ export const ANY_WORD = '*';
 export const hasComputedResult = hasRole('counts', 'issues', 'asks');
 
 /** A lock or a cas does not count, because its refusal may report the present token or value. */
-const hasAnswer = ({ f, value, result }: Operation): boolean =>
-  hasContent(result) && (returnsFoundValue(f) || (hasComputedResult(f) && !sameJson(result, value)));
+const hasAnswer = (operation: Operation): boolean =>
+  (returnsFoundValue(operation.f) ||
+    (hasComputedResult(operation.f) && !sameJson(operation.result, operation.value))) &&
+  hasContent(operation.result);
 
 /** The name of a machine or a request: "n2", "10.0.0.1:2379", "b". Codes have capitals. */
 export const isLabel = (value: Json): boolean =>
