@@ -36,6 +36,7 @@ export function dropEasyParts(
   const partOf = isByElement ? nameElement : ({ key }: Operation) => key;
   const remainingParts = new Set<unknown>();
   const remainingKeys = new Set<string | null>();
+  /** Keeps the parts of these operations. */
   const keep = (undecided: readonly Operation[]): void => {
     for (const operation of undecided) {
       remainingParts.add(partOf(operation));
@@ -49,23 +50,27 @@ export function dropEasyParts(
     batch = [];
   };
   forEachPart(operations, partOf, (part) => {
+    if (part.length > LONG_HISTORY_OPERATIONS) return keep(part.slice(0, 1));
     // An element has few operations, which seldom overlap. Setting up a search would take most of the time.
     if (isByElement && passesIfValid(() => checks.passesInCallOrder(part))) return;
-    if (part.length > LONG_HISTORY_OPERATIONS) keep(part);
-    else for (const operation of part) batch.push(operation);
+    for (const operation of part) batch.push(operation);
     if (batch.length >= BATCH_OPERATIONS) tryBatch();
   });
   if (batch.length > 0) tryBatch();
   if (remainingParts.size === 0) return [];
+  // A verdict lists keys in the order of their first operations, so these stay.
+  const unseenKeys = new Set(remainingKeys);
+  for (const operation of operations)
+    if (isConstraining(operation, model) && unseenKeys.delete(operation.key)) remainingParts.add(partOf(operation));
   // An explanation looks at all failed operations of its key, whatever their element.
   return operations.filter((operation) =>
     isConstraining(operation, model) ? remainingParts.has(partOf(operation)) : remainingKeys.has(operation.key),
   );
 }
 
-/** Most elements are numbers, which need no text. */
-const nameElement = ({ key, value }: Operation): number | string =>
-  key === null && typeof value === 'number' ? value : canonicalJson([key, value]);
+/** A string that looks like such JSON shares its part with another element. That is harmless: their values differ. */
+const nameElement = ({ key, value }: Operation): unknown =>
+  key === null && typeof value !== 'object' ? value : canonicalJson([key, value]);
 
 /** An invalid operation is left to the full search, which names the first one of the history. */
 function passesIfValid(passes: () => boolean): boolean {
