@@ -79,7 +79,9 @@ export const decideGrowingSet = (timeline: Timeline<SetStep, Value>): Decision |
     if (seenBefore < previousSize) {
       const before = outputOf(reads[at - 1]!);
       const lost = before.find((value) => elementOf(value).lastRead !== at)!;
-      const fresh = outputOf(read).map(elementOf).find(({ firstRead }) => firstRead === at)!;
+      const fresh = outputOf(read)
+        .map(elementOf)
+        .find(({ firstRead }) => firstRead === at)!;
       const adds = [elementOf(lost).add, fresh.add];
       return { outcome: 'violation', witness: [reads[at - 1]!, read, ...adds], about: [lost, fresh.value] };
     }
