@@ -34,8 +34,8 @@ export interface RegisterVersions {
   /** For each key, the versions of committed transactions, as they were recorded. */
   readonly versions: readonly Int32Array[];
   /**
-   * The steps of all reads that precede their transaction's own write to the key, sorted by transaction. A read that repeats the
-   * transaction's first read of the key is left out.
+   * The steps of all reads that precede their transaction's own write to the key, sorted by transaction. A read
+   * that repeats the transaction's first read of the key is left out.
    */
   readonly reads: Int32Array;
   /**
