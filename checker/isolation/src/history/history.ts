@@ -53,7 +53,7 @@ export interface TransactionHistory {
   readonly keys: readonly Value[];
   readonly values: readonly Value[];
   /** Maps each value to its index in `values`. */
-  readonly valueNumbers: Pick<ValueNumbers, 'get'>;
+  readonly valueNumbers: Pick<ValueNumbers<Value>, 'get'>;
   /** For each key, the longest list that was read. */
   readonly lists: readonly (readonly Value[])[];
   /** The reads that contradict their key's longest list, indexed by step. Only a limited number are kept. */
@@ -102,9 +102,9 @@ export class HistoryBuilder {
     this.stepKind = createByteList(steps);
     this.stepKey = createInt32List(steps);
     this.stepValue = createInt32List(steps);
-    this.clientNumbers = new ValueNumbers(transactions);
-    this.keyNumbers = new ValueNumbers(steps);
-    this.valueNumbers = new ValueNumbers(steps);
+    this.clientNumbers = new ValueNumbers<Value>(transactions);
+    this.keyNumbers = new ValueNumbers<Value>(steps);
+    this.valueNumbers = new ValueNumbers<Value>(steps);
   }
 
   /** A client begins a transaction. Returns its number. */

@@ -1,7 +1,5 @@
-import type { Value } from './history.ts';
-
 /** Numbers values in the order of their first appearance. */
-export class ValueNumbers {
+export class ValueNumbers<Value> {
   readonly values: Value[] = [];
   /**
    * For each small integer, its number plus one, or 0 if it has none. Most tests count their keys and values up, and a
@@ -27,13 +25,13 @@ export class ValueNumbers {
     if (known !== undefined) return known;
     const number = this.values.length;
     // Like a Map, this keeps -0 as 0.
-    this.values.push(value === 0 ? 0 : value);
+    this.values.push(value === 0 ? (0 as Value) : value);
     if (this.isSmallInteger(value)) this.ofSmallIntegers[value] = number + 1;
     else this.ofOthers.set(value, number);
     return number;
   }
 
-  private isSmallInteger(value: Value): value is number {
+  private isSmallInteger(value: Value): value is Value & number {
     return typeof value === 'number' && value >>> 0 === value && value < this.ofSmallIntegers.length;
   }
 }
