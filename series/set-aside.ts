@@ -6,6 +6,7 @@
 import { because } from '../history/reasons/reason.ts';
 import { truncate } from '../runtime/text.ts';
 import { isSameOracle } from '../trial/verdict/oracle.ts';
+import { traitsOf } from '../world/traits.ts';
 import { isSameFailure } from './identity/identity.ts';
 import { purposeOf } from './purposes.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from './summary.ts';
@@ -33,9 +34,11 @@ export class SetAsideViolations {
   listDoubts(finds: Iterable<TrialSummary>): TrialSummary[] {
     let open = [...this.#byKind.values()];
     for (const find of finds) {
-      const mayBeExcused = this.#isExcused !== undefined && (getsIdsWhenStored(find) || this.#isExcused(find));
-      if (open.length === 0 || !mayBeExcused) return [];
-      open = open.filter(({ violation }) => !isAlike(find, violation));
+      if (open.length === 0 || this.#isExcused === undefined) return [];
+      if (getsIdsWhenStored(find) || this.#isExcused(find))
+        open = open.filter(({ violation }) => !isAlike(find, violation));
+      else if (getsIdFromExperiment(find)) open = open.filter(({ violation }) => !hasAllSymptoms(find, violation));
+      else return [];
     }
     return open.map(({ doubt }) => doubt);
   }
@@ -45,10 +48,18 @@ export class SetAsideViolations {
 const getsIdsWhenStored = ({ fingerprints }: TrialSummary): boolean =>
   fingerprints?.some(({ isStackUnread, lacksGdb }) => isStackUnread && !lacksGdb) ?? true;
 
-/** A wrong answer may have other symptoms in the other world, but another crash is another failure. */
+/** A loss at a kill may need no fault at all, and be expected under that id. */
+const getsIdFromExperiment = (find: TrialSummary): boolean =>
+  traitsOf(find).isDeterministic && find.cause !== undefined;
+
+const hasAllSymptoms = (find: TrialSummary, { symptoms }: TrialSummary): boolean =>
+  symptoms?.every((symptom) => find.symptoms?.includes(symptom)) ?? false;
+
+/** A wrong answer may have other symptoms in a rerun in the other world, but another crash is another failure. */
 function isAlike(find: TrialSummary, violation: TrialSummary): boolean {
+  const isCrossCheck = find.world !== violation.world && purposeOf(violation) === 'rerun';
   // If both have ids, these have decided: the find is expected, and the violation is not.
-  if (find.world === violation.world && find.fingerprints && violation.fingerprints) return false;
-  const mayDiffer = find.world !== violation.world && violation.oracle?.violation !== 'crash';
+  if (!isCrossCheck && find.fingerprints && violation.fingerprints) return false;
+  const mayDiffer = isCrossCheck && violation.oracle?.violation !== 'crash';
   return mayDiffer ? isSameOracle(find.oracle, violation.oracle) : isSameFailure(find, violation);
 }

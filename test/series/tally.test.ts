@@ -156,3 +156,25 @@ it('a trial beyond the end of its series keeps the new failure of its preflight'
   tally.addSurplus({ ...buildCrash('expected'), displaced: [buildCrash('new')] });
   expect(tally.doubts).toHaveLength(1);
 });
+
+const buildLoss = (id: string, world: 'simulator' | 'processes' = 'simulator') => ({
+  ...wrong,
+  world,
+  symptoms: ['linearizability: write-lost'],
+  cause: { isProved: false, cause: 'process-crash', possible: ['process-crash'] } as const,
+  fingerprints: [{ id, outcome: 'violation' as const, title: 'Loss' }],
+});
+
+it('a find that an experiment may show to be expected accounts only for its own symptoms', () => {
+  const countDoubts = (rerun: typeof wrong): number =>
+    tallyTrials([buildLoss('at a kill'), { ...rerun, purpose: 'shrinking' }], { isExcused }).doubts.length;
+  expect(countDoubts(buildLoss('at a power cut'))).toBe(0);
+  expect(countDoubts(buildCrash('new'))).toBe(1);
+});
+
+it('an expected find on processes does not account for a new failure in a simulated experiment', () => {
+  const rerun = { ...buildLoss('new'), purpose: 'shrinking' } as const;
+  expect(
+    tallyTrials([buildLoss('expected'), rerun, buildLoss('expected', 'processes')], { isExcused }).doubts,
+  ).toHaveLength(1);
+});
