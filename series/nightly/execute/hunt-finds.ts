@@ -161,10 +161,13 @@ export function withoutAssumedCauses(
   { known }: ItemContext,
 ): ItemResult {
   const [first, ...others] = result.symptoms ?? [];
-  const cause = find.cause?.cause ?? 'none';
-  const isAssumed = restartsNodes(cause) && cause === (experiment?.reduced.trial.cause?.cause ?? cause);
-  if (!known?.expectsAny || !first?.standsAlone || !traitsOf(find).isDeterministic || !isAssumed) return result;
-  const { possibleIds: _, ...fingerprint } = first;
+  const { cause = 'none', possible = [] } = find.cause ?? {};
+  const isSimulatedLoss = first?.standsAlone && traitsOf(find).isDeterministic && restartsNodes(cause);
+  if (!known?.expectsAny || !isSimulatedLoss) return result;
+  const shown = experiment?.reduced.trial.cause?.cause ?? cause;
+  const { possibleIds, ...unexcused } = first;
+  const shownId = shown === cause ? undefined : possibleIds?.[possible.indexOf(shown)];
+  const fingerprint = { ...unexcused, ...(shownId !== undefined && { possibleIds: [shownId] }) };
   return { ...result, fingerprint, symptoms: [fingerprint, ...others] };
 }
 
