@@ -36,6 +36,8 @@ export interface CheckedEntry {
   readonly differences?: readonly EnvironmentDifference[];
   /** The stored run that went wrong, if there is one. */
   readonly trial: StoredTrial | null;
+  /** For a violation: the summary of that run. */
+  readonly run?: TrialSummary | undefined;
 }
 
 export interface CheckEntryOptions extends Pick<RecurrenceOptions, 'isExcused'> {
@@ -67,7 +69,12 @@ export async function checkEntry(
       saveReproCount(store().directory, checked.trial.id, { ...entry.rate, ...labels });
     const result = answer === 'recurs' ? 'fails again' : 'fails in another way';
     const headline = `${name} ${result}, in ${stage}, seed ${decisiveRun?.seed}`;
-    return { ...checked, headline, sentence: `${headline}: ${decisiveRun ? describeFailure(decisiveRun) : why}` };
+    return {
+      ...checked,
+      run: decisiveRun,
+      headline,
+      sentence: `${headline}: ${decisiveRun ? describeFailure(decisiveRun) : why}`,
+    };
   }
   if (tally.interrupted) return { outcome: 'unknown', trial: null, sentence: `${name} was interrupted` };
   if (answer === 'undecided') return { ...checked, sentence: `${name} could not be checked: ${why}` };

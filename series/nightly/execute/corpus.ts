@@ -10,16 +10,20 @@ import { fingerprintOfReason } from '../fingerprint.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { CorpusItem } from '../plan-item.ts';
 import { exportTrialResult } from '../trial-result.ts';
+import { exportRerunResult } from './rerun-result.ts';
 
 export async function runCorpusItem(item: CorpusItem, context: ItemContext): Promise<ItemResult> {
   const { regression, part: tryRange } = item;
   const isExcused = context.known?.createExcuseTest(item.system);
-  const { outcome, sentence, headline, trial, gaps }: CheckedEntry =
+  const { outcome, sentence, headline, trial, run, gaps }: CheckedEntry =
     'problem' in regression
       ? { outcome: 'broken', sentence: regression.problem, trial: null }
       : await checkEntry(regression, { ...context, part: tryRange, isExcused, store: () => context.store });
   if (trial !== null) {
-    const result = exportTrialResult({ ...item, again: null }, trial, context);
+    const names = { ...item, again: null };
+    const result = run
+      ? await exportRerunResult(names, { ...run, stored: trial }, context)
+      : exportTrialResult(names, trial, context);
     return { ...result, sentence: `${headline ?? sentence.slice(0, 1000)}. ${result.sentence}` };
   }
   const reason = because('corpus-regressed', { name: regression.name, problem: sentence });

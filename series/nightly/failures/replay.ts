@@ -31,8 +31,8 @@ import { decideRecurrence, NO_TIME } from '../../repro/recurrence.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import { isCodeUnchanged } from '../../repro/unchanged-code.ts';
 import type { TrialSummary } from '../../summary.ts';
+import { exportRerunResult } from '../execute/rerun-result.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
-import { exportTrialResult } from '../trial-result.ts';
 import type { FailureMemory } from './memory.ts';
 
 /** `budgetMs` is this failure's share of the time. A run that has begun may take until `limitMs`. */
@@ -136,6 +136,7 @@ async function replayExample(
   };
   const plan = { ...planTries(failure, 'high'), cleanBefore: history.cleanRuns.changed };
   const isUnchanged = isCodeUnchanged({ trial, changes }, { failed: history.last.run.commit, current: commit });
+  const timeUp = abortAfter(context.limitMs, context.signal);
   const { answer, outcome, isClean, why, decisiveRun, recorded, cleanTries } = await decideRecurrence(failure, {
     ...plan,
     runner,
@@ -144,7 +145,7 @@ async function replayExample(
     repeatOf: trial.id,
     isExcused,
     atOnce: CONCURRENCY_MAX,
-    signal: abortAfter(context.limitMs, context.signal),
+    signal: timeUp,
     isCodeUnchanged: isUnchanged,
     onProgress: (text) => context.onProgress(text),
   });
@@ -160,7 +161,16 @@ async function replayExample(
       saveReproCount(database.directory, decisiveRun.stored.id, { ...updatedRate, ...labels });
     if (isSame) inheritBlame(database, trial, decisiveRun.stored.id);
     const names = { id: `replay/${history.fingerprint.id}`, title: `replay of ${finder.id}`, again: null };
-    const result = { ...exportTrialResult(names, decisiveRun.stored, context), tested: decisiveRun.tested };
+    const exported = await exportRerunResult(
+      names,
+      { ...decisiveRun, stored: decisiveRun.stored },
+      {
+        ...context,
+        signal: abortAfter(budgetMs, timeUp),
+        isOfExpectedFailure: isSame && context.known?.excuses([history.fingerprint], spec.system),
+      },
+    );
+    const result = { ...exported, tested: decisiveRun.tested };
     const sentence = isSame ? 'its replay failed' : 'its replay failed in another way';
     return { ...buildOpenResult(sentence), violation: { result, finder, isSame } };
   }

@@ -1,9 +1,10 @@
 /** A simulated server with two bugs that both lose writes: it never syncs, and it may empty its log when it closes. */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Blame } from '../../../checker/verdict.ts';
+import { computeFailureId } from '../../../history/reasons/failure-id.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { NightlyWorkspace } from '../nightly/workspace.ts';
@@ -48,5 +49,34 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('two bugs with one sy
       'power-loss': true,
       shutdown: false,
     });
+  });
+
+  it('are told apart in a regression, and in a replay of changed code', async () => {
+    const workspace = createProject();
+    const { directory, config, store } = workspace;
+    const configure = (faults: string, more = '') =>
+      writeFileSync(
+        config,
+        `${SETTINGS.replace('corpus: null', 'corpus: corpus')}${more}
+matrices: [{ world: simulator, faults: [[${faults}]], time: 2s, seeds: 1 }]`,
+      );
+    mkdirSync(join(directory, 'corpus'));
+    configure('power');
+    await workspace.nightly('out');
+    const [first] = workspace.result('out').night.items;
+    await ordealInProcess(directory, 'corpus', 'add', `${first?.trial}`, '--store', store, '--tries', '1');
+    const program = join(directory, 'hasty-store.py');
+    writeFileSync(program, readFileSync(program, 'utf8').replace('write(request)', 'write(b" " + request)'));
+    const ofKill = computeFailureId('violation', `${first?.storeKey}`, [
+      'linearizability: write-lost',
+      'process-crash',
+    ]);
+    configure('power', `expectedFailures: [{ failure: "${ofKill}", reason: known, until: 2099-01-01 }]`);
+    await workspace.nightly('out');
+    const reruns = workspace.result('out').night.items.filter(({ kind }) => kind !== 'trial');
+    expect(reruns.map(({ kind, fingerprint, isExpected }) => ({ kind, id: fingerprint?.id, isExpected }))).toEqual([
+      { kind: 'replay', id: first?.fingerprint?.id },
+      { kind: 'corpus', id: first?.fingerprint?.id },
+    ]);
   });
 });
