@@ -2,7 +2,7 @@
 
 import { diagnose } from '../../diagnosis/diagnose.ts';
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
-import type { FaultPeriod } from '../../diagnosis/faults/periods.ts';
+import { type FaultPeriod, isStall } from '../../diagnosis/faults/periods.ts';
 import { groupBy } from '../../history/lists.ts';
 import { pluralize } from '../../runtime/text.ts';
 import type { Markup } from '../escape.ts';
@@ -45,10 +45,11 @@ export function renderOverview(data: TrialData, series: ChartSeries): Markup | n
     }));
   const hasRole = (name: string): boolean => nodes.some((lane) => lane.spans.some(({ role }) => role?.endsWith(name)));
   const notes = [
-    hasRole('leader') && 'L is a leader.',
+    hasRole('leader') && 'A leader is dark green.',
     hasRole('candidate') && 'A yellow role is a candidate.',
     nodes.some((lane) => lane.spans.some(({ gap }) => gap)) && 'A dotted role is unknown.',
     nodes.some(({ shades }) => shades.length > 0) && 'A fault tints the nodes that it hit.',
+    periods.some(isStall) && 'A stall holds back syncs before a crash.',
     spans.size > nodes.length && `Not drawn: ${pluralize(spans.size - nodes.length, 'other node')}.`,
   ];
   const layers = (['ok', 'info', 'fail'] as const).map((style) => ({ style, label: style, counts: series[style] }));

@@ -31,10 +31,17 @@ it.each([
   expect(await describeMoment({ nodeEvents })).toBe(sentence);
 });
 
+it('a leader is called old only if another has a later term', async () => {
+  const describeBeside = (term: number) =>
+    describeMoment({ nodeEvents: [status(2, 'n3', 'leader', 2), status(4, 'n1', 'leader', term)] });
+  expect(await describeBeside(3)).toBe('n3 was the old leader: n1 was first seen to lead 2.1 s before this answer.');
+  expect(await describeBeside(1)).toBe('');
+});
+
 it('the first screen quotes a node that had no part in the proof, and no chatter', async () => {
   const chatter = [1, 2, 3].map((n) => logLine(6.1, 'n3', `request ${n}`));
   expect(await describeMoment({ logs: [logLine(5, 'n3', 'far'), logLine(6.097, 'n2', 'won'), ...chatter] })).toMatch(
-    /^Logged around the wrong answer: 3 ms before n2 won [\d.]+ n2 won$/,
+    /^Logged around the moment when the wrong answer reached the client: 3 ms before n2 won [\d.]+ n2 won$/,
   );
 });
 
