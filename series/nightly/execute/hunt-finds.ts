@@ -161,15 +161,20 @@ export function withoutAssumedCauses(
   { known }: ItemContext,
 ): ItemResult {
   const [first, ...others] = result.symptoms ?? [];
+  if (!known?.expectsAny || first === undefined || !traitsOf(find).isDeterministic) return result;
   const { cause = 'none', possible = [] } = find.cause ?? {};
-  const isSimulatedLoss = first?.standsAlone && traitsOf(find).isDeterministic && restartsNodes(cause);
-  if (!known?.expectsAny || !isSimulatedLoss) return result;
   const shown = experiment?.reduced.trial.cause?.cause ?? cause;
-  const { possibleIds, ...unexcused } = first;
-  const shownId = shown === cause ? undefined : possibleIds?.[possible.indexOf(shown)];
-  const fingerprint = { ...unexcused, ...(shownId !== undefined && { possibleIds: [shownId] }) };
-  return { ...result, fingerprint, symptoms: [fingerprint, ...others] };
+  const shownId = shown === cause ? undefined : first.possibleIds?.[possible.indexOf(shown)];
+  const fingerprint = first.standsAlone && restartsNodes(cause) ? keepPossibleId(first, shownId) : first;
+  // The experiment is about the first symptom only.
+  const behind = others.map((symptom) => (symptom.standsAlone ? keepPossibleId(symptom, undefined) : symptom));
+  return { ...result, ...(fingerprint !== first && { fingerprint }), symptoms: [fingerprint, ...behind] };
 }
+
+const keepPossibleId = ({ possibleIds: _, ...symptom }: Fingerprint, id: string | undefined): Fingerprint => ({
+  ...symptom,
+  ...(id !== undefined && { possibleIds: [id] }),
+});
 
 /**
  * The fingerprint comes from the original trial: a shrunk one may show another anomaly, and depends on the time that

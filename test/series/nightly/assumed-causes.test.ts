@@ -32,3 +32,19 @@ it.each<{ expected: Cause; reducedTo: Cause; isExcused: boolean }>([
   const result = withoutAssumedCauses(found as ItemResult, kept as KeptFind, { known } as ItemContext);
   expect(known.excuses(result.symptoms ?? [], 'store')).toBe(given.isExcused);
 });
+
+it('an expected kill does not excuse a loss at a power cut behind an expected crash', () => {
+  const entries = ['crash', 'process-crash'].map((failure) => ({
+    failure,
+    reason: '',
+    until: '2099-01-01',
+    hasExpired: false,
+  }));
+  const known = new KnownFailures([], entries);
+  const crash: Fingerprint = { id: 'crash', outcome: 'violation', title: 'Crash', standsAlone: true };
+  const found: Partial<ItemResult> = { symptoms: [crash, { ...crash, id: 'power-loss', possibleIds: possible }] };
+  const kept = { find: buildSummary('violation', { world: 'simulator' }) };
+  expect(known.excuses(found.symptoms ?? [], 'store')).toBe(true);
+  const result = withoutAssumedCauses(found as ItemResult, kept as KeptFind, { known } as ItemContext);
+  expect(known.excuses(result.symptoms ?? [], 'store')).toBe(false);
+});
