@@ -105,7 +105,11 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
   const command = new Command('hunt')
     .description('run many short, varied trials side by side, and stop at the first violation')
     .option('--seeds <n>', 'how many seeds to try', parseIntegerFlag)
-    .option('--budget <duration>', 'how long to hunt (default, without --seeds: 60s)', parseDurationFlag)
+    .option(
+      '--budget <duration>',
+      'how long to hunt, before shrinking (default, without --seeds: 60s)',
+      parseDurationFlag,
+    )
     .addOption(
       new Option('--continue', 'resume after the seeds that earlier hunts of this system tried').conflicts([
         'seed',

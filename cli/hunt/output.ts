@@ -121,10 +121,11 @@ export function describeRemainingWork(
 
 function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, onProcesses }: HuntResult): string {
   const perSecond = (trials / Math.max(0.001, wallMs / 1000)).toFixed(1);
+  const rate = perSecond === '0.0' ? '' : ` (${perSecond}/s)`;
   const work = traitsOf(onProcesses ?? main).hasRealTime
     ? pluralize(tally.operations, 'operation')
     : `${formatDuration(virtualNs)} of virtual time`;
-  return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${pluralize(tally.finds.size, 'violation')}`;
+  return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)}${rate}, ${work}, ${pluralize(tally.finds.size, 'violation')}`;
 }
 
 export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {

@@ -20,7 +20,9 @@ export const describeSizeBriefly = ({ operations, faults }: TrialSize): string =
   `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
 
 export function describeReduction({ before, after, endedEarly, change }: ShrunkFind): string {
-  const [from, to] = [before, after].map(describeSizeBriefly);
+  const [from, to] = [before, after].map((size) =>
+    before.faults === 0 ? pluralize(size.operations, 'operation') : describeSizeBriefly(size),
+  );
   const sizes = from === to ? `it still has ${to}` : `from ${from} to ${to}`;
   return [sizes, endedEarly && describeEarlyEnd(endedEarly), change].filter(Boolean).join('; ');
 }
