@@ -189,7 +189,7 @@ const runTurn = <S, I, O>(
   const decision = runSearch(timeoutCheck?.sampling ?? model, part, timeline, turnSteps, limits);
   if (decision === null) return;
   const { linearization, search } = decision;
-  const searchAgain = (): Decision | null => runSearch(model, part, timeline, turnSteps, limits);
+  const searchAgain = (): Decision | null => runSearch(model, part, timeline, turnSteps, limits, true);
   if (model[USER_DEFINED] === true && !isTrustworthy(model, part, decision, searchAgain, limits)) return;
   part.result = {
     key,
@@ -219,12 +219,13 @@ const runSearch = <S, I, O>(
   timeline: Timeline<I, O>,
   turnSteps: number,
   limits: Limits,
+  expectsViolation = false,
 ): Decision | null => {
   const { operations, effort } = part;
   const tableBytes = operations.length * BYTES_PER_OPERATION;
   const stepsBefore = effort.steps;
   const began = performance.now() - effort.ms;
-  const search = createSearch(model, timeline, limits.memoryMax - tableBytes);
+  const search = createSearch(model, timeline, limits.memoryMax - tableBytes, expectsViolation);
   const tryShortcuts = createShortcuts(model, timeline, search, limits);
   let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
@@ -274,9 +275,9 @@ const isTrustworthy = <S, I, O>(
  * Prefers the model's specialised search. The register search is far faster than the general one, but must try every
  * use of the unreturned operations before it can reject. So the general search runs beside it if there are any.
  */
-const createSearch = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number): Search => {
+const createSearch = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number, expectsViolation: boolean): Search => {
   const general = (): Search =>
-    model[USER_DEFINED] ? new Portfolio(model, timeline, memoryMax) : createGeneralSearch(model, timeline);
+    model[USER_DEFINED] ? new Portfolio(model, timeline, memoryMax, expectsViolation) : createGeneralSearch(model, timeline);
   const search = model.specialised?.(timeline) ?? general();
   const needsSecondSearch = search.method === REGISTER_METHOD && timeline.completed < timeline.operations.length;
   return needsSecondSearch ? withSecondSearch(search, general) : search;

@@ -18,7 +18,7 @@ import { determinize } from './nondeterministic.ts';
 import { withAssumptions } from './states/assumptions.ts';
 import { createStateKey } from './states/state-key.ts';
 import type { UnorderedKey } from './states/unordered-key.ts';
-import { isPlainObject, whyNotJson } from './value.ts';
+import { isPlainObject, tagOf, whyNotJson } from './value.ts';
 
 /**
  * @param unorderedKey a faster stand-in for a `key` that only serializes the state
@@ -70,13 +70,30 @@ export function inspectValue(value: unknown, depth = 3): string {
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null || value instanceof Error) return String(value);
   if (depth === 0) return '…';
+  const inspect = (part: unknown): string => inspectValue(part, depth - 1);
   const isList = Array.isArray(value);
-  if (!isList && !isPlainObject(value)) return `${value.constructor?.name} {…}`;
-  const parts = Object.entries(value)
-    .slice(0, 10)
-    .map(([name, part]) => `${isList ? '' : `${name}: `}${inspectValue(part, depth - 1)}`);
-  if (parts.length === 0) return isList ? '[]' : '{}';
-  return (isList ? `[ ${parts.join(', ')} ]` : `{ ${parts.join(', ')} }`).slice(0, 200);
+  const tag = tagOf(value);
+  const entries =
+    isList || tag === 'Set' || tag === 'Map' ? takeFirst(value as Iterable<unknown>) : takeFirst(Object.entries(value));
+  const parts = entries.map((entry, at) => {
+    if (at === SHOWN_PARTS_MAX) return '…';
+    if (isList || tag === 'Set') return inspect(entry);
+    const [name, part] = entry as [unknown, unknown];
+    return tag === 'Map' ? `${inspect(name)} => ${inspect(part)}` : `${name}: ${inspect(part)}`;
+  });
+  const className = isList || isPlainObject(value) ? '' : `${value.constructor?.name} `;
+  // An instance without visible fields may have private ones.
+  if (parts.length === 0) return isList ? '[]' : `${className}${className && tag !== 'Map' && tag !== 'Set' ? '{…}' : '{}'}`;
+  return (isList ? `[ ${parts.join(', ')} ]` : `${className}{ ${parts.join(', ')} }`).slice(0, 200);
+}
+
+const SHOWN_PARTS_MAX = 10;
+
+/** One more than are shown, to tell whether there are others. */
+function takeFirst(items: Iterable<unknown>): unknown[] {
+  const first: unknown[] = [];
+  for (const item of items) if (first.push(item) > SHOWN_PARTS_MAX) break;
+  return first;
 }
 
 const isPromise = (value: unknown): boolean =>

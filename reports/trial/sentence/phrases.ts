@@ -16,7 +16,7 @@ import {
 } from '../../../history/declarations/questions.ts';
 import { isEntryList, isRangeRead } from '../../../history/declarations/range-reads.ts';
 import { isWatch } from '../../../history/declarations/watches.ts';
-import { endTimeOf, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
+import { endTimeOf, isRecord, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { formatWatchAnswer } from '../../watch-label.ts';
@@ -68,9 +68,11 @@ export function buildPhrases(
   const description = findDescription(context.anomaly, operation);
   const nameCall = (shown: Operation): string => {
     const request =
-      description === undefined
-        ? describeRequest(shown)
-        : `call “${truncateMiddle(description, REPLY_CHARACTERS_MAX)}”`;
+      description !== undefined
+        ? `call “${truncateMiddle(description, REPLY_CHARACTERS_MAX)}”`
+        : hasOwnArgument(context, shown)
+          ? `${shown.f} of ${formatValue(shown.value)}${shown.key === null ? '' : ` on ${describeKey(shown.key)}`}`
+          : describeRequest(shown);
     return `${notation?.anonymous ? 'the' : `${formatClient(operation, notation)}'s`} ${request}`;
   };
   const call = `${nameCall(operation)}${detail === 'full' ? ` ${describeTimeRange(operation, scale)}` : ''}${formatLocation('via ')}`;
@@ -98,6 +100,10 @@ export function buildPhrases(
       `${operation.outcome === 'ok' ? 'had been acknowledged' : 'had taken effect'} ${before(other)}`,
   };
 }
+
+/** To a user's model, even a `get` or a `delete` may have an argument that matters. */
+const hasOwnArgument = ({ anomaly, data }: SentenceContext, operation: Operation): boolean =>
+  anomaly.shape === 'no-order' && !isBuiltInModel(data.verdict.model) && isRecord(operation.value);
 
 /**
  * Describes an answer, e.g. "returned 12" or "found nothing". For a long answer, `aside` says what it contains or

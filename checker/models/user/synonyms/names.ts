@@ -8,7 +8,7 @@ export const MADE_UP_NAME = 'qzqzq';
 
 const TWIN_NAMES = [
   ['read', 'get'],
-  ['write', 'put'],
+  ['write', 'put', 'set'],
 ];
 
 export function listStandardNames(f: string): string[] {

@@ -5,9 +5,9 @@ import type { Operation } from '../../../../history/operation.ts';
 import { changesState, collectFunctionNames, returnsFoundValue } from '../../../../history/operation-names.ts';
 import { isSameState, THREW, tryStep } from '../../../porcupine-ts/src/model-checks/try-step.ts';
 import type { HistoryModel } from '../../history-model.ts';
-import { adaptUserModel } from '../adapter.ts';
+import { adaptUserModel, withBigInts } from '../adapter.ts';
 import { REPLAYED_MAX, runModelCheck, sampleOperations } from '../model-check.ts';
-import type { UserModel } from '../user-model.ts';
+import type { Model, UserModel } from '../user-model.ts';
 import { listStandardNames, listSynonyms, MADE_UP_NAME, type Renaming } from './names.ts';
 
 const STATES_MAX = 24;
@@ -17,9 +17,10 @@ export function findStateMachineSynonyms(userModel: UserModel, operations: reado
   const candidates = names.filter((f) => listSynonyms(f).length > 0);
   if (candidates.length === 0) return new Map();
   const found = runModelCheck(() => {
-    const model = adaptUserModel(userModel, operations) as HistoryModel;
     // A few calls settle most names.
     const samples = sampleOperations(operations);
+    if (!readsName(userModel.own as Model, samples)) return [];
+    const model = adaptUserModel(userModel, operations) as HistoryModel;
     const doubted = candidates.filter((f) => !showsKnownName(f, model, samples));
     if (doubted.length === 0) return [];
     const effectsOf = createEffectFinder(model, operations);
@@ -29,6 +30,27 @@ export function findStateMachineSynonyms(userModel: UserModel, operations: reado
       .filter(([f]) => !showsKnownName(f, model, operations.slice(0, REPLAYED_MAX)));
   });
   return new Map(found);
+}
+
+/** A port of a Go model often finds the kind of call in its argument. */
+function readsName(model: Model, samples: readonly Operation[]): boolean {
+  let isRead = false;
+  for (const { f, key, value } of samples.map(withBigInts)) {
+    const input = {
+      get f() {
+        isRead = true;
+        return f;
+      },
+      key,
+      value: structuredClone(value),
+    };
+    try {
+      model.step(model.nondeterministic ? Object(model.init())[0] : model.init(), input, undefined);
+    } catch {
+      return true;
+    }
+  }
+  return isRead;
 }
 
 /** Replays the calls, and tells whether `step` ever treats `f` otherwise than a made-up name. */

@@ -1,7 +1,9 @@
 /**
  * A state's key that ignores the order of an object's fields, a Map's entries and a Set's members, as Go's maps do.
- * With the order, each pair of overlapping inserts would double the states of a search for good. It also remembers the
- * text of each part, so a step that copies one record of a large state pays only for that record and its container.
+ * With the order, each pair of overlapping inserts would double the states of a search for good.
+ *
+ * Successive states of a search are alike. So it keeps the texts of the previous state's parts, and builds new ones
+ * only for the parts that are not shared. A WeakMap of all parts would be far slower for a model that clones its state.
  *
  * Both rest on assumptions, which `assumptions.ts` tests.
  */
@@ -15,14 +17,29 @@ import { StateSerializer } from '../state-serializer.ts';
 const NUMBERED_CHARACTERS_MAX = 400;
 const NUMBERED_PARTS_MAX = 300_000;
 
+interface SerializedPart {
+  readonly source: object;
+  readonly text: string;
+  /** The objects inside it, in the order of its text. */
+  readonly parts: readonly SerializedPart[];
+}
+
+/** The container whose text is being built. */
+interface Container {
+  /** The parts that it had in the previous state, and the position of the next one. */
+  readonly previous: readonly SerializedPart[];
+  position: number;
+  readonly parts: SerializedPart[];
+}
+
 export class UnorderedKey extends StateSerializer {
   readonly #ordered: StateSerializer;
-  readonly #texts = new WeakMap<object, string>();
   readonly #numbers = new Map<string, string>();
   #numbered = 0;
   /** Names are sorted by their first appearance. A record's fields then need no sorting, and a growing map little. */
   readonly #ranks = new Map<unknown, number>();
   readonly #movedRanks = new Set<number>();
+  #container: Container = { previous: [], position: 0, parts: [] };
   #state: unknown;
 
   constructor(onOpaque?: (part: object) => void) {
@@ -41,19 +58,33 @@ export class UnorderedKey extends StateSerializer {
   }
 
   override serialize(state: unknown): string {
+    const outermost: Container = { previous: this.#container.parts, position: 0, parts: [] };
+    this.#container = outermost;
     this.#state = state;
-    return super.serialize(state);
+    try {
+      return super.serialize(state);
+    } finally {
+      this.#container = outermost;
+    }
   }
 
-  protected override serializeObject(part: object): string {
+  protected override serializeObject(source: object): string {
+    const container = this.#container;
+    // An item may have left the front of a list.
+    if (container.previous[container.position + 1]?.source === source) container.position++;
+    const previous = container.previous[container.position++];
+    const part = previous?.source === source ? previous : this.#serializePart(source, previous?.parts ?? []);
+    this.#container = container;
+    container.parts.push(part);
+    return part.text;
+  }
+
+  #serializePart(source: object, previous: readonly SerializedPart[]): SerializedPart {
+    const parts: SerializedPart[] = [];
+    this.#container = { previous, position: 0, parts };
+    const text = super.serializeObject(source);
     // A whole state is nearly always new.
-    if (part === this.#state) return super.serializeObject(part);
-    let text = this.#texts.get(part);
-    if (text === undefined) {
-      text = this.#abbreviate(super.serializeObject(part));
-      this.#texts.set(part, text);
-    }
-    return text;
+    return { source, text: source === this.#state ? text : this.#abbreviate(text), parts };
   }
 
   /** Another order cannot be tried inside private fields, so it still counts there. */

@@ -67,6 +67,8 @@ export class GreedySearch<S, I, O> implements Attempt {
   steps = 0;
   furthestEvent = 0;
   memoryBytes = 0;
+  /** Roughly how often it has called the model since it last got further. */
+  stuckCalls = 0;
   private readonly model: Model<S, I, O>;
   private readonly timeline: Timeline<I, O>;
   private readonly calls: Int32Array;
@@ -120,6 +122,7 @@ export class GreedySearch<S, I, O> implements Attempt {
       const prefix = waiting[this.bestScore];
       if (prefix === undefined || prefix === null || this.bestScore < this.lowestScore) return 'given up';
       waiting[this.bestScore] = prefix.sibling;
+      this.stuckCalls += 1 + prefix.open.length - prefix.rivals.length;
       const state = prefix.isDeferred ? this.applyLast(prefix) : prefix.state;
       if (state === undefined) continue;
       const open: number[] = [];
@@ -142,6 +145,7 @@ export class GreedySearch<S, I, O> implements Attempt {
   private recordProgress(length: number): void {
     this.longest = length;
     this.stepsAtProgress = this.steps;
+    this.stuckCalls = 0;
     const horizon = length - SETBACK_PER_SLOT * (this.timeline.returningSlots + 1);
     while (this.lowestScore < horizon) this.waiting[this.lowestScore++] = null;
     if (this.memoryBytes < KEPT_BYTES_MAX) return;

@@ -1,7 +1,8 @@
 /**
  * The search for a user's model, which has no method of its own and usually no hints. The greedy search finds most
  * orders, and the sweep proves most violations. Each runs alone while it gets on well, and otherwise takes turns with
- * the general search. Whichever ends first decides.
+ * the general search. While the greedy search is stuck, the sweep also gets as many calls of the model as that has
+ * spent there. Whichever ends first decides.
  */
 
 import type { Model } from '../../model.ts';
@@ -15,6 +16,8 @@ import { Sweep } from './sweep.ts';
 const SLICE_STEPS = 200;
 /** An attempt that is in trouble gets this share of the general search's steps. */
 const EXCESS_SHARE = 1 / 2;
+/** The sweep begins once the greedy search has called the model this often without getting further. */
+const STUCK_CALLS_MIN = 500;
 
 export class Portfolio<S, I, O> implements Search {
   steps = 0;
@@ -25,10 +28,11 @@ export class Portfolio<S, I, O> implements Search {
   private decider: Attempt | Search | undefined;
   private status: SearchStatus = 'more';
 
-  constructor(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number) {
+  /** @param expectsViolation leaves out the greedy search, which can only find a pass */
+  constructor(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number, expectsViolation = false) {
     this.createGeneral = () => createGeneralSearch(model, timeline);
     this.memoryMax = memoryMax;
-    this.attempts = [new GreedySearch(model, timeline), new Sweep(model, timeline)];
+    this.attempts = [...(expectsViolation ? [] : [new GreedySearch(model, timeline)]), new Sweep(model, timeline)];
   }
 
   advance(budget: number, interrupted: () => boolean): SearchStatus {
@@ -66,6 +70,9 @@ export class Portfolio<S, I, O> implements Search {
   }
 
   private chooseSearch(): Attempt | Search {
+    const [greedy, sweep] = this.attempts;
+    if (greedy instanceof GreedySearch && sweep instanceof Sweep && sweep.excessSteps <= 0)
+      if (greedy.stuckCalls > STUCK_CALLS_MIN + sweep.calls) return sweep;
     const attempt = this.attempts.find(({ excessSteps }) => excessSteps <= EXCESS_SHARE * (this.general?.steps ?? 0));
     if (attempt !== undefined) return attempt;
     this.general ??= this.createGeneral();

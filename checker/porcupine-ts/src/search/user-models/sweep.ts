@@ -70,6 +70,11 @@ export class Sweep<S, I, O> implements Attempt {
     return this.furthestEvent + Math.floor(this.work / WORK_PER_STEP);
   }
 
+  /** An upper bound on how often it has called the model. */
+  get calls(): number {
+    return this.work / WORK_PER_TRANSITION;
+  }
+
   get excessSteps(): number {
     return this.work / WORK_PER_STEP - Math.min(FREE_STEPS_MAX, FREE_STEPS_PER_EVENT * this.furthestEvent);
   }
