@@ -3,9 +3,10 @@
  * history. Each step of that search is taken again with the order reversed. Most models that read it then accept
  * another answer, or reach another state.
  *
- * An answer that the search never accepted may be right in only one order, which reversing would miss. It is also tried
- * in the order in which it mentions the names, and in random ones. If its function was never accepted either and it
- * mentions no name, as with a checksum, then nothing is known, and the order must count.
+ * Reversing misses a step that asks whether a name in the middle comes first. So each accepted operation is also tried
+ * in one random order. The latest ones of each function, and all that the search never accepted, are tried in many, and
+ * in the order in which they mention the names. If an answer's function was never accepted either and it mentions no
+ * name, as with a checksum, then nothing is known, and the order must count.
  */
 
 import { createReorderer, type Entry } from '../states/reorder.ts';
@@ -14,15 +15,27 @@ import type { UnorderedKey } from '../states/unordered-key.ts';
 import { kindOf } from './try-step.ts';
 
 const REJECTING_STATES_KEPT = 4;
+const ACCEPTED_STEPS_KEPT = 3;
+const KINDS_MAX = 20;
 const SHUFFLES = 24;
 
 type Arrange = (entries: readonly Entry[]) => readonly Entry[];
+
+interface TakenStep<S, I, O> {
+  readonly state: S;
+  readonly input: I;
+  readonly output: O | undefined;
+  readonly next: S | undefined;
+}
 
 export class FieldOrderCheck<S, I, O> {
   readonly #model: SuppliedFunctions<S, I, O>;
   readonly #unorderedKey: UnorderedKey;
   readonly #reverse: (state: S) => S;
+  readonly #shuffles: readonly ((state: S) => S)[];
   readonly #acceptedInputs = new Set<I>();
+  readonly #shuffledInputs = new Set<I>();
+  readonly #latestStepsByKind = new Map<unknown, TakenStep<S, I, O>[]>();
   /** Those accepted in a state that has another order. */
   readonly #acceptedKinds = new Set<unknown>();
   readonly #rejections = new Map<I, { readonly output: O; readonly states: S[] }>();
@@ -32,6 +45,7 @@ export class FieldOrderCheck<S, I, O> {
     this.#model = model;
     this.#unorderedKey = unorderedKey;
     this.#reverse = this.#createReorderer((entries) => [...entries].reverse());
+    this.#shuffles = Array.from({ length: SHUFFLES }, (_, seed) => this.#createReorderer(createShuffler(seed)));
   }
 
   observe(state: S, input: I, output: O | undefined, next: S | undefined): void {
@@ -43,7 +57,9 @@ export class FieldOrderCheck<S, I, O> {
     }
     const reversed = this.#reverse(state);
     if (reversed === state) return;
-    this.#hasDiffered = !this.#stepsAlike(reversed, input, output, next === state ? reversed : next);
+    const step = { state, input, output, next };
+    this.#hasDiffered = !this.#stepsAlike(step, this.#reverse);
+    if (isAccepted && !this.#shuffledInputs.has(input)) this.#shuffleAndKeep(step);
     if (isAccepted && output !== undefined) this.#acceptedKinds.add(kindOf(input));
     if (output === undefined || this.#acceptedInputs.has(input)) return;
     const { states = [] } = this.#rejections.get(input) ?? {};
@@ -54,18 +70,26 @@ export class FieldOrderCheck<S, I, O> {
     if (this.#hasDiffered) return true;
     for (const [input, { output, states }] of this.#rejections) {
       if (!this.#acceptedKinds.has(kindOf(input)) && this.#isOpaque(output)) return true;
-      const byMention = createMentionSorter(listLeaves([output, input]));
-      const shuffles = Array.from({ length: SHUFFLES }, (_, seed) => createShuffler(seed));
-      for (const arrange of [
-        byMention,
-        (entries: readonly Entry[]) => [...byMention(entries)].reverse(),
-        ...shuffles,
-      ]) {
-        const reorder = this.#createReorderer(arrange);
-        if (states.some((state) => !this.#stepsAlike(reorder(state), input, output, undefined))) return true;
-      }
+      if (states.some((state) => this.#differsInSomeOrder({ state, input, output, next: undefined }))) return true;
     }
-    return false;
+    return [...this.#latestStepsByKind.values()].flat().some((step) => this.#differsInSomeOrder(step));
+  }
+
+  #shuffleAndKeep(step: TakenStep<S, I, O>): void {
+    this.#hasDiffered ||= !this.#stepsAlike(step, this.#shuffles[this.#shuffledInputs.size % SHUFFLES]!);
+    this.#shuffledInputs.add(step.input);
+    const stepsByKind = this.#latestStepsByKind;
+    const kind = stepsByKind.size < KINDS_MAX || stepsByKind.has(kindOf(step.input)) ? kindOf(step.input) : undefined;
+    stepsByKind.set(kind, [step, ...(stepsByKind.get(kind) ?? [])].slice(0, ACCEPTED_STEPS_KEPT));
+  }
+
+  #differsInSomeOrder(step: TakenStep<S, I, O>): boolean {
+    const byMention = createMentionSorter(listLeaves([step.output, step.input]));
+    return [
+      this.#createReorderer(byMention),
+      this.#createReorderer((entries) => [...byMention(entries)].reverse()),
+      ...this.#shuffles,
+    ].some((reorder) => !this.#stepsAlike(step, reorder));
   }
 
   /** Leaves alone the containers that the search saw in only one order, such as a record with fixed fields. */
@@ -75,10 +99,12 @@ export class FieldOrderCheck<S, I, O> {
     );
   }
 
-  #stepsAlike(reordered: S, input: I, output: O | undefined, expected: S | undefined): boolean {
+  #stepsAlike({ state, input, output, next }: TakenStep<S, I, O>, reorder: (state: S) => S): boolean {
+    const reordered = reorder(state);
+    const expected = next === state ? reordered : next;
     try {
-      const next = this.#model.step(reordered, input, output);
-      return next === expected || this.#identify(next) === this.#identify(expected);
+      const reached = this.#model.step(reordered, input, output);
+      return reached === expected || this.#identify(reached) === this.#identify(expected);
     } catch {
       return false;
     }

@@ -137,6 +137,30 @@ it('keeps the order for a cache that evicts long before an answer shows it', asy
     expect({ kept, outcome: (await judgeWith(history(kept), cache as Model)).outcome }).toEqual({ kept, outcome });
 });
 
+it.each<[string, (waiting: string[], name: Json) => Json]>([
+  ['the name that it is given, if that is the oldest', (waiting, name) => (waiting[0] === name ? name : null)],
+  ['the name in the middle', (waiting) => waiting[1] ?? null],
+])('keeps the order for a step without an answer that chooses %s', async (_, choose) => {
+  const model: Model<{ waiting: Set<string>; owner: Json }> = {
+    init: () => ({ waiting: new Set(), owner: null }),
+    step(state, { f, value }, result) {
+      if (f === 'wait') return { ...state, waiting: new Set(state.waiting).add(value as string) };
+      if (f === 'grant') return { ...state, owner: choose([...state.waiting], value) };
+      return result === undefined || result === state.owner ? state : undefined;
+    },
+  };
+  const names = ['a', 'b', 'c'];
+  for (const owner of names) {
+    const history = buildHistory([
+      ...names.map((name, at): Call => ['wait', name, null, at, 10 + at]),
+      ...Array.from({ length: 600 }, (_, at): Call => ['owner', null, null, 20 + 2 * at, 21 + 2 * at]),
+      ['grant', owner, null, 4000, 4001],
+      ['owner', null, owner, 4002, 4003],
+    ]);
+    expect({ owner, outcome: (await judgeWith(history, model as Model)).outcome }).toEqual({ owner, outcome: 'pass' });
+  }
+});
+
 it('does not pass an answer that only an earlier state with the same fields allows', async () => {
   const model: Model<object> = {
     init: () => ({}),
