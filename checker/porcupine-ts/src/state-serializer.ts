@@ -5,7 +5,7 @@
  * part of the text, in case a model depends on it. `states/unordered-key.ts` leaves it out.
  */
 
-import { isPlainObject, tagOf } from './value.ts';
+import { collectionKindOf, isPlainObject, tagOf } from './value.ts';
 
 /**
  * Matches the source of a class that has private fields: `.#name`, or what compilers turn that into, such as
@@ -71,7 +71,7 @@ export class StateSerializer {
       : this.#serializeOpaque(value);
   }
 
-  /** What `toJSON` shows of an instance whose fields cannot be read. */
+  /** What `toJSON` or an iterator shows of an instance whose fields may not hold everything. */
   protected serializeExport(json: unknown): string {
     return this.#serializeList([json]);
   }
@@ -83,9 +83,11 @@ export class StateSerializer {
 
   /** What an instance holds besides its fields; null if that cannot be read. */
   #serializeContents(value: object): string | null {
+    const collectionKind = collectionKindOf(value);
+    if (collectionKind === 'Map') return this.#serializeEntries(value as Map<unknown, unknown>);
+    if (collectionKind === 'Set') return this.#serializeList(this.sortNames([...(value as Set<unknown>)]));
     const tag = tagOf(value);
-    if (tag === 'Map') return this.#serializeEntries(value as Map<unknown, unknown>);
-    if (tag === 'Set') return this.#serializeList(this.sortNames([...(value as Set<unknown>)]));
+    if (tag === 'Map' || tag === 'Set') return this.serializeExport([...(value as Iterable<unknown>)]);
     if (tag === 'Date') return `[${(value as Date).getTime()}]`;
     if (tag === 'RegExp') return this.#serializeList([String(value)]);
     if (tag === 'ArrayBuffer' || tag === 'SharedArrayBuffer') return `[${new Uint8Array(value as ArrayBuffer)}]`;

@@ -15,6 +15,18 @@ export const isPlainObject = (value: object): boolean => {
 /** Such as "Map". Unlike instanceof, this also holds for values from another realm, such as a test runner's sandbox. */
 export const tagOf = (value: object): string => Object.prototype.toString.call(value).slice('[object '.length, -1);
 
+/** Null for any other value, even if its class imitates one of these and has its tag. */
+export const collectionKindOf = (value: object): 'Map' | 'Set' | null => {
+  const tag = tagOf(value);
+  if (tag !== 'Map' && tag !== 'Set') return null;
+  try {
+    (tag === 'Map' ? Map : Set).prototype.has.call(value, null);
+    return tag;
+  } catch {
+    return null;
+  }
+};
+
 /**
  * Describes why a value is not JSON data; null if it is. Non-JSON values have no unique JSON text, so they could not be
  * compared.

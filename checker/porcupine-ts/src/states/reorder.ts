@@ -1,6 +1,6 @@
 /** Copies a state with its fields, Map entries and Set members in another order. */
 
-import { tagOf } from '../value.ts';
+import { collectionKindOf } from '../value.ts';
 
 export type Entry = readonly [name: unknown, value: unknown];
 
@@ -32,14 +32,14 @@ export const createReorderer = (
     return isSame ? null : (arranged ?? entries).map(([name, value]) => [reorder(name), reorder(value)]);
   };
   const copyObject = (part: object): object => {
-    const tag = tagOf(part);
-    if (!['Object', 'Map', 'Set'].includes(tag)) return part;
+    if (ArrayBuffer.isView(part)) return part;
+    const kind = collectionKindOf(part);
     const fields = Reflect.ownKeys(part).map((name): Entry => [name, Reflect.get(part, name)]);
-    const entries = tag === 'Object' ? [] : [...(part as Map<unknown, unknown>).entries()];
+    const entries = kind === null ? [] : [...(part as Map<unknown, unknown>).entries()];
     const newFields = reorderEntries(fields);
     const newEntries = reorderEntries(entries);
     if (newFields === null && newEntries === null) return part;
-    const copy = Object.setPrototypeOf(createContainer(tag, newEntries ?? entries), Object.getPrototypeOf(part));
+    const copy = Object.setPrototypeOf(createContainer(kind, newEntries ?? entries), Object.getPrototypeOf(part));
     for (const [name, value] of newFields ?? fields) {
       const enumerable = Object.prototype.propertyIsEnumerable.call(part, name as PropertyKey);
       Object.defineProperty(copy, name as PropertyKey, { value, enumerable, writable: true, configurable: true });
@@ -49,5 +49,5 @@ export const createReorderer = (
   return reorder;
 };
 
-const createContainer = (tag: string, entries: readonly Entry[]): object =>
-  tag === 'Map' ? new Map(entries) : tag === 'Set' ? new Set(entries.map(([member]) => member)) : {};
+const createContainer = (kind: string | null, entries: readonly Entry[]): object =>
+  kind === 'Map' ? new Map(entries) : kind === 'Set' ? new Set(entries.map(([member]) => member)) : {};

@@ -5,7 +5,7 @@
  */
 
 import { StateSerializer } from '../state-serializer.ts';
-import { isPlainObject, tagOf } from '../value.ts';
+import { collectionKindOf, isPlainObject } from '../value.ts';
 
 /** Beyond this many values, the snapshots are compared and forgotten. */
 const KEPT_VALUES_MAX = 2 ** 22;
@@ -48,7 +48,7 @@ export class Snapshots {
     if (Array.isArray(part) && part.constructor.name === 'Array') return part.slice();
     const names = Reflect.ownKeys(part);
     if (isPlainObject(part)) return [...names, ...names.map((name) => Reflect.get(part, name))];
-    const isCollection = names.length === 0 && ['Map', 'Set'].includes(tagOf(part));
+    const isCollection = names.length === 0 && collectionKindOf(part) !== null;
     const collection = part as Map<unknown, unknown>;
     return isCollection ? [...collection.keys(), ...collection.values()] : [this.#serializer.serialize(part)];
   }

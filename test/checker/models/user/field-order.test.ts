@@ -161,6 +161,29 @@ it.each<[string, (waiting: string[], name: Json) => Json]>([
   }
 });
 
+it('takes a state whose class only imitates a Map', async () => {
+  class ListMap {
+    readonly [Symbol.toStringTag] = 'Map';
+    readonly pairs: readonly [string, true][];
+    constructor(pairs: readonly [string, true][]) {
+      this.pairs = pairs;
+    }
+    [Symbol.iterator]() {
+      return this.pairs.values();
+    }
+  }
+  const parts = container({
+    empty: () => new ListMap([]),
+    add: (map, name) => new ListMap([...map, [name, true]]),
+    list: (map) => [...map].map(([name]) => name),
+  });
+  const { andThen } = addInPairs(2);
+  expect(await judgeWith(andThen('add', 'a1', false), buildModel(parts, sorted))).toMatchObject({ outcome: 'pass' });
+  expect(await judgeWith(andThen('add', 'a1', true), buildModel(parts, sorted))).toMatchObject({
+    outcome: 'violation',
+  });
+});
+
 it('does not pass an answer that only an earlier state with the same fields allows', async () => {
   const model: Model<object> = {
     init: () => ({}),
