@@ -22,7 +22,7 @@ export interface Assumptions {
   readonly hasMergedOrders: boolean;
   /** @param search returns whether it has rejected the history again */
   audit(search: () => boolean): AuditResult;
-  /** @throws TypeError */
+  /** @throws ModelContractError */
   requireInitialUnchanged(): void;
 }
 

@@ -4,6 +4,7 @@
  * text, which may cost far more than the step. So while `isSampling`, only some of those steps are checked.
  */
 
+import { ModelContractError } from '../model.ts';
 import { kindOf } from '../model-checks/try-step.ts';
 import { StateSerializer } from '../state-serializer.ts';
 import { Snapshots } from './snapshots.ts';
@@ -81,7 +82,7 @@ export class MutationGuard<S, I, O> {
   requireInitialUnchanged(): void {
     const { initial, model } = this;
     if (initial === undefined || this.identify(initial.state) === initial.identity) return;
-    throw new TypeError(
+    throw new ModelContractError(
       `step of the model ${model.name} changed its initial state to ${model.describe(initial.state)}; return a changed copy instead`,
     );
   }

@@ -228,6 +228,14 @@ describe('a large state', () => {
     expect(onRead.mock.calls.length / RECORDS).toBeLessThan(history.length / 2);
   });
 
+  it('is refused if a rare step changes a part that each call of init returns', async () => {
+    const model = buildCounters(true);
+    const records = model.init();
+    const history = buildHistory([...counts(100), ['count', 7, 0, 5000, 5020]]);
+    const verdict = await judgeWith(history, { ...model, init: () => records } as Model);
+    expect(verdict).toMatchObject({ outcome: 'broken', reasons: [expect.stringContaining('changed its initial')] });
+  });
+
   it('is refused, and not accused, if a rare step changes it', async () => {
     const history = buildHistory([
       ...counts(100),
