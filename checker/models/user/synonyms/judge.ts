@@ -89,8 +89,15 @@ function removeKnownNames(doubted: Set<string>, renamings: readonly Renaming[], 
     for (const probe of probes)
       for (const f of doubted) {
         const others = new Map([...renaming].filter(([other]) => doubted.has(other) && other !== f));
-        if (!isSameReaction(probe.run(others), probe.run(rename(others, f, MADE_UP_NAME)))) doubted.delete(f);
+        if (tellsApart(others, rename(others, f, MADE_UP_NAME), probe)) doubted.delete(f);
       }
+}
+
+/** A judge that keeps state between its calls reacts otherwise even to the same names, so a difference must recur. */
+function tellsApart(one: Renaming, other: Renaming, probe: Probe): boolean {
+  if (actsAs(one, other, [probe])) return false;
+  const reaction = probe.callJudge(one);
+  return !isSameReaction(reaction, probe.callJudge(other)) && isSameReaction(reaction, probe.callJudge(one));
 }
 
 function chooseRenaming(
@@ -121,6 +128,11 @@ function chooseRenaming(
     else if (isUnambiguous && lacksBranchFor(f, likely, names, probes)) renaming.set(f, synonym);
     else unclear.push(...synonyms.map((name) => [f, name] as const));
   }
+  // With other names, the verdict cannot come from the judge's first call.
+  if (renaming.size > 0 && !probes.every((probe) => probe.isRepeatable()))
+    return new ModelError(
+      `the judge seems to know ${[...renaming.keys()].join(', ')} only by a synonym, and its findings change when it is called again; keep its state inside the function, or ${REMEDY}`,
+    );
   const { outcome } = whole.run(renaming);
   const allRenamed = new Map([...renaming, ...unclear]);
   const decisive = unclear.find(([f, name]) =>

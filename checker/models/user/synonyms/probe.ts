@@ -34,12 +34,21 @@ export class Probe {
   /** @param omitted a function whose calls are left out */
   run(renaming: Renaming, omitted?: string): Reaction {
     const id = JSON.stringify([[...renaming].filter(([f, name]) => f !== name).sort(), omitted]);
-    const reaction = this.#reactions.get(id) ?? this.#callJudge(renaming, omitted);
+    const reaction = this.#reactions.get(id) ?? this.callJudge(renaming, omitted);
     this.#reactions.set(id, reaction);
     return reaction;
   }
 
-  #callJudge(renaming: Renaming, omitted?: string): Reaction {
+  /** Whether the judge finds the same again in each earlier run. */
+  isRepeatable(): boolean {
+    return [...this.#reactions].every(([id, { findings }]) => {
+      const [renaming, omitted]: [[string, string][], string | null] = JSON.parse(id);
+      return this.callJudge(new Map(renaming), omitted ?? undefined).findings === findings;
+    });
+  }
+
+  /** Unlike `run`, this never returns an earlier reaction. */
+  callJudge(renaming: Renaming, omitted?: string): Reaction {
     const reads = new Set<string>();
     // A judge may sort or consume what it gets.
     const history = this.operations

@@ -116,6 +116,44 @@ it('a judge that reports each finding only once keeps its violation', async () =
   ).toBe('violation');
 });
 
+describe('a judge that keeps state between its calls', () => {
+  const createRemembering = (write: string): Judge => {
+    let latest: unknown;
+    return (history) =>
+      history.flatMap((call) => {
+        if (call.f === write) latest = call.value;
+        const isStale = call.f === 'get' && latest !== undefined && call.result !== latest;
+        return isStale ? [{ text: 'stale', operations: [call] }] : [];
+      });
+  };
+  const readAfterTwoSets = (found: number): Call[] => [
+    ['set', 7],
+    ['set', 8],
+    ['get', null, found],
+  ];
+
+  it('keeps its verdicts if it knows the recorded names', async () => {
+    expect((await check(createRemembering('set'), readAfterTwoSets(8))).outcome).toBe('pass');
+    expect((await check(createRemembering('set'), readAfterTwoSets(7))).outcome).toBe('violation');
+  });
+
+  it('does not pass a stale read if it knows only a synonym', async () => {
+    expect(['violation', 'broken']).toContain((await check(createRemembering('put'), readAfterTwoSets(7))).outcome);
+  });
+
+  it('does not accuse the store of what it saw while its names were tried', async () => {
+    const written = new Set<unknown>();
+    const judge: Judge = (history) =>
+      history.flatMap((call) => {
+        if (call.f !== 'put') return [];
+        const isRepeated = written.has(call.value);
+        written.add(call.value);
+        return isRepeated ? [{ text: 'written twice', operations: [call] }] : [];
+      });
+    expect((await check(judge, readAfterTwoSets(8))).error).toMatch(/keep its state inside/);
+  });
+});
+
 it('a judge that knows the recorded names sees a long history only once', async () => {
   const lengths: number[] = [];
   const judge: Judge = (history) => {
