@@ -137,6 +137,53 @@ it('keeps the order for a cache that evicts long before an answer shows it', asy
     expect({ kept, outcome: (await judgeWith(history(kept), cache as Model)).outcome }).toEqual({ kept, outcome });
 });
 
+it.each<[string, (waiting: string[], name: Json) => Json]>([
+  ['the name that it is given, if that is the oldest', (waiting, name) => (waiting[0] === name ? name : null)],
+  ['the name in the middle', (waiting) => waiting[1] ?? null],
+])('keeps the order for a step without an answer that chooses %s', async (_, choose) => {
+  const model: Model<{ waiting: Set<string>; owner: Json }> = {
+    init: () => ({ waiting: new Set(), owner: null }),
+    step(state, { f, value }, result) {
+      if (f === 'wait') return { ...state, waiting: new Set(state.waiting).add(value as string) };
+      if (f === 'grant') return { ...state, owner: choose([...state.waiting], value) };
+      return result === undefined || result === state.owner ? state : undefined;
+    },
+  };
+  const names = ['a', 'b', 'c'];
+  for (const owner of names) {
+    const history = buildHistory([
+      ...names.map((name, at): Call => ['wait', name, null, at, 10 + at]),
+      ...Array.from({ length: 600 }, (_, at): Call => ['owner', null, null, 20 + 2 * at, 21 + 2 * at]),
+      ['grant', owner, null, 4000, 4001],
+      ['owner', null, owner, 4002, 4003],
+    ]);
+    expect({ owner, outcome: (await judgeWith(history, model as Model)).outcome }).toEqual({ owner, outcome: 'pass' });
+  }
+});
+
+it('takes a state whose class only imitates a Map', async () => {
+  class ListMap {
+    readonly [Symbol.toStringTag] = 'Map';
+    readonly pairs: readonly [string, true][];
+    constructor(pairs: readonly [string, true][]) {
+      this.pairs = pairs;
+    }
+    [Symbol.iterator]() {
+      return this.pairs.values();
+    }
+  }
+  const parts = container({
+    empty: () => new ListMap([]),
+    add: (map, name) => new ListMap([...map, [name, true]]),
+    list: (map) => [...map].map(([name]) => name),
+  });
+  const { andThen } = addInPairs(2);
+  expect(await judgeWith(andThen('add', 'a1', false), buildModel(parts, sorted))).toMatchObject({ outcome: 'pass' });
+  expect(await judgeWith(andThen('add', 'a1', true), buildModel(parts, sorted))).toMatchObject({
+    outcome: 'violation',
+  });
+});
+
 it('does not pass an answer that only an earlier state with the same fields allows', async () => {
   const model: Model<object> = {
     init: () => ({}),
@@ -179,6 +226,14 @@ describe('a large state', () => {
     const history = buildHistory([...counts(400), ['count', 1, 5, 5000, 5001]]);
     expect(await judgeWith(history, buildCounters(false, onRead) as Model)).toMatchObject({ outcome: 'violation' });
     expect(onRead.mock.calls.length / RECORDS).toBeLessThan(history.length / 2);
+  });
+
+  it('is refused if a rare step changes a part that each call of init returns', async () => {
+    const model = buildCounters(true);
+    const records = model.init();
+    const history = buildHistory([...counts(100), ['count', 7, 0, 5000, 5020]]);
+    const verdict = await judgeWith(history, { ...model, init: () => records } as Model);
+    expect(verdict).toMatchObject({ outcome: 'broken', reasons: [expect.stringContaining('changed its initial')] });
   });
 
   it('is refused, and not accused, if a rare step changes it', async () => {
