@@ -16,6 +16,7 @@ import type { PartitionState } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
 import type { PartitionResult } from './porcupine-ts/src/outcome.ts';
+import { assumptionsOf } from './porcupine-ts/src/states/assumptions.ts';
 import { verify } from './porcupine-ts/src/verify.ts';
 import type { Anomaly, KeyVerdict } from './verdict.ts';
 
@@ -93,7 +94,7 @@ export class KeyVerdicts {
         if (replayError === null) continue;
         checkerBugs.push(because('order-invalid', { part: label, why: replayError }));
       } else if (part.rejection === undefined) {
-        undecided.push(because('search-undecided', { part: label, why: whyUnknown(result, this.#timeMs) }));
+        undecided.push(because('search-undecided', { part: label, why: whyUnknown(result, this.#timeMs, model) }));
       } else if (options.onlyPass === true) {
         undecided.push(because('rejection-unconfirmed', { part: label }));
       } else if (anomalies.length >= EXPLAIN_MAX || (explainBudgetMs <= 0 && !this.#explained.has(part))) {
@@ -117,7 +118,7 @@ export class KeyVerdicts {
           checkerBugs.push(because('searches-disagree', { part: label, replay }));
         }
       }
-      const reason = result.outcome === 'unknown' ? whyUnknown(result, this.#timeMs) : null;
+      const reason = result.outcome === 'unknown' ? whyUnknown(result, this.#timeMs, model) : null;
       keys.push({ key, valid, operations: result.operations, ms: Math.round(result.ms), reason });
     }
     const stoppedAtViolation = anomalies.length > 0 && undecided.length > 0;
@@ -157,9 +158,11 @@ export class KeyVerdicts {
 }
 
 /** A timeout reports the caller's time limit, not the remainder that the search was given. */
-function whyUnknown({ unknown }: PartitionResult, timeMs: number): string {
+function whyUnknown({ unknown }: PartitionResult, timeMs: number, model: CheckedModel): string {
   if (unknown === null) return 'no reason is known';
-  return unknown.cause === 'time' ? `out of time after ${timeMs} ms; ${unknown.hardship}` : unknown.text;
+  const why = unknown.cause === 'time' ? `out of time after ${timeMs} ms; ${unknown.hardship}` : unknown.text;
+  const advice = unknown.cause === 'time' || unknown.cause === 'memory' ? assumptionsOf(model)?.advice : undefined;
+  return advice === undefined ? why : `${why}; ${advice}`;
 }
 
 /** Why the certificate of a passing partition is invalid; null if it is valid. */

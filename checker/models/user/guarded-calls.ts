@@ -40,6 +40,8 @@ export function guardUserModel(
   const comparesByEqual = userModel.key === undefined && hints.equal !== undefined;
   const given = {
     ...hints,
+    ...(hints.describe && { describe: quoteErrors(hints.describe) }),
+    ...(hints.describeState && { describeState: quoteErrors(hints.describeState) }),
     ...(!comparesByEqual && { key }),
     name,
     nondeterministic: userModel.nondeterministic,
@@ -102,6 +104,17 @@ function describeStepCall(state: unknown, operation: object, result: unknown): s
     );
   const meaning = result === undefined ? ', which means that the answer is unknown' : '';
   return `it got the state ${format(state)}, the operation ${format(operation)} and the result ${format(result)}${meaning}`;
+}
+
+/** A mistake in a text must not hide a violation. */
+function quoteErrors(describe: (...args: unknown[]) => unknown): typeof describe {
+  return (...args) => {
+    try {
+      return describe(...args);
+    } catch (error) {
+      return `${args.map((arg) => inspectValue(arg)).join(' → ')} (${describeThrown(error).split('. ')[0]})`;
+    }
+  };
 }
 
 function wrapErrors<Args extends unknown[], Result>(action: (...args: Args) => Result, prefix = ''): typeof action {

@@ -186,7 +186,10 @@ const runTurn = <S, I, O>(
   const timeline = buildTimeline(operations);
   const needsTimeoutCheck = model[USER_DEFINED] === true && operations.some(({ output }) => output === undefined);
   const timeoutCheck = needsTimeoutCheck ? new TimeoutCheck(model) : null;
-  const decision = runSearch(timeoutCheck?.sampling ?? model, part, timeline, turnSteps, limits);
+  const searchOnce = (): Decision | null =>
+    runSearch(timeoutCheck?.sampling ?? model, part, timeline, turnSteps, limits);
+  const assumptions = assumptionsOf(model);
+  const decision = assumptions ? assumptions.watch(searchOnce) : searchOnce();
   if (decision === null) return;
   const { linearization, search } = decision;
   const searchAgain = (): Decision | null => runSearch(model, part, timeline, turnSteps, limits, true);
@@ -264,8 +267,7 @@ const isTrustworthy = <S, I, O>(
   if (!assumptions?.wereUsed) return true;
   let audit: AuditResult = 'failed';
   if (linearization !== null) part.isVerified = verify(model, part.operations, linearization) === null;
-  else if (wrongMerge === null) audit = assumptions.audit(() => searchAgain()?.linearization === null);
-  assumptions.requireInitialUnchanged();
+  else if (wrongMerge === null) audit = assumptions.auditOrder(() => searchAgain()?.linearization === null);
   if (part.isVerified || audit === 'held') return true;
   if (audit === 'failed') assumptions.giveUp();
   return false;
@@ -275,9 +277,16 @@ const isTrustworthy = <S, I, O>(
  * Prefers the model's specialised search. The register search is far faster than the general one, but must try every
  * use of the unreturned operations before it can reject. So the general search runs beside it if there are any.
  */
-const createSearch = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>, memoryMax: number, expectsViolation: boolean): Search => {
+const createSearch = <S, I, O>(
+  model: Model<S, I, O>,
+  timeline: Timeline<I, O>,
+  memoryMax: number,
+  expectsViolation: boolean,
+): Search => {
   const general = (): Search =>
-    model[USER_DEFINED] ? new Portfolio(model, timeline, memoryMax, expectsViolation) : createGeneralSearch(model, timeline);
+    model[USER_DEFINED]
+      ? new Portfolio(model, timeline, memoryMax, expectsViolation)
+      : createGeneralSearch(model, timeline);
   const search = model.specialised?.(timeline) ?? general();
   const needsSecondSearch = search.method === REGISTER_METHOD && timeline.completed < timeline.operations.length;
   return needsSecondSearch ? withSecondSearch(search, general) : search;

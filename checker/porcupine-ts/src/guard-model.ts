@@ -83,7 +83,8 @@ export function inspectValue(value: unknown, depth = 3): string {
   });
   const className = isList || isPlainObject(value) ? '' : `${value.constructor?.name} `;
   // An instance without visible fields may have private ones.
-  if (parts.length === 0) return isList ? '[]' : `${className}${className && tag !== 'Map' && tag !== 'Set' ? '{…}' : '{}'}`;
+  if (parts.length === 0)
+    return isList ? '[]' : `${className}${className && tag !== 'Map' && tag !== 'Set' ? '{…}' : '{}'}`;
   return (isList ? `[ ${parts.join(', ')} ]` : `${className}{ ${parts.join(', ')} }`).slice(0, 200);
 }
 

@@ -16,7 +16,13 @@ import {
 } from '../../../history/declarations/questions.ts';
 import { isEntryList, isRangeRead } from '../../../history/declarations/range-reads.ts';
 import { isWatch } from '../../../history/declarations/watches.ts';
-import { endTimeOf, isRecord, KEY_ABSENT_ERROR, type Operation, valueShownByRefusal } from '../../../history/operation.ts';
+import {
+  endTimeOf,
+  isRecord,
+  KEY_ABSENT_ERROR,
+  type Operation,
+  valueShownByRefusal,
+} from '../../../history/operation.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { computeDisplayedGap, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { formatWatchAnswer } from '../../watch-label.ts';

@@ -1,6 +1,6 @@
 /**
  * Finds out whether a model reads the order of a state's fields, after a search that ignored that order has rejected a
- * history. Each step of that search is taken again with the order reversed. Most models that read it then accept
+ * history. Many steps of each operation are taken again with the order reversed. Most models that read it then accept
  * another answer, or reach another state.
  *
  * Reversing misses a step that asks whether a name in the middle comes first. So each accepted operation is also tried
@@ -16,6 +16,8 @@ import { kindOf } from './try-step.ts';
 
 const REJECTING_STATES_KEPT = 4;
 const ACCEPTED_STEPS_KEPT = 3;
+/** Of one operation, this many accepted steps are tried, as many rejected ones, and then ever fewer. */
+const FIRST_STEPS = 4;
 const KINDS_MAX = 20;
 const SHUFFLES = 24;
 
@@ -34,6 +36,7 @@ export class FieldOrderCheck<S, I, O> {
   readonly #reverse: (state: S) => S;
   readonly #shuffles: readonly ((state: S) => S)[];
   readonly #acceptedInputs = new Set<I>();
+  readonly #stepCounts = new Map<I, { accepted: number; rejected: number }>();
   readonly #shuffledInputs = new Set<I>();
   readonly #latestStepsByKind = new Map<unknown, TakenStep<S, I, O>[]>();
   /** Those accepted in a state that has another order. */
@@ -55,8 +58,7 @@ export class FieldOrderCheck<S, I, O> {
       this.#acceptedInputs.add(input);
       this.#rejections.delete(input);
     }
-    const reversed = this.#reverse(state);
-    if (reversed === state) return;
+    if (!this.#isSample(input, isAccepted) || this.#reverse(state) === state) return;
     const step = { state, input, output, next };
     this.#hasDiffered = !this.#stepsAlike(step, this.#reverse);
     if (isAccepted && !this.#shuffledInputs.has(input)) this.#shuffleAndKeep(step);
@@ -73,6 +75,13 @@ export class FieldOrderCheck<S, I, O> {
       if (states.some((state) => this.#differsInSomeOrder({ state, input, output, next: undefined }))) return true;
     }
     return [...this.#latestStepsByKind.values()].flat().some((step) => this.#differsInSomeOrder(step));
+  }
+
+  #isSample(input: I, isAccepted: boolean): boolean {
+    const counts = this.#stepCounts.get(input) ?? { accepted: 0, rejected: 0 };
+    this.#stepCounts.set(input, counts);
+    const count = isAccepted ? ++counts.accepted : ++counts.rejected;
+    return count <= FIRST_STEPS || (count & (count - 1)) === 0;
   }
 
   #shuffleAndKeep(step: TakenStep<S, I, O>): void {

@@ -2,8 +2,9 @@
  * The searches assume two things about a user's model, because being sure of them at each step would cost more than the
  * search: that `step` leaves a large state unchanged, and that it does not read the order of a state's fields.
  *
- * No verdict rests on them untested. A pass is replayed, which needs neither. After a violation, the search runs again
- * under an audit. If either test fails, the assumptions are given up, and the search starts over.
+ * No verdict rests on them untested. The states are compared with snapshots at the end of each search, and a pass is
+ * replayed. After a violation, the search runs again under an audit of the order. If a test fails, the assumptions are
+ * given up, and the search starts over.
  */
 
 import { ASSUMPTIONS, type Model } from '../model.ts';
@@ -18,12 +19,17 @@ export interface Assumptions {
   adopt(): void;
   giveUp(): void;
   readonly wereUsed: boolean;
+  /** What may keep equal states from merging, and what to do about it. */
+  readonly advice: string | undefined;
   /** Whether states in different orders may have got the same key. */
   readonly hasMergedOrders: boolean;
+  /**
+   * Returns null if the search may have changed a state, and must start over.
+   * @throws ModelContractError if it certainly has
+   */
+  watch<Result>(search: () => Result | null): Result | null;
   /** @param search returns whether it has rejected the history again */
-  audit(search: () => boolean): AuditResult;
-  /** @throws ModelContractError */
-  requireInitialUnchanged(): void;
+  auditOrder(search: () => boolean): AuditResult;
 }
 
 /** Undefined for a built-in model. */
@@ -52,21 +58,33 @@ export const withAssumptions = <S, I, O>(
     get wereUsed() {
       return (areAdopted && guard.hasSkippedSteps) || assumptions.hasMergedOrders;
     },
+    get advice() {
+      if (unorderedKey === undefined)
+        return "if the model's key or equal tells equal states apart, as JSON.stringify does for fields in another order, remove it";
+      return areGivenUp
+        ? "the model may read the order of its state's fields, so that order counted; if it does not, add equal(a, b)"
+        : undefined;
+    },
     get hasMergedOrders() {
       return areAdopted && unorderedKey?.hasMovedNames === true;
     },
-    audit(search) {
-      const check = unorderedKey?.hasMovedNames ? new FieldOrderCheck(model, unorderedKey) : null;
-      let isRejected = false;
-      orderCheck = check;
-      const keepsStates = guard.audit(() => {
-        isRejected = search();
+    watch<Result>(search: () => Result | null) {
+      let result: Result | null = null;
+      const keepsStates = guard.watch(() => {
+        result = search();
       });
+      if (!keepsStates) assumptions.giveUp();
+      return keepsStates ? result : null;
+    },
+    auditOrder(search) {
+      if (unorderedKey === undefined || !assumptions.hasMergedOrders) return 'held';
+      const check = new FieldOrderCheck(model, unorderedKey);
+      orderCheck = check;
+      const isRejected = search();
       orderCheck = null;
-      if (!keepsStates || (isRejected && check?.mayReadOrder())) return 'failed';
+      if (isRejected && check.mayReadOrder()) return 'failed';
       return isRejected ? 'held' : 'unfinished';
     },
-    requireInitialUnchanged: () => guard.requireInitialUnchanged(),
   };
   return {
     assumptions,

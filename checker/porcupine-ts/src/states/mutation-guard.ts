@@ -1,7 +1,8 @@
 /**
  * Detects a step that changes the state it was given. A search returns to earlier states, so that could give either
  * verdict. A small state is compared with a copy at every step, which is cheap. Any other is compared by its key or its
- * text, which may cost far more than the step. So while `isSampling`, only some of those steps are checked.
+ * text, which may cost far more than the step. So while `isSampling`, only some of those steps are checked at once,
+ * and `watch` finds the other changes at the end of a search.
  */
 
 import { ModelContractError } from '../model.ts';
@@ -27,7 +28,6 @@ export class MutationGuard<S, I, O> {
   private readonly copier = new Copier();
   private readonly stepsByKind = new Map<unknown, { count: number; nextSample: number }>();
   private snapshots: Snapshots | null = null;
-  private initial: { readonly state: S; readonly identity: string | number } | undefined;
   private latest: S | undefined;
   private copy: S | undefined;
   private identity: string | number | undefined;
@@ -61,40 +61,33 @@ export class MutationGuard<S, I, O> {
     );
   };
 
-  /** Runs a search with all its steps checked. Returns false if one of them may have changed a state. */
-  audit(search: () => void): boolean {
-    // Only the user's own key can see into private fields and closures.
-    const hasOwnKey = this.model.hasKey && this.model.unorderedKey === undefined;
-    const snapshots = hasOwnKey ? null : new Snapshots();
-    const { isSampling } = this;
+  /**
+   * Returns false if the search changed a state, perhaps only where the model's own key does not look.
+   * @throws ModelContractError if it changed one, and the model has no key of its own
+   */
+  watch(search: () => void): boolean {
+    const snapshots = new Snapshots();
     this.snapshots = snapshots;
-    this.isSampling = false;
     try {
       search();
     } finally {
       this.snapshots = null;
-      this.isSampling = isSampling;
     }
-    return snapshots?.areUnchanged() ?? true;
-  }
-
-  /** Each call of `init` may return the same parts, and then a change to them would reach every later search. */
-  requireInitialUnchanged(): void {
-    const { initial, model } = this;
-    if (initial === undefined || this.identify(initial.state) === initial.identity) return;
+    const changed = snapshots.findChangedPart();
+    if (changed === undefined || this.hasOwnKey) return changed === undefined;
     throw new ModelContractError(
-      `step of the model ${model.name} changed its initial state to ${model.describe(initial.state)}; return a changed copy instead`,
+      `step of the model ${this.model.name} changed its state: a part of it became ${this.model.describe(changed)}; return a changed copy instead`,
     );
   }
 
+  private get hasOwnKey(): boolean {
+    return this.model.hasKey && this.model.unorderedKey === undefined;
+  }
+
   private skips(state: S, input: I): boolean {
+    if (!this.isSampling) return false;
     this.snapshots?.add(state);
-    if (!this.isSampling) return this.snapshots !== null;
-    if (this.initial === undefined) {
-      const initial = this.model.init();
-      this.initial = { state: initial, identity: this.identify(initial) };
-    }
-    if (this.isSample(input)) return false;
+    if (this.isSample(input) || (this.snapshots?.hasOpaqueParts && this.hasOwnKey)) return false;
     this.hasSkippedSteps = true;
     return true;
   }

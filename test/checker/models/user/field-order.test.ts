@@ -228,12 +228,24 @@ describe('a large state', () => {
     expect(onRead.mock.calls.length / RECORDS).toBeLessThan(history.length / 2);
   });
 
+  it('is refused, and not passed, if a rare step changes a constant that an earlier step put into it', async () => {
+    const counters = buildCounters(true);
+    const constant = { count: 0 };
+    const model: Model<Records> = {
+      init: counters.init,
+      step: (records, call, result) =>
+        call.f === 'reset' ? records.with(7, constant) : counters.step(records, call, result),
+    };
+    const history = buildHistory([['reset', null, null, -2, -1], ...counts(100), ['count', 7, 0, 5000, 5020]]);
+    expect(await judgeWith(history, model as Model)).toMatchObject({ outcome: 'broken' });
+  });
+
   it('is refused if a rare step changes a part that each call of init returns', async () => {
     const model = buildCounters(true);
     const records = model.init();
     const history = buildHistory([...counts(100), ['count', 7, 0, 5000, 5020]]);
     const verdict = await judgeWith(history, { ...model, init: () => records } as Model);
-    expect(verdict).toMatchObject({ outcome: 'broken', reasons: [expect.stringContaining('changed its initial')] });
+    expect(verdict).toMatchObject({ outcome: 'broken', reasons: [expect.stringContaining('changed its state')] });
   });
 
   it('is refused, and not accused, if a rare step changes it', async () => {
