@@ -47,7 +47,7 @@ const PAGES_WITH_SHORT_PATHS = ['CONTRIBUTING.md', 'docs/internals/architecture.
 
 /**
  * Missing source paths that a page names. A word is a source path if it begins with a top-level folder. Fenced blocks
- * show a user's files and output, and capitals as in `test/format-N/` are placeholders, so both are ignored.
+ * show a user's files and output, and capitals as in `test/releases/format-N/` are placeholders, so both are ignored.
  */
 function findDeadSourcePaths(page: string, text: string): string[] {
   const prose = withoutBlocks(text).replaceAll(/\]\([^)]*\)|node_modules\/ordeal\//g, ' ');

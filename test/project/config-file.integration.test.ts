@@ -40,7 +40,7 @@ describe('ordeal.yml', () => {
   it('still has the regressions of the system that it described as ordeal.yaml', async () => {
     const names = ['ordeal.yaml', 'corpus/drops-writes.json'];
     const root = projectWith(
-      Object.fromEntries(names.map((name) => [name, read(CHECKOUT, 'test/format-4/data', name)])),
+      Object.fromEntries(names.map((name) => [name, read(CHECKOUT, 'test/releases/format-4/data', name)])),
     );
     renameSync(path.join(root, 'ordeal.yaml'), path.join(root, 'ordeal.yml'));
     expect(await ordeal(root, PLAN)).toMatchObject({ code: 0, out: expect.stringContaining('corpus/drops-writes') });

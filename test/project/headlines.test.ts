@@ -26,7 +26,7 @@ it('a Maelstrom node goes by its program', () => {
 
 it('each headline of a night names the system', async () => {
   const root = projectWith({});
-  const { out } = await ordealInProcess(root, 'merge', path.join(CHECKOUT, 'test/format-4/data/night'));
+  const { out } = await ordealInProcess(root, 'merge', path.join(CHECKOUT, 'test/releases/format-4/data/night'));
   const file = (name: string): string => read(root, 'ordeal-nightly', name);
   expect(out).toMatch(/^VIOLATION {2}Nightly run of \S+ on the system in \.\/ordeal\.yaml: /);
   expect(file('summary.md')).toMatch(/^## Ordeal: VIOLATION\n\n.*yaml/);

@@ -197,7 +197,7 @@ describe('a spec', () => {
 });
 
 const entryWith = (spec: object): object => ({
-  ...JSON.parse(read(CHECKOUT, 'test/format-4/data/corpus/drops-writes.json')),
+  ...JSON.parse(read(CHECKOUT, 'test/releases/format-4/data/corpus/drops-writes.json')),
   spec,
 });
 

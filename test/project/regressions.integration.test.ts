@@ -40,8 +40,8 @@ it('a regression is measured, follows its system to another file, and runs besid
 
 it('an entry without the name of its system follows it out of the configuration', async () => {
   const root = projectWith({
-    'store.yaml': read(CHECKOUT, 'test/format-4/data/ordeal.yaml'),
-    'test/corpus/entry.json': read(CHECKOUT, 'test/format-4/data/corpus/drops-writes.json'),
+    'store.yaml': read(CHECKOUT, 'test/releases/format-4/data/ordeal.yaml'),
+    'test/corpus/entry.json': read(CHECKOUT, 'test/releases/format-4/data/corpus/drops-writes.json'),
     'ordeal.yaml': 'system: ./store.yaml',
   });
   expect(await inProcessShellIn(root)('nightly --dry-run', 0)).toContain('corpus/drops-writes');

@@ -118,9 +118,9 @@ describe('the fingerprint of a failure', () => {
   });
 
   it.each([
-    ['format-1/data/nights/violation', 3],
-    ['format-2/data/nights/own', 1],
-    ['format-3/data/night', 1],
+    ['releases/format-1/data/nights/violation', 3],
+    ['releases/format-2/data/nights/own', 1],
+    ['releases/format-3/data/night', 1],
   ])('of each bundle in %s is the one that its release stored', (name, bundles) => {
     const folder = fileURLToPath(new URL(`../../${name}`, import.meta.url));
     const items = (readNightlyRun(folder) as NightlyRun).items.filter(({ bundle }) => bundle !== null);

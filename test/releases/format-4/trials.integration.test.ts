@@ -1,7 +1,7 @@
 /** Systems in YAML, roles, client programs, simulated programs, and hunts that continue. */
 
 import { beforeAll } from 'vitest';
-import { lacks, lacksPtrace } from '../needs.ts';
+import { lacks, lacksPtrace } from '../../needs.ts';
 import { type Asked, installOrdeal, testRunning } from '../stored-format.ts';
 import { FORMAT } from './commands.ts';
 

@@ -1,7 +1,7 @@
 /** A cluster's data folder, a night that remembers its failures, a simulated server, and a cluster formed by YAML. */
 
 import { beforeAll } from 'vitest';
-import { lacks, lacksPtrace } from '../needs.ts';
+import { lacks, lacksPtrace } from '../../needs.ts';
 import { type Asked, testRunning } from '../stored-format.ts';
 import { FORMAT } from './commands.ts';
 

@@ -20,13 +20,13 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import * as checker from '../checker/porcupine-ts/src/index.ts';
-import { buildProgram, listCommands } from '../cli/main.ts';
-import type { Operation } from '../history/operation.ts';
-import * as ordeal from '../index.ts';
-import { compiledPath, ordealDirectory } from '../runtime/compiled.ts';
-import { COMMAND, type CommandResult } from './cli/command.ts';
-import { ordealInProcess } from './cli/in-process.ts';
+import * as checker from '../../checker/porcupine-ts/src/index.ts';
+import { buildProgram, listCommands } from '../../cli/main.ts';
+import type { Operation } from '../../history/operation.ts';
+import * as ordeal from '../../index.ts';
+import { compiledPath, ordealDirectory } from '../../runtime/compiled.ts';
+import { COMMAND, type CommandResult } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 
 export interface Asked {
   readonly name: string;

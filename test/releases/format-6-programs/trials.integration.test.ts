@@ -1,13 +1,13 @@
-/** An embedded store, a model of literal calls, and a program that uses the library. */
+/** A server with a build step, a map, a nondeterministic model and a program that uses the library. */
 
 import { build } from 'esbuild';
 import { beforeAll, expect, it } from 'vitest';
-import { lacksPtrace } from '../needs.ts';
+import { lacksPtrace } from '../../needs.ts';
 import { installOrdeal, runNode, testRunning } from '../stored-format.ts';
 import { FORMAT, WITH_SERVER } from './commands.ts';
 
 const noPtrace = await lacksPtrace();
-const running = FORMAT.running.map((asked) => ({ ...asked, lacksProgram: noPtrace && asked === WITH_SERVER }));
+const running = FORMAT.running.map((asked) => ({ ...asked, lacksProgram: noPtrace && WITH_SERVER.includes(asked) }));
 const folder = testRunning({ ...FORMAT, running });
 
 beforeAll(() => installOrdeal(folder));
@@ -17,5 +17,5 @@ it.concurrent('a program that uses the library gets the same answers', async () 
   await build({ absWorkingDir: folder, entryPoints: ['programs/library.ts'], outdir: 'programs' });
   const { code, out, err } = await runNode(folder, ['programs/library.js']);
   expect(code, err).toBe(0);
-  expect(JSON.parse(out)).toEqual(['pass', 'violation']);
+  expect(JSON.parse(out)).toEqual([['violation'], 3, 'pass', 'violation', 'pass', 'violation']);
 });

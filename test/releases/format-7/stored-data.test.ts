@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { openBundle } from '../../history/bundle/bundle.ts';
+import { openBundle } from '../../../history/bundle/bundle.ts';
 import { testFlags, testOpening } from '../stored-format.ts';
 import { FORMAT } from './commands.ts';
 

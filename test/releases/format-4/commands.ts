@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ordealInProcess } from '../cli/in-process.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import {
   type Asked,
   ask,

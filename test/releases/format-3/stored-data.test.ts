@@ -1,7 +1,7 @@
 /** Stored trials of logs and of Maelstrom nodes, and every flag and export. */
 
 import { expect, it } from 'vitest';
-import * as ordeal from '../../index.ts';
+import * as ordeal from '../../../index.ts';
 import { testFlags, testOpening } from '../stored-format.ts';
 import { FORMAT } from './commands.ts';
 

@@ -3,7 +3,7 @@
 import { copyFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { ordealDirectory } from '../../runtime/compiled.ts';
+import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { installOrdeal, runNode, testRunning } from '../stored-format.ts';
 import { FORMAT } from './commands.ts';
 

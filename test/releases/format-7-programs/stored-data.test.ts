@@ -1,7 +1,7 @@
 /** Bundles of version 0.4.0 with large values and with datagrams, and that version's planted bugs. */
 
 import { expect, it } from 'vitest';
-import { acceptSpec } from '../../service/accept-spec.ts';
+import { acceptSpec } from '../../../service/accept-spec.ts';
 import { testOpening } from '../stored-format.ts';
 import { FORMAT } from './commands.ts';
 

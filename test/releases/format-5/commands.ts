@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { findEquivalentIds } from '../../series/identity/former.ts';
+import { findEquivalentIds } from '../../../series/identity/former.ts';
 import {
   type Asked,
   ask,
