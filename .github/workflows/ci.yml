@@ -11,7 +11,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 24]
+        node: [20, 22, 24, 26]
         tier: [quick, integration --shard=1/2, integration --shard=2/2, sanitizers, serial]
     steps:
       - uses: actions/checkout@v7
