@@ -14,9 +14,15 @@ import type { Declarations } from './declarations.ts';
 import { type DocumentedField, formatFieldTable } from './field.ts';
 import { listSchemaFields } from './schema-fields.ts';
 
-export const PAGES = ['library', 'system-file', 'client-protocol', 'spec', 'ordeal-yaml', 'json-output'].map((name) =>
-  fileURLToPath(new URL(`../../docs/reference/${name}.md`, import.meta.url)),
-);
+export const PAGES = [
+  'library',
+  'system-file',
+  'node-file',
+  'client-protocol',
+  'spec',
+  'ordeal-yaml',
+  'json-output',
+].map((name) => fileURLToPath(new URL(`../../docs/reference/${name}.md`, import.meta.url)));
 
 export const SCHEMAS: ReadonlyMap<string, readonly DocumentedField[]> = new Map([
   ['spec', listSchemaFields(specSchema)],
