@@ -1,6 +1,6 @@
 /**
- * Measures how often and how soon each known finding shows, with fresh seeds. Rewrites the store's version and the
- * count in docs/guides/databases.md, and prints a table of the times and of the passes with each remedy.
+ * Measures how often and how soon each known finding shows, with fresh seeds. Runs the commands of
+ * docs/findings/published.md, and prints a table of the counts, the times and the passes with each remedy.
  * Progress goes to standard error.
  *
  *   npx tsx bench/systems/known-findings.ts [TRIES [PATTERN [TRIES_OF_THE_REMEDY]]]
@@ -9,20 +9,20 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
 
-const PAGE = join(ordealDirectory(), 'docs/guides/databases.md');
+const PAGE = join(ordealDirectory(), 'docs/findings/published.md');
 const FOUND_WITHIN_S = 120;
 /**
  * The columns of the page's table. A row is an anomaly of a real store, the command that shows it, and flags that cure
  * it.
  */
-const COLUMN = { store: 1, finding: 2, command: 3, shows: 4, remedy: 5 } as const;
+const COLUMN = { store: 1, finding: 2, command: 3, remedy: 5 } as const;
 
 const [tries = '5', pattern = '', remedyTries = tries] = process.argv.slice(2);
 
@@ -59,7 +59,7 @@ function measureRemedy(command: string): string {
   return `${outcomes.length - others.length} of ${remedyTries}${others.length > 0 ? `; the others: ${[...new Set(others)].join(', ')}` : ''}`;
 }
 
-console.log('| store | finding | median time of the command | passes with the remedy |\n|---|---|---|---|');
+console.log('| store | finding | shows | median time of the command | passes with the remedy |\n|---|---|---|---|---|');
 for (const row of readFileSync(PAGE, 'utf8').split('\n')) {
   const cells = row.split('|');
   const command = parseCodeSpan(cells[COLUMN.command]);
@@ -72,13 +72,8 @@ for (const row of readFileSync(PAGE, 'utf8').split('\n')) {
   const median = times.sort((a, b) => a - b)[Math.floor(times.length / 2)];
   const version = /^\D+[\d.]+/.exec(String(runs.find((run) => run.version)?.version))?.[0];
   if (version !== undefined) cells[COLUMN.store] = ` ${version} `;
-  cells[COLUMN.shows] = ` ${times.length} of ${tries} `;
-  writeFileSync(
-    PAGE,
-    readFileSync(PAGE, 'utf8').replace(row, () => cells.join('|')),
-  );
   const passed = remedy === undefined ? '–' : measureRemedy(`${command} ${remedy}`);
   console.log(
-    `|${cells[COLUMN.store]}|${cells[COLUMN.finding]}| ${median === undefined ? '–' : `${median} s`} | ${passed} |`,
+    `|${cells[COLUMN.store]}|${cells[COLUMN.finding]}| ${times.length} of ${tries} | ${median === undefined ? '–' : `${median} s`} | ${passed} |`,
   );
 }

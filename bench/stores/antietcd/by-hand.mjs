@@ -1,4 +1,4 @@
-// Shows the findings (docs/findings.md) without Ordeal, on loopback. After `npm install`:
+// Shows the findings (docs/findings/antietcd.md) without Ordeal, on loopback. After `npm install`:
 //   node by-hand.mjs power-cut | half-transaction | stale-read | crash | compare
 // power-cut needs root and loop devices: it gives each node an ext4 image.
 import { execFileSync, spawn } from 'node:child_process';

@@ -1,4 +1,4 @@
-// Shows the finding (docs/findings.md) without Ordeal and without server.cjs. After `npm install`:
+// Shows the finding (docs/findings/zmq-raft.md) without Ordeal and without server.cjs. After `npm install`:
 //   node14 by-hand.cjs
 // It prints the writes and syncs of one append, and then opens the log as a power cut before that sync may leave it.
 const fs = require('node:fs');

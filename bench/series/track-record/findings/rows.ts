@@ -1,4 +1,4 @@
-/** The track record's rows for our own findings. docs/findings.md describes each bug. */
+/** The track record's rows for our own findings. docs/findings.md lists each bug. */
 
 import type { AnomalyKindName } from '../../../../checker/explain/kinds.ts';
 import { LOST_WRITE_ANOMALIES } from '../rows.ts';
