@@ -28,8 +28,8 @@ export const SCRIPT_CALLS_MAX = 10_000;
 
 export const specSchema = z.strictObject({
   /**
-   * The version of this format. Ordeal wrote 1 up to 0.3.0. In such a trial, power cuts never reorder a file's writes,
-   * and all simulated servers share one fixed boot.
+   * The version of this format. With 1, power cuts never reorder a file's writes, and all simulated servers share one
+   * fixed boot.
    */
   version: z.literal([1, SPEC_VERSION]).default(SPEC_VERSION),
   /** Determines every random choice. Default: a new one. */

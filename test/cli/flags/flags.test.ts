@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { DeprecatedOption } from '../../../cli/flags/deprecated.ts';
 import { buildProgram, listCommands } from '../../../cli/main.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { formatCommandsPage, listFlags, SHARED_FLAGS } from '../../../scripts/manual/commands.ts';
+import { formatCommandsPage, listFlags, refreshOldSpellings, SHARED_FLAGS } from '../../../scripts/manual/commands.ts';
 import { ordealInProcess } from '../in-process.ts';
 
 const flags = await listFlags();
@@ -22,14 +22,19 @@ it('docs/reference/commands.md matches the commands (else: npx tsx scripts/manua
   );
 });
 
+it('the page on compatibility has the old spellings (else: npx tsx scripts/manual/commands.ts)', async () => {
+  const page = readFileSync(new URL('../../../docs/reference/compatibility.md', import.meta.url), 'utf8');
+  expect(page).toBe(await refreshOldSpellings(page));
+});
+
 it('the reference has every flag of every command, hidden ones too', async () => {
-  const sections = (await formatCommandsPage()).split(/^#+ /m);
+  const sections = `${await formatCommandsPage()}${await refreshOldSpellings('')}`.split(/^#+ /m);
   const under = (heading: string) => sections.find((text) => text.startsWith(`${heading}\n`));
   const { commands } = await buildProgram([], () => {});
   for (const [name, { options }] of commands.flatMap((top) => listCommands(top, top.name())))
     for (const option of options)
       if (option.hidden) expect(under('Old spellings')?.replaceAll('` | `', ' ')).toContain(`${name} ${option.long}`);
-      else expect(under(name), name).toContain(`| \`${option.flags}\` |`);
+      else expect(under(name), name).toMatch(new RegExp(`^\\| (?:[^|]*, )?\`(?:-\\w, )?${option.long}[ \`]`, 'm'));
 });
 
 const renamed = flags.flatMap(({ command, option }) =>
