@@ -3,8 +3,57 @@ import { expect, it } from 'vitest';
 import { DeprecatedOption } from '../../../cli/flags/deprecated.ts';
 import { buildProgram, listCommands } from '../../../cli/main.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { formatCommandsPage, listFlags, refreshOldSpellings, SHARED_FLAGS } from '../../../scripts/manual/commands.ts';
+import { formatCommandsPage, listFlags, refreshOldSpellings } from '../../../scripts/manual/commands.ts';
 import { ordealInProcess } from '../in-process.ts';
+
+/**
+ * The one meaning of each flag that several commands have. A test fails if such a flag is missing here, or takes
+ * another kind of value.
+ */
+const SHARED_FLAGS: { readonly [flag: string]: string } = {
+  '--system <name>': 'the system to test: a name or a file',
+  '--node <program>': 'the Maelstrom node to test',
+  '--set <name=value>': "sets one of the system's options",
+  '--workload <name>': 'what clients do, and so what judges their history',
+  '--model <name>': 'the model to check against',
+  '--expect <level>': 'the consistency or isolation level that is required to pass',
+  '--no-deletes': 'keeps clients from deleting keys',
+  '--no-large-values': 'keeps keys and values short and few',
+  '--no-invariants': "judges only what clients saw, not the nodes' own state",
+  '--bug <names>': 'plants bugs in the built-in cluster',
+  '--config <file>': "the project's `ordeal.yaml`",
+  '--faults <list>': 'the kinds of faults',
+  '--nodes <n>': 'the size of the cluster',
+  '--clients <n>': 'the number of concurrent clients',
+  '--op-timeout <duration>': 'how long a client waits for an answer',
+  '--rate <n>': 'operations per second, of all clients together',
+  '--world <kind>': 'where trials run: `processes` or `simulator`',
+  '--network <kind>': 'how the nodes are linked: by `proxies` on one host, or as hosts of their own in `namespaces`',
+  '--seed <n>': 'the seed of the trial, or of the first one',
+  '--date <date>': 'the date that simulated servers and programs see',
+  '--time <duration>': 'how long clients and faults run in one trial',
+  '--start-time <duration>': 'how long a node may take to become ready',
+  '--recovery-time <duration>': 'how long the system may take to serve while no fault is active',
+  '--budget <duration>': "the time limit of the command's work (in `check` per file)",
+  '--tries <n>': 'how many times a trial is run',
+  '--threads <n>': 'the most trials that run at once',
+  '--queue <url>': 'the Redis server that hands trials to workers',
+  '--allow <file>': 'a system file that jobs, requests or corpus entries may use',
+  '--allow-node <program>': 'a Maelstrom node that they may use',
+  '--allow-workload <file>': 'a workload file that they may use',
+  '--allow-model <file>': 'a model file that they may use',
+  '--store <dir>': 'the results folder, for trials and their reports',
+  '--corpus <dir>': 'the directory of regression tests',
+  '--out <dir>': 'the directory that the command writes its files to',
+  '--format <name>': 'the format of the file that is read or printed',
+  '--columns <names>': "the names of a history's fields, in a table or in JSON",
+  '--map <file>': 'a function from each record of a history to an operation',
+  '--dry-run': 'prints what would be done, and does nothing',
+  '--hold-time <duration>': 'how long a lease lasts',
+  '--json': 'prints JSON instead of text',
+  '--verbose': 'prints all details, and more progress',
+  '--quiet': 'prints no progress',
+};
 
 const flags = await listFlags();
 const help = async (...words: readonly string[]) => (await ordealInProcess('.', ...words, '--help')).out;
