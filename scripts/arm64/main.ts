@@ -1,5 +1,5 @@
 /**
- * Tests simulated programs on Linux for arm64, under qemu. CONTRIBUTING.md says how to use it.
+ * Tests simulated programs on Linux for arm64, under qemu. test/README.md says how to use it.
  * It exits with 0 if the tests passed, 1 if they failed, and 4 if they could not be run.
  */
 

@@ -43,7 +43,12 @@ function findDeadMentions(text: string): string[] {
 }
 
 /** These pages shorten a path to its last parts, once they have named its folder. */
-const PAGES_WITH_SHORT_PATHS = ['CONTRIBUTING.md', 'docs/internals/architecture.md'];
+const PAGES_WITH_SHORT_PATHS = [
+  'CONTRIBUTING.md',
+  'test/README.md',
+  'world/README.md',
+  'docs/internals/architecture.md',
+];
 
 /**
  * Missing source paths that a page names. A word is a source path if it begins with a top-level folder. Fenced blocks
