@@ -1,0 +1,340 @@
+/**
+ * Backward compatibility: what an earlier release stored (`data/`) must still open, with the same results
+ * (`expected.json`).
+ */
+
+import { execFile, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import * as checker from '../../checker/porcupine-ts/src/index.ts';
+import { buildProgram, listCommands } from '../../cli/main.ts';
+import type { Operation } from '../../history/operation.ts';
+import * as ordeal from '../../index.ts';
+import { compiledPath, ordealDirectory } from '../../runtime/compiled.ts';
+import { COMMAND, type CommandResult } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
+
+export interface Asked {
+  readonly name: string;
+  readonly args: readonly string[];
+  /** The part of the standard output that must not change. `folder` is the copy of the data that the command ran in. */
+  readonly keep: (out: string, folder: string) => unknown;
+  /**
+   * The command mostly waits for its nodes, and needs no other's output. Such commands run side by side, after the
+   * rest, each in a process of its own. The others run in turn, in the test's process.
+   */
+  readonly waits?: true;
+  /** The standard input of a command that waits. */
+  readonly input?: string;
+  /** A command that reads what this one has stored. */
+  readonly followedBy?: Asked;
+  /** This machine lacks something in test/needs.ts that the command needs. */
+  readonly lacksProgram?: boolean;
+  /** Writes a file that the command reads. */
+  readonly prepare?: (folder: string) => Promise<void>;
+}
+
+/** A request to a service over the store. The status is always compared; with `keep`, part of the body is too. */
+export type Route = readonly [path: string, keep?: (body: string) => unknown];
+
+interface Answer {
+  /** A command's exit code, or a route's HTTP status. A hunt has none, as a seed may come to mean another trial. */
+  readonly exit?: number | undefined;
+  readonly answer: unknown;
+}
+
+/** Order matters within each list of commands: some use the output of earlier ones. */
+export interface Format {
+  /** The folder with the stored data. */
+  readonly data: string;
+  /** Commands that only open stored data. They need nothing but Node, and start no process. */
+  readonly opening: readonly Asked[];
+  /** Commands that run trials or load the data's programs. */
+  readonly running: readonly Asked[];
+  readonly routes?: readonly Route[];
+  readonly serveFlags?: readonly string[];
+}
+
+type Answers = { readonly [name: string]: Answer };
+
+/** Defines the tests of the commands that only open data. Returns the folder with the copy of the data. */
+export function testOpening({ data, opening, running, routes = [] }: Format): string {
+  const folder = copyData(data);
+  const expected = readAnswers(data);
+  for (const asked of opening) it(asked.name, () => expectAnswer(folder, asked, expected));
+
+  it('has every recorded expectation checked', () => {
+    const asked = [
+      ...[...opening, ...running].flatMap(({ name, followedBy }) => (followedBy ? [name, followedBy.name] : name)),
+      ...routes.map(([path]) => `serve: GET ${path}`),
+      ...(routes.length > 0 ? ['serve: SIGTERM'] : []),
+    ];
+    expect(asked.sort()).toEqual(Object.keys(expected).sort());
+  });
+  return folder;
+}
+
+/** Defines the tests of the other commands and of the service. Returns the folder with the copy of the data. */
+export function testRunning(format: Format): string {
+  const { data, running, routes } = format;
+  const folder = copyData(data);
+  const expected = readAnswers(data);
+  for (const asked of [...running.filter(({ waits }) => !waits), ...running.filter(({ waits }) => waits)])
+    it.skipIf(asked.lacksProgram)(asked.name, { concurrent: asked.waits === true }, () =>
+      expectAnswer(folder, asked, expected),
+    );
+  if (routes !== undefined)
+    it.concurrent('is served: every page and route responds as before', () => expectServed(folder, format, expected));
+  return folder;
+}
+
+const readAnswers = (data: string): Answers => JSON.parse(readFileSync(join(data, '..', 'expected.json'), 'utf8'));
+
+/** Commands write into the folder they run in. */
+function copyData(data: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'ordeal-format-'));
+  beforeAll(() => cpSync(data, folder, { recursive: true }));
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+async function expectAnswer(folder: string, asked: Asked, expected: Answers): Promise<void> {
+  const { name, args, keep, waits, input, prepare, followedBy } = asked;
+  await prepare?.(folder);
+  const { code, out, err } = await (waits
+    ? runNode(folder, [COMMAND, ...args], input)
+    : ordealInProcess(folder, ...args));
+  const { exit, answer } = expected[name]!;
+  if (exit !== undefined) expect(code, `${name}\n${out}${err}`).toBe(exit);
+  expect(keep(out, folder) ?? null, `${name}\n${err}`).toEqual(answer);
+  if (followedBy !== undefined) await expectAnswer(folder, { ...followedBy, ...(waits && { waits }) }, expected);
+}
+
+async function expectServed(
+  cwd: string,
+  { data, routes = [], serveFlags = [] }: Format,
+  expected: Answers,
+): Promise<void> {
+  cpSync(join(data, 'store'), join(cwd, 'served'), { recursive: true });
+  const service = spawn(process.execPath, [COMMAND, 'serve', '--store', 'served', '--port', '0', ...serveFlags], {
+    cwd,
+  });
+  const ended = once(service, 'close');
+  try {
+    const url = await addressOf(service.stdout);
+    for (const [path, keep] of routes) {
+      const response = await fetch(url + path);
+      const body = await response.text();
+      const answer = { exit: response.status, answer: keep?.(body) ?? null };
+      expect(answer, path).toEqual(pick(expected[`serve: GET ${path}`]));
+    }
+  } finally {
+    service.kill('SIGTERM');
+  }
+  const [code, signal] = await ended;
+  expect({ code, signal }).toEqual({ code: 0, signal: null });
+}
+
+export function runNode(cwd: string, args: readonly string[], input = ''): Promise<CommandResult> {
+  return new Promise((resolve) => {
+    const child = execFile(process.execPath, args, { cwd }, (_, out, err) =>
+      resolve({ code: child.exitCode, out, err }),
+    );
+    // A program that ignores its input may close the pipe.
+    child.stdin?.on('error', () => {}).end(input);
+  });
+}
+
+/** Reads lines of the form "name: word word". */
+function listsIn(data: string, file: string): [name: string, words: string[]][] {
+  return lines(readFileSync(join(data, file), 'utf8')).map((line) => {
+    const [name = '', words = ''] = line.split(':');
+    return [name, words.split(' ').filter((word) => word !== '')];
+  });
+}
+
+/** Defines a test for each command in the data's `flags.txt`. */
+export function testFlags(data: string): void {
+  it.each(listsIn(data, 'flags.txt').filter(([, flags]) => flags.length > 0))(
+    '%s has lost no flag',
+    async (name, flags) => {
+      const commands = new Map(listCommands(await buildProgram(name.split(' '), () => {}), 'ordeal'));
+      // A flag may be hidden from the help, or be a second spelling of another.
+      const accepted = commands.get(`ordeal ${name}`)?.options.flatMap(({ long, short }) => [long, short]);
+      expect(flags.filter((flag) => !accepted?.includes(flag))).toEqual([]);
+    },
+  );
+}
+
+/** Defines a test for each entry point in the data's `exports.txt`. */
+export function testExports(data: string): void {
+  const entries: Record<string, object> = { ordeal, 'ordeal/checker': checker };
+  it.each(listsIn(data, 'exports.txt'))('%s has lost no export', (entry, names) => {
+    expect(names.filter((name) => !(name in entries[entry]!))).toEqual([]);
+  });
+}
+
+interface Schema {
+  readonly properties?: { readonly [key: string]: Schema };
+  readonly additionalProperties?: Schema | boolean;
+  readonly items?: Schema;
+  readonly anyOf?: readonly Schema[];
+  readonly oneOf?: readonly Schema[];
+  readonly allOf?: readonly Schema[];
+  readonly $ref?: string;
+}
+
+/** The keys at any depth of a JSON Schema, as paths such as "system.ready.port". */
+function listKeys(root: Schema, schema: Schema | boolean | undefined, prefix = ''): string[] {
+  if (typeof schema !== 'object') return [];
+  const { properties = {}, additionalProperties, items, anyOf, oneOf, allOf, $ref } = schema;
+  const referenced = $ref
+    ?.split('/')
+    .slice(1)
+    .reduce<Schema>((at, step) => Reflect.get(at, step), root);
+  return [
+    ...Object.entries(properties).flatMap(([key, inner]) => [
+      prefix + key,
+      ...listKeys(root, inner, `${prefix}${key}.`),
+    ]),
+    ...[additionalProperties, items, anyOf, oneOf, allOf, referenced]
+      .flat()
+      .flatMap((inner) => listKeys(root, inner, prefix)),
+  ];
+}
+
+/** Defines a test of the keys of ordeal.yaml in `keys.txt`. `folder` is the copy of the data. */
+export function testKeys(folder: string): void {
+  it('ordeal.yaml has lost no key', async () => {
+    mkdirSync(join(folder, 'fresh'));
+    const { code, err } = await ordealInProcess(folder, 'init', '--system', 'raft', '--out', 'fresh');
+    expect(code, err).toBe(0);
+    const schema: Schema = JSON.parse(readFileSync(join(folder, 'fresh/ordeal.schema.json'), 'utf8'));
+    const keys = new Set(listKeys(schema, schema));
+    expect(lines(readFileSync(join(folder, 'keys.txt'), 'utf8')).filter((key) => !keys.has(key))).toEqual([]);
+  });
+}
+
+/** Lets the programs in a folder import Ordeal as an installed package. */
+export function installOrdeal(folder: string): void {
+  const root = ordealDirectory();
+  const installed = join(folder, 'node_modules/ordeal');
+  writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
+  cpSync(dirname(compiledPath('index.mjs')), join(installed, 'dist'), { recursive: true });
+  cpSync(join(root, 'package.json'), join(installed, 'package.json'));
+  symlinkSync(join(root, 'node_modules'), join(installed, 'node_modules'));
+}
+
+function pick(answer: Answer | undefined): Answer | undefined {
+  return answer && { exit: answer.exit, answer: answer.answer };
+}
+
+/** The address that a service prints once it listens. */
+async function addressOf(output: NodeJS.ReadableStream): Promise<string> {
+  let text = '';
+  for await (const piece of output) {
+    text += piece;
+    const address = /http:\/\/127\.0\.0\.1:\d+/.exec(text);
+    if (address) return address[0];
+  }
+  throw new Error(`the service ended before it listened: ${text}`);
+}
+
+export const lines = (text: string): string[] => text.split('\n').filter((line) => line.trim() !== '');
+export const records = <T>(text: string): T[] => lines(text).map((line) => JSON.parse(line) as T);
+export const first = <T>(text: string): T => records<T>(text)[0]!;
+
+export function written(folder: string, file: string): 'written' | 'missing' {
+  const path = join(folder, file);
+  return existsSync(path) && statSync(path).size > 0 ? 'written' : 'missing';
+}
+
+export const outcome = (out: string): unknown => first<{ outcome: string }>(out).outcome;
+
+/** Picks values from the first record by their paths, such as "verdict.anomalies.length". */
+export function fields(...paths: string[]) {
+  return (out: string): unknown[] =>
+    paths.map((path) => path.split('.').reduce((at, name) => Reflect.get(at, name), first<object>(out)));
+}
+
+export const ask = (line: string, keep: Asked['keep'] = () => null): Asked => ({
+  name: line,
+  args: line.split(' '),
+  keep,
+});
+
+/**
+ * Adds flags to a recorded command, to pin a seed that it left to chance or to spare work that its answer does not
+ * need.
+ */
+export const withFlags = (asked: Asked, flags: string): Asked => ({
+  ...asked,
+  args: [...asked.args, ...flags.split(' ')],
+});
+
+export const waiting = (...commands: Asked[]): Asked[] => commands.map((asked) => ({ ...asked, waits: true }));
+
+interface Shown {
+  readonly id: string;
+  readonly outcome: string;
+  readonly operations: number;
+  readonly spec: { readonly system: string };
+  readonly verdict: { readonly anomalies: readonly unknown[] };
+}
+
+/** Lists the trials in `store/`, and shows, exports and reports each. */
+export const openingTrials = (trials: readonly string[], keep = shown): Asked[] => [
+  ask('show --json --store store', (out) =>
+    records<Shown>(out)
+      .map((trial) => `${trial.id} ${trial.outcome}`)
+      .sort(),
+  ),
+  ...trials.flatMap((id) => [
+    ask(`show ${id} --json --store store`, keep),
+    ask(`export ${id} --store store`, digest),
+    ask(`report ${id} --store store`, (_, folder) => written(folder, `store/reports/${id}.html`)),
+  ]),
+];
+
+export const SHOW_IMPORTED = ask('show --json --store imported', (out) =>
+  records<Shown>(out)
+    .map((trial) => trial.outcome)
+    .sort(),
+);
+
+function shown(out: string): unknown {
+  const trial = first<Shown>(out);
+  return [trial.outcome, trial.operations, trial.spec.system, trial.verdict.anomalies.length];
+}
+
+export function digest(out: string): unknown {
+  const kept = records<Operation>(out).map((o) => [
+    o.process,
+    o.f,
+    o.key,
+    o.value,
+    o.outcome,
+    o.result,
+    o.invokedAt,
+    o.completedAt,
+  ]);
+  return countAndHash(kept);
+}
+
+export function countAndHash(list: readonly unknown[]): unknown {
+  return [list.length, createHash('sha256').update(JSON.stringify(list)).digest('hex').slice(0, 16)];
+}
