@@ -93,12 +93,11 @@ export class FieldOrderCheck<S, I, O> {
   }
 
   #differsInSomeOrder(step: TakenStep<S, I, O>): boolean {
-    const byMention = createMentionSorter(listLeaves([step.output, step.input]));
-    return [
-      this.#createReorderer(byMention),
-      this.#createReorderer((entries) => [...byMention(entries)].reverse()),
-      ...this.#shuffles,
-    ].some((reorder) => !this.#stepsAlike(step, reorder));
+    const byMention = listMentions([step.output, step.input])
+      .map(createMentionSorter)
+      .flatMap((sort) => [sort, (entries: readonly Entry[]) => [...sort(entries)].reverse()])
+      .map((arrange) => this.#createReorderer(arrange));
+    return [...byMention, ...this.#shuffles].some((reorder) => !this.#stepsAlike(step, reorder));
   }
 
   /** Leaves alone the containers that the search saw in only one order, such as a record with fixed fields. */
@@ -141,12 +140,29 @@ const listLeaves = (value: unknown): unknown[] => {
   return Object.entries(value).flatMap(([name, field]) => [name, ...listLeaves(field)]);
 };
 
-/** Entries whose names are not mentioned go last. */
-const createMentionSorter = (leaves: readonly unknown[]): Arrange => {
-  const places = new Map(leaves.map((leaf, at): [unknown, number] => [leaf, at]).reverse());
-  const placeOf = ([name]: Entry): number => places.get(name) ?? leaves.length;
-  return (entries) => [...entries].sort((a, b) => placeOf(a) - placeOf(b));
+/** A text may be a joined list. Its items may contain the first of these characters, or only letters and digits. */
+const SEPARATORS = [/[^\w.:@-]+/, /[\W_]+/];
+
+/** The ways to read the values of a call as a list of words. */
+const listMentions = (call: unknown): string[][] => {
+  const leaves = listLeaves(call).map(String);
+  return [leaves, ...SEPARATORS.map((separator) => leaves.flatMap((leaf) => leaf.split(separator)))];
 };
+
+/** Each word takes the next entry that has it as its name, or else as its value. The other entries go last. */
+const createMentionSorter =
+  (words: readonly string[]): Arrange =>
+  (entries) => {
+    const byWord = new Map<string, Entry[]>();
+    for (const side of [0, 1] as const)
+      for (const entry of entries) {
+        const word = entry[side];
+        if (Object(word) === word) continue;
+        const alike = byWord.get(String(word)) ?? [];
+        if (alike.push(entry) === 1) byWord.set(String(word), alike);
+      }
+    return [...new Set([...words.flatMap((word) => byWord.get(word)?.splice(0, 1) ?? []), ...entries])];
+  };
 
 const createShuffler = (seed: number): Arrange => {
   let draw = seed;

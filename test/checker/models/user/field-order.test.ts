@@ -113,6 +113,19 @@ describe.each(Object.entries(CONTAINERS))('a state that is %s', (_, parts) => {
   });
 });
 
+it.each(['/', ', ', '-'])(
+  'keeps the order for names joined by "%s", although an earlier answer hid it',
+  async (glue) => {
+    const model = buildModel(CONTAINERS['an object'] as Container<unknown>, (names, prefix) =>
+      names.filter((name) => name.startsWith(prefix as string)).join(glue),
+    );
+    const { order, andThen } = addInPairs(24, [0, 5]);
+    const history = buildHistory([['ask', 'none', '', 96, 97]]).concat(andThen('ask', '', order.join(glue)));
+    const numbered = history.sort((a, b) => a.invokedAt - b.invokedAt).map((call, index) => ({ ...call, index }));
+    expect((await judgeWith(numbered, model, FEW_STEPS)).outcome).toBe('unknown');
+  },
+);
+
 it('keeps the order for a cache that evicts long before an answer shows it', async () => {
   const cache: Model<Record<string, true>> = {
     init: () => ({}),
