@@ -267,7 +267,7 @@ const isTrustworthy = <S, I, O>(
   if (!assumptions?.wereUsed) return true;
   let audit: AuditResult = 'failed';
   if (linearization !== null) part.isVerified = verify(model, part.operations, linearization) === null;
-  else if (wrongMerge === null) audit = assumptions.auditOrder(() => searchAgain()?.linearization === null);
+  else if (wrongMerge === null) audit = assumptions.auditOrder(searchAgain);
   if (part.isVerified || audit === 'held') return true;
   if (audit === 'failed') assumptions.giveUp();
   return false;

@@ -28,8 +28,8 @@ export interface Assumptions {
    * @throws ModelContractError if it certainly has
    */
   watch<Result>(search: () => Result | null): Result | null;
-  /** @param search returns whether it has rejected the history again */
-  auditOrder(search: () => boolean): AuditResult;
+  /** @param search returns null if it was interrupted */
+  auditOrder(search: () => { readonly linearization: readonly number[] | null } | null): AuditResult;
 }
 
 /** Undefined for a built-in model. */
@@ -80,10 +80,11 @@ export const withAssumptions = <S, I, O>(
       if (unorderedKey === undefined || !assumptions.hasMergedOrders) return 'held';
       const check = new FieldOrderCheck(model, unorderedKey);
       orderCheck = check;
-      const isRejected = search();
+      const decision = search();
       orderCheck = null;
-      if (isRejected && check.mayReadOrder()) return 'failed';
-      return isRejected ? 'held' : 'unfinished';
+      if (decision === null) return 'unfinished';
+      // This search may have kept other orders of equal states, and so found a pass.
+      return decision.linearization !== null || check.mayReadOrder() ? 'failed' : 'held';
     },
   };
   return {
