@@ -40,8 +40,9 @@ it('the package contains the regression corpus and the sources in C, but no test
   });
   const files = (JSON.parse(listed) as { files: { path: string }[] }[])[0]!.files.map((file) => file.path);
   const corpus = readdirSync(path.join(root, 'test/corpus')).filter((file) => file.endsWith('.json'));
+  // CONTRIBUTING.md links to the README.
   expect(files.filter((file) => file.startsWith('test/')).sort()).toEqual(
-    corpus.map((file) => `test/corpus/${file}`).sort(),
+    ['test/README.md', ...corpus.map((file) => `test/corpus/${file}`)].sort(),
   );
   expect(files.filter((file) => /\.ts$/.test(file) && !/^(dist|examples)\//.test(file))).toEqual([]);
   const namesIn = (folder: string): string[] =>
