@@ -66,6 +66,8 @@ CASE(semaphores_wake_their_waiters) {
   SHOW(change(1, 1, 0));
   SHOW(join(for_zero));
   kill(child, SIGKILL);
+  // pthread_kill briefly blocks all signals. A SIGCHLD at that moment would interrupt another waiter.
+  waitpid(child, NULL, 0);
   SHOW(join(first));
   handle(SIGUSR1, SA_RESTART);
   pthread_kill(second, SIGUSR1);
