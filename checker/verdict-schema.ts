@@ -187,6 +187,8 @@ const coverageSchema = z.object({
   independentNodes: z.boolean().exactOptional(),
   /** Whether the nodes had nothing to say to each other. Present only if Ordeal carries all their messages. */
   peersSilent: z.boolean().exactOptional(),
+  /** The store promised that a healthy majority serves. */
+  majorityServes: z.boolean().exactOptional(),
   /** The nodes through which no operation of the main phase succeeded. */
   silentNodes: list(z.string()).exactOptional(),
   /** Whether a read through one node showed a write through another. Absent if the operations cannot tell. */

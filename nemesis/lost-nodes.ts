@@ -31,6 +31,10 @@ export class LostNodes {
     this.#roles = roles;
   }
 
+  get isChanging(): boolean {
+    return this.#isChanging;
+  }
+
   /** Starts a membership change; false if one is already running. */
   tryBeginChange(): boolean {
     if (this.#isChanging) return false;

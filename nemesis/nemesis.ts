@@ -10,6 +10,7 @@
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
+import { crashPointOf } from './crash-point.ts';
 import type { ActiveFault, Fault, NemesisContext } from './fault.ts';
 import { createClockRateReset } from './faults/clock.ts';
 import { blocksLinks, stopsNodes } from './lookup.ts';
@@ -18,7 +19,7 @@ import { FAULTS } from './registry.ts';
 import { mustReproduce } from './rerun/differences.ts';
 import { currentLeaders, RerunTargeting } from './rerun/targeting.ts';
 import { type LastWriteTimes, waitForFailover } from './scheduling/failover.ts';
-import { type OutageWatch, RoundPlayer } from './scheduling/round-player.ts';
+import { RoundPlayer } from './scheduling/round-player.ts';
 import { isRoundStep, type ScheduledFault } from './scheduling/schedule.ts';
 import { ServiceWait } from './scheduling/service-wait.ts';
 import { aimPairedFault } from './targets/paired.ts';
@@ -40,8 +41,8 @@ export interface NemesisObserver {
   aim?(index: number): ScheduledFault | undefined;
   /** How many changes the system has acknowledged. */
   countWrites?(): number;
-  /** Consulted between rounds. */
-  readonly outageWatch?: OutageWatch | undefined;
+  /** Whether the store fails to serve although it must. A wait for service or for a failover then outlasts its limit. */
+  isInOutage?(): boolean;
 }
 
 export interface Nemesis {
@@ -55,6 +56,10 @@ export interface Nemesis {
   postponedNs(): number;
   /** Whether a fault has yet to finish that a rerun must reproduce, or for which the trial waits. */
   hasRequiredFaultsLeft(): boolean;
+  /** Null while a fault begins or heals. One that waits for its crash point has not begun. */
+  faultsInForce(): readonly FaultRecord[] | null;
+  /** Leaves all faults as they are, until `healAll`. */
+  freeze(): void;
   /** Stops starting faults, heals the active ones, restores every node and link, then calls `done`. */
   healAll(done: () => void): void;
 }
@@ -82,6 +87,11 @@ export function startNemesis(
   const activeFaults = new Map<number, { record: FaultRecord; fault: ActiveFault }>();
   /** The number of fault starts and heals still in progress. */
   let pendingSteps = 0;
+  /** Those of them that only wait for a crash point. */
+  let armedSteps = 0;
+  let isFrozen = false;
+  let hasEnded = false;
+  let isHeldByOutage = false;
   /** Set by `healAll`, and called once no step is pending. */
   let onStopped: (() => void) | null = null;
   const cancels: (() => void)[] = [];
@@ -124,9 +134,18 @@ export function startNemesis(
     }
   };
 
+  const isInOutage = (): boolean => observer.isInOutage?.() ?? false;
+
+  /** The next step may cure a store that is stuck, and so hide that. */
+  const afterOutage = (step: () => void): void => {
+    isHeldByOutage = isInOutage();
+    if (isHeldByOutage) cancels.push(world.clock.after(RETRY_NS, () => afterOutage(step)));
+    else step();
+  };
+
   const healFault = (index: number): void => {
     const running = activeFaults.get(index);
-    if (running === undefined) return;
+    if (running === undefined || isFrozen) return;
     activeFaults.delete(index);
     observer.healing?.(index);
     pendingSteps++;
@@ -140,7 +159,7 @@ export function startNemesis(
   /** A fault without a target retries for a while, then is recorded as having had no effect. */
   const beginFault = (planned: ScheduledFault, index: number, firstTriedAt = world.clock.now()): void => {
     const definition = faults.get(planned.kind);
-    if (onStopped !== null || definition === undefined) return;
+    if (onStopped !== null || isFrozen || definition === undefined) return;
     if (planned.until !== undefined) {
       const lingers = planned.lingerNs !== undefined;
       holdingIndex = index;
@@ -156,7 +175,11 @@ export function startNemesis(
     pendingSteps++;
     const startedAt = world.clock.now();
     const leaders = currentLeaders(context);
+    const withSites = observer.aim?.(index) ?? planned;
+    const isArmed = world.crashPoints !== undefined && crashPointOf(withSites) !== undefined;
+    if (isArmed) armedSteps++;
     const onBegun = (fault: ActiveFault | null, params: Json): void => {
+      if (isArmed) armedSteps--;
       const base = { index, kind: definition.kind ?? planned.kind, startedAt, params };
       const triedNs = world.clock.now() - firstTriedAt;
       if (fault === null && triedNs < Math.max(TARGET_WAIT_NS, planned.durationNs) && onStopped === null) {
@@ -180,7 +203,6 @@ export function startNemesis(
       }
       stepDone();
     };
-    const withSites = observer.aim?.(index) ?? planned;
     const { asked, pinned } = isRoundStep(planned)
       ? roundTargeting.aim(withSites, index)
       : aimPairedFault(context, withSites, firstTargets.get(index - 1));
@@ -200,13 +222,12 @@ export function startNemesis(
 
   const healAfterFailover = (index: number, { targets }: ActiveFault, limitNs: number): void => {
     const { withoutStatusNs = BRIEF_FAILOVER_WAIT_NS, lingerNs } = schedule[index] as ScheduledFault;
-    const endWait = (): void => {
-      if (lingerNs === undefined) healFault(index);
-      else {
+    const endWait = (): void =>
+      afterOutage(() => {
+        if (lingerNs === undefined) return healFault(index);
         cancels.push(world.clock.after(lingerNs, () => healFault(index)));
         releaseSchedule(index);
-      }
-    };
+      });
     const ended = (failedOver: boolean): void => {
       failoverWait.isBrief = !failedOver && !failoverWait.isBrief;
       endWait();
@@ -244,7 +265,8 @@ export function startNemesis(
       beginAfterBurst(planned, index);
       if (planned.until === undefined) scheduleFrom(index + 1, planned.at);
     };
-    cancels.push(serviceWait.wait(dueAt, planned.awaitServiceNs ?? 0, () => finishedCount === index, onServing));
+    const isHealed = (): boolean => finishedCount === index;
+    cancels.push(serviceWait.wait(dueAt, planned.awaitServiceNs ?? 0, isHealed, () => afterOutage(onServing)));
   };
 
   const finishEntry = (index: number): void => {
@@ -270,7 +292,7 @@ export function startNemesis(
         heal: healFault,
         rush: (index, rushNs) => observer.rush?.(index, rushNs),
         countWrites: () => observer.countWrites?.() ?? 0,
-        outageWatch: observer.outageWatch,
+        isInOutage,
         listAwayNodes,
         lastWriteTimes,
       })
@@ -282,10 +304,18 @@ export function startNemesis(
     rerunTargeting,
     heldNs,
     postponedNs: () => rounds?.postponedNs() ?? postponedNs(),
-    hasRequiredFaultsLeft: () => requiredFaults.size > 0,
+    hasRequiredFaultsLeft: () => requiredFaults.size > 0 || isHeldByOutage,
     active: () => [...activeFaults.values()].map(({ fault }) => fault.summary),
+    faultsInForce: () =>
+      hasEnded || pendingSteps > armedSteps ? null : [...activeFaults.values()].map(({ record }) => record),
+    freeze() {
+      for (const cancel of cancels.splice(0)) cancel();
+      isFrozen = true;
+    },
     healAll(done) {
       for (const cancel of cancels) cancel();
+      isFrozen = false;
+      hasEnded = true;
       pendingSteps++;
       onStopped = () => restoreCluster(context, done);
       // A wait for a crash site may have minutes left.

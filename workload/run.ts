@@ -10,6 +10,7 @@ import type { OperationTraits } from '../history/declarations/declaration.ts';
 import {
   declaresRole,
   isCompareAndSet,
+  isDelete,
   isReadOnlyOperation,
   reportsFoundValue,
 } from '../history/declarations/questions.ts';
@@ -236,6 +237,7 @@ export class WorkloadRun {
    */
   drawProbe(client: number, count: number, kind: string): Invocation {
     const key = (): string => (this.#keyForProbes ??= this.#keys.allocateExtraKey());
+    if (this.deletes && isDelete({ f: kind }) && !this.kinds().changes.includes(kind)) return buildDelete(key());
     const freeCount = this.#scriptedNumbers.has(count) ? count + SCRIPT_NUMBER_LIMIT : count;
     const turn = { ...this.#createTurn(client, count), key, count: freeCount };
     const search = (): Invocation | undefined => {

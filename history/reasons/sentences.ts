@@ -190,6 +190,8 @@ export const SENTENCES = {
     `the client program (${program}) wrote ${name}: ${line}`,
   'client-crashed': ({ program, cause }: StringFields<'program' | 'cause'>) =>
     `the client program (${program}) keeps exiting (${cause}); it must catch errors, and answer "unknown"`,
+  'client-exited': ({ times }: NumberFields<'times'>) =>
+    `the client program exited ${times === 1 ? 'once' : `${times} times`}, and was restarted (\`ordeal logs\` has its output); it must catch errors, and answer "unknown"`,
   'client-silent': ({ program }: StringFields<'program'>) =>
     `the client program (${program}) left requests unanswered after the faults were healed, although the nodes are up. If it waits for the store, let it answer "unknown" after a few seconds`,
 
@@ -206,8 +208,14 @@ export const SENTENCES = {
   'contradiction-untrusted': () =>
     'the recorded answers also contradict each other, but the test itself may have caused that: run it again',
   interrupted: () => 'the trial was interrupted before its end',
-  'stopped-in-outage': () =>
-    'the trial stopped early, because the store or a node took no change for most of --recovery-time; it did recover afterwards',
+  'outage-unconfirmed': ({ seconds }: NumberFields<'seconds'>) =>
+    `the clients' calls failed for over ${seconds} s while the store had to serve, but probes with a longer timeout and a new key ` +
+    'then succeeded. If the store may be that slow, raise --recovery-time',
+  'majority-unproved': ({ failure }: StringFields<'failure'>) =>
+    `${failure}. They should have been a healthy majority, but a hook of the running cluster may have hit them too: try it by hand`,
+  'commit-suspect': ({ clue }: StringFields<'clue'>) =>
+    `a leader broke Raft's rules for commits, unseen by clients: ${clue}. ` +
+    'With --set raft=true that is a violation; if the node is no Raft, use --set raft=false',
   'ended-early': () => 'the trial was ended before its time',
   'recovery-refused': ({ failure }: StringFields<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,

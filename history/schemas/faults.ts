@@ -127,6 +127,8 @@ export const faultEvidenceSchema = someOf({
   mayHaveHit: names,
   /** Such as "n1>n2". */
   blockedLinks: names,
+  /** Whether the store carried out a change of members. */
+  accepted: z.boolean(),
   // Counts of messages.
   dropped: z.number(),
   held: z.number(),

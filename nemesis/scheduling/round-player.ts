@@ -13,27 +13,14 @@ import type { LastWriteTimes } from './failover.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { ServiceWait } from './service-wait.ts';
 
-export interface OutageTimes {
-  readonly healedAt: number;
-  readonly watchedSince: number;
-}
-
-export interface OutageWatch {
-  /** How long the system may take to recover from a round. */
-  readonly limitNs: number;
-  isInOutage(times: OutageTimes): boolean;
-  /** Ends the phase with faults. */
-  stopFaults(): void;
-}
-
 export interface RoundControls {
-  readonly outageWatch: OutageWatch | undefined;
   readonly lastWriteTimes: LastWriteTimes;
   /** Must lead to a call of `onBegun`, or of `onFinished` if the fault finds no target. */
   begin(planned: ScheduledFault, index: number): void;
   heal(index: number): void;
   rush(index: number, rushNs: number): void;
   countWrites(): number;
+  isInOutage(): boolean;
   /** The nodes that are stopped or cut off. */
   listAwayNodes(): readonly NodeId[];
 }
@@ -44,6 +31,8 @@ interface ScheduleEvent {
   readonly planned: ScheduledFault;
   readonly isHeal: boolean;
 }
+
+type FaultState = 'beginning' | 'active' | 'healing';
 
 /** Starts to wait, and returns a function that cancels the wait. */
 type Wait = (done: () => void) => () => void;
@@ -59,11 +48,10 @@ export class RoundPlayer {
   readonly #serviceWait: ServiceWait;
   readonly #startedAt: number;
   /** The faults that are under way, by their index. */
-  readonly #states = new Map<number, 'beginning' | 'active' | 'healing'>();
+  readonly #states = new Map<number, FaultState>();
   /** The time of the schedule's next or current event. */
   #position = 0;
   #postponedNs = 0;
-  #lastHealedAt = 0;
   #onStateChanged = (): void => {};
 
   constructor(clock: Clock, schedule: readonly ScheduledFault[], controls: RoundControls) {
@@ -98,7 +86,6 @@ export class RoundPlayer {
 
   onFinished(index: number): void {
     this.#states.delete(index);
-    this.#lastHealedAt = this.#clock.now();
     this.#onStateChanged();
   }
 
@@ -127,7 +114,7 @@ export class RoundPlayer {
     if (awaitServiceNs !== undefined) {
       const dueAt = this.#clock.now();
       yield (done) => this.#serviceWait.wait(dueAt, awaitServiceNs, () => !this.#hasFault('healing'), done);
-      yield* this.#awaitRecovery(dueAt);
+      yield* this.#awaitEndOfOutage();
     }
     if (rushNs !== undefined) {
       this.#controls.rush(index, rushNs);
@@ -137,16 +124,9 @@ export class RoundPlayer {
     this.#controls.begin(planned, index);
   }
 
-  /** The next round may restart a node that is stuck, and so hide that. It never begins unless the outage ends. */
-  *#awaitRecovery(dueAt: number): Generator<Wait> {
-    const { outageWatch } = this.#controls;
-    if (outageWatch === undefined || this.#states.size > 0) return;
-    const deadline = Math.max(dueAt, this.#lastHealedAt) + outageWatch.limitNs;
-    const times = { healedAt: this.#lastHealedAt, watchedSince: this.#clock.now() };
-    while (outageWatch.isInOutage(times))
-      yield this.#clock.now() < deadline
-        ? this.#sleep(POLL_INTERVAL_NS)
-        : () => this.#clock.after(0, () => outageWatch.stopFaults());
+  /** The next step may cure a store that is stuck, and so hide that. It never comes unless the outage ends. */
+  *#awaitEndOfOutage(): Generator<Wait> {
+    while (this.#controls.isInOutage()) yield this.#sleep(POLL_INTERVAL_NS);
   }
 
   #heal({ index }: ScheduleEvent): void {
@@ -166,11 +146,14 @@ export class RoundPlayer {
     while (this.#hasFault('healing') && clock.now() < deadline) yield this.#sleep(POLL_INTERVAL_NS);
     const since = clock.now();
     while (!this.#hasServedSince(since) && clock.now() < deadline) yield this.#sleep(POLL_INTERVAL_NS);
+    if (!this.#hasServedSince(since)) yield* this.#awaitEndOfOutage();
     while (countWrites() < writesWanted && this.#hasServedSince(clock.now() - WRITING_NS) && clock.now() < deadline) {
       rush(index, WRITING_NS);
       yield this.#sleep(WRITING_NS);
     }
     rush(index, 0);
+    // A majority must serve reads, too. Without faults, the next step may be meant to hit a node that still catches up.
+    if (this.#hasFault('active')) yield* this.#awaitEndOfOutage();
   }
 
   #hasServedSince(since: number): boolean {
@@ -178,7 +161,7 @@ export class RoundPlayer {
     return [...this.#controls.lastWriteTimes].some(([node, at]) => at >= since && !away.includes(node));
   }
 
-  #hasFault(state: 'beginning' | 'healing'): boolean {
+  #hasFault(state: FaultState): boolean {
     return [...this.#states.values()].includes(state);
   }
 

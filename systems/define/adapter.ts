@@ -153,7 +153,7 @@ export async function startAdapter<World extends NodeControl>(
       connectingProvesService: false,
       version: version === undefined ? undefined : String(version).trim(),
       locateClientMethod: (operation) => program?.name ?? locateFunction(operation, firstClient),
-      clientRestarts: program && (() => program.restarts),
+      clientRestarts: program && (() => ({ restarts: program.restarts, crashes: program.crashes })),
       examine: (ids, done) =>
         void outageCheck.examine(ids).then((diagnosis) => {
           if ('mistake' in diagnosis) reportFailure(diagnosis.mistake);

@@ -69,6 +69,7 @@ const systemOrNodeFields = {
   nodes: z.number().int().min(1).max(9).optional(),
   options: z.record(z.string(), option).optional(),
   raft: z.boolean().optional(),
+  majorityServes: z.boolean().optional(),
   holdMs: z.union([holdTimeSchema, functionSchema], 'must be a number of milliseconds').optional(),
 };
 

@@ -151,6 +151,11 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    */
   readonly raft?: boolean;
   /**
+   * True if a healthy majority must serve within `recoveryMs` while the other nodes are down or cut off. Default: true
+   * with `raft: true`.
+   */
+  readonly majorityServes?: boolean;
+  /**
    * What an administrator can ask of the store, for the faults that need it. Each function must throw if it is
    * refused. It mostly gets the leader, but any node may be asked to compact or to change the members.
    */

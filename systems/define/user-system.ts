@@ -93,6 +93,7 @@ export function toTrialSystem(system: AnySystem, folder: string, file?: string, 
       const { rangeSnapshots } = system;
       const guarantees = {
         isolation: system.isolation?.(options),
+        majorityServes: system.majorityServes ?? system.raft,
         rangeSnapshots: typeof rangeSnapshots === 'function' ? rangeSnapshots(options) : rangeSnapshots,
       };
       return { ...configured, failoverMs, guarantees, existingCluster };

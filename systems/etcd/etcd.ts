@@ -40,6 +40,7 @@ export const etcd = defineSystem<typeof options>({
   },
   unsupportedFaults: { clock: 'the shift does not reach Go programs', lossy: 'its nodes use only TCP' },
   failoverMs: 1000,
+  majorityServes: true,
   rangeSnapshots: true,
   holdMs: (values) => 1000 * Math.ceil(values['lease-seconds']),
   ports: ['client', 'peer'],

@@ -68,6 +68,7 @@ export const raft: TrialSystem = {
   operations: RAFT_OPERATIONS,
   guarantees: {
     rangeSnapshots: true,
+    majorityServes: true,
     driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined),
   },
   selfTest: {

@@ -76,9 +76,10 @@ export class Clients {
   readonly changedKeys = new Set<string | null>();
   /** For each node, when the latest change that it acknowledged was invoked. */
   readonly changedAt = new Map<NodeId, number>();
-  /** For each node, when a call last succeeded, and when one last did not. */
-  readonly servedAt = new Map<NodeId, number>();
-  readonly failedAt = new Map<NodeId, number>();
+  /** For each client method, how many calls have failed since the last one that was answered. */
+  readonly failuresInARow = new Map<string, number>();
+  /** Sees each answer, before the client reconnects. */
+  onAnswer: ((client: TrialClient, call: Invocation, invokedAt: number, answer: ClientAnswer) => void) | undefined;
   /** How many changes were acknowledged. */
   changeCount = 0;
   /** How many operations were recorded. */
@@ -197,8 +198,9 @@ export class Clients {
       this.#leaseHolders?.onAnswer(client.connection, invocation, completion);
       if (workload.traits.followsFeed && isWatch(invocation))
         client.openWatch = outcome === 'ok' && isWatchAnswer(result) ? continueWatch(invocation, result) : undefined;
+      this.onAnswer?.(client, invocation, invokedAt, answer);
       if (outcome === 'info') this.reconnect(client);
-      (outcome === 'ok' ? this.servedAt : this.failedAt).set(answer.node, client.completedAt);
+      this.failuresInARow.set(f, answer.outcome === 'ok' ? 0 : 1 + (this.failuresInARow.get(f) ?? 0));
       if (outcome === 'ok' && !isReadOnlyOperation(invocation)) {
         for (const changed of keysOf(invocation)) this.changedKeys.add(changed);
         this.changeCount++;

@@ -17,9 +17,8 @@ import type { SeenSites } from '../../history/schemas/seen-sites.ts';
 import { MS } from '../../history/time-units.ts';
 import type { CrashSiteResult } from '../../nemesis/crash-sites/chooser.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
-import type { OutageWatch } from '../../nemesis/scheduling/round-player.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
-import type { ElectionTiming, RunningSystem } from '../../systems/running-system.ts';
+import type { ClientRestarts, ElectionTiming, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
 import type { FaultHook, NodeId } from '../../world/world.ts';
@@ -36,16 +35,18 @@ import { FinalFaults } from './final-faults.ts';
 import { type FinalReads, foundEverything, runFinalReads } from './final-reads.ts';
 import { runFinalWatches } from './final-watches.ts';
 import { MainPhase } from './main-phase.ts';
-import { isInOutage } from './outage-watch.ts';
+import { type Outage, OutageClock } from './outages/outage-clock.ts';
 import { buildPreflightMismatch, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
 import {
   awaitLateReplies,
   awaitOtherRoles,
   awaitRecovery,
   awaitSteadyNodes,
+  confirmOutage,
   hasRivalLeaders,
   type RecoveryOutage,
   recoverByConnecting,
+  retryFailingMethods,
   writeUsedKeys,
 } from './recovery.ts';
 import { findObstacleInSpec, type RenewalObstacle } from './renewals/try-renewal.ts';
@@ -126,10 +127,15 @@ export interface DriveResult {
   readonly stalledShare?: number;
   /** No node ever sent a message to another. */
   readonly peersSilent?: boolean;
-  readonly clientRestarts?: number | undefined;
+  readonly clientRestarts?: ClientRestarts | undefined;
   readonly elections?: ElectionTiming | undefined;
-  /** Why the main phase ended before its time. The later phases ran as usual. */
+  /**
+   * Why the main phase ended before its time. With 'outage', the clients' calls had failed for the whole recovery time.
+   * Unless probes failed too, the later phases ran as usual.
+   */
   readonly stoppedEarly?: 'contradiction' | 'outage';
+  /** The probes of that outage were served, and the clients' calls had only been refused, as their workload allows. */
+  readonly wereRefusalsLawful?: boolean;
   readonly shaped?: ShapeFindings;
   /** The trial was aborted, so missing results prove nothing. */
   readonly abandoned: boolean;
@@ -137,6 +143,7 @@ export interface DriveResult {
 
 export class Driver {
   onPreflightError: ((error: string) => void) | undefined;
+  readonly outageClock: OutageClock;
   readonly #trial: TrialContext;
   readonly #mainPhase: MainPhase;
   readonly #onFinished: (result: DriveResult) => void;
@@ -146,7 +153,8 @@ export class Driver {
   #bulk: BulkKeys | undefined;
   #sentBefore = 0;
   #isSharded = false;
-  #outageBeganAt = Infinity;
+  /** The outage that ended the main phase, or was under way at its end. */
+  #lastOutage: Outage | null = null;
   #phase: Phase = 'starting';
 
   constructor(
@@ -161,6 +169,17 @@ export class Driver {
     const parts = { spec, system, recorder, workload: new WorkloadRun(workload, parameters, system.operations) };
     this.#trial = { ...parts, clients: new Clients(parts) };
     this.#mainPhase = new MainPhase(this.#trial);
+    this.outageClock = new OutageClock(this.#trial, {
+      lostNodes: this.#mainPhase.lostNodes,
+      faultsInForce: () => this.#mainPhase.nemesis?.faultsInForce() ?? null,
+      members: () => this.#currentMembers(),
+      servingBeforeFaults: () => this.#result.servingNodeCounts,
+      onOverdue: (outage) => {
+        this.#lastOutage = outage;
+        this.#mainPhase.nemesis?.freeze();
+        this.stop('outage');
+      },
+    });
     this.#onFinished = onFinished;
     this.#stopBackgroundFaults = stopBackgroundFaults;
     const times = { mainBeganAt: 0, mainEndedAt: 0, healedAt: 0, recoveredAfterNs: null };
@@ -186,13 +205,6 @@ export class Driver {
   stop(cause?: DriveResult['stoppedEarly']): void {
     if (cause !== undefined) this.#result.stoppedEarly = cause;
     this.#mainPhase.stop();
-  }
-
-  /** Ends the main phase of a store that has not served since `beganAt`, although no fault was active. */
-  stopInOutage(beganAt: number): void {
-    // A system with this step is not healed before it has run.
-    if (!systemOf(this.#trial.spec).hasAfterHealing) this.#outageBeganAt = beganAt;
-    this.stop('outage');
   }
 
   /** From now on, each client waits this long after each of its turns in the main phase. */
@@ -262,24 +274,26 @@ export class Driver {
     result.firstMainIndex = clients.invoked;
     result.mainBeganAt = clock.now();
     // If simulated background faults were too harsh for the start, go on to see whether the system serves without them.
-    if (!result.neverServed) yield* this.#mainPhase.run(this.#createOutageWatch());
+    if (!result.neverServed) yield* this.#mainPhase.run(this.outageClock);
     result.mainEndedAt = clock.now();
 
     this.#phase = 'healing';
+    if (result.stoppedEarly === 'outage') yield* this.#confirmOutage();
+    else this.#lastOutage = this.outageClock.findOutage();
     this.#stopBackgroundFaults();
     if (this.#mainPhase.nemesis !== null) yield* awaitCallback(this.#mainPhase.nemesis.healAll);
     if (system.afterHealing !== undefined && !result.abandoned) yield* awaitCallback(system.afterHealing);
     result.healedAt = clock.now();
     yield* clients.awaitIdle();
     this.#countTraffic(false);
-    if (!result.abandoned && !spec.idle) yield* this.#recoverAndRead();
+    const hasFailed = result.outage !== undefined || result.clientMismatch !== undefined;
+    if (!result.abandoned && !spec.idle && !hasFailed) yield* this.#recoverAndRead();
     const unavailableNodes = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#currentMembers());
-    if (unavailableNodes && system.examine)
-      result.nodeDiagnostics = yield* awaitCallback((done) => system.examine?.(unavailableNodes, done));
+    if (unavailableNodes) yield* this.#examine(unavailableNodes);
     if (unavailableNodes) result.unfinishedChange = system.operator.unfinishedChange?.() ?? null;
     // An existing cluster gets its faults from the user's hooks. The witness observes whether they really worked.
     const { witness } = system.world;
-    if (unavailableNodes && witness)
+    if (unavailableNodes && witness && !result.outage?.majority)
       result.unhealedHook = yield* awaitCallback((done) => witness.findUnrecoveredHook(done));
   }
 
@@ -295,15 +309,25 @@ export class Driver {
     });
   }
 
-  /** A system with `afterHealing` need not recover before that has run. */
-  #createOutageWatch(): OutageWatch | undefined {
-    const { spec } = this.#trial;
-    if (systemOf(spec).hasAfterHealing) return undefined;
-    return {
-      limitNs: spec.recoveryMs * MS,
-      isInOutage: (times) => isInOutage(this.#trial, this.#currentMembers(), this.#result.servingNodeCounts, times),
-      stopFaults: () => this.stop('outage'),
-    };
+  /** Probes before anything is healed. A crash that was waiting for its site may strike meanwhile, and spoil that. */
+  *#confirmOutage(): Coroutine {
+    const { faultChanges } = this.outageClock;
+    const { servingNodeCounts = null } = this.#result;
+    const members = () => this.#currentMembers();
+    const outage = yield* confirmOutage(this.#trial, members, servingNodeCounts, this.#lastOutage as Outage);
+    const { mayRefuse, traits } = this.#trial.workload;
+    if (outage === null && (mayRefuse || traits.hasOwnRules))
+      this.#result.wereRefusalsLawful = this.#lastOutage?.hasOnlyRefusals === true;
+    this.#lastOutage = null;
+    if (outage === null || faultChanges !== this.outageClock.faultChanges) return;
+    this.#recordOutage(outage);
+    if (this.#result.outage !== undefined) yield* this.#examine(outage.nodes);
+  }
+
+  /** Asks once whether a mistake in the system file explains why these nodes do not serve. */
+  *#examine(nodes: readonly NodeId[]): Coroutine {
+    const { examine } = this.#trial.system;
+    if (examine !== undefined) this.#result.nodeDiagnostics ??= yield* awaitCallback((done) => examine(nodes, done));
   }
 
   #countTraffic(withFinalReads: boolean): void {
@@ -339,7 +363,8 @@ export class Driver {
     // A workload's own rules may forbid writing a key again.
     const mayWriteAgain = !workload.traits.hasOwnRules && !workload.mayRefuse;
     const usedKeys = mayWriteAgain ? [...clients.changedKeys].filter((key) => !workload.writeOnceKeys.has(key)) : [];
-    if (!(yield* this.#recover())) return;
+    const since = this.#lastOutage?.majority === null ? this.#lastOutage.since : undefined;
+    if (!(yield* this.#recover(since))) return;
     yield* awaitLateReplies(this.#trial);
 
     this.#phase = 'final reads';
@@ -357,22 +382,26 @@ export class Driver {
     const writeOutage = yield* workload.agreesInMs !== null
       ? this.#probeWith(workload.unconditionalKinds())
       : writeUsedKeys(this.#trial, () => this.#currentMembers(), usedKeys);
-    // A node may have noticed the last fault only now.
-    const finalOutage = writeOutage ?? (yield* awaitSteadyNodes(this.#trial, this.#intactNodes()));
+    const finalOutage =
+      writeOutage ??
+      (yield* retryFailingMethods(this.#trial, () => this.#currentMembers(), usedKeys)) ??
+      // A node may have noticed the last fault only now.
+      (yield* awaitSteadyNodes(this.#trial, this.#intactNodes()));
     if (finalOutage !== null) this.#recordOutage(finalOutage);
   }
 
-  /** Waits until the system serves again. False if it does not. */
-  *#recover(): Coroutine<boolean> {
+  /** Waits until the system serves again. False if it does not. An outage that began earlier gets no new time. */
+  *#recover(outageSince?: number): Coroutine<boolean> {
     const { system, workload } = this.#trial;
+    const since = outageSince ?? this.outageClock.findUnfinishedRestart() ?? system.world.clock.now();
     const outage =
       (yield* awaitSteadyNodes(this.#trial, this.#intactNodes())) ??
-      (yield* awaitOtherRoles(this.#trial, this.#intactNodes())) ??
+      (yield* awaitOtherRoles(this.#trial, this.#intactNodes(), since)) ??
       (yield* this.#provesByConnecting()
         ? recoverByConnecting(this.#trial)
         : this.#probeWith(
             workload.agreesInMs === null ? workload.unconditionalKinds() : workload.kinds().reads,
-            this.#outageBeganAt,
+            since,
           ));
     if (outage === null) this.#result.recoveredAfterNs ??= system.world.clock.now() - this.#result.healedAt;
     else this.#recordOutage(outage);
@@ -382,22 +411,24 @@ export class Driver {
   /** Runs the final reads, and repeats them after each final fault. */
   *#readReplicas(): Coroutine {
     const result = this.#result;
-    const faults = new FinalFaults(this.#trial, this.#mainPhase);
+    const faults = new FinalFaults(this.#trial, this.#mainPhase, this.outageClock);
     const asksEachNode = examinesReplicas(this.#trial) && !faults.restarts;
     result.finalReads = yield* this.#runFinalReads(asksEachNode);
     if (faults.restarts) yield* this.#readAgainAfter(faults.restartAll());
     const [leader, alsoServing] = result.finalReads.servingNodes ?? [];
-    if (!faults.changesLeader || leader === undefined || alsoServing !== undefined) return;
+    if (!faults.changesLeader || result.recoveredAfterNs === null || leader === undefined || alsoServing !== undefined)
+      return;
     const others = this.#currentMembers().filter((node) => node !== leader);
     if (others.length > 0) yield* this.#readAgainAfter(faults.replaceLeader(leader, others));
   }
 
   /** Does nothing if the trial has already failed: a restart could bring back the data that it found missing. */
-  *#readAgainAfter(fault: Coroutine): Coroutine {
+  *#readAgainAfter(fault: Coroutine<RecoveryOutage | null>): Coroutine {
     const { system, clients } = this.#trial;
     const result = this.#result;
     if (result.stoppedEarly || result.finalReads === undefined || !foundEverything(result.finalReads)) return;
-    yield* fault;
+    const outage = yield* fault;
+    if (outage !== null) return this.#recordOutage(outage);
     if (system.afterHealing !== undefined) yield* awaitCallback(system.afterHealing);
     result.finalFaultEndedAt = system.world.clock.now();
     for (const client of clients.all) clients.reconnect(client);
@@ -406,20 +437,14 @@ export class Driver {
 
   #runFinalReads(asksEachNode: boolean): Coroutine<FinalReads> {
     const nodes = this.#currentMembers();
-    if (this.#trial.workload.traits.followsFeed) return runFinalWatches(this.#trial, nodes);
-    return runFinalReads(this.#trial, nodes, asksEachNode);
+    const { servingNodeCounts } = this.#result;
+    if (this.#trial.workload.traits.followsFeed) return runFinalWatches(this.#trial, nodes, servingNodeCounts);
+    return runFinalReads(this.#trial, nodes, asksEachNode, servingNodeCounts);
   }
 
-  #probeWith(kinds: readonly string[], outageBeganAt = Infinity): Coroutine<RecoveryOutage | null> {
+  #probeWith(kinds: readonly string[], since = this.#trial.system.world.clock.now()): Coroutine<RecoveryOutage | null> {
     const { servingNodeCounts = null } = this.#result;
-    return awaitRecovery(
-      this.#trial,
-      () => this.#currentMembers(),
-      kinds,
-      servingNodeCounts,
-      this.#isSharded,
-      outageBeganAt,
-    );
+    return awaitRecovery(this.#trial, () => this.#currentMembers(), kinds, servingNodeCounts, this.#isSharded, since);
   }
 
   /** Where the system's invariants watch each node, one new connection is proof enough. */

@@ -6,6 +6,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
 import type { ActiveFault, Fault, FaultEffect } from '../../nemesis/fault.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { crashesOnly, findBuiltInFault } from '../../nemesis/lookup.ts';
@@ -19,7 +20,9 @@ import { isWorthFinalFaults } from '../spec/final-faults.ts';
 import { faultsOf, whyNotOnSystem } from '../spec/system-faults.ts';
 import type { TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
+import type { OutageClock } from './outages/outage-clock.ts';
 import { findServingNodes, type ProbeSurvey, probeNodes } from './probe.ts';
+import { confirmOutage, type RecoveryOutage } from './recovery.ts';
 import { examinesReplicas } from './replica-reads.ts';
 
 const DOWNTIME_NS = 100 * MS;
@@ -34,14 +37,19 @@ interface EarlierFaults {
   readonly healTimes: Map<number, number>;
 }
 
+/** What happens while the nodes are down. It may find that the others did not serve. */
+type Downtime = (kill: FaultRecord) => Coroutine<RecoveryOutage | null>;
+
 export class FinalFaults {
   readonly #trial: TrialContext;
   readonly #earlier: EarlierFaults;
+  readonly #outageClock: OutageClock;
   /** Undefined if the trial gets no final faults. */
   readonly #kill: Fault | undefined;
   #nextIndex: number;
 
-  constructor(trial: TrialContext, earlier: EarlierFaults) {
+  constructor(trial: TrialContext, earlier: EarlierFaults, outageClock: OutageClock) {
+    this.#outageClock = outageClock;
     this.#trial = trial;
     this.#earlier = earlier;
     this.#nextIndex = earlier.nextFaultIndex;
@@ -60,30 +68,36 @@ export class FinalFaults {
     return this.#kill !== undefined && spec.examineReplicas?.failover === true && systemOf(spec).failoverMs !== 0;
   }
 
-  restartAll(): Coroutine {
+  restartAll(): Coroutine<RecoveryOutage | null> {
     const { nodes, clock } = this.#trial.system.world;
-    return this.#killDuring({ target: 'all', order: [...nodes] }, sleep(clock, DOWNTIME_NS));
+    return this.#killDuring({ target: 'all', order: [...nodes] }, function* () {
+      yield* sleep(clock, DOWNTIME_NS);
+      return null;
+    });
   }
 
-  /** Keeps the leader down until one of the others serves reads. It is no violation if none does. */
-  replaceLeader(leader: NodeId, others: readonly NodeId[]): Coroutine {
-    return this.#killDuring({ target: 'one', order: [leader, ...others] }, this.#awaitReads(others));
+  /** Keeps the leader down until one of the others serves reads. They must, if the store promises that. */
+  replaceLeader(leader: NodeId, others: readonly NodeId[]): Coroutine<RecoveryOutage | null> {
+    return this.#killDuring({ target: 'one', order: [leader, ...others] }, (kill) => this.#awaitReads(others, kill));
   }
 
-  *#awaitReads(nodes: readonly NodeId[]): Coroutine {
+  *#awaitReads(nodes: readonly NodeId[], kill: FaultRecord): Coroutine<RecoveryOutage | null> {
     const { spec, system, workload } = this.#trial;
     const { clock } = system.world;
+    const since = clock.now();
     const failoverNs = (systemOf(spec).failoverMs ?? GUESSED_FAILOVER_MS) * MS;
-    const deadline = clock.now() + Math.min(FAILOVER_TIMES_MAX * failoverNs, spec.recoveryMs * MS);
+    const deadline = since + Math.min(FAILOVER_TIMES_MAX * failoverNs, spec.recoveryMs * MS);
     const [kind = ''] = workload.kinds().reads;
     const survey: ProbeSurvey = new Map();
     while (clock.now() < deadline && findServingNodes(survey, kind).length === 0) {
       yield* sleep(clock, failoverNs / 2);
       yield* probeNodes(this.#trial, nodes, [kind], survey);
     }
+    const majority = findServingNodes(survey, kind).length > 0 ? null : this.#outageClock.findMajority([kill]);
+    return majority && (yield* confirmOutage(this.#trial, () => nodes, null, { since, majority }));
   }
 
-  *#killDuring(params: FaultTarget, downtime: Coroutine): Coroutine {
+  *#killDuring(params: FaultTarget, downtime: Downtime): Coroutine<RecoveryOutage | null> {
     const { spec, system, recorder } = this.#trial;
     const { world, operator, ownFaults } = system;
     const { lostNodes, healTimes } = this.#earlier;
@@ -93,17 +107,21 @@ export class FinalFaults {
     const start = { kind: kill.name, startedAt: world.clock.now(), params };
     const leaders = currentLeaders(context);
     const fault = yield* awaitCallback<ActiveFault | null>((done) => kill.begin(context, params, done));
-    if (fault === null) return;
+    if (fault === null) return null;
     const index = this.#nextIndex++;
     const record = buildFaultRecord(
       { ...start, index },
       { ...fault, facts: { ...fault.facts, leaders, isFinal: true } },
     );
     recorder.fault(record);
-    yield* downtime;
+    const outage = yield* downtime(record);
     healTimes.set(index, world.clock.now());
+    this.#outageClock.onHealing();
     const effect = yield* awaitCallback<FaultEffect>((done) => fault.heal(done));
-    recorder.fault({ ...addEffect(record, fault, effect), endedAt: world.clock.now() });
+    const ended = { ...addEffect(record, fault, effect), endedAt: world.clock.now() };
+    recorder.fault(ended);
+    this.#outageClock.onFault(ended);
+    return outage;
   }
 }
 

@@ -8,8 +8,7 @@ import { isAbsence, mayStillPass } from '../../checker/absence.ts';
 import { judgeWellFormed } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { CONVERGENCE_WAIT_MS } from '../../checker/models/whole/convergence.ts';
-import { keysOf, rangeOf, touchesKey } from '../../history/declarations/keys-and-values.ts';
-import { isPoll } from '../../history/declarations/questions.ts';
+import { keysOf } from '../../history/declarations/keys-and-values.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -17,8 +16,10 @@ import { systemOf } from '../spec/definitions.ts';
 import { buildJudgeOptions, checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
+import type { ServingNodeCounts } from './preflight.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS } from './probe.ts';
-import { readThroughEachNode } from './replica-reads.ts';
+import { isPastEnd, mayHoldChange } from './read-demands.ts';
+import { canRepeatFinalReads, countRequiredNodes, readThroughEachNode, type UnreadableData } from './replica-reads.ts';
 
 export interface FinalReads {
   /** The index of the last round's first operation. */
@@ -26,8 +27,7 @@ export interface FinalReads {
   readonly keysRead: number;
   /** The nodes that answered, if each was asked for `examineReplicas`. */
   readonly servingNodes?: readonly NodeId[] | undefined;
-  /** The last try of a read of acknowledged data that never succeeded. */
-  readonly unreadable: AnsweredCall | null;
+  readonly unreadable: UnreadableData | null;
   /** How to judge the history. Null if the reads stopped before they could show a loss. */
   readonly judgeOptions: JudgeOptions | null;
 }
@@ -42,6 +42,7 @@ export function* runFinalReads(
   trial: TrialContext,
   nodes: readonly NodeId[],
   asksEachNode = false,
+  servingBeforeFaults?: ServingNodeCounts,
 ): Coroutine<FinalReads> {
   const { spec, system, workload, clients } = trial;
   const { clock } = system.world;
@@ -63,11 +64,19 @@ export function* runFinalReads(
     const lastRoundStart = clients.invoked;
     const isLast = clock.now() > reader.deadline;
     yield* reader.readEverything();
-    const [unreadable = null] = reader.unreadable.values();
-    const servingNodes =
-      asksEachNode && convergenceMs === null && unreadable === null
-        ? yield* readThroughEachNode(trial, nodes, reader.answeredBy)
+    const [failedEverywhere = null] = reader.unreadable.values();
+    // If a read had to turn to another node, the first may be a replica that has lost the ability to serve that key.
+    const isSuspect = ([read]: [Invocation, NodeId]): boolean =>
+      reader.movedReads.has(read) &&
+      countRequiredNodes(servingBeforeFaults, read, nodes) > 1 &&
+      canRepeatFinalReads(trial);
+    const repeated = asksEachNode ? reader.answeredBy : new Map([...reader.answeredBy].filter(isSuspect));
+    const replicaReads =
+      convergenceMs === null && failedEverywhere === null && repeated.size > 0
+        ? yield* readThroughEachNode(trial, nodes, repeated, servingBeforeFaults)
         : undefined;
+    const servingNodes = asksEachNode ? replicaReads?.servingNodes : undefined;
+    const unreadable = failedEverywhere ?? replicaReads?.unreadable ?? null;
     const buildResult = (judgeOptions: JudgeOptions | null): FinalReads => ({
       lastRoundStart,
       keysRead: reader.keysRead.size,
@@ -100,6 +109,8 @@ class FinalReader {
   readonly unreadable = new Map<NodeId | null, AnsweredCall>();
   /** The node that answered each read of the latest round. */
   readonly answeredBy = new Map<Invocation, NodeId>();
+  /** The reads that kept failing through one node, and were then answered through another. */
+  readonly movedReads = new Set<Invocation>();
   readonly deadline: number;
   readonly #trial: TrialContext;
   readonly #nodes: readonly NodeId[];
@@ -130,7 +141,7 @@ class FinalReader {
    * draining a queue or paging through a log. The workload then gives the next one, or 'behind' if the node lags.
    */
   *#readAll(client: TrialClient, pending: Iterable<Invocation>, node: NodeId | null): Coroutine {
-    const { system, workload, clients } = this.#trial;
+    const { system, workload } = this.#trial;
     const { clock } = system.world;
     const candidateNodes = node === null ? this.#nodes : [node];
     let { deadline } = this;
@@ -138,21 +149,22 @@ class FinalReader {
       let invocation = first;
       let timesBehind = 0;
       const keys = keysOf(invocation);
-      // A failed read counts against the store only if the key may hold acknowledged data.
-      const isNeeded = !workload.mayRefuse && mayHoldChange(invocation, clients.changedKeys);
+      const isNeeded = mayHoldChange(this.#trial, invocation);
       while (!this.unreadable.has(node)) {
-        const isPastEnd = invocation !== first && this.#isPastEnd(invocation);
+        const mayRefuse = invocation !== first && isPastEnd(this.#trial, invocation);
+        const { home } = client;
         const exchange = yield* readWithRetries(
           this.#trial,
           client,
           invocation,
-          isNeeded && !isPastEnd ? candidateNodes : [],
+          isNeeded && !mayRefuse ? candidateNodes : [],
         );
         const { outcome, result } = exchange.answer;
+        if (client.home !== home) this.movedReads.add(first);
         if (outcome === 'ok') this.answeredBy.set(first, exchange.answer.node);
         if (outcome === 'ok') for (const key of keys) this.keysRead.add(key);
-        else if (isNeeded && !isPastEnd) this.unreadable.set(node, exchange);
-        const next = outcome === 'ok' || isPastEnd ? workload.readOn(invocation, outcome === 'ok' ? result : []) : null;
+        else if (isNeeded && !mayRefuse) this.unreadable.set(node, exchange);
+        const next = outcome === 'ok' || mayRefuse ? workload.readOn(invocation, outcome === 'ok' ? result : []) : null;
         if (next !== 'behind') {
           if (next === null || --this.#elementsLeft < 0) break;
           // A node that is catching up gets its full time again.
@@ -166,20 +178,6 @@ class FinalReader {
       }
     }
   }
-
-  /**
-   * Whether this polls beyond every offset that a client has seen. Nothing acknowledged is there, so a store may refuse
-   * it.
-   */
-  #isPastEnd(invocation: Invocation): boolean {
-    const { workload } = this.#trial;
-    return isPoll(invocation) && workload.traits.pollsPastEnd && workload.readOn(invocation, []) !== 'behind';
-  }
-}
-
-function mayHoldChange(read: Invocation, changedKeys: ReadonlySet<string | null>): boolean {
-  if (rangeOf(read) !== null) return [...changedKeys].some((key) => touchesKey(read, key));
-  return keysOf(read).some((key) => key === null || changedKeys.has(key));
 }
 
 /** After the quick tries, goes on through `nodes` for the spec's recovery time, and then once more through each. */

@@ -21,11 +21,15 @@ import { buildJudgeOptions } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
 import type { FinalReads } from './final-reads.ts';
+import type { ServingNodeCounts } from './preflight.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS, runProbe } from './probe.ts';
+import { countRequiredNodes } from './replica-reads.ts';
 
 const PAUSE_NS = { first: 10 * MS, max: 1000 * MS };
 /** A node that fails this many watches, and has sent nothing, does not serve them. */
 const FAILURES_MAX = 3;
+/** How long the preflight waits for a further node's watcher. One that takes longer need not serve after the faults. */
+const SURVEY_NS = 2000 * MS;
 
 export interface FollowedWatch {
   /** `unserved`: no watch succeeded. `late`: the time ran out. */
@@ -94,7 +98,28 @@ export function* writeThroughAnyNode(
   }
 }
 
-export function* runFinalWatches(trial: TrialContext, nodes: readonly NodeId[]): Coroutine<FinalReads> {
+/** Counts the nodes whose watchers get an event. An empty answer proves nothing, since the stream may yet be refused. */
+export function* countWatchingNodes(trial: TrialContext): Coroutine<number> {
+  const { system, workload, clients } = trial;
+  const { clock } = system.world;
+  if (clients.nodes.length === 1) return 1;
+  const [watch] = workload.finalOperations([workload.allocateKey()]) as [Invocation];
+  const write = yield* writeThroughAnyNode(trial, clients.all[0] as TrialClient, clients.nodes, watch.key as string);
+  let count = 0;
+  yield* clients.visitNodes(clients.nodes, function* (client) {
+    const deadline = clock.now() + SURVEY_NS;
+    const isOver = ({ answer }: AnsweredCall): boolean =>
+      clock.now() > deadline && !feedItemsOf(answer.result).some(isFeedEvent);
+    if ((yield* followWatch(trial, client, watch, write.invocation, isOver)).end === 'arrived') count++;
+  });
+  return Math.max(1, count);
+}
+
+export function* runFinalWatches(
+  trial: TrialContext,
+  nodes: readonly NodeId[],
+  servingBeforeFaults: ServingNodeCounts | undefined,
+): Coroutine<FinalReads> {
   const { spec, workload, clients } = trial;
   const lastRoundStart = clients.invoked;
   const judgeOptions = buildJudgeOptions(spec);
@@ -104,39 +129,66 @@ export function* runFinalWatches(trial: TrialContext, nodes: readonly NodeId[]):
   for (const watch of watches) {
     const write = yield* writeThroughAnyNode(trial, clients.all[0] as TrialClient, nodes, watch.key as string);
     if (write.answer.outcome !== 'ok') return { ...result, unreadable: write, judgeOptions: null };
-    const followed = yield* catchUp(trial, nodes, watch, write.invocation);
+    const required = countRequiredNodes(servingBeforeFaults, watch, nodes);
+    const followed = yield* catchUp(trial, nodes, required, watch, write.invocation);
     // The checker accuses only a watch that follows the last change of the history, so nothing more is written.
     if (followed.some(({ end, last }) => end === 'late' && last.answer.outcome === 'ok'))
       return { ...result, judgeOptions: { ...judgeOptions, waitedMs: spec.recoveryMs } };
-    // The recovery has checked that enough nodes serve watches.
-    const failed = followed.every(({ end }) => end === 'unserved')
-      ? followed[0]
-      : followed.find(({ end }) => end === 'late');
-    if (failed !== undefined) return { ...result, unreadable: failed.last, judgeOptions: null };
+    const failed = followed.filter(({ end }) => end === 'late' || end === 'unserved').map(({ last }) => last);
+    const failingNodes = [...new Set(failed.map(({ answer }) => answer.node))];
+    if (failed[0] !== undefined) return { ...result, unreadable: { ...failed[0], failingNodes }, judgeOptions: null };
   }
   return result;
 }
 
+/** Returns how each watcher ended, without those on nodes that need not serve watches. */
 function* catchUp(
   trial: TrialContext,
   nodes: readonly NodeId[],
+  required: number,
   watch: Invocation,
   write: Invocation,
 ): Coroutine<FollowedWatch[]> {
   const { clients } = trial;
-  const followed: FollowedWatch[] = [];
-  function* follow(client: TrialClient, first: Invocation): Coroutine {
-    followed.push(yield* followWatch(trial, client, first, write));
-  }
-  yield* clients.visitNodes(nodes, (client) => follow(client, watch));
-  const revision = Math.min(...followed.flatMap((one) => one.revision ?? []));
-  if (followed.some(({ end }) => end === 'late') || revision === Infinity) return followed;
+  const byNode = new Map<NodeId, FollowedWatch>();
+  const listUnserved = (): NodeId[] => nodes.filter((node) => (byNode.get(node)?.end ?? 'unserved') === 'unserved');
+  const hasEnough = (): boolean => nodes.length - listUnserved().length >= required;
+  yield* retryUntil(trial, hasEnough, () =>
+    clients.visitNodes(listUnserved(), function* (client) {
+      byNode.set(client.home, yield* followWatch(trial, client, watch, write));
+    }),
+  );
+  const fresh = [...byNode.values()].filter(({ end }) => end !== 'unserved' || !hasEnough());
+  const revision = Math.min(...fresh.flatMap((one) => one.revision ?? []));
+  if (fresh.some(({ end }) => end === 'late' || end === 'unserved') || revision === Infinity) return fresh;
+
+  const resumed = new Map<TrialClient, FollowedWatch>();
   const isBehind = (open: Invocation): boolean => open.key === watch.key && startRevisionOf(open) < revision;
+  // A node that serves a new watcher must also serve one that resumes.
+  const mustServe = ({ home }: TrialClient): boolean => byNode.get(home)?.end === 'arrived';
+  const isDone = (client: TrialClient): boolean => !mustServe(client) || resumed.get(client)?.end !== 'unserved';
   yield* runConcurrently(
     clients.all.flatMap((client) => {
       const { openWatch, home } = client;
-      return openWatch !== undefined && isBehind(openWatch) && nodes.includes(home) ? [follow(client, openWatch)] : [];
+      if (openWatch === undefined || !isBehind(openWatch) || !nodes.includes(home)) return [];
+      function* resume(): Coroutine {
+        resumed.set(client, yield* followWatch(trial, client, openWatch as Invocation, write));
+      }
+      return [retryUntil(trial, () => isDone(client), resume)];
     }),
   );
-  return followed;
+  const counted = [...resumed].filter(([client, { end }]) => end !== 'unserved' || mustServe(client));
+  return [...fresh, ...counted.map(([, followed]) => followed)];
+}
+
+/** The last attempt begins after the recovery time. */
+function* retryUntil({ spec, system }: TrialContext, isDone: () => boolean, attempt: () => Coroutine): Coroutine {
+  const { clock } = system.world;
+  const deadline = clock.now() + spec.recoveryMs * MS;
+  for (let round = 0; ; round++) {
+    const isLast = clock.now() > deadline;
+    yield* attempt();
+    if (isDone() || isLast) return;
+    yield* sleep(clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_NS.max));
+  }
 }

@@ -12,7 +12,6 @@ import { delaysMessages } from '../../nemesis/lookup.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
-import type { OutageWatch } from '../../nemesis/scheduling/round-player.ts';
 import { findOnlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
 import { type ClusterView, currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
@@ -24,6 +23,7 @@ import { ClientTurns } from './client-turns.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
 import { watchOperationQuota } from './operation-quota.ts';
+import type { OutageClock } from './outages/outage-clock.ts';
 import { Pacing } from './pacing.ts';
 import { keepRenewing, RENEWING_CLIENTS } from './renewals/keep-renewing.ts';
 import { RushClock } from './rush.ts';
@@ -56,6 +56,7 @@ export class MainPhase {
   /** Only for simulated servers. */
   crashSites: CrashSiteChooser | undefined;
   readonly #trial: TrialContext;
+  #outageClock!: OutageClock;
   #pacing!: Pacing;
   #retries!: FaultRetries;
   #isBelowQuota!: () => boolean;
@@ -84,11 +85,13 @@ export class MainPhase {
   }
 
   /** Runs until the time is up or `stop` is called. Faults are still active then. */
-  run(outageWatch?: OutageWatch): Coroutine {
+  run(outageClock: OutageClock): Coroutine {
     const { spec, system, clients, recorder } = this.#trial;
     const { world, operator, clientLinks, ownFaults } = system;
     return awaitCallback((done) => {
       this.#end = done;
+      this.#outageClock = outageClock;
+      clients.onAnswer = (...exchange) => outageClock.onAnswer(...exchange);
       const initialMembers = world.nodes.slice(0, spec.nodes);
       const context = {
         world,
@@ -117,9 +120,10 @@ export class MainPhase {
           faultActed: (record) => recorder.fault(record),
           healing: (index) => {
             this.healTimes.set(index, world.clock.now());
+            outageClock.onHealing();
             this.crashSites?.activities.noteHealing(index);
           },
-          outageWatch,
+          isInOutage: () => outageClock.mustHold(),
           countWrites: () => clients.changeCount,
           aim: (index) => this.crashSites?.aim(index),
           rush: (index, rushNs) => {
@@ -155,6 +159,7 @@ export class MainPhase {
     const { spec, system, recorder } = this.#trial;
     recorder.fault(fault);
     this.nextFaultIndex = Math.max(this.nextFaultIndex, fault.index + 1);
+    this.#outageClock.onFault(fault);
     this.#retries.note(fault);
     if (fault.endedAt === null && !this.isOver()) this.crashSites?.noteFault(fault);
     this.#turns.onFault(fault);
@@ -167,6 +172,7 @@ export class MainPhase {
   stop(): void {
     const end = this.#end;
     this.#end = null;
+    this.#trial.clients.onAnswer = undefined;
     if (end && this.#trial.spec.statusPollMs) this.#pollStatusEvery(STATUS_POLL_INTERVAL_MS);
     end?.();
   }

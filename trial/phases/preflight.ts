@@ -24,6 +24,7 @@ import { trialTraits } from '../spec/traits.ts';
 import { checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, sleep } from './coroutine.ts';
+import { countWatchingNodes } from './final-watches.ts';
 import { PreflightRetries } from './preflight-retries.ts';
 import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, runProbe } from './probe.ts';
 import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
@@ -66,6 +67,8 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   const misfit = trial.spec.guessedWorkload ? yield* tryExample(trial) : null;
   if (misfit !== null) return { clientMismatch: buildPreflightMismatch(trial, misfit, misfit.expected) };
   const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);
+  if (trial.workload.traits.followsFeed)
+    servingNodeCounts.set(trial.workload.kinds().reads[0] ?? '', yield* countWatchingNodes(trial));
   // Trials that begin with faults need no such test: their nodes declare their operations, and have no user's client.
   const problem = trial.workload.deletes && trialTraits(trial.spec).startsFaultFree ? yield* tryDelete(trial) : null;
   if (problem !== null && trial.spec.script?.some(isDelete))
@@ -227,7 +230,7 @@ function* countServingNodes(
   trial: TrialContext,
   initialMembers: readonly NodeId[],
   isTrusted: boolean,
-): Coroutine<ServingNodeCounts> {
+): Coroutine<Map<string, number>> {
   const { clock } = trial.system.world;
   let nodes = initialMembers;
   const kinds = trial.workload.unconditionalKinds();

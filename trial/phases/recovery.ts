@@ -3,12 +3,15 @@
  * many nodes as before the faults. The driver calls these generators; those that check return null on success.
  */
 
+import { isCompareAndSet, isDelete } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { trialTraits } from '../spec/traits.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
+import type { Majority } from './outages/majority.ts';
+import type { Outage } from './outages/outage-clock.ts';
 import type { ServingNodeCounts } from './preflight.ts';
 import { type AnsweredCall, findServingNodes, PROBE_PAUSE_NS, type ProbeSurvey, probeNodes } from './probe.ts';
 
@@ -17,13 +20,21 @@ export interface RecoveryOutage {
   readonly nodes: readonly NodeId[];
   /** One of the last probes that failed. Null if the nodes are not ready, or if no client could connect. */
   readonly exchange: AnsweredCall | null;
+  /** When the recovery time began. */
+  readonly since: number;
+  /** Set if faults were in force, but left a majority that had to serve. */
+  readonly majority?: Majority & { readonly until: number };
 }
 
 const PAUSE_MAX_NS = 1000 * MS;
+/** About how long a round of probes takes if they time out. */
+const ROUND_NS = 4000 * MS;
 const CATCH_UP_PAUSE_NS = 20 * MS;
 
 /** How many of the latest keys are written again. */
 const USED_KEYS_MAX = 4;
+/** Fewer failures in a row may be those of the last fault. */
+const FAILURES_MIN = 3;
 
 type Members = () => readonly NodeId[];
 
@@ -34,14 +45,14 @@ export function* awaitRecovery(
   kinds: readonly string[],
   servingBeforeFaults: ServingNodeCounts | null,
   isSharded: boolean,
-  outageBeganAt: number,
+  since: number,
 ): Coroutine<RecoveryOutage | null> {
   const { spec, system, workload, clients } = trial;
   const deadline = system.world.clock.now() + spec.recoveryMs * MS;
   const survey: ProbeSurvey = new Map();
   // A write to a key of the main phase would hide the loss of its value.
   workload.useNewProbeKey();
-  const outage = yield* awaitService(trial, members, kinds, servingBeforeFaults, survey, outageBeganAt);
+  const outage = yield* awaitService(trial, members, kinds, servingBeforeFaults, since, survey);
   if (outage !== null) return outage;
   if (!isSharded) yield* awaitSingleLeader(trial, deadline);
   // Spare the final reads the search for a node that serves.
@@ -55,13 +66,14 @@ export function* awaitRecovery(
 export function* awaitOtherRoles(
   { spec, system, clients }: TrialContext,
   nodes: readonly NodeId[],
+  since: number,
 ): Coroutine<RecoveryOutage | null> {
   const { world } = system;
   const others = systemOf(spec).roles === undefined ? [] : nodes.filter((node) => !clients.nodes.includes(node));
-  for (const deadline = world.clock.now() + spec.recoveryMs * MS; ; yield* sleep(world.clock, PROBE_PAUSE_NS)) {
+  for (const deadline = since + spec.recoveryMs * MS; ; yield* sleep(world.clock, PROBE_PAUSE_NS)) {
     const starting = others.filter((node) => world.view(node).state === 'starting');
     if (starting.length === 0) return null;
-    if (world.clock.now() > deadline) return { nodes: starting, exchange: null };
+    if (world.clock.now() > deadline) return { nodes: starting, exchange: null, since };
   }
 }
 
@@ -75,10 +87,10 @@ export function* awaitSteadyNodes(
 ): Coroutine<RecoveryOutage | null> {
   const { clock, restarts } = system.world;
   if (restarts === undefined) return null;
-  for (const deadline = clock.now() + restarts.limitNs; ; yield* sleep(clock, PROBE_PAUSE_NS)) {
+  for (const since = clock.now(); ; yield* sleep(clock, PROBE_PAUSE_NS)) {
     const unsteady = restarts.unstableNodes().filter((node) => nodes.includes(node));
     if (unsteady.length === 0) return null;
-    if (clock.now() > deadline) return { nodes: unsteady, exchange: null };
+    if (clock.now() > since + restarts.limitNs) return { nodes: unsteady, exchange: null, since };
   }
 }
 
@@ -100,47 +112,77 @@ export function* writeUsedKeys(
   const kinds = workload.unconditionalKinds().filter((kind) => workload.kinds().changes.includes(kind));
   for (const key of keys.filter((used) => used !== null).slice(-USED_KEYS_MAX)) {
     workload.useProbeKey(key);
-    const outage = yield* awaitService(trial, members, kinds, null, new Map());
+    const outage = yield* awaitService(trial, members, kinds, null);
     if (outage !== null) return outage;
   }
   return null;
 }
 
+/** The recovery sends no compare-and-set and no delete. If the last calls of either all failed, it must work again. */
+export function* retryFailingMethods(
+  trial: TrialContext,
+  members: Members,
+  usedKeys: readonly (string | null)[],
+): Coroutine<RecoveryOutage | null> {
+  const { workload, clients } = trial;
+  const key = usedKeys.findLast((used) => used !== null);
+  const failing = [...clients.failuresInARow].flatMap(([f, failures]) =>
+    failures >= FAILURES_MIN && (isCompareAndSet({ f }) || (isDelete({ f }) && workload.deletes)) ? [f] : [],
+  );
+  if (key === undefined || failing.length === 0) return null;
+  workload.useProbeKey(key);
+  // The read gives a compare-and-set the value to expect.
+  return yield* awaitService(trial, members, [...workload.kinds().reads.slice(0, 1), ...failing], null);
+}
+
 /**
- * The time limit starts with the first probe, or with an outage that the main phase has seen. Only a round that began
- * after the limit can fail, so a stall of Ordeal itself cannot. The probes go on for their full time even then, so that
- * stored trials keep their traces.
+ * Probes until the nodes serve, or until the recovery time since the start of the outage is over. Only a round that
+ * began after that can fail, so a stall of Ordeal itself cannot.
  */
-function* awaitService(
+export function* awaitService(
   trial: TrialContext,
   members: Members,
   kinds: readonly string[],
   servingBeforeFaults: ServingNodeCounts | null,
-  survey: ProbeSurvey,
-  outageBeganAt = Infinity,
+  since = trial.system.world.clock.now(),
+  survey: ProbeSurvey = new Map(),
 ): Coroutine<RecoveryOutage | null> {
   const { world } = trial.system;
-  const deadline = world.clock.now() + trial.spec.recoveryMs * MS;
-  let overdue: RecoveryOutage | null = null;
-  for (let round = 0; ; round++) {
-    const isLast = world.clock.now() > deadline;
-    const isOverdue = world.clock.now() > outageBeganAt + trial.spec.recoveryMs * MS;
+  // The probes' timeouts grow as if they had been sent all along.
+  for (let round = Math.floor((world.clock.now() - since) / ROUND_NS); ; round++) {
+    const isLast = world.clock.now() > since + trial.spec.recoveryMs * MS;
     const nodes = members();
     yield* probeNodes(trial, nodes, kinds, survey, round);
     const starting = nodes.filter((node) => world.view(node).state === 'starting');
-    const outage =
+    const failure =
       starting.length > 0 ? { nodes: starting, exchange: null } : findOutage(survey, nodes, servingBeforeFaults);
-    if (outage === null || isLast) return outage ?? overdue;
-    if (isOverdue) overdue = outage;
+    if (failure === null || isLast) return failure && { ...failure, since };
     yield* sleep(world.clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_MAX_NS));
   }
+}
+
+/** Probes the nodes that the clients could not use for the whole recovery time. The faults must stay as they are. */
+export function* confirmOutage(
+  trial: TrialContext,
+  members: Members,
+  servingBeforeFaults: ServingNodeCounts | null,
+  { since, majority }: Outage,
+): Coroutine<RecoveryOutage | null> {
+  const { clients, workload, system } = trial;
+  yield* clients.awaitIdle();
+  for (const client of clients.all) clients.reconnect(client);
+  workload.useNewProbeKey();
+  const kinds = workload.unconditionalKinds();
+  if (majority === null) return yield* awaitService(trial, members, kinds, servingBeforeFaults, since);
+  const outage = yield* awaitService(trial, () => majority.nodes, kinds, null, since);
+  return outage && { ...outage, majority: { ...majority, until: system.world.clock.now() } };
 }
 
 function findOutage(
   survey: ProbeSurvey,
   nodes: readonly NodeId[],
   servingBeforeFaults: ServingNodeCounts | null,
-): RecoveryOutage | null {
+): Pick<RecoveryOutage, 'nodes' | 'exchange'> | null {
   for (const [kind, results] of survey) {
     const serving = findServingNodes(survey, kind);
     const failing = nodes.filter((node) => results.has(node) && !serving.includes(node));
@@ -154,14 +196,14 @@ function findOutage(
 /** Recovery of a system in which a new connection is itself a replicated write. */
 export function* recoverByConnecting({ spec, system, clients }: TrialContext): Coroutine<RecoveryOutage | null> {
   const { clock } = system.world;
-  const deadline = clock.now() + spec.recoveryMs * MS;
+  const since = clock.now();
   const client = clients.all[0] as TrialClient;
-  while (clock.now() <= deadline) {
+  while (clock.now() <= since + spec.recoveryMs * MS) {
     clients.reconnect(client);
     if (yield* awaitCallback<boolean>((done) => client.connection.open(clients.faultFreeTimeoutNs(), done)))
       return null;
   }
-  return { nodes: [], exchange: null };
+  return { nodes: [], exchange: null, since };
 }
 
 /**

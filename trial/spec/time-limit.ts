@@ -3,6 +3,7 @@
 import { MS } from '../../history/time-units.ts';
 import { crashPointOf } from '../../nemesis/crash-point.ts';
 import { SERVICE_PERIOD_NS } from '../../nemesis/scheduling/service-wait.ts';
+import { systemOf } from './definitions.ts';
 import { countFinalFaults } from './final-faults.ts';
 import type { CompleteSpec } from './schema.ts';
 import { trialTraits } from './traits.ts';
@@ -59,10 +60,22 @@ export function forcedWaitsMs(spec: CompleteSpec): number {
   return Math.ceil(Math.min(serviceWaitsMs(spec), faultsNs / MS) + CRASH_POINT_SHARE * crashPointWaitsMs(spec));
 }
 
+/** The waits that an outage can prolong to the recovery time. During a fault, only a promise of a majority does that. */
+function countOutageWaits(spec: CompleteSpec): number {
+  const hasPromise = systemOf(spec).guarantees?.majorityServes;
+  return spec.schedule.flatMap(({ awaitServiceNs = Infinity, until, round }) =>
+    [
+      awaitServiceNs < spec.recoveryMs * MS,
+      round?.waitAfterHealNs !== undefined,
+      hasPromise && (until ?? round?.waitAfterBeginNs) !== undefined,
+    ].filter(Boolean),
+  ).length;
+}
+
 /** How long a trial's phases may take together on a slow but working system. */
 export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
-  const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec);
+  const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec) + countOutageWaits(spec) * spec.recoveryMs;
   const hasShapes = (spec.shapes ?? spec.valueBytes) !== undefined;
   const shapesMs = hasShapes ? startMs + 10 * BULK_LOAD_MS + BULK_CHECK_MS + 2 * WAITING_PHASES * spec.recoveryMs : 0;
   return (

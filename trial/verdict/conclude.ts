@@ -84,10 +84,8 @@ const STALLED_SHARE_MAX = 0.4;
 /** The checker gave up, so the history may hold a contradiction. */
 const UNDECIDED_CODES = ['search-undecided', 'levels-undecided', 'rejection-unconfirmed', 'expiry-unstated'] as const;
 
-/** Even a pass tells of these clues. Those about elections also arise among correct nodes with several Raft groups. */
-const COMMIT_RULES = ['justified commit', 'leader completeness'];
-const WRONG_COMMIT =
-  "a leader broke Raft's rules for commits, unseen by clients: --set raft=true makes that a violation";
+/** These clues prevent a pass. Those about elections also arise among correct nodes with several Raft groups. */
+const isAboutCommits = ({ rule }: RaftClue): boolean => rule === 'justified commit' || rule === 'leader completeness';
 
 /** The evidence, and what was found in it. */
 interface Assessment extends TrialEvidence {
@@ -141,12 +139,15 @@ const PRECEDENCE: readonly Rule[] = [
     outcome: 'unknown',
     applies: ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && [],
   },
-  { outcome: 'unknown', applies: ({ doubt }) => doubt?.code === 'store-may-be-full' && [doubt] },
+  // A store may refuse damaged files. Any other failure to serve is not lawful, even if the store may not be to blame.
+  { outcome: 'unknown', applies: ({ doubt }) => doubt && doubt.code !== 'damage-stopped-service' && [doubt] },
+  { outcome: 'unknown', applies: whyOutageUnconfirmed },
+  { outcome: 'unknown', applies: whyClientCrashed },
+  { outcome: 'unknown', applies: whyCommitSuspect },
   { outcome: 'unknown', applies: whyClosingFailed },
   { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
   { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
   { outcome: 'unknown', applies: ({ judged }) => judged.outcome === 'unknown' && [] },
-  { outcome: 'vacuous', applies: ({ drive }) => drive?.stoppedEarly === 'outage' && [because('stopped-in-outage')] },
   {
     outcome: 'vacuous',
     applies: ({ judged, gaps }) => judged.outcome === 'vacuous' && (rejectsNothing(judged) ? gaps.vacuous : []),
@@ -260,6 +261,23 @@ function whyClosingFailed({ faults }: Assessment): Reasons | undefined {
   return crash && [because('crashed-while-closing', { node: String(crash.node), how: String(crash.note) })];
 }
 
+/** A workload's own rules, or a lock that is never released, may make a store refuse every call on the keys in use. */
+function whyOutageUnconfirmed({ spec, drive }: Assessment): Reasons | false {
+  if (drive?.stoppedEarly !== 'outage' || drive.wereRefusalsLawful) return false;
+  return [because('outage-unconfirmed', { seconds: spec.recoveryMs / 1000 })];
+}
+
+/** The client may have died of something that the store sent. */
+function whyClientCrashed({ drive }: Assessment): Reasons | false {
+  const times = drive?.clientRestarts?.crashes ?? 0;
+  return times > 0 && [because('client-exited', { times })];
+}
+
+function whyCommitSuspect({ clues = [] }: Assessment): Reasons | undefined {
+  const clue = clues.find(isAboutCommits);
+  return clue && [because('commit-suspect', { clue: clue.text })];
+}
+
 const areAllMissedDeadlines = (found: readonly Anomaly[]): boolean => found.length > 0 && found.every(isMissedDeadline);
 
 function whyHarnessStalled({ drive, found }: Assessment): Reasons | false {
@@ -272,12 +290,9 @@ function whyHarnessStalled({ drive, found }: Assessment): Reasons | false {
 
 function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Reasons): Verdict {
   const { operations, judged, drive, coverage, found, gaps } = assessment;
-  const clues = (assessment.clues ?? []).filter(
-    ({ rule = '' }) => outcome === 'violation' || COMMIT_RULES.includes(rule),
-  );
-  const commitWarnings = clues.length > 0 ? [WRONG_COMMIT] : [];
+  const clues = (assessment.clues ?? []).filter((clue) => outcome === 'violation' || isAboutCommits(clue));
   const hint = outcome === 'vacuous' && coverage?.peersConnected === false ? [NO_PEER_CONNECTED] : [];
-  const allowedGaps = outcome === 'pass' || outcome === 'vacuous' ? [...commitWarnings, ...gaps.allowed] : [];
+  const allowedGaps = outcome === 'pass' || outcome === 'vacuous' ? gaps.allowed : [];
   const figures = drive === null ? undefined : computeFigures(operations, drive, judged.model);
   return {
     ...judged,

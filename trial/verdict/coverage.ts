@@ -116,7 +116,7 @@ export class CoverageCounter {
     const spread =
       answering.size > 1 && modelTraits(modelOf(spec)).readBack !== 'text' ? didWritesSpread(operations) : null;
     const effective = faults.filter(({ tookEffect }) => tookEffect).sort((a, b) => a.startedAt - b.startedAt);
-    const { roles } = systemOf(spec);
+    const { roles, guarantees } = systemOf(spec);
     const untargetedRoles = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
     );
@@ -137,6 +137,7 @@ export class CoverageCounter {
       keysRead: (drive.finalReads?.keysRead ?? 0) + written - unchecked,
       unsyncedDropped: effective.some(this.#killLosesUnsynced ? crashesNodes : dropsUnsynced),
       peersConnected: this.#peersConnected,
+      ...(guarantees?.majorityServes && { majorityServes: true }),
       ...(this.#areIndependent && { independentNodes: true }),
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
       silentNodes:
@@ -148,7 +149,7 @@ export class CoverageCounter {
       ...(drive.seenSites && { sites: drive.seenSites }),
       ...(noDeletes !== null && { noDeletes }),
       ...(this.#dependantExits.size > 0 && { dependantExits: Object.fromEntries(this.#dependantExits) }),
-      ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
+      ...(drive.clientRestarts?.restarts ? { clientRestarts: drive.clientRestarts.restarts } : {}),
       ...(drive.timedOut && { lateReplies: drive.timedOut.size }),
       ...(untargetedRoles && { sparedRoles: untargetedRoles.map(({ name }) => name), unconnected: this.unconnected }),
       ...(this.#datagrams && { datagrams: this.#datagrams }),

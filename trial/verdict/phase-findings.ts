@@ -5,13 +5,21 @@
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { isReadOnlyOperation, observesState, updatesState } from '../../history/declarations/questions.ts';
+import {
+  isCompareAndSet,
+  isReadOnlyOperation,
+  observesState,
+  updatesState,
+} from '../../history/declarations/questions.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
+import { SECOND } from '../../history/time-units.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd } from '../../runtime/text.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import type { AnsweredCall } from '../phases/probe.ts';
+import type { RecoveryOutage } from '../phases/recovery.ts';
+import type { UnreadableData } from '../phases/replica-reads.ts';
 import { shapesOf } from '../shapes/shapes.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -40,6 +48,8 @@ export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFin
   const { unhealedHook, damaged = [], servingNodeCounts = new Map<string, number>() } = drive;
   if (anomaly === undefined) return findings;
   const failure = anomaly.facts.summary ?? '';
+  if (drive.outage?.majority && systemOf(spec).existingCluster)
+    return { doubt: because('majority-unproved', { failure }) };
   if (unhealedHook) return { doubt: because('healing-unproved', { ...UNDO_CALLS[unhealedHook], failure }) };
   if (drive.unfinishedChange)
     return { doubt: because('change-unfinished', { problem: drive.unfinishedChange, failure }) };
@@ -59,7 +69,7 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
   if (drive.recoveredAfterNs !== null)
     return unchecked === 0 ? {} : { doubt: because('bulk-unchecked', { unchecked, written }) };
-  const { nodes = [], exchange = null } = drive.outage ?? {};
+  const { nodes = [], exchange = null, majority } = drive.outage ?? {};
   if (exchange === null) {
     const summary = nodes.length === 0 ? 'no client was served' : `${joinWithAnd(nodes)} did not become ready again`;
     return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, null) };
@@ -67,15 +77,14 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const { f } = exchange.invocation;
   const { hasOwnRules } = workloadOf(spec).traits;
   // The store may rightly refuse an operation of a user's workload whose meaning Ordeal does not know.
-  if (
-    exchange.answer.outcome === 'fail' &&
-    hasOwnRules &&
-    !updatesState(exchange.invocation) &&
-    !observesState(exchange.invocation)
-  )
+  const isOpaque = hasOwnRules && !updatesState(exchange.invocation) && !observesState(exchange.invocation);
+  // Some clients report a compare-and-set that does not match as a refusal.
+  const mayMismatch = isCompareAndSet(exchange.invocation) && drive.servingNodeCounts?.has(f) === false;
+  if (exchange.answer.outcome === 'fail' && (isOpaque || mayMismatch))
     return {
       doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
     };
+  if (majority !== undefined) return { anomaly: buildMajorityAnomaly(spec, drive, majority, exchange) };
   // Reads are probed first, so they work. No preflight can tell how many bytes a store has room for.
   const isRefusedChange = !isReadOnlyOperation(exchange.invocation) && !exchange.answer.isTimeout;
   if (isRefusedChange && spec.shapes !== undefined && shapesOf(spec) !== undefined)
@@ -84,21 +93,54 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, exchange) };
 }
 
-function assessUnreadableData(spec: CompleteSpec, drive: DriveResult, exchange: AnsweredCall): PhaseFindings {
+function assessUnreadableData(spec: CompleteSpec, drive: DriveResult, exchange: UnreadableData): PhaseFindings {
   const { invocation, answer } = exchange;
   const isEventuallyConsistent = workloadOf(spec).agreesInMs !== undefined;
+  const { failingNodes = isEventuallyConsistent ? [answer.node] : undefined } = exchange;
   // These reads go through every node, but some nodes did not serve them even before the faults.
   if (
     isEventuallyConsistent &&
     (drive.servingNodeCounts?.get(operationKindOf(invocation)) ?? 0) < clientNodesOf(spec).length
   )
     return { doubt: because('final-read-failed', { failure: describeFailedCall(exchange) }) };
-  const summary = `${formatClientCall(invocation)} did not succeed through ${isEventuallyConsistent ? answer.node : 'any node'} (${escapeToOneLine(answer.error ?? '')})`;
-  return { anomaly: buildLivenessAnomaly(spec, drive, 'unreadable', summary, [answer.node], exchange) };
+  const summary = `${formatClientCall(invocation)} did not succeed through ${failingNodes ? joinWithAnd(failingNodes) : 'any node'} (${escapeToOneLine(answer.error ?? '')})`;
+  return { anomaly: buildLivenessAnomaly(spec, drive, 'unreadable', summary, failingNodes ?? [answer.node], exchange) };
 }
 
 function describeFailedCall({ invocation, answer }: AnsweredCall): string {
   return escapeToOneLine(`${formatClientCall(invocation)} through ${answer.node} failed with "${answer.error}"`);
+}
+
+function buildMajorityAnomaly(
+  { recoveryMs }: CompleteSpec,
+  { outage, mainEndedAt, nodeDiagnostics = [] }: DriveResult,
+  { nodes, away, until }: NonNullable<RecoveryOutage['majority']>,
+  exchange: AnsweredCall,
+): Anomaly {
+  const since = outage?.since ?? mainEndedAt;
+  const healthy = joinWithAnd(nodes);
+  const without = away.length === 0 ? '' : `without ${joinWithAnd(away)}, `;
+  const summary = `${without}no ${exchange.invocation.f} succeeded through ${healthy} (${escapeToOneLine(exchange.answer.error ?? '')})`;
+  const sentences = [
+    `${healthy} could have served for ${((until - since) / SECOND).toFixed(1)} s: a majority was up, connected and undisturbed.`,
+    ...(away.length === 0
+      ? []
+      : [`${joinWithAnd(away)} ${away.length === 1 ? 'was' : 'were'} down, paused or wholly cut off.`]),
+    `A majority must serve within ${recoveryMs / 1000} s (--recovery-time). If the store does not promise that, set majorityServes: false.`,
+    `At the last try, with a new client, ${describeFailedCall(exchange)}. A client must use the node that it is given.`,
+    ...nodeDiagnostics,
+  ];
+  return {
+    violation: 'liveness',
+    shape: 'no-failover',
+    key: null,
+    core: [],
+    confirmedBy: null,
+    culprit: null,
+    at: since,
+    argument: sentences.map((text) => ({ text, operations: [] })),
+    facts: { summary, nodes, invariant: 'majority serves', sinceNs: since, withinNs: until - since },
+  };
 }
 
 function buildLivenessAnomaly(
@@ -110,7 +152,8 @@ function buildLivenessAnomaly(
   exchange: AnsweredCall | null,
 ): Anomaly {
   const { finalFaultEndedAt, mainEndedAt, servingNodeCounts, nodeDiagnostics = [], damaged = [] } = drive;
-  const healedAt = finalFaultEndedAt ?? drive.healedAt;
+  // An outage may have begun in the main phase, or with a restart that never ended.
+  const healedAt = Math.min(finalFaultEndedAt ?? drive.healedAt, drive.outage?.since ?? Infinity);
   const wasFaultFree = schedule.length === 0 && finalFaultEndedAt === undefined && !isReplSession;
   const waitedNs = recoveryMs * 1_000_000;
   const before =
@@ -132,7 +175,7 @@ function buildLivenessAnomaly(
     core: [],
     confirmedBy: null,
     culprit: null,
-    at: finalFaultEndedAt ?? mainEndedAt,
+    at: Math.min(finalFaultEndedAt ?? mainEndedAt, healedAt),
     argument: sentences.map((text) => ({ text, operations: [] })),
     facts: {
       summary,

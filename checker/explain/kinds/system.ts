@@ -22,6 +22,12 @@ export const SYSTEM_KINDS = {
     roles: [],
     sentence: (_, facts) => (facts.summary === undefined ? 'no client was served' : describeFromSummary(_, facts)),
   }),
+  'no-failover': defineKind({
+    title: 'Majority did not serve',
+    meaning: 'The store promises to serve while a minority of its nodes is down or cut off. The healthy nodes did not.',
+    roles: [],
+    sentence: describeFromSummary,
+  }),
   unreadable: defineKind({
     title: 'Unreadable data',
     meaning: 'The store serves again, but fails to read data that it had acknowledged.',

@@ -49,6 +49,8 @@ export class ClientProcess {
   /** Resolves once the program is ready, to the names of the calls that it supports. */
   readonly started: Promise<readonly string[]>;
   restarts = 0;
+  /** Those of the restarts that followed an exit. After the others it was only waiting, as for a paused node. */
+  crashes = 0;
   readonly #settings: ProgramRunSettings;
   readonly #observer: ProgramObserver;
   #run: ProgramRun;
@@ -196,6 +198,7 @@ export class ClientProcess {
   #onCrash(exitReason: string): void {
     this.#lastAtMs.crash = performance.now();
     this.#lastCrashCause = exitReason;
+    if (!this.#isStopped) this.crashes++;
     if (this.#hasReplied || this.restarts + 1 < CRASHES_WITHOUT_REPLY_MAX)
       this.#restart(`the client program exited (${exitReason})`);
     else this.#observer.onFailure(because('client-crashed', { program: this.name, cause: exitReason }));

@@ -44,6 +44,11 @@ export interface NodeDefinition<O extends OptionDefaults = OptionDefaults, State
    */
   readonly raft?: boolean;
   /**
+   * True if a healthy majority must serve within the recovery time while the other nodes are down or cut off. Default: true
+   * with `raft: true`.
+   */
+  readonly majorityServes?: boolean;
+  /**
    * How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. A function receives the
    * options.
    */

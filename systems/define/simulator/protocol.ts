@@ -13,7 +13,7 @@ import type { NodeStatus, Operator } from '../../../world/operator.ts';
 import type { ClusterLayout } from '../../../world/processes/node-commands.ts';
 import type { ClientLinkFault, CustomFaultRunner } from '../../../world/system-faults.ts';
 import type { Done, Evidence, NodeAction, NodeId, NodeState, Restarts } from '../../../world/world.ts';
-import type { ClientAnswer, ClientIdentity, StartPlan, SystemObserver } from '../../running-system.ts';
+import type { ClientAnswer, ClientIdentity, ClientRestarts, StartPlan, SystemObserver } from '../../running-system.ts';
 import type { Node } from '../system.ts';
 import type { Channel } from './channel.ts';
 import type { PreparedSource } from './source.ts';
@@ -58,7 +58,7 @@ export interface AgentState {
     readonly [node: NodeId]: { readonly status: NodeStatus | null; readonly group: string; readonly mayLead: boolean };
   };
   readonly unfinishedChange: string | null;
-  readonly clientRestarts?: number | undefined;
+  readonly clientRestarts?: ClientRestarts | undefined;
   readonly seemIndependent?: boolean | undefined;
 }
 

@@ -63,7 +63,9 @@ export function prepareSystemProxy(
     ownFaults: { inject: (...args) => agent.call('inject', ...args) },
     examine: (nodes, done) => agent.call('examine', nodes, (observations) => done(sanitize(observations))),
     afterHealing: (done) => agent.call('afterHealing', done),
-    ...(agentState.clientRestarts !== undefined && { clientRestarts: () => agentState.clientRestarts ?? 0 }),
+    ...(agentState.clientRestarts !== undefined && {
+      clientRestarts: () => agentState.clientRestarts ?? { restarts: 0, crashes: 0 },
+    }),
     ...(agentState.seemIndependent !== undefined && {
       seemIndependent: () => agentState.seemIndependent === true && world.nodesOnlyAccept(),
     }),

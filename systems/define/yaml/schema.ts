@@ -211,6 +211,9 @@ export const descriptionSchema = z
     raft: systemFields.raft.describe(
       'True if `status` gives a Raft role and term. Two leaders of one term are then a violation, and so is a former leader that serves in a lower term.',
     ),
+    majorityServes: systemFields.majorityServes.describe(
+      'True if a healthy majority must serve within `recoveryMs` while the other nodes are down or cut off. Default: true with `raft: true`.',
+    ),
     startMs: systemFields.startMs.describe('How long a node may take to become ready. Default: 30 s.'),
     failoverMs: millisecondsSchema
       .optional()

@@ -93,6 +93,6 @@ describe.skipIf(await lacksPtrace())('in the simulator', () => {
     const client = readFileSync(new URL('../client-program/programs/client.py', import.meta.url), 'utf8');
     const files = { 'system.yaml': JSON.stringify({ system }), 'client.py': client };
     const { verdict } = await simulate(files, { timeMs: 2000 });
-    expect(verdict).toMatchObject({ outcome: 'pass', coverage: { clientRestarts: 1 } });
+    expect(verdict).toMatchObject({ codedReasons: [{ code: 'client-exited' }], coverage: { clientRestarts: 1 } });
   });
 });
