@@ -8,6 +8,7 @@ import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import type { AnomalyFacts } from '../history/schemas/anomaly-facts.ts';
 import { declarationsSchema } from '../history/schemas/declarations.ts';
+import { codedGapsSchema } from '../history/schemas/gap.ts';
 import { reasonSchema } from '../history/schemas/reason.ts';
 import { seenSitesSchema } from '../history/schemas/seen-sites.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
@@ -220,7 +221,7 @@ const coverageSchema = z.object({
   unconnected: list(z.string()).exactOptional(),
   /** How often each node exited after a fault on one of its dependencies, and was started again. */
   dependantExits: z.record(z.string(), count).exactOptional(),
-  /** How often the client program crashed or hung. */
+  /** How often the client program was restarted, because it had exited or answered nothing. */
   clientRestarts: count.exactOptional(),
   /** How many operations a reply completed after their timeout. The other counts here take them as unanswered. */
   lateReplies: count.exactOptional(),
@@ -232,6 +233,12 @@ const coverageSchema = z.object({
   platformGaps: list(z.string()).exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */
   allowedGaps: list(z.string()).exactOptional(),
+  /** The codes and remedies of those two lists. */
+  codedGaps: codedGapsSchema.exactOptional(),
+  /** The failover time that the system states; 0 if it never fails over. */
+  failoverMs: z.number().exactOptional(),
+  /** What no fault can do to this system. It is no gap that this did not happen. */
+  impossible: list(z.enum(['restart', 'power-loss'])).exactOptional(),
 });
 
 /** Performance figures, measured as in Maelstrom. */

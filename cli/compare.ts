@@ -3,6 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
+import { type Gap, textsOf } from '../history/gaps/gap.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import { type SystemResult, summarizeForComparison } from '../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../reports/comparison/page.ts';
@@ -110,8 +111,9 @@ async function runCompare(names: readonly string[], flags: CompareFlags): Promis
       pagePath,
       renderComparison({ trials, seed, nodes, clients, timeMs, workload: workloadInfo, command }),
     );
-    if (flags.json) printJson({ ...buildComparisonJson(trials, pagePath, seed, workload), gaps: tally.gaps.sentences });
-    else print(formatResult(buildComparisonResult(trials, violations, tally.gaps.sentences, pagePath), flags));
+    if (flags.json)
+      printJson({ ...buildComparisonJson(trials, pagePath, seed, workload), gaps: textsOf(tally.gaps.all) });
+    else print(formatResult(buildComparisonResult(trials, violations, tally.gaps.all, pagePath), flags));
     return tally.exitCode;
   } finally {
     database.close();
@@ -163,7 +165,7 @@ async function runTrials(
 function buildComparisonResult(
   trials: readonly SystemResult[],
   violations: readonly Result[],
-  gaps: readonly string[],
+  gaps: readonly Gap[],
   pagePath: string,
 ): Result {
   const rows = [

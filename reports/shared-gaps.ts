@@ -3,14 +3,15 @@
  * several trials mentions only the gaps that all of them have.
  */
 
-import { describeNeverAnswered, describeNeverCalled } from './trial/coverage.ts';
+import { createGap, decodeGaps, type Gap } from '../history/gaps/gap.ts';
 
 /** Nodes that never answered and client methods that were never called are lists, so that they can be intersected. */
 export interface SharedGaps {
   readonly silentNodes?: readonly string[] | undefined;
   readonly uncalledMethods?: readonly string[] | undefined;
-  /** All other gaps, as sentences. */
+  /** All other gaps, as sentences, and their codes and remedies. */
   readonly gaps?: readonly string[] | undefined;
+  readonly codedGaps?: readonly Gap[] | undefined;
 }
 
 /** Strips the numbers from a gap's sentence, so that gaps which differ only in those compare equal. */
@@ -22,13 +23,14 @@ export function intersectGaps(first: SharedGaps, second: SharedGaps): SharedGaps
     silentNodes: first.silentNodes?.filter((node) => second.silentNodes?.includes(node)),
     uncalledMethods: first.uncalledMethods?.filter((name) => second.uncalledMethods?.includes(name)),
     gaps: first.gaps?.filter((text) => kinds?.includes(kindOfGap(text))),
+    codedGaps: first.codedGaps,
   };
 }
 
-export function describeGaps({ silentNodes = [], uncalledMethods = [], gaps = [] }: SharedGaps): string[] {
+export function listSharedGaps({ silentNodes = [], uncalledMethods = [], gaps, codedGaps }: SharedGaps): Gap[] {
   return [
-    ...(silentNodes.length > 0 ? [describeNeverAnswered(silentNodes)] : []),
-    ...gaps,
-    ...(uncalledMethods.length > 0 ? [describeNeverCalled(uncalledMethods)] : []),
+    ...(silentNodes.length > 0 ? [createGap('nodes-idle', silentNodes)] : []),
+    ...decodeGaps(gaps, codedGaps),
+    ...(uncalledMethods.length > 0 ? [createGap('methods-uncalled', uncalledMethods)] : []),
   ];
 }

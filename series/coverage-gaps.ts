@@ -4,7 +4,8 @@
  * assume, and remains if any passing trial has it.
  */
 
-import { describeGaps, intersectGaps, kindOfGap, type SharedGaps } from '../reports/shared-gaps.ts';
+import { createGap, decodeGaps, type Gap, textsOf } from '../history/gaps/gap.ts';
+import { intersectGaps, kindOfGap, listSharedGaps, type SharedGaps } from '../reports/shared-gaps.ts';
 import type { TrialSummary } from './summary.ts';
 
 export class CoverageGaps {
@@ -12,7 +13,7 @@ export class CoverageGaps {
   readonly offered = new Set<string>();
   readonly #succeeded = new Set<string>();
   /** For each kind of allowed gap: its latest wording, and how many passes had it. */
-  readonly #allowed = new Map<string, { readonly text: string; readonly passes: number }>();
+  readonly #allowed = new Map<string, { readonly gap: Gap; readonly passes: number }>();
   #uncovered: SharedGaps | undefined;
   #passes = 0;
 
@@ -22,20 +23,18 @@ export class CoverageGaps {
     countsAsPass: boolean,
   ): void {
     for (const name of methods?.offered ?? []) this.offered.add(name);
-    const { uncovered = [], allowed = [] } = gaps ?? {};
-    const trialGaps = { silentNodes, uncalledMethods, gaps: uncovered };
+    const { uncovered = [], allowed, coded } = gaps ?? {};
+    const trialGaps = { silentNodes, uncalledMethods, gaps: uncovered, codedGaps: coded };
     if (countsAsPass || (outcome === 'violation' && gaps !== undefined))
       this.#uncovered = intersectGaps(this.#uncovered ?? trialGaps, trialGaps);
     if (!countsAsPass) return;
     this.#passes++;
     for (const name of methods?.succeeded ?? []) this.#succeeded.add(name);
     const ineffectiveFaults = originallyIneffective?.filter((name) => !tested.includes(name)) ?? [];
-    for (const text of [
-      ...allowed,
-      ...ineffectiveFaults.map((name) => `${name} had no effect, as in the recorded trial`),
-    ]) {
-      const kind = kindOfGap(text);
-      this.#allowed.set(kind, { text, passes: 1 + (this.#allowed.get(kind)?.passes ?? 0) });
+    const idleFaults = ineffectiveFaults.map((name) => createGap('fault-idle-as-recorded', name));
+    for (const gap of [...decodeGaps(allowed, coded), ...idleFaults]) {
+      const kind = kindOfGap(gap.text);
+      this.#allowed.set(kind, { gap, passes: 1 + (this.#allowed.get(kind)?.passes ?? 0) });
     }
   }
 
@@ -45,13 +44,16 @@ export class CoverageGaps {
   }
 
   get shared(): SharedGaps {
-    const allowed = [...this.#allowed.values()].map(({ text, passes }) =>
-      passes < this.#passes ? `${text} (in ${passes} of ${this.#passes} passes)` : text,
-    );
-    return { ...this.#uncovered, gaps: [...allowed.sort(), ...(this.#uncovered?.gaps ?? [])] };
+    const allowed = [...this.#allowed.values()]
+      .map(({ gap, passes }) =>
+        passes < this.#passes ? { ...gap, text: `${gap.text} (in ${passes} of ${this.#passes} passes)` } : gap,
+      )
+      .sort((a, b) => (a.text < b.text ? -1 : 1));
+    const gaps = [...allowed, ...decodeGaps(this.#uncovered?.gaps, this.#uncovered?.codedGaps)];
+    return { ...this.#uncovered, gaps: textsOf(gaps), codedGaps: gaps };
   }
 
-  get sentences(): string[] {
-    return this.#passes === 0 ? [] : describeGaps(this.shared);
+  get all(): Gap[] {
+    return this.#passes === 0 ? [] : listSharedGaps(this.shared);
   }
 }

@@ -5,7 +5,7 @@
  * A violation makes the series a violation, or at least unknown if its trial was only an aid (set-aside.ts).
  * Otherwise a broken or unknown trial decides, and then an interruption. A
  * pass needs positive evidence: enough conclusive trials, and each requested fault and workload in effect in a trial
- * that passed. Without that, the series is vacuous.
+ * that passed, and in a hunt at least one fault. Without that, the series is vacuous.
  */
 
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
@@ -63,6 +63,8 @@ export class Tally {
   readonly purposes = new Map<string, number>();
   /** As in the options. A hunt knows what "all faults" means only after its planning. */
   requested: readonly string[];
+  /** Some fault must take effect in a trial that passes. A hunt sets this if its seeds have faults to choose from. */
+  needsFault = false;
   /** The highest seed among the trials; -1 if there is none. */
   highestSeed = -1;
   /** The trials that ran on real processes. */
@@ -107,6 +109,7 @@ export class Tally {
   readonly gaps = new CoverageGaps();
   /** The simulated seeds that were vacuous because too little succeeded. */
   #unservedSeeds = 0;
+  #hasTestedFault = false;
   readonly #spoiled: TrialSummary[] = [];
   readonly #setAside: SetAsideViolations;
   readonly #effective = new Set<string>();
@@ -180,6 +183,7 @@ export class Tally {
   /** For faults that took effect outside the series. Those that were requested must still take effect within it. */
   addEffectiveFaults(names: readonly string[]): void {
     for (const name of names) this.#effective.add(name);
+    this.#hasTestedFault ||= names.length > 0;
   }
 
   /** Ends the series before it begins, because an auxiliary trial was broken in a way that all trials would be. */
@@ -218,6 +222,8 @@ export class Tally {
       this.#effective.add(name);
       if (outcome === 'pass') increment(this.tested, name);
     }
+    // `tested` begins with the workload.
+    this.#hasTestedFault ||= outcome === 'pass' && trial.tested.length > 1;
     if (outcome === 'pass' || outcome === 'violation')
       for (const name of trial.pairs ?? []) increment(this.pairs, name);
     for (const { code, data } of reasons) {
@@ -266,6 +272,10 @@ export class Tally {
     return [...new Set([...this.requested, ...neverEffective])].filter((name) => !this.tested.has(name));
   }
 
+  get lacksFault(): boolean {
+    return this.needsFault && !this.#hasTestedFault;
+  }
+
   /**
    * For a hunt in the simulator and on processes: whether the program served too little in nearly all simulated seeds.
    * The few seeds on processes do not make up for that.
@@ -282,7 +292,7 @@ export class Tally {
     if (this.finds.size > 0) return 'violation';
     if (this.brokenOrUnknown.length > 0) return worstOf(this.brokenOrUnknown.map(({ outcome }) => outcome));
     if (this.interrupted) return 'unknown';
-    return this.missing > 0 || this.untested.length > 0 || this.hardlyServed ? 'vacuous' : 'pass';
+    return this.missing > 0 || this.untested.length > 0 || this.lacksFault || this.hardlyServed ? 'vacuous' : 'pass';
   }
 
   get exitCode(): number {

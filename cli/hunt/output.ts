@@ -6,6 +6,7 @@
 import { groupBy } from '../../history/lists.ts';
 import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
+import { listSharedGaps } from '../../reports/shared-gaps.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
 import { describeNeeds } from '../../reports/trial/sentence/blame.ts';
@@ -17,17 +18,19 @@ import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { FindGroup } from '../../series/hunt/finds/groups.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/hunt/finds/kept-find.ts';
+import { listHuntGaps } from '../../series/hunt/gaps.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
-import {
-  computeSiteCoverage,
-  describeSiteCoverage,
-  listSites,
-  ONLY_APPENDS_WARNING,
-} from '../../series/hunt/servers/site-coverage.ts';
+import { computeSiteCoverage, describeSiteCoverage, listSites } from '../../series/hunt/servers/site-coverage.ts';
 import { findOmissions } from '../../series/hunt/untested.ts';
-import { describeNotSimulated, HARDLY_SERVED_MESSAGE, type HuntParts, huntPartOf } from '../../series/hunt/worlds.ts';
+import {
+  describeNotSimulated,
+  HARDLY_SERVED_MESSAGE,
+  type HuntParts,
+  huntPartOf,
+  NO_FAULT_MESSAGE,
+} from '../../series/hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted, purposeOf } from '../../series/purposes.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort, Tally } from '../../series/tally.ts';
@@ -39,7 +42,7 @@ import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { describeReduction, describeSizeBriefly, linkToTrial } from '../output/failures.ts';
 import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
 import { validityOf } from '../run/output.ts';
-import { explainHuntGaps, listHuntGaps, listPairRows, listVacuousCauses } from './coverage.ts';
+import { explainHuntGaps, listPairRows, listVacuousCauses } from './coverage.ts';
 
 export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly queue?: string;
@@ -143,12 +146,14 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
       notes: [
         ...(tally.outcome === 'vacuous' ? listVacuousCauses(tally).slice(0, 1) : []),
         ['sites', hasCoverage && sites && describeSiteCoverage(sites)],
-        ['warning', hasCoverage && sites?.onlyAppends && ONLY_APPENDS_WARNING],
-        ['note', !tally.gaveUp && unsimulated && describeNotSimulated(unsimulated)],
-        ['note', tally.peersConnected === false ? NO_PEER_CONNECTED : tally.independentNodes && INDEPENDENT_NODES],
+        ['note', !tally.gaveUp && !hasCoverage && unsimulated && describeNotSimulated(unsimulated)],
+        ['note', tally.peersConnected === false && tally.outcome !== 'pass' && NO_PEER_CONNECTED],
+        ['note', tally.peersConnected !== false && tally.independentNodes && INDEPENDENT_NODES],
         ['hint', suggestRemedy(result, flags)],
       ],
-      gaps: hasCoverage ? listHuntGaps(result, tally) : [],
+      gaps: hasCoverage
+        ? [...listHuntGaps(result, tally), ...listSharedGaps({ ...tally.gaps.shared, uncalledMethods: [] })]
+        : [],
       details: [
         ...(hasRunToEnd ? explainHuntGaps(main, tally) : []),
         ...listSeedDetails(result, flags),
@@ -161,10 +166,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
 }
 
 /** Says what to change, if the hunt proved less than it could. */
-function suggestRemedy(
-  { tally, main, preflightError }: HuntResult,
-  { queue, budget, seeds, time }: HuntFlags,
-): string | null {
+function suggestRemedy({ tally, preflightError }: HuntResult, { queue, budget }: HuntFlags): string | null {
   if (tally.gaveUp && tally.trials === 0)
     return 'the hunt gave up; if the store is only slow to begin serving, raise --recovery-time';
   if (tally.gaveUp) return 'the hunt gave up, because it began with broken seeds';
@@ -173,12 +175,9 @@ function suggestRemedy(
   if (tally.ok === 0 && preflightError !== undefined) return `no seed was served; in the preflight, ${preflightError}`;
   if (tally.trials === 0 && !tally.interrupted && budget !== undefined)
     return 'no trial ended within the budget: give a longer --budget, or see with `ordeal run` whether the start hangs';
-  if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
-    return `${tally.untested.join(', ')} took effect in no trial that passed: hunt longer, or choose the faults with --faults`;
-  const budgetMs = tally.outcome === 'pass' && computeStandardCoverage(main, tally)?.budgetMs;
-  if (!budgetMs) return null;
-  const limits = [seeds && '--seeds', time && '--time'].filter(Boolean).join(' and ');
-  return `the standard scenarios need --budget ${budgetMs / 1000}s${limits && `, without ${limits}`}`;
+  if (tally.outcome !== 'vacuous' || tally.outcomes.pass === 0) return null;
+  if (tally.untested.length === 0) return `${NO_FAULT_MESSAGE}: hunt longer, or ask for that with --faults none`;
+  return `${tally.untested.join(', ')} took effect in no trial that passed: hunt longer, or choose the faults with --faults`;
 }
 
 function listSeedDetails({ tally, main, onProcesses, finds, brokenOrUnknown }: HuntResult, flags: HuntFlags): Row[] {

@@ -6,6 +6,7 @@
 
 import { appendFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { textsOf } from '../../history/gaps/gap.ts';
 import { formatAnnotations } from '../../reports/nightly/annotations.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf, nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
@@ -78,7 +79,7 @@ export function printNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): v
       failures,
       gone: page.gone,
       untested: page.open,
-      gaps: page.gaps,
+      gaps: textsOf(page.gaps),
       out: flags.out,
     });
   } else print(formatNightlyRun(page, flags));

@@ -1,7 +1,7 @@
 /** Puts a finished nightly run into the terminal's shape for results. */
 
 import { join } from 'node:path';
-import { listNightlyNotes, type NightlyNote } from '../../reports/nightly/notes.ts';
+import { describeSkippedItems, listAllGaps, listNightlyNotes, type NightlyNote } from '../../reports/nightly/notes.ts';
 import { nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
 import { type FailureOutline, outlineFailure } from '../../reports/nightly/outline.ts';
 import type { NightlyPage } from '../../reports/nightly/page-data.ts';
@@ -22,7 +22,6 @@ const ROW_LABELS: { readonly [label in NightlyNote['label']]: string } = {
   expected: 'expects',
   'still open': 'open',
   closed: 'closed',
-  'not tested': 'gaps',
 };
 
 export function formatNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): string {
@@ -36,6 +35,9 @@ export function formatNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): 
     notes: listNightlyNotes(page).flatMap(({ label, line, details }) =>
       labelRows(ROW_LABELS[label], verbose && details.length > 0 ? details : [line]),
     ),
+    // Gaps decide what a pass is worth, but matter little beside a failure.
+    gaps: verbose || nightlyOutcomeOf(run) !== 'violation' ? listAllGaps(page) : [],
+    details: labelRows('skipped', describeSkippedItems(run)),
     report: join(out, 'index.html'),
   };
   return formatResult(result, flags);

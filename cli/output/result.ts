@@ -1,8 +1,10 @@
 /**
- * The shape in which commands print a result: the verdict with one sentence, one line on what was not tested, the
+ * The shape in which commands print a result: the verdict with one sentence, the three most important gaps, the
  * report, and the next command. Everything else is a detail, which only `--verbose` prints.
  */
 
+import { type Gap, rankGaps } from '../../history/gaps/gap.ts';
+import { describeGap } from '../../reports/gaps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 
 /** A labelled line. It is left out if it has no text. */
@@ -19,8 +21,8 @@ export interface Result {
   readonly failures?: readonly Result[];
   /** What the reader must know to trust the verdict, or to fix a test that proved nothing. */
   readonly notes?: readonly Row[];
-  /** What was not tested, in short phrases. Whatever qualifies a pass belongs here, and never among the details. */
-  readonly gaps?: readonly string[];
+  /** What was not tested. */
+  readonly gaps?: readonly Gap[];
   readonly details?: readonly Row[];
   readonly report?: string | null | undefined;
   /** The commands to run next. */
@@ -37,11 +39,18 @@ export function formatResult(result: Result, { verbose = false }: { readonly ver
   return `${listLines(result, verbose).map(escapeToOneLine).join('\n')}\n`;
 }
 
+function listGapRows(gaps: readonly Gap[], verbose: boolean): Row[] {
+  const { shown, rest } = rankGaps(gaps);
+  const lines = [...shown, ...(verbose ? rest : [])].map(describeGap);
+  if (!verbose && rest.length > 0) lines.push(`(${rest.length} more with --verbose)`);
+  return lines.map((line, index) => [index === 0 ? 'gaps' : '', line]);
+}
+
 function listLines(result: Result, verbose: boolean): string[] {
   const { headline, script = [], failures = [], notes = [], gaps = [], details = [], report, next = [] } = result;
   const rows: Row[] = [
     ...notes,
-    ['gaps', [...new Set(gaps)].join('; ')],
+    ...listGapRows(gaps, verbose),
     ...(verbose ? details : []),
     ['report', report],
     ...next,

@@ -3,6 +3,7 @@
  * that is, and which command to try next.
  */
 
+import { createGap, type Gap, textsOf } from '../../history/gaps/gap.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
@@ -50,8 +51,8 @@ function findWorseFailure(summary: ReproSummary): TrialSummary | undefined {
 
 const outcomeOfReruns = ({ recurrence, recorded }: ReproSummary) => (recurrence ?? recorded.tally).outcome;
 
-const gapsOf = ({ outcome, recurrence, recorded }: ReproSummary): string[] =>
-  outcome === 'pass' ? (recurrence ?? recorded).tally.gaps.sentences : [];
+const gapsOf = ({ outcome, recurrence, recorded }: ReproSummary): Gap[] =>
+  outcome === 'pass' ? (recurrence ?? recorded).tally.gaps.all : [];
 
 /** The violation that the original trial or a neighbour showed, where the recorded trial did not. */
 const findNearbyViolation = ({ recurrence }: ReproSummary): TrialSummary | undefined =>
@@ -203,12 +204,11 @@ function explainOutcome({
   return `seed ${decisiveRun.seed}: ${recurrence?.outcome === 'vacuous' ? recurrence.why : failure}`;
 }
 
-function listGaps(summary: ReproSummary): string[] {
+function listGaps(summary: ReproSummary): Gap[] {
   const { trial, recurrence, outcome } = summary;
   const mayLackVariables =
     recurrence !== null && outcome === 'pass' && trial.system === 'maelstrom' && !traitsOf(trial).isDeterministic;
-  const advice = 'on processes, inherited variables are not recorded: set those that the failure needs';
-  return [...gapsOf(summary), ...(mayLackVariables ? [advice] : [])];
+  return [...gapsOf(summary), ...(mayLackVariables ? [createGap('variables-unrecorded')] : [])];
 }
 
 function describeRejudging({ rejudged: { now, agrees } }: ReproSummary): string {
@@ -282,7 +282,7 @@ export function buildReproJson(summary: ReproSummary): object {
     confidence: rate === null || !recurrence?.cleanTries ? null : computeDetectionChance(rate, recurrence.cleanTries),
     warning,
     differs: summary.environmentDifferences,
-    gaps: gapsOf(summary),
+    gaps: textsOf(gapsOf(summary)),
     runs: [
       nearby === undefined
         ? { ...buildRunsJson(recorded), sameTrace }

@@ -126,14 +126,14 @@ function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialDat
     script: formatScriptSteps(data, BRIEF_STEPS_MAX),
     notes: [
       ['when', primary !== undefined && !flags.verbose && describeNearestFaults(createSentenceContext(data, primary))],
-      ...labelRows('note', isPass ? [] : caveats),
+      ...labelRows('note', caveats),
       ['note', describeCommonError(data)],
       ['figures', isPass && !flags.verbose && figures && summarizeFigures(figures)],
       ['hint', isTooShortForFaults(trial) && 'a longer trial gives each kind of fault more chances: --time 30s'],
       // The commands that examine a failure take this name, and users' scripts read it here.
       ['trial', outcome === 'violation' && trial.stored.id],
     ],
-    gaps: isPass ? [...caveats, ...(coverage ? listCoverageGaps(coverage, spec.nodes, model) : [])] : [],
+    gaps: isPass && coverage ? listCoverageGaps(coverage, spec.nodes, model) : [],
     details: listDetails(trial, data),
     report: trial.stored.reportPath ?? 'NONE: it could not be rendered',
     next: [['next', suggestCommand(trial, spec, flags)]],

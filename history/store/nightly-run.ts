@@ -6,6 +6,7 @@
 
 import { z } from 'zod';
 import { migrateFingerprint } from '../reasons/failure-id.ts';
+import { codedGapsSchema } from '../schemas/gap.ts';
 import { OUTCOMES } from '../trial-records.ts';
 
 /** The maximum number of items in a nightly run. A larger matrix is rejected much earlier. */
@@ -133,6 +134,8 @@ export const nightlyItemSchema = z.strictObject({
   gaps: z.array(z.string()).readonly().optional(),
   /** What the item has left out, such as scenarios for which a hunt had no time. */
   omissions: z.array(z.string()).readonly().optional(),
+  /** The codes and remedies of those two lists. */
+  codedGaps: codedGapsSchema.optional(),
   /** Nodes that never answered a client. */
   silentNodes: z.array(name).readonly().optional(),
   uncalledMethods: z.array(name).readonly().optional(),

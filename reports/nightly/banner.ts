@@ -6,11 +6,12 @@
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { truncate } from '../../runtime/text.ts';
 import { type Content, html, type Markup } from '../escape.ts';
+import { renderRankedGaps } from '../gaps.ts';
 import { renderOutcomeBadge } from '../outcome-badge.ts';
 import { renderCollapsed, renderCopyableCommand, renderList, renderParagraph } from '../parts.ts';
 import { capitalize } from '../wording.ts';
 import { HOW_TO_BISECT } from './commit-range.ts';
-import { listNightlyNotes, type NightlyNote } from './notes.ts';
+import { describeSkippedItems, listAllGaps, listNightlyNotes, type NightlyNote } from './notes.ts';
 import { nightlyOutcomeOf } from './outcome.ts';
 import { outlineFailure } from './outline.ts';
 import type { NightlyPage } from './page-data.ts';
@@ -46,7 +47,11 @@ ${renderNotesAndFailures(page, links)}
 
 export function renderNotesAndFailures(page: NightlyPage, links: NightlyLinks): Content {
   const unexpected = page.failures.filter((failure) => !isExcused(failure));
-  return [unexpected.map((failure) => renderFailure(page.run, failure, links)), listNightlyNotes(page).map(renderNote)];
+  return [
+    unexpected.map((failure) => renderFailure(page.run, failure, links)),
+    listNightlyNotes(page).map(renderNote),
+    renderRankedGaps(listAllGaps(page), describeSkippedItems(page.run)),
+  ];
 }
 
 const renderLabelled = (label: string, text: string): Markup => html`<b>${capitalize(label)}:</b> ${text}`;

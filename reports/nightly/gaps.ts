@@ -1,27 +1,38 @@
 /**
- * Describes a nightly run's coverage gaps for its "not tested" line: what every passing trial of a system left
- * untested, faults that never took effect, and a missing hunt (the random search for failures).
+ * Lists a nightly run's gaps: what every passing trial of a system left untested, faults that never took effect, and
+ * the work for which there was no time.
  */
 
+import { createGap, decodeGaps, type Gap } from '../../history/gaps/gap.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
-import { joinWithAnd } from '../../runtime/text.ts';
-import { describeGaps, intersectGaps, type SharedGaps } from '../shared-gaps.ts';
+import { intersectGaps, listSharedGaps, type SharedGaps } from '../shared-gaps.ts';
 import { truncateMiddle } from '../wording.ts';
 import { systemOfItem, systemsOf } from './systems.ts';
 
-/** The largest gaps come first. Pass `earlier` oldest first. */
-export function describeNightlyGaps(run: NightlyRun, earlier: readonly NightlyRun[]): string[] {
+/** Pass `earlier` oldest first. */
+export function listNightlyGaps(run: NightlyRun, earlier: readonly NightlyRun[]): Gap[] {
   const systems = systemsOf(run);
   const systemGaps = systems.flatMap((system) => {
     const shared = findSharedGaps(run, system) ?? {};
     const gaps = [
       ...describeUnusedFaults(run, system),
-      ...describeGaps(shared),
+      ...listSharedGaps(shared),
       ...describeNewlySilentNodes(shared, system, earlier),
     ];
-    return gaps.map((gap) => (systems.length === 1 ? gap : `${system}: ${gap}`));
+    return gaps.map((gap) => (systems.length === 1 ? gap : { ...gap, text: `in ${system}, ${gap.text}` }));
   });
-  return [...(run.noHunt === undefined ? [] : [NO_HUNT_REASONS[run.noHunt]]), ...systemGaps];
+  return [...(run.noHunt === undefined ? [] : [createGap('no-hunt', run.noHunt === 'off')]), ...systemGaps];
+}
+
+/** What the run's items and its plan have left out. */
+export function listNightlyOmissions(run: NightlyRun): Gap[] {
+  // An item is shortened before it runs, and its result then replaces the codes.
+  const shortened = createGap('trials-shortened');
+  return [
+    ...describeOmittedItems(run).map((what) => createGap('items-omitted', what)),
+    ...run.items.flatMap(({ omissions, codedGaps = [] }) => decodeGaps(omissions, [...codedGaps, shortened])),
+    ...(run.items.some(({ kind }) => kind === 'canary') ? [] : [createGap('no-canary')]),
+  ];
 }
 
 /** Names the first item that did not run, and the first for which the plan had no room, and counts the others. */
@@ -33,11 +44,6 @@ export function describeOmittedItems({ items, unplanned = [] }: NightlyRun): str
   const skipped = items.filter(({ outcome }) => outcome === null).map(({ id }) => id);
   return [...describe(skipped, 'not run'), ...describe(unplanned, 'no room in the budget')];
 }
-
-const NO_HUNT_REASONS = {
-  off: 'no hunt (hunt.share is 0)',
-  'no-time': 'no hunt (too little time was left: raise --budget)',
-};
 
 const itemsOf = (run: NightlyRun, system: string): NightlyItem[] =>
   run.items.filter((item) => systemOfItem(run, item) === system);
@@ -58,21 +64,21 @@ function describeNewlySilentNodes(
   { silentNodes = [] }: SharedGaps,
   system: string,
   earlier: readonly NightlyRun[],
-): string[] {
+): Gap[] {
   if (silentNodes.length === 0) return [];
   for (const run of earlier.toReversed()) {
     const before = findSharedGaps(run, system);
     const nodes = before === null ? [] : silentNodes.filter((node) => !before.silentNodes?.includes(node));
-    if (nodes.length > 0) return [`${joinWithAnd(nodes)} fell silent after the nightly run of ${run.date}`];
+    if (nodes.length > 0) return [createGap('newly-silent', nodes, run.date)];
   }
   return [];
 }
 
-function describeUnusedFaults(run: NightlyRun, system: string): string[] {
+function describeUnusedFaults(run: NightlyRun, system: string): Gap[] {
   const used = new Set(
     itemsOf(run, system).flatMap(({ tested = [], faultsBeforeFailure = [] }) => [...tested, ...faultsBeforeFailure]),
   );
   const unused = (run.possibleFaults?.[system] ?? []).filter((name) => !used.has(name));
   if (unused.length === 0 || run.endedAt === null) return [];
-  return [`faults that took effect in no trial: ${unused.join(', ')}`];
+  return [createGap('faults-unused', unused)];
 }

@@ -1,8 +1,9 @@
 /**
- * Lists what qualifies a nightly run's verdict: expected, open and closed failures, and what was not tested. Each kind
+ * Lists what qualifies a nightly run's verdict: expected, open and closed failures. Each kind
  * is one line in the terminal, the summary and the pages, with its details behind `--verbose` or a fold.
  */
 
+import type { Gap } from '../../history/gaps/gap.ts';
 import type { Fingerprint, NightlyRun } from '../../history/store/nightly-run.ts';
 import { pluralize, truncate } from '../../runtime/text.ts';
 import {
@@ -13,13 +14,13 @@ import {
   describeWideExpectations,
 } from './expected.ts';
 import { describeFailure } from './failure-text.ts';
-import { describeOmittedItems } from './gaps.ts';
-import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
+import { listNightlyOmissions } from './gaps.ts';
+import { selectCountedItems } from './outcome.ts';
 import type { NightlyPage } from './page-data.ts';
 import { type EarlierFailure, isExcused } from './trends.ts';
 
 export interface NightlyNote {
-  readonly label: 'no verdict' | 'not finished' | 'not shrunk' | 'expected' | 'still open' | 'closed' | 'not tested';
+  readonly label: 'no verdict' | 'not finished' | 'not shrunk' | 'expected' | 'still open' | 'closed';
   /** It counts the entries for which it has no room. */
   readonly line: string;
   /** Everything in full. Empty if that would only repeat the line. */
@@ -27,16 +28,10 @@ export interface NightlyNote {
 }
 
 const LINE_CHARS_MAX = 300;
-/** Gaps decide what a pass is worth, but matter little beside a failure. */
-const GAPS_CHARS_MAX = { pass: Infinity, otherwise: 130 };
 const NAMES_MAX = 3;
 const DETAILS_MAX = 200;
 
-const NO_CANARY_ADVICE =
-  'No canary ran, so nothing shows that the checker works. To run one, add this line to the configuration: ' +
-  'canaries: [{ bug: follower-read }]';
-
-export function listNightlyNotes({ run, failures, open, closed, gaps }: NightlyPage): NightlyNote[] {
+export function listNightlyNotes({ run, failures, open, closed }: NightlyPage): NightlyNote[] {
   // An interrupted item, for example, has no fingerprint, and so is not among the failures.
   const withoutVerdict = selectCountedItems(run.items)
     .filter(({ fingerprint, outcome, isExpected }) => !fingerprint && outcome && outcome !== 'pass' && !isExpected)
@@ -59,7 +54,6 @@ export function listNightlyNotes({ run, failures, open, closed, gaps }: NightlyP
     ]),
     buildNote('still open', open.map(nameEarlierFailure), open.map(describeEarlierFailure)),
     buildNote('closed', closed.map(nameEarlierFailure), closed.map(describeEarlierFailure)),
-    buildNotTestedNote(run, gaps),
   ].filter(({ line }) => line !== '');
 }
 
@@ -80,33 +74,23 @@ const nameEarlierFailure = ({ title, fingerprint, last }: EarlierFailure): strin
 const describeEarlierFailure = ({ title, fingerprint, seenOn, last, replay }: EarlierFailure): string =>
   `${title} ${formatId(fingerprint)} was seen in ${pluralize(seenOn, 'nightly run')}, last on ${last}${replay ? `; ${replay}` : ''}`;
 
-function buildNotTestedNote(run: NightlyRun, gaps: readonly string[]): NightlyNote {
-  const { items, unplanned = [] } = run;
-  const hasCanary = items.some(({ kind }) => kind === 'canary');
-  const allGaps = [...gaps, ...new Set(items.flatMap(({ omissions = [] }) => omissions))];
-  return buildNote(
-    'not tested',
-    [...describeOmittedItems(run), ...allGaps, ...(hasCanary ? [] : ['the checker (no canary)'])],
+export const listAllGaps = ({ run, gaps }: NightlyPage): Gap[] => [...gaps, ...listNightlyOmissions(run)];
+
+/** Each item that did not run. The gaps name only the first. */
+export const describeSkippedItems = ({ items, unplanned = [] }: NightlyRun): readonly string[] =>
+  keepFirst(
     [
-      ...allGaps,
-      ...(hasCanary ? [] : [NO_CANARY_ADVICE]),
       ...items
         .filter(({ outcome }) => outcome === null)
         .map(({ id, sentence, state }) => `${id}: ${sentence || state}`),
       ...unplanned.map((name) => `the budget had no room for ${name}`),
     ],
-    nightlyOutcomeOf(run) === 'pass' ? GAPS_CHARS_MAX.pass : GAPS_CHARS_MAX.otherwise,
+    DETAILS_MAX,
   );
-}
 
-function buildNote(
-  label: NightlyNote['label'],
-  entries: readonly string[],
-  details = entries,
-  charsMax = LINE_CHARS_MAX,
-): NightlyNote {
+function buildNote(label: NightlyNote['label'], entries: readonly string[], details = entries): NightlyNote {
   let count = 1;
-  while (count < entries.length && entries.slice(0, count + 1).join('; ').length <= charsMax) count++;
+  while (count < entries.length && entries.slice(0, count + 1).join('; ').length <= LINE_CHARS_MAX) count++;
   const rest = count < entries.length ? ` (+${entries.length - count} not shown)` : '';
   const line =
     entries

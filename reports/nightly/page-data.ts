@@ -1,8 +1,9 @@
 /** Builds the data behind a nightly run's page, summary and annotations: the run itself, compared with earlier runs. */
 
+import type { Gap } from '../../history/gaps/gap.ts';
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { DEFAULT_LOOKBACK_RUNS } from '../../history/store/nightly-run.ts';
-import { describeNightlyGaps } from './gaps.ts';
+import { listNightlyGaps } from './gaps.ts';
 import { selectComparableRuns, selectRunsOfStores } from './systems.ts';
 import {
   computeTrends,
@@ -29,7 +30,7 @@ export interface NightlyPage {
   /** Earlier violations that may still be there. */
   readonly open: readonly EarlierFailure[];
   /** Sentences about what the run did not put to the test. */
-  readonly gaps: readonly string[];
+  readonly gaps: readonly Gap[];
   /** The outcomes of recent runs, oldest first. Like each trend, they end with this run. */
   readonly recentOutcomes: readonly OutcomeStripCell[];
   readonly trends: readonly Trend[];
@@ -53,7 +54,7 @@ export function buildNightlyPage(
     gone,
     closed: gone.filter(({ closedBy }) => closedBy === run.id),
     open: findOpenFailures(run, earlier, lookback),
-    gaps: describeNightlyGaps(run, comparableRuns),
+    gaps: listNightlyGaps(run, comparableRuns),
     recentOutcomes: [...comparableRuns, run].map(toStripCell),
     trends: computeTrends([...comparableRuns, run]),
   };

@@ -3,15 +3,17 @@
  * Everything else is folded.
  */
 
+import { rankGaps } from '../../history/gaps/gap.ts';
 import { NIGHTLY_ITEM_KINDS, type NightlyItem } from '../../history/store/nightly-run.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { truncate } from '../../runtime/text.ts';
 import { escapeMarkdown } from '../escape.ts';
+import { describeGap } from '../gaps.ts';
 import { formatDuration } from '../times.ts';
 import { capitalize } from '../wording.ts';
 import { HOW_TO_BISECT } from './commit-range.ts';
 import { DEFAULT_OUT } from './default-out.ts';
-import { listNightlyNotes } from './notes.ts';
+import { describeSkippedItems, listAllGaps, listNightlyNotes } from './notes.ts';
 import {
   buildNightlyCommand,
   HOW_TO_REPRODUCE,
@@ -51,6 +53,7 @@ export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
   const failures = page.failures.map((failure) => outlineFailure(run, failure, out));
   const progress = run.interrupted ? ' (interrupted)' : run.endedAt === null ? ' so far' : '';
   const notes = listNightlyNotes(page);
+  const { shown, rest } = rankGaps(listAllGaps(page));
   const unexpected = failures.filter(({ state }) => state !== 'expected');
   const parts = [
     `${SUMMARY_HEAD}${nightlyOutcomeOf(run).toUpperCase()}${progress}`,
@@ -60,10 +63,12 @@ export function renderSummary(page: NightlyPage, out = DEFAULT_OUT): string {
       ? `Run the commands in the project, with these results in ${formatCodeSpan(out)}.`
       : '',
     ...notes.map(({ label, line }) => formatLabelled(label, line)),
+    shown.length === 0 ? '' : formatLabelled('not tested', shown.map(describeGap).join(' ')),
     ...fold('All results', [
       formatTallyTable(page),
       ...formatFailures(failures.filter(({ state }) => state === 'expected')),
       ...notes.map(({ label, details }) => formatQuotedList(capitalize(label), details)),
+      formatQuotedList('Also not tested', [...rest.map(describeGap), ...describeSkippedItems(run)]),
       formatCanaries(page),
       formatTrends(page),
       failures.length === 0 ? '' : HOW_TO_REPRODUCE,

@@ -4,13 +4,12 @@
 
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
-import { describeNeverConnected, INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
-import { formatCount, joinWithAnd, pluralize } from '../../runtime/text.ts';
+import { createGap, decodeGaps, type Gap } from '../../history/gaps/gap.ts';
+import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
+import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 
 /** It is a gap if less than this share of the requested operations ran, or less than this share of those succeeded. */
 const SHARE_MIN = 0.5;
-/** Explains why a count is below the total in the verdict. */
-const ONLY_MAIN_PHASE = 'not counting the first and final checks';
 
 export function describeCoverage(
   {
@@ -21,6 +20,7 @@ export function describeCoverage(
     independentNodes,
     dependantExits,
     lateReplies,
+    clientRestarts,
     datagrams,
   }: Coverage,
   model: string,
@@ -30,6 +30,7 @@ export function describeCoverage(
     pluralize(restarts, 'restart') + describeDependantExits(dependantExits),
     `${pluralize(okDuringFaults, 'successful operation')} during faults`,
     ...(lateReplies ? [`${pluralize(lateReplies, 'operation')} answered after the timeout`] : []),
+    ...(clientRestarts ? [`${pluralize(clientRestarts, 'restart')} of the client program`] : []),
     ...(datagrams?.betweenNodes ? [`${pluralize(datagrams.betweenNodes, 'datagram')} between nodes`] : []),
     ...(keysRead === 0 && modelTraits(model).finalReads === 'none'
       ? []
@@ -43,49 +44,45 @@ function describeDependantExits(dependantExits: Coverage['dependantExits'] = {})
   return exits.length === 0 ? '' : ` (${joinWithAnd(exits)} after a fault on a dependency)`;
 }
 
-export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: string): string[] {
+export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: string): Gap[] {
   const {
     silentNodes = [],
-    clientRestarts = 0,
     skippedOperations = [],
     uncalledMethods = [],
     sparedRoles = [],
     unconnected = [],
-    load: { asked: requested = 0, ran = 0, ok = 0 } = {},
+    impossible = [],
+    load: { asked = 0, ran = 0, ok = 0 } = {},
   } = coverage;
   // Omit gaps that don't apply to this data model. For example, restarts don't matter if its keys store nothing.
   const traits = modelTraits(model);
   const hasState = traits.holds !== 'nothing';
-  // `sparedRoles` lists the node roles (such as proxy or storage) that no fault hit.
-  const expectsLeader =
-    nodeCount > 1 && traits.needsLeader && coverage.sparedRoles === undefined && !coverage.independentNodes;
-  const gaps: readonly (readonly [applies: boolean, text: string])[] = [
-    [silentNodes.length > 0, describeNeverAnswered(silentNodes)],
-    [clientRestarts > 0, `the client program crashed or hung, and was restarted ${pluralize(clientRestarts, 'time')}`],
-    [sparedRoles.length > 0, `no fault hit ${sparedRoles.join(', ')}`],
-    [unconnected.length > 0 && coverage.peersConnected === true, describeNeverConnected(unconnected)],
-    [coverage.writesSpread === false, "no node saw another node's write"],
-    [
-      ran < SHARE_MIN * requested,
-      `only ${formatCount(ran)} of the ${formatCount(requested)} operations that the rate asked for were run, ${ONLY_MAIN_PHASE}`,
-    ],
-    [ok < SHARE_MIN * ran, `only ${formatCount(ok)} of ${formatCount(ran)} operations succeeded, ${ONLY_MAIN_PHASE}`],
-    [hasState && coverage.peersConnected === false, 'no peer connected'],
-    [nodeCount > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
-    [expectsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
-    [skippedOperations.length > 0, `the client has no method for the workload's ${skippedOperations.join(', ')}`],
-    [uncalledMethods.length > 0, describeNeverCalled(uncalledMethods)],
-    [hasState && coverage.restarts === 0, 'no node restarted'],
-    [hasState && !coverage.unsyncedDropped, 'unsynced data was not dropped'],
-    [traits.finalReads !== 'none' && coverage.keysRead === 0, 'nothing was read at the end'],
-    [coverage.noDeletes !== undefined, `no key was deleted (${coverage.noDeletes})`],
-    [coverage.simulatedThreads === true, 'no thread was interrupted between system calls (only processes do that)'],
+  const gaps = [
+    silentNodes.length > 0 && createGap('nodes-idle', silentNodes),
+    sparedRoles.length > 0 && createGap('roles-spared', sparedRoles),
+    unconnected.length > 0 && coverage.peersConnected === true && createGap('nodes-unconnected', unconnected),
+    coverage.writesSpread === false && createGap('writes-unspread'),
+    (ran < SHARE_MIN * asked || ok < SHARE_MIN * ran) && createGap('light-load', ok, Math.max(asked, ran)),
+    hasState && coverage.peersConnected === false && createGap('peers-unconnected'),
+    nodeCount > 1 && findFailoverGap(coverage, traits.needsLeader),
+    skippedOperations.length > 0 && createGap('operations-skipped', skippedOperations),
+    uncalledMethods.length > 0 && createGap('methods-uncalled', uncalledMethods),
+    hasState && coverage.restarts === 0 && !impossible.includes('restart') && createGap('no-restart'),
+    hasState && !coverage.unsyncedDropped && !impossible.includes('power-loss') && createGap('no-power-loss'),
+    traits.finalReads !== 'none' && coverage.keysRead === 0 && createGap('nothing-read'),
+    coverage.noDeletes !== undefined && createGap('no-delete', coverage.noDeletes),
+    coverage.simulatedThreads === true && createGap('threads-uninterrupted'),
   ];
   return [
-    ...(coverage.allowedGaps ?? []),
-    ...(coverage.platformGaps ?? []),
-    ...gaps.flatMap(([applies, text]) => (applies ? [text] : [])),
+    ...decodeGaps([...(coverage.allowedGaps ?? []), ...(coverage.platformGaps ?? [])], coverage.codedGaps),
+    ...gaps.filter((gap) => gap !== false),
   ];
+}
+
+function findFailoverGap({ leaderChanges, failoverMs, independentNodes }: Coverage, needsLeader: boolean): Gap | false {
+  if (failoverMs === 0 || leaderChanges) return false;
+  if (leaderChanges === null) return needsLeader && !independentNodes && createGap('no-failover', 'nothing');
+  return createGap('no-failover', failoverMs === undefined ? 'leader' : 'failover time');
 }
 
 /** A caveat to show beside a violation if the nodes never talked to each other; otherwise null. */
@@ -93,8 +90,3 @@ export function describeUnusedLinks(coverage: Coverage | undefined): string | nu
   if (coverage?.independentNodes) return INDEPENDENT_NODES;
   return coverage?.peersConnected === false ? NO_PEER_CONNECTED : null;
 }
-
-export const describeNeverAnswered = (nodes: readonly string[]): string =>
-  `${joinWithAnd(nodes)} never answered a client with success while the workload ran`;
-
-export const describeNeverCalled = (methods: readonly string[]): string => `never called: ${methods.join(', ')}`;

@@ -49,7 +49,9 @@ export function planSimulatorShare(
   const fullSpeedMs = (findFullSpeedSpec(onProcesses, from)?.timeMs ?? 0) + Math.max(OVERHEAD_MIN_MS, planningMs / 2);
   const needsProcesses = (): boolean =>
     tally.outcome === 'vacuous' &&
-    (tally.missing > 0 || tally.untested.some((name) => listPlannedFaults(onProcesses).includes(name)));
+    (tally.missing > 0 ||
+      tally.lacksFault ||
+      tally.untested.some((name) => listPlannedFaults(onProcesses).includes(name)));
   const hungAfterMs = Math.max(HUNG_AFTER_MIN_MS, leftMs / 2);
   const handover = new AbortController();
   // Processes cannot stand in for a fault that only the simulator has.

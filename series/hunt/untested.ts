@@ -3,9 +3,10 @@
  * offers or the user asked for. The hunt prints these with its result, so that a pass claims no more than it showed.
  */
 
+import { textsOf } from '../../history/gaps/gap.ts';
 import { groupBy } from '../../history/lists.ts';
 import { crashesOnly, dropsUnsynced, freezesNodes, stopsCleanly } from '../../nemesis/lookup.ts';
-import { describeGaps } from '../../reports/shared-gaps.ts';
+import { listSharedGaps } from '../../reports/shared-gaps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
@@ -15,12 +16,10 @@ import { listRoleFaultNames } from '../../trial/spec/system-faults.ts';
 import type { WorldMark } from '../../world/simulator/marks.ts';
 import type { Tally } from '../tally.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
-import { computeStandardCoverage } from './processes/standard/progress.ts';
 import { findSupportedWorkloads, isOtherLock, isWeakerVariant } from './workloads.ts';
-import type { HuntParts } from './worlds.ts';
 
 /** Why a fault is left out if the user chose others. */
-export const UNNAMED_FAULT = 'not among the faults that were named';
+const UNNAMED_FAULT = 'not among the faults that were named';
 
 export interface Omissions {
   /** The faults and workloads that seeds choose from, and that are in no trial that passed. */
@@ -52,16 +51,9 @@ export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
     gaps: [
       ...(tally.simulatorRefusal === undefined ? [] : [`the hunt left the simulator early: ${tally.simulatorRefusal}`]),
       ...explainUntestedStops(hunt, tally),
-      ...describeGaps({ ...tally.gaps.shared, uncalledMethods: [] }),
+      ...textsOf(listSharedGaps({ ...tally.gaps.shared, uncalledMethods: [] })),
     ],
   };
-}
-
-/** The simulator has scenarios like the standard ones, except for full speed. */
-export function listUntestedScenarios({ main, onProcesses = main }: HuntParts, tally: Tally): string[] {
-  const { missed = [], inconclusive = [] } = computeStandardCoverage(onProcesses, tally) ?? {};
-  const hasSimulated = tally.counted > tally.onProcesses;
-  return [...missed, ...inconclusive].filter((name) => !hasSimulated || name === 'full speed');
 }
 
 /** A store that never closes may still pass. A longer hunt would not help, so the pass says what happened. */

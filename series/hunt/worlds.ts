@@ -181,4 +181,6 @@ export const huntPartOf = ({ main, onProcesses }: HuntParts, { world }: { readon
 
 export const HARDLY_SERVED_MESSAGE = 'the program served in hardly any simulated seed; try --world processes';
 
+export const NO_FAULT_MESSAGE = 'no fault took effect in a trial that passed';
+
 export const describeNotSimulated = (why: string): string => `not simulated, so a failure may not reproduce: ${why}`;

@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, realpathSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { textsOf } from '../../history/gaps/gap.ts';
 import { makeDirectory } from '../../history/store/directory.ts';
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { identifyThisProcess, mayBeAlive } from '../../history/store/writer-identity.ts';
@@ -157,7 +158,7 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
     exitCode: nightlyExitCodeOf(run),
     sentence: describeNightlyRun(run),
     failures: failures.map((failure) => buildFailureJson(run, failure)),
-    gaps,
+    gaps: textsOf(gaps),
     gone,
     untested: open,
     night: run,

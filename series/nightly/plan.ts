@@ -4,6 +4,7 @@
  * simulated date, so shards and queue workers each compute the same plan, and compare its hash.
  */
 
+import { createGap } from '../../history/gaps/gap.ts';
 import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -159,8 +160,7 @@ export function createPendingItem(item: PlanItem, shard: Shard | null): NightlyI
     system: item.system,
     ...(item.system === 'maelstrom' && { node: String(itemTargetOf(item).options?.node) }),
     ...(item.kind === 'trial' && { cell: item.cell }),
-    ...(item.kind === 'trial' &&
-      item.isShortened && { omissions: ['trials of full length (shortened to fit the budget)'] }),
+    ...(item.kind === 'trial' && item.isShortened && { omissions: [createGap('trials-shortened').text] }),
     check: item.check,
     title: item.title,
     shard: shard?.index ?? null,

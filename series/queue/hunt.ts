@@ -7,6 +7,7 @@
 import { z } from 'zod';
 import { worldsSchema } from '../../checker/verdict-schema.ts';
 import { because } from '../../history/reasons/reason.ts';
+import { codedGapsSchema } from '../../history/schemas/gap.ts';
 import { reasonSchema } from '../../history/schemas/reason.ts';
 import { fingerprintSchema } from '../../history/store/nightly-run.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
@@ -114,7 +115,9 @@ const summarySchema = z.object({
   tested: z.array(nameSchema),
   crashSites: z.object({ counts: crashCountsSchema, schedule: z.array(scheduledFaultSchema) }).optional(),
   pairs: z.array(nameSchema).optional(),
-  gaps: z.object({ uncovered: z.array(z.string()), allowed: z.array(z.string()) }).optional(),
+  gaps: z
+    .object({ uncovered: z.array(z.string()), allowed: z.array(z.string()), coded: codedGapsSchema.optional() })
+    .optional(),
   methods: z.object({ offered: z.array(nameSchema), succeeded: z.array(nameSchema) }).optional(),
   worlds: worldsSchema.optional(),
   overloaded: z.boolean().optional(),

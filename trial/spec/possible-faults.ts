@@ -69,6 +69,17 @@ export function explainExcludedFaults(spec: SpecInWorld, named: readonly string[
   return reasons;
 }
 
+/** The faults that a hunt would give this system on another machine. */
+export function listUnavailableFaults(spec: SpecInWorld): string[] {
+  const system = systemOf(spec);
+  return listCandidates(spec, [])
+    .filter(
+      (fault) => (whyUnsupported(fault, system, spec) ?? whyOptIn(fault, system, spec.nodes, spec.world)) === null,
+    )
+    .filter((fault) => whyNotOnMachine(fault, system, spec.world) !== null)
+    .map(({ name }) => name);
+}
+
 function whyUnsupported(fault: Fault, system: TrialSystem, { world, nodes }: SpecInWorld): string | null {
   if (nodes === 1 && fault.needs.includes('links')) return 'needs at least 2 nodes';
   return whyNotOnSystem(fault, system, world, nodes, capabilitiesOf(system, world));

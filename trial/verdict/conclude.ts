@@ -18,6 +18,7 @@ import {
 import type { Anomaly, AnomalyShape, Coverage, PreflightMismatch, RaftClue, Verdict } from '../../checker/verdict.ts';
 import { attachTraits } from '../../history/declarations/built-in.ts';
 import { isRangeRead, splitRangeReads } from '../../history/declarations/range-reads.ts';
+import { createGap } from '../../history/gaps/gap.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { describeNeverConnected, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
@@ -36,7 +37,7 @@ import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { trialTraits } from '../spec/traits.ts';
 import { checkAvailability, computeFigures } from './figures.ts';
-import { classifyGaps, markBypassedFaults } from './gaps.ts';
+import { addAllowedGaps, classifyGaps, markBypassedFaults } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
 import { assessRecovery } from './phase-findings.ts';
 import { markIneffectiveCuts } from './power-cuts.ts';
@@ -207,9 +208,7 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
   ];
   const untested = judged.outcome === 'pass' || rejectsNothing(judged) ? findUntested(evidence) : [];
   const { vacuous, allowed } = classifyGaps(untested, spec, drive, coverage, evidence.faults, operations);
-  const differences = describeFaultDifferences(spec, evidence.faults).map(
-    (text) => `unlike in the recorded trial, ${text}`,
-  );
+  const differences = describeFaultDifferences(spec, evidence.faults).map((how) => createGap('fault-differs', how));
   return { ...evidence, judged, found, doubt, gaps: { vacuous, allowed: [...differences, ...allowed] } };
 }
 
@@ -300,7 +299,7 @@ function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Re
     valid: outcome === 'violation' ? false : judged.valid,
     ...buildVerdictReasons([...reasons, ...reasonsOf(judged), ...hint]),
     anomalies: found,
-    ...(coverage !== undefined && { coverage: { ...coverage, ...(allowedGaps.length > 0 && { allowedGaps }) } }),
+    ...(coverage !== undefined && { coverage: addAllowedGaps(coverage, allowedGaps) }),
     ...(figures !== undefined && { figures }),
     ...(clues.length > 0 && { clues }),
   };

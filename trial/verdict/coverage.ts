@@ -3,12 +3,12 @@
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { isDelete } from '../../history/declarations/questions.ts';
+import { createGap, type Gap, textsOf } from '../../history/gaps/gap.ts';
 import type { Operation } from '../../history/operation.ts';
 import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
-import { joinWithAnd } from '../../runtime/text.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -22,6 +22,7 @@ import { chooseDefaultFaults } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { hasPickedOperations } from '../spec/script.ts';
 import { clientNodesOf } from '../spec/spec.ts';
+import { faultsOf, whyNotOnSystem } from '../spec/system-faults.ts';
 import { selectMainPhase } from './figures.ts';
 import { isBetweenNodes } from './gaps.ts';
 import { didWritesSpread } from './write-spread.ts';
@@ -116,7 +117,7 @@ export class CoverageCounter {
     const spread =
       answering.size > 1 && modelTraits(modelOf(spec)).readBack !== 'text' ? didWritesSpread(operations) : null;
     const effective = faults.filter(({ tookEffect }) => tookEffect).sort((a, b) => a.startedAt - b.startedAt);
-    const { roles, guarantees } = systemOf(spec);
+    const { roles, guarantees, failoverMs } = systemOf(spec);
     const untargetedRoles = roles?.filter(
       ({ nodes }) => !effective.some(({ targets }) => targets.some((node) => nodes.includes(node))),
     );
@@ -128,6 +129,7 @@ export class CoverageCounter {
     const uncalled = userMethods.filter((name) => !called.has(name) && (!isDelete({ f: name }) || noDeletes === null));
     const valueLengths = shapesOf(spec)?.valueBytes;
     const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
+    const impossible = listImpossibleEffects(spec, this.#killLosesUnsynced);
     const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes);
     return {
       leaderChanges:
@@ -154,7 +156,9 @@ export class CoverageCounter {
       ...(untargetedRoles && { sparedRoles: untargetedRoles.map(({ name }) => name), unconnected: this.unconnected }),
       ...(this.#datagrams && { datagrams: this.#datagrams }),
       ...(this.#hasSimulatedThreads && { simulatedThreads: true }),
-      ...(platformGaps.length > 0 && { platformGaps }),
+      ...(platformGaps.length > 0 && { platformGaps: textsOf(platformGaps), codedGaps: platformGaps }),
+      ...(failoverMs !== undefined && { failoverMs }),
+      ...(impossible.length > 0 && { impossible }),
       load: {
         asked: spec.idle || hasPickedOperations(spec) ? 0 : plannedOperations,
         ran: main.length,
@@ -165,20 +169,23 @@ export class CoverageCounter {
   }
 }
 
-function listPlatformGaps(
-  spec: CompleteSpec,
-  effective: readonly FaultRecord[],
-  unwatched: readonly NodeId[],
-): string[] {
+function listPlatformGaps(spec: CompleteSpec, effective: readonly FaultRecord[], unwatched: readonly NodeId[]): Gap[] {
   if (traitsOf(spec).isSelfContained) return [];
   const mayBypass = systemOf(spec).runsServers && effective.some(isBetweenNodes) && unwatched.length > 0;
-  const bypassGap =
-    whyNoSocketOwners() === null
-      ? `Ordeal could not watch every connection of ${joinWithAnd(unwatched)}, so one may have bypassed a network fault`
-      : 'the platform hides whether a node bypassed a partition';
   return [
-    ...[...chooseDefaultFaults(spec).unavailableHere.keys()].map((name) => `the platform lacks the fault ${name}`),
-    ...(mayBypass ? [bypassGap] : []),
+    ...[...chooseDefaultFaults(spec).unavailableHere.keys()].map((name) => createGap('fault-unavailable', name)),
+    ...(mayBypass ? [createGap('bypass-unseen', whyNoSocketOwners() === null ? unwatched : null)] : []),
+  ];
+}
+
+function listImpossibleEffects(spec: CompleteSpec, doesKillLoseUnsynced: boolean): NonNullable<Coverage['impossible']> {
+  const system = systemOf(spec);
+  const possible = [...faultsOf(system, spec.world).values()].filter(
+    (fault) => whyNotOnSystem(fault, system, spec.world, spec.nodes) === null,
+  );
+  return [
+    ...(possible.some(crashesNodes) ? [] : (['restart'] as const)),
+    ...(possible.some(doesKillLoseUnsynced ? crashesNodes : dropsUnsynced) ? [] : (['power-loss'] as const)),
   ];
 }
 

@@ -3,10 +3,10 @@
  * trial vacuous, so that it cannot pass, and which are only mentioned with a pass.
  */
 
-import { EXCLUSION_UNCHECKED } from '../../checker/models/lease/lease.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { qualifyFaultKind } from '../../history/fault-names.ts';
+import { createGap, type Gap, textsOf } from '../../history/gaps/gap.ts';
 import type { Operation } from '../../history/operation.ts';
 import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
@@ -23,7 +23,6 @@ import { trialTraits } from '../spec/traits.ts';
 import { describeSparedFiles, markIneffectiveCuts } from './power-cuts.ts';
 import { hasSurvivingWrites } from './surviving-writes.ts';
 
-const SILENT_PEERS_GAP = 'the nodes sent each other nothing, so network faults had nothing to act on';
 /** A script asks only about its own calls, and a correct store may refuse some of them. One must succeed. */
 const LOW_LOAD_REASONS = ['few-succeeded', 'few-overlapped', 'kind-never-succeeded', 'never-refused'];
 
@@ -41,7 +40,7 @@ export function classifyGaps(
   coverage: Coverage | undefined,
   faults: readonly FaultRecord[] = [],
   operations: readonly Operation[] = [],
-): { vacuous: Reason[]; allowed: string[] } {
+): { vacuous: Reason[]; allowed: Gap[] } {
   const { allowsGaps } = systemOf(spec).guarantees ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
   const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
@@ -51,10 +50,10 @@ export function classifyGaps(
     return hasSurvivingWrites(operations, spec.writeOnceKeys ? marked : marked.filter(crashesNodes));
   };
   const vacuous = findNodesOutsideCluster(spec, coverage);
-  const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
-  if (lacksHoldTime(spec)) allowed.add(EXCLUSION_UNCHECKED);
-  if (drive?.renewalObstacle) allowed.add(`no lease was renewed, because ${drive.renewalObstacle}`);
-  if (spec.script !== undefined) allowed.add('only the calls of a script ran');
+  const allowed = spec.byHand ? [createGap('only-typed')] : [];
+  if (lacksHoldTime(spec)) allowed.push(createGap('exclusion-unchecked'));
+  if (drive?.renewalObstacle) allowed.push(createGap('no-renewal', drive.renewalObstacle));
+  if (spec.script !== undefined) allowed.push(createGap('only-script'));
   if (spec.script !== undefined && !coverage?.load?.ok) vacuous.push(because('script-unanswered'));
   for (const reason of untested) {
     if (spec.script !== undefined && LOW_LOAD_REASONS.includes(reason.code)) continue;
@@ -64,10 +63,10 @@ export function classifyGaps(
     const ineffectiveFault = faultName.includes(':') ? '' : faultName;
     const lacksDelete = reason.code === 'kind-never-succeeded' && reason.data.name === 'delete';
     if (isSequential && !modelTraits(modelOf(spec)).needsOverlap) continue;
-    if (isSilent && disturbsLinks(ineffectiveFault)) allowed.add(SILENT_PEERS_GAP);
-    else if (allowsGaps && blocksLinks(ineffectiveFault)) allowed.add('no partition dropped a message');
-    else if (isSequential && (allowsGaps || hasTestedDurability())) allowed.add('hardly any operations overlapped');
-    else if (lacksDelete && mayLackDelete) allowed.add('no delete succeeded while the workload ran');
+    if (isSilent && disturbsLinks(ineffectiveFault)) allowed.push(createGap('peers-silent'));
+    else if (allowsGaps && blocksLinks(ineffectiveFault)) allowed.push(createGap('partition-idle'));
+    else if (isSequential && (allowsGaps || hasTestedDurability())) allowed.push(createGap('no-overlap'));
+    else if (lacksDelete && mayLackDelete) allowed.push(createGap('no-delete', 'too few operations'));
     else vacuous.push(reason);
   }
   return {
@@ -85,10 +84,18 @@ export function classifyGaps(
   };
 }
 
+/** Adds the gaps that a pass must mention, as sentences and with their codes. */
+export function addAllowedGaps(coverage: Coverage, gaps: readonly Gap[]): Coverage {
+  const { allowedGaps = [], codedGaps = [] } = coverage;
+  if (gaps.length === 0) return coverage;
+  const coded = new Map([...codedGaps, ...gaps].map((gap) => [gap.text, gap]));
+  return { ...coverage, allowedGaps: [...new Set([...allowedGaps, ...textsOf(gaps)])], codedGaps: [...coded.values()] };
+}
+
 const disturbsLinks = (name: string): boolean => blocksLinks(name) || delaysMessages(name) || losesMessages(name);
 
 /** The sites that the spec names, and at which no fault struck. A hunt (`crashCounts`) sums them up itself. */
-function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: readonly FaultRecord[]): string[] {
+function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: readonly FaultRecord[]): Gap[] {
   const reached = new Set(faults.map(reachedSiteOf));
   const [first, second] = new Set(
     schedule.flatMap((fault) => {
@@ -96,13 +103,13 @@ function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: re
       return sites.some((site) => reached.has(site)) ? [] : sites;
     }),
   );
-  return first && !crashCounts ? [`no node came to the crash site "${first}"${second ? ', among others' : ''}`] : [];
+  return first && !crashCounts ? [createGap('site-missed', first, second !== undefined)] : [];
 }
 
 /** The first node that was killed because it did not close in time. */
-function describeUncleanStops(faults: readonly FaultRecord[]): string[] {
+function describeUncleanStops(faults: readonly FaultRecord[]): Gap[] {
   const late = faults.flatMap(({ evidence }) => evidence.closings ?? []).find(({ outcome }) => outcome === 'late');
-  return late ? [`a stop was not clean: ${late.node} ${late.note}`] : [];
+  return late ? [createGap('closing-untested', String(late.node), String(late.note))] : [];
 }
 
 /** A node that the system's hard-coded member list omits must have answered, to show that it joined the cluster. */
@@ -132,13 +139,13 @@ export function markBypassedFaults(
 }
 
 /** Describes the faults whose user-defined hook stopped some node, though not provably the intended one. */
-function describeUnprovedTargets(faults: readonly FaultRecord[]): string[] {
+function describeUnprovedTargets(faults: readonly FaultRecord[]): Gap[] {
   const kinds = new Set(faults.filter((fault) => fault.evidence.mayHaveHit !== undefined).map(({ kind }) => kind));
-  return [...kinds].map((kind) => `a ${kind} may have hit another node than its target: several fell silent together`);
+  return [...kinds].map((kind) => createGap('target-unproved', kind));
 }
 
 /** Covers only faults whose spec names the type. Those that a seed draws often miss, and nobody relies on one. */
-function describeMissedMessageTypes({ schedule }: CompleteSpec, faults: readonly FaultRecord[]): string[] {
+function describeMissedMessageTypes({ schedule }: CompleteSpec, faults: readonly FaultRecord[]): Gap[] {
   const planned = schedule.filter(filtersMessages).map(paramsOf);
   const types = new Set(planned.flatMap((params) => params.type ?? []));
   return [...types].flatMap((type) => {
@@ -148,24 +155,25 @@ function describeMissedMessageTypes({ schedule }: CompleteSpec, faults: readonly
     const records = faults.filter((fault) => filtersMessages(fault) && hasType(fault.params));
     // A fault that met no election is recorded as if it had not waited for one.
     const recorded = records.map(({ params }) => params);
-    const name = `a message-type fault for ${JSON.stringify(type)}`;
     return [
-      ...(records.some(({ tookEffect }) => !tookEffect) ? [`${name} stopped no message`] : []),
-      ...(countWithoutElection(recorded) > countWithoutElection(planned) ? [`${name} met no election`] : []),
+      ...(records.some(({ tookEffect }) => !tookEffect)
+        ? [createGap('message-type-idle', type, 'stopped no message')]
+        : []),
+      ...(countWithoutElection(recorded) > countWithoutElection(planned)
+        ? [createGap('message-type-idle', type, 'met no election')]
+        : []),
     ];
   });
 }
 
-function describeDroppedDatagrams(coverage: Coverage | undefined): string[] {
+function describeDroppedDatagrams(coverage: Coverage | undefined): Gap[] {
   const { toOutside = 0, outsideAddresses = [] } = coverage?.datagrams ?? {};
-  if (toOutside === 0) return [];
-  return [`datagrams to addresses outside the trial were dropped: ${toOutside} (${outsideAddresses.join(', ')})`];
+  return toOutside === 0 ? [] : [createGap('datagrams-dropped', toOutside, outsideAddresses)];
 }
 
-function describeUncheckedInvariants(spec: CompleteSpec): string[] {
-  const names = (systemOf(spec).invariants ?? []).map((name) => `"${name}"`);
-  if (names.length === 0) return [];
-  const gap = `the node's invariants (${names.join(', ')}) were not checked`;
-  if (!trialTraits(spec).showsNodeState) return [`${gap}: that needs --world simulator`];
-  return spec.check.invariants ? [] : [`${gap}: they were turned off`];
+function describeUncheckedInvariants(spec: CompleteSpec): Gap[] {
+  const names = systemOf(spec).invariants ?? [];
+  const { showsNodeState } = trialTraits(spec);
+  const wereChecked = showsNodeState && spec.check.invariants;
+  return names.length === 0 || wereChecked ? [] : [createGap('invariants-unchecked', names, showsNodeState)];
 }

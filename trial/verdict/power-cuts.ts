@@ -3,6 +3,7 @@
  * syncs nothing there and still loses nothing, then another node has repaired it, or the directory holds only a log.
  */
 
+import { createGap, type Gap } from '../../history/gaps/gap.ts';
 import type { FaultRecord, PowerCut } from '../../history/trial-records.ts';
 import { dropsUnsynced } from '../../nemesis/lookup.ts';
 
@@ -31,7 +32,7 @@ export function markIneffectiveCuts(faults: readonly FaultRecord[], nodes: numbe
 }
 
 /** No cut reaches a file outside the node's directory, and a simulated one spares files with unseen writes. */
-export function describeSparedFiles(faults: readonly FaultRecord[]): string[] {
+export function describeSparedFiles(faults: readonly FaultRecord[]): Gap[] {
   const [first, second, third] = new Set(faults.filter(dropsUnsynced).flatMap((fault) => fault.evidence.spared ?? []));
-  return first ? [`power cuts spared ${first}${second ? ` and ${third ? 'other files' : second}` : ''}`] : [];
+  return first ? [createGap('files-spared', `${first}${second ? ` and ${third ? 'other files' : second}` : ''}`)] : [];
 }

@@ -4,8 +4,9 @@
  */
 
 import type { Blame, CrossWorldResult, SentShapes, Verdict } from '../../checker/verdict.ts';
-import { ADD_NAMESPACES } from '../../history/reasons/peers.ts';
+import { createGap } from '../../history/gaps/gap.ts';
 import { buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
+import { addAllowedGaps } from './gaps.ts';
 import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts';
 
 /** What later runs have shown. */
@@ -30,8 +31,6 @@ export interface Revision {
   readonly withdrawal?: Reason | undefined;
 }
 
-const OWN_HOSTS_GAP = `the nodes did not start on one host, so each got its own (for processes too, ${ADD_NAMESPACES})`;
-
 type Changes = Partial<Omit<Verdict, 'outcome'>> & { readonly outcome?: 'unknown' };
 
 /** A series can pass beside a vacuous trial, so that becomes unknown too. */
@@ -48,13 +47,12 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
   },
   ({ coverage }, { refusedShapes = [] }) => {
     if (!coverage || refusedShapes.length === 0) return false;
-    const allowedGaps = [...(coverage.allowedGaps ?? []), ...refusedShapes];
-    return { coverage: { ...coverage, noLargeValues: refusedShapes.join('; '), allowedGaps } };
+    const gaps = refusedShapes.map((what) => createGap('shape-refused', what));
+    return { coverage: addAllowedGaps({ ...coverage, noLargeValues: refusedShapes.join('; ') }, gaps) };
   },
   (_, { shapes }) => shapes && { shapes },
   ({ coverage }, { gotOwnHosts }) =>
-    coverage &&
-    gotOwnHosts && { coverage: { ...coverage, allowedGaps: [...(coverage.allowedGaps ?? []), OWN_HOSTS_GAP] } },
+    coverage && gotOwnHosts && { coverage: addAllowedGaps(coverage, [createGap('own-hosts')]) },
   (verdict, { preflightDoubt }) => preventPass(verdict, preflightDoubt),
   // Such a rerun does not show that a failure is gone.
   (verdict, { missingVariable }) => preventPass(verdict, missingVariable),

@@ -5,9 +5,11 @@
 
 import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
+import { createGap } from '../../../history/gaps/gap.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { formatCount, formatPercent, pluralize, truncate } from '../../../runtime/text.ts';
 import { type Content, html } from '../../escape.ts';
+import { renderRankedGaps } from '../../gaps.ts';
 import { renderFoldedSection, renderList, renderParagraph, renderSection, renderTable } from '../../parts.ts';
 import { formatDuration } from '../../times.ts';
 import { formatKeyName } from '../../wording.ts';
@@ -83,18 +85,19 @@ function renderPass(data: TrialData): Content {
   return renderFoldedSection('What was tested', renderList(tested), 'tested');
 }
 
-/** Everything that qualifies a pass, in one line. */
+/** Everything that qualifies a pass. An imported history has notes on what was not judged, and no faults to add. */
 export function renderGaps(data: TrialData): Content {
   const { statistics, coverage, model, reasons } = data.verdict;
   const ineffectiveCount = data.faults.filter(showsNoEffect).length;
+  const isImported = isImportedHistory(data.trial);
   const gaps = [
     ...(coverage === undefined ? [] : listCoverageGaps(coverage, data.trial.nodes.length, model)),
-    ...(isImportedHistory(data.trial) ? reasons : []),
-    statistics.overlappingPairs === 0 && 'no two operations on one key overlapped',
-    data.faults.length === 0 && 'no fault was recorded',
-    ineffectiveCount > 0 && `${pluralize(ineffectiveCount, 'fault')} showed no effect`,
-  ].filter(Boolean);
-  return gaps.length === 0 ? null : renderParagraph(html`<b>Not tested:</b> ${gaps.join('; ')}.`, 'meaning');
+    statistics.overlappingPairs === 0 && createGap('no-pair-overlapped'),
+    data.faults.length === 0 && createGap('no-fault', isImported),
+    ineffectiveCount > 0 && createGap('faults-idle', ineffectiveCount),
+  ];
+  const notes = isImported && reasons.length > 0 ? html`<b>Note:</b> ${reasons.join('; ')}.` : null;
+  return [renderParagraph(notes, 'meaning'), renderRankedGaps(gaps.filter((gap) => gap !== false))];
 }
 
 function renderUnknown(data: TrialData): Content {

@@ -3,6 +3,7 @@
  * new failures; those known from earlier runs do not count.
  */
 
+import { textsOf } from '../../../history/gaps/gap.ts';
 import { NO_PEER_CONNECTED } from '../../../history/reasons/peers.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
@@ -13,16 +14,18 @@ import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { canBeKept } from '../../hunt/finds/kept-find.ts';
+import { listHuntGaps } from '../../hunt/gaps.ts';
 import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
 import { describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
 import { computeSiteCoverage, describeSiteCoverage, ONLY_APPENDS_WARNING } from '../../hunt/servers/site-coverage.ts';
-import { describeOmissions, describeUntested, listUntestedScenarios } from '../../hunt/untested.ts';
+import { describeOmissions, describeUntested } from '../../hunt/untested.ts';
 import {
   describeNotSimulated,
   HARDLY_SERVED_MESSAGE,
   type HuntParts,
   huntPartOf,
+  NO_FAULT_MESSAGE,
   planHuntParts,
 } from '../../hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../purposes.ts';
@@ -111,7 +114,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   // A short hunt may draw a fault only once, and miss. A matrix trial can show as well that it reaches the system.
   const testedBefore = (context.finished ?? [])
     .filter(({ kind, system, outcome }) => kind === 'trial' && system === item.system && outcome === 'pass')
-    .flatMap((trial) => trial.tested ?? []);
+    .flatMap((trial) => trial.tested?.slice(1) ?? []);
   tally.addEffectiveFaults(testedBefore);
   const neverEffective = tally.untested.filter((name) => !tested.has(name));
   // Known failures may be expected, and must not then hide that the hunt tested too little.
@@ -124,11 +127,14 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const reason =
     problemTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
   const { trials: seeds, operations, virtualNs } = tally;
+  // The run lists the faults and methods that none of its items tested.
+  const omissions = listHuntGaps(parts, tally).filter(({ code }) => code !== 'untested' && code !== 'methods-uncalled');
   const huntResult = {
     ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, problemTrial)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
     ...tally.gaps.shared,
-    omissions: listHuntOmissions(parts, tally),
+    omissions: textsOf(omissions),
+    codedGaps: [...(tally.gaps.shared.codedGaps ?? []), ...omissions],
     tested: [...tested],
     isTooShort: tally.outcome === 'vacuous' && seeds < TELLING_SEEDS_MIN && item.asked === undefined,
     trial: problemResult?.trial ?? null,
@@ -146,20 +152,6 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
 
 const countVacuous = ({ outcomes, finds }: Tally): number =>
   outcomes.vacuous + [...finds.keys()].filter(isCounted).filter(isAlsoVacuous).length;
-
-/** Short phrases for the run's "not tested" line. The hunt's sentence explains them. */
-function listHuntOmissions(parts: HuntParts, tally: Tally): string[] {
-  const { main, unsimulated } = parts;
-  const scenarios = listUntestedScenarios(parts, tally).length;
-  return [
-    tally.peersConnected === false && 'traffic between the nodes (none connected to another)',
-    scenarios > 0 && `${pluralize(scenarios, 'standard scenario')} of the hunt`,
-    computeSiteCoverage(main, tally)?.onlyAppends === true && 'checkpoints (the store only appended to its files)',
-    tally.hardlyServed && 'most simulated seeds (the program hardly served)',
-    tally.stopped.length > 0 && `${pluralize(tally.stopped.length, 'seed')} that did not end in time`,
-    (unsimulated ?? tally.simulatorRefusal) !== undefined && 'a hunt in the simulator',
-  ].filter((phrase) => phrase !== false);
-}
 
 function describeHunt(
   parts: HuntParts,
@@ -190,6 +182,7 @@ function describeHunt(
     clauses.push(`${formatTrialName(problemTrial)} ended ${problemTrial.outcome}: ${problemTrial.summary}`);
   if (outcome === 'vacuous' && untested.length > 0)
     clauses.push(`${untested.join(', ')} took effect in no trial that passed`);
+  else if (outcome === 'vacuous' && tally.outcomes.pass > 0 && tally.lacksFault) clauses.push(NO_FAULT_MESSAGE);
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
   if (outcome === 'pass' || (outcome === 'violation' && counts.new === 0))
     clauses.push(...describeOmissions(parts.main, tally));

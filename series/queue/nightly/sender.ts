@@ -30,6 +30,7 @@ const resultSchema = z.object({
     title: true,
     sentence: true,
     gaps: true,
+    codedGaps: true,
     tested: true,
     silentNodes: true,
     uncalledMethods: true,

@@ -148,7 +148,7 @@ it('a hunt names no gap that a violation has closed', () => {
     buildSummary('pass', { gaps: { uncovered: ['no restart', 'no delete'], allowed: [] } }),
     buildSummary('violation', { gaps: { uncovered: ['no delete'], allowed: [] } }),
   ]);
-  expect(tally.gaps.sentences).toEqual(['no delete']);
+  expect(tally.gaps.all).toMatchObject([{ text: 'no delete' }]);
 });
 
 const REFUSED = {

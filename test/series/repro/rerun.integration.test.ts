@@ -119,7 +119,7 @@ describe('a rerun', () => {
     const again = async (faults: FaultRecord[]) => asRerun(await run(withRecordedFaults(spec, faults)));
     const excused = await again(before.faults);
     expect(excused.outcome).toBe('pass');
-    expect(excused.gaps.sentences.join()).toContain('partition had no effect');
+    expect(excused.gaps.shared.gaps?.join()).toContain('partition had no effect');
     expect((await again(before.faults.map((one) => ({ ...one, tookEffect: true })))).outcome).toBe('vacuous');
   });
 });

@@ -1,0 +1,29 @@
+/** A gap is something that a pass did not test. Only the codes of catalogue.ts make one, each with a remedy. */
+
+import type { z } from 'zod';
+import type { gapSchema } from '../schemas/gap.ts';
+import { GAPS, type GapCode } from './catalogue.ts';
+
+export type Gap = Readonly<z.output<typeof gapSchema>>;
+
+/** A reader gets this many gaps beside a verdict. The others are details. */
+const SHOWN_MAX = 3;
+const CODES: readonly string[] = Object.keys(GAPS);
+
+export function createGap<Code extends GapCode>(code: Code, ...data: Parameters<(typeof GAPS)[Code]>): Gap {
+  const [text, remedy] = (GAPS[code] as (...given: typeof data) => readonly [string, string])(...data);
+  return { code, text, remedy };
+}
+
+export const textsOf = (gaps: readonly Gap[]): string[] => gaps.map(({ text }) => text);
+
+/** For stored sentences. Those of earlier versions have no code, and no remedy. */
+export const decodeGaps = (texts: readonly string[] = [], coded: readonly Gap[] = []): Gap[] =>
+  texts.map((text) => coded.find((gap) => gap.text === text) ?? { code: '', text, remedy: '' });
+
+/** Sorts by importance, and divides the gaps into those that stand beside the verdict and the rest. */
+export function rankGaps(gaps: readonly Gap[]): { readonly shown: Gap[]; readonly rest: Gap[] } {
+  const rankOf = ({ code }: Gap): number => (CODES.includes(code) ? CODES.indexOf(code) : CODES.length);
+  const ranked = [...new Map(gaps.map((gap) => [gap.text, gap])).values()].sort((a, b) => rankOf(a) - rankOf(b));
+  return { shown: ranked.slice(0, SHOWN_MAX), rest: ranked.slice(SHOWN_MAX) };
+}
