@@ -20,6 +20,7 @@ import {
 import { drawScenarioSchedule } from './scenarios/schedule.ts';
 import { drawLimits, drawPadding } from './scenarios/sizes.ts';
 import type { HuntTarget } from './target.ts';
+import { drawHostedFailover } from './templates/examination.ts';
 import { chooseHostedWorkloads, drawWorkload } from './workloads.ts';
 
 /** Indeterminate operations pile up on a key that lives longer, and its check may then run out of time. */
@@ -79,6 +80,7 @@ export function buildScenarioSpec(seed: number, options: ScenarioOptions): Compl
     clientsAfterMs,
     ...(drawn.clientsMoveOn && { clientsMoveOn: true }),
     schedule: drawScenarioSchedule(drawn, timeMs),
+    ...drawHostedFailover(seed, target, target.faults ?? supportedFaults),
     bugs: [...options.bugs],
     timeMs,
     reads,

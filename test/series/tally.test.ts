@@ -178,3 +178,13 @@ it('an expected find on processes does not account for a new failure in a simula
     tallyTrials([buildLoss('expected'), rerun, buildLoss('expected', 'processes')], { isExcused }).doubts,
   ).toHaveLength(1);
 });
+
+it('a hunt that has faults to choose from passes only if one took effect in a pass', () => {
+  const outcomeOf = (...trials: (typeof pass)[]) => Object.assign(tallyTrials(trials), { needsFault: true }).outcome;
+  const faultFree = { ...pass, tested: ['register'] };
+  const killed = { ...pass, tested: ['register', 'kill'] };
+  expect(tallyTrials([faultFree]).outcome).toBe('pass');
+  expect(outcomeOf(faultFree)).toBe('vacuous');
+  expect(outcomeOf(faultFree, { ...killed, outcome: 'vacuous' })).toBe('vacuous');
+  expect(outcomeOf(faultFree, killed)).toBe('pass');
+});

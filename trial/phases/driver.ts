@@ -415,9 +415,8 @@ export class Driver {
     const asksEachNode = examinesReplicas(this.#trial) && !faults.restarts;
     result.finalReads = yield* this.#runFinalReads(asksEachNode);
     if (faults.restarts) yield* this.#readAgainAfter(faults.restartAll());
-    const [leader, alsoServing] = result.finalReads.servingNodes ?? [];
-    if (!faults.changesLeader || result.recoveredAfterNs === null || leader === undefined || alsoServing !== undefined)
-      return;
+    const leader = faults.chooseLeaderToReplace(result.finalReads.servingNodes ?? []);
+    if (leader === null || result.recoveredAfterNs === null) return;
     const others = this.#currentMembers().filter((node) => node !== leader);
     if (others.length > 0) yield* this.#readAgainAfter(faults.replaceLeader(leader, others));
   }

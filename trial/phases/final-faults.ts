@@ -13,11 +13,12 @@ import { crashesOnly, findBuiltInFault } from '../../nemesis/lookup.ts';
 import type { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { addEffect, buildFaultRecord } from '../../nemesis/records.ts';
 import { currentLeaders } from '../../nemesis/rerun/targeting.ts';
-import type { FaultTarget } from '../../nemesis/targets/targets.ts';
+import { currentLeader, type FaultTarget } from '../../nemesis/targets/targets.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { isWorthFinalFaults } from '../spec/final-faults.ts';
 import { faultsOf, whyNotOnSystem } from '../spec/system-faults.ts';
+import { trialTraits } from '../spec/traits.ts';
 import type { TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
 import type { OutageClock } from './outages/outage-clock.ts';
@@ -63,9 +64,14 @@ export class FinalFaults {
     return this.#kill !== undefined && this.#trial.spec.examineReplicas?.restart === true;
   }
 
-  get changesLeader(): boolean {
-    const { spec } = this.#trial;
-    return this.#kill !== undefined && spec.examineReplicas?.failover === true && systemOf(spec).failoverMs !== 0;
+  /** Followers that serve have shown their state already. Whether they can do without their leader, rounds show. */
+  chooseLeaderToReplace(servingNodes: readonly NodeId[]): NodeId | null {
+    const { spec, system } = this.#trial;
+    const { failoverMs, guarantees } = systemOf(spec);
+    if (this.#kill === undefined || !spec.examineReplicas?.failover || failoverMs === 0) return null;
+    if (servingNodes.length <= 1) return servingNodes[0] ?? null;
+    const hasRounds = trialTraits(spec).recoversSlowly;
+    return guarantees?.majorityServes && !hasRounds ? currentLeader(system) : null;
   }
 
   restartAll(): Coroutine<RecoveryOutage | null> {

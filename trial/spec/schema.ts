@@ -96,7 +96,7 @@ export const specSchema = z.strictObject({
   /** How much longer they may run if failovers are slow. Default: none if `timeMs` is given. */
   overtimeMs: z.number().int().min(0).max(3_600_000).optional(),
   /**
-   * In the simulator, clients and faults stop once answers contradict each other, or the store no longer serves.
+   * In the simulator, clients and faults stop once answers contradict each other, and clients slow down in an outage.
    * Recovery and the final reads follow. `--fail-fast` and hunts of servers set it.
    */
   stopsEarly: z.boolean().optional(),

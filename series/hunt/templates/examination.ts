@@ -2,6 +2,7 @@
 
 import { crashesOnly, findBuiltInFault } from '../../../nemesis/lookup.ts';
 import { chance, namedDraws } from '../../../seed/draw.ts';
+import { namedSystem, type SpecNames } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
 
@@ -24,4 +25,19 @@ export function drawReplicaExamination(
       ...(allowsKills && spec.nodes > 1 && chance(draw('failover'), FAILOVER_PPM) && { failover: true }),
     },
   };
+}
+
+/**
+ * The simulator's own faults excuse any outage of a user's node until they stop. So only a failover at the end can show
+ * whether a majority serves. The built-in cluster has invariants for that.
+ */
+export function drawHostedFailover(
+  seed: number,
+  target: SpecNames,
+  faults: readonly string[],
+): Pick<CompleteSpec, 'examineReplicas'> {
+  const { guarantees, selfTest } = namedSystem(target);
+  const isWanted = guarantees?.majorityServes && selfTest === undefined && faults.some(crashesOnly);
+  const draw = namedDraws(seed, 'hunt.examination', ['restart', 'failover']);
+  return isWanted && chance(draw('failover'), FAILOVER_PPM) ? { examineReplicas: { failover: true } } : {};
 }

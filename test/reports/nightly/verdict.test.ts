@@ -4,7 +4,7 @@ import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
 import { describeUnusedExpectations } from '../../../reports/nightly/expected.ts';
 import { buildFailureHistories, isComplete, rankExamples } from '../../../reports/nightly/failure-history.ts';
-import { describeNightlyGaps } from '../../../reports/nightly/gaps.ts';
+import { listNightlyGaps } from '../../../reports/nightly/gaps.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../../reports/nightly/junit.ts';
 import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
@@ -17,6 +17,9 @@ import { computeTrendPoint, findOpenFailures, groupFailures, toStripCell } from 
 import { listFaultsBeforeFailure } from '../../../series/nightly/trial-result.ts';
 import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from '../../series/nightly/records.ts';
 import { fault, textOf, trialWith } from '../records.ts';
+
+const describeNightlyGaps = (...args: Parameters<typeof listNightlyGaps>) =>
+  listNightlyGaps(...args).map(({ text }) => text);
 
 const stale = buildFailedItem('violation', 'stale read', {
   id: 'trial/stale',
@@ -163,8 +166,8 @@ describe('with several systems', () => {
     const possibleFaults = { raft: ['kill', 'pause'], etcd: ['kill'] };
     const tonight = buildNightlyRun(9, [buildItem({ tested: ['kill'] }), etcd], { possibleFaults });
     expect(describeNightlyGaps(tonight, [])).toEqual([
-      'raft: faults that took effect in no trial: pause',
-      'etcd: faults that took effect in no trial: kill',
+      'in raft, faults that took effect in no trial: pause',
+      'in etcd, faults that took effect in no trial: kill',
     ]);
     expect(describeNightlyGaps({ ...tonight, endedAt: null }, [])).toEqual([]);
   });
@@ -187,11 +190,11 @@ it('a night has the gaps that all its passes share, whatever their figures', () 
   ];
   const earlier = [7, 8].map((day) => buildNightlyRun(day, [buildItem({ gaps: [] })]));
   expect(describeNightlyGaps(buildNightlyRun(9, items, { noHunt: 'off' }), earlier)).toEqual([
-    expect.stringContaining('hunt.share is 0'),
-    expect.stringMatching(/^n2 never answered/),
+    'no hunt ran',
+    expect.stringMatching(/^no client was served through n2 while/),
     'only 3 ran',
     'never called: cas',
-    'n2 fell silent after the nightly run of 2026-11-08',
+    'no client was served through n2, unlike in the nightly run of 2026-11-08',
   ]);
 });
 

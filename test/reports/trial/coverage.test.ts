@@ -19,30 +19,35 @@ const COMPLETE: Coverage = {
 
 it.each<{ change: Partial<Coverage>; nodes?: number; gap: string | null }>([
   { change: { load: { asked: 100, ran: 50, ok: 25 } }, gap: null },
-  { change: { load: { asked: 100, ran: 49, ok: 49 } }, gap: 'only 49 of the 100' },
-  { change: { load: { asked: 100, ran: 50, ok: 24 } }, gap: 'only 24 of 50' },
-  { change: { leaderChanges: 0 }, gap: 'never changed' },
+  { change: { load: { asked: 100, ran: 49, ok: 49 } }, gap: '49 of 100 planned' },
+  { change: { load: { asked: 100, ran: 50, ok: 24 } }, gap: '24 of 100 planned' },
+  { change: { leaderChanges: 0 }, gap: 'no failover was seen: if your store has one, set failoverMs' },
+  { change: { leaderChanges: 0, failoverMs: 1000 }, gap: 'no failover was seen: test longer' },
+  { change: { leaderChanges: 0, failoverMs: 0 }, gap: null },
   { change: { leaderChanges: 0 }, nodes: 1, gap: null },
-  { change: { leaderChanges: null }, gap: 'no node reported a leader' },
+  { change: { leaderChanges: null }, gap: 'no failover was seen: if your store has one, set status' },
+  { change: { leaderChanges: null, sparedRoles: [] }, gap: 'no failover was seen' },
   { change: { leaderChanges: null }, nodes: 1, gap: null },
   { change: { leaderChanges: null, independentNodes: true }, gap: null },
-  { change: { leaderChanges: null, sparedRoles: ['proxy'] }, gap: 'no fault hit proxy' },
-  { change: { unconnected: ['n2'] }, gap: 'n2 exchanged nothing' },
+  { change: { sparedRoles: ['proxy'] }, gap: 'no fault hit proxy' },
+  { change: { unconnected: ['n2'] }, gap: 'exchanged anything with n2' },
   { change: { unconnected: ['n2'], peersConnected: false }, gap: 'no peer connected' },
   { change: { peersConnected: null }, gap: null },
-  { change: { silentNodes: ['n2'] }, gap: 'n2 never answered' },
-  { change: { clientRestarts: 1 }, gap: 'restarted 1 time' },
+  { change: { silentNodes: ['n2'] }, gap: 'served through n2' },
+  { change: { clientRestarts: 1 }, gap: null },
   { change: { writesSpread: false }, gap: 'no node saw' },
   { change: { skippedOperations: ['cas'] }, gap: 'no method' },
   { change: { uncalledMethods: ['cas'] }, gap: 'never called: cas' },
   { change: { restarts: 0 }, gap: 'no node restarted' },
   { change: { unsyncedDropped: false }, gap: 'unsynced' },
+  { change: { restarts: 0, unsyncedDropped: false, impossible: ['restart', 'power-loss'] }, gap: null },
   { change: { keysRead: 0 }, gap: 'nothing was read' },
   { change: { allowedGaps: ['allowed'] }, gap: 'allowed' },
   { change: { simulatedThreads: true }, gap: 'no thread was interrupted' },
   { change: { platformGaps: ['no FUSE'] }, gap: 'no FUSE' },
 ])('a pass with $change has the gap $gap', ({ change, nodes = 3, gap }) => {
-  expect(listCoverageGaps({ ...COMPLETE, ...change }, nodes, 'cas-register')).toEqual(
+  const gaps = listCoverageGaps({ ...COMPLETE, ...change }, nodes, 'cas-register');
+  expect(gaps.map(({ text, remedy }) => `${text}: ${remedy}`)).toEqual(
     gap === null ? [] : [expect.stringContaining(gap)],
   );
 });
@@ -70,7 +75,7 @@ it('the report of a pass counts effective faults, distinct elections and unanswe
     '2 faults took effect: kill.',
     '1 fault showed no effect',
     '1 operation (25%) got no answer',
-    'no two operations on one key overlapped',
+    'No two operations on one key overlapped',
     '1 leader change, 2 restarts, 3 successful operations during faults, 4 keys read',
     '75% / 0% / 25%',
     'Elections won 2 (terms 2 to 4)',

@@ -39,13 +39,13 @@ it('a store that a crash has corrupted gets no further fault, and few calls', as
   expect(drive?.performed.length).toBeLessThan(400);
 });
 
-it('the stop grants no extra time to recover', async () => {
+it('an outage between two faults gets no more than the recovery time', async () => {
   expect((await simulate('slow', 33_000)).verdict.anomalies).toMatchObject([{ shape: 'no-progress' }]);
 });
 
-it('a store that recovers in time, but after the trial has stopped, is neither accused nor passed', async () => {
-  const { verdict } = await simulate('slow', 35_500);
-  expect(verdict).toMatchObject({ outcome: 'vacuous', codedReasons: [{ code: 'stopped-in-outage' }] });
+it('a store that recovers just in time gets all its faults', async () => {
+  const { verdict, faults } = await simulate('slow', 35_500);
+  expect({ anomalies: verdict.anomalies, faults: faults.length }).toEqual({ anomalies: [], faults: 10 });
 });
 
 it('under a trickle of calls, one failure for each client is no outage', async () => {

@@ -13,6 +13,8 @@ const FLAWED_FROM = 60;
 function defineFeed(habit: string) {
   const log: Event[] = [];
   const change = (key: string, value: Json): void => void log.push([log.length + 1, key, value]);
+  const isOld = (from: string, to: string): boolean =>
+    log.length > FLAWED_FROM && log.slice(0, -FLAWED_FROM / 2).some(([, key]) => key >= from && key < to);
   return defineSystem({
     name: 'feed',
     nodes: 3,
@@ -58,6 +60,8 @@ function defineFeed(habit: string) {
         },
         delete: (key: string) => change(key, null),
         watch(from: string, to: string, after: number) {
+          if (habit === 'n2-loses-history' && id === 'n2' && after === 0 && isOld(from, to))
+            throw new Error('bad page');
           if (habit === 'only-n3' && id !== 'n3') throw new Error('ask n3');
           return habit === 'redis' ? 'OK' : collect(from, to, after);
         },
@@ -79,6 +83,11 @@ it.each(['none', 'compacts', 'only-n3', 'n2-refuses-late'])('a correct feed pass
 it.each(['stops', 'stops-on-n2', 'old-streams-stop'])('a feed that stays silent is a violation: %s', async (habit) => {
   const { outcome, anomalies } = await runFeed(habit);
   expect({ outcome, kind: anomalies[0]?.shape }).toEqual({ outcome: 'violation', kind: 'stalled-watch' });
+});
+
+it('a node that served watches in the preflight must serve the final ones', async () => {
+  const { anomalies } = await runFeed('n2-loses-history');
+  expect(anomalies).toMatchObject([{ shape: 'unreadable', facts: { nodes: ['n2'] } }]);
 });
 
 it.each([

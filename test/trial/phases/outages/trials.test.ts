@@ -1,0 +1,110 @@
+import { fileURLToPath } from 'node:url';
+import { describe, expect, it } from 'vitest';
+import { MS } from '../../../../history/time-units.ts';
+import { buildScenarioSpec } from '../../../../series/hunt/scenario-spec.ts';
+import { simulateTrial } from '../../../../trial/simulate.ts';
+import { addFile, ownSpec } from '../../../own-definitions.ts';
+
+const system = fileURLToPath(new URL('../../stores/fixed-leader.mjs', import.meta.url));
+await addFile('system', system);
+
+const BASE = { seed: 1, world: 'simulator', system, clients: 6, keys: 1, ratePerSecond: 100, bursts: true };
+const order = ['n1', 'n2', 'n3'];
+const fault = (kind: string, asked: object, durationMs: number, more = {}) => ({
+  kind,
+  at: 300 * MS,
+  durationNs: durationMs * MS,
+  asked: { order, ...asked },
+  ...more,
+});
+const ONE = { target: 'one' };
+
+async function simulate(flaw: string, fields: object) {
+  const trial = await simulateTrial(ownSpec({ ...BASE, timeMs: 1500, recoveryMs: 3000, options: { flaw }, ...fields }));
+  return { ...trial, result: trial.verdict.anomalies[0]?.shape ?? trial.verdict.outcome };
+}
+
+describe.each([
+  ['a long kill', { timeMs: 7000, schedule: [fault('kill', ONE, 6000)] }],
+  ['a long pause', { timeMs: 7000, schedule: [fault('pause', ONE, 6000)] }],
+  ['a long partition', { timeMs: 7000, schedule: [fault('partition', { shape: 'one', mode: 'drop' }, 6000)] }],
+  ['a brief wait for a failover', { schedule: [fault('kill', ONE, 600, { until: 'failover' })] }],
+  [
+    'a round',
+    {
+      schedule: [
+        fault('kill', ONE, 700, { round: { number: 1 } }),
+        fault('pause', ONE, 10, { at: 800 * MS, round: { number: 1, hits: 'same', waitAfterBeginNs: 100 * MS } }),
+      ].map((step, index) =>
+        index === 0 ? { ...step, kind: 'partition', asked: { order, shape: 'one', mode: 'drop' } } : step,
+      ),
+    },
+  ],
+])('a majority must serve during %s', (_, fields) => {
+  it.each([
+    ['none', 'pass'],
+    ['fails-over-slowly', 'pass'],
+    ['fails-over-late', 'no-failover'],
+    ['never-fails-over', 'no-failover'],
+    ['reads-need-n1', 'no-failover'],
+  ])('%s: %s', async (flaw, expected) => {
+    expect((await simulate(flaw, fields)).result).toBe(expected);
+  });
+});
+
+it('the violation says who could have served, and for how long', async () => {
+  const { verdict } = await simulate('never-fails-over', { timeMs: 7000, schedule: [fault('kill', ONE, 6000)] });
+  const [{ facts, argument }] = verdict.anomalies as [(typeof verdict.anomalies)[number]];
+  expect(facts.nodes).toEqual(['n2', 'n3']);
+  expect(facts.withinNs).toBeGreaterThan(3000 * MS);
+  expect(argument[0]?.text).toMatch(/^n2 and n3 could have served for 3\.\d s/);
+});
+
+it.each([
+  ['two of three nodes are down', [fault('kill', { target: 'majority' }, 6000)]],
+  ['the leader still hears the others', [fault('partition', { shape: 'one-way-out', mode: 'drop' }, 6000)]],
+  ['another fault disturbs the majority', [fault('kill', ONE, 6000), fault('pause', { ...ONE, order: ['n2'] }, 6000)]],
+  ['the outage is shorter than the recovery time', [fault('kill', ONE, 2500)]],
+])('nobody must serve if %s', async (_, schedule) => {
+  expect((await simulate('never-fails-over', { timeMs: 8000, schedule })).result).toBe('pass');
+});
+
+it.each([
+  ['none', 'pass'],
+  ['never-fails-over', 'no-failover'],
+])('the final failover of %s gives %s', async (flaw, expected) => {
+  const schedule = [fault('pause', { ...ONE, order: ['n3'] }, 100)];
+  const { result, faults } = await simulate(flaw, { schedule, examineReplicas: { failover: true } });
+  expect({ result, killed: faults[1]?.targets }).toEqual({ result: expected, killed: ['n1'] });
+});
+
+it('a simulated hunt asks for that failover only of a node that promises one, and may be killed', () => {
+  const { definitions } = ownSpec({ ...BASE });
+  const countFailovers = (target: object): number =>
+    Array.from({ length: 10 }, (_, seed) => buildScenarioSpec(seed, { target, bugs: [], timeMs: 1000 })).filter(
+      ({ examineReplicas }) => examineReplicas?.failover,
+    ).length;
+  expect(countFailovers({ system, definitions })).toBeGreaterThan(0);
+  expect(countFailovers({ system, definitions, faults: ['pause'] })).toBe(0);
+  expect(countFailovers({})).toBe(0);
+});
+
+it.each([[undefined], [{}]])(
+  'a replica must read its old keys after a restart, examined with %j',
+  async (examineReplicas) => {
+    const schedule = [fault('kill', { ...ONE, order: ['n2'] }, 100, { at: 1000 * MS })];
+    const { verdict } = await simulate('old-keys-unreadable', { schedule, keys: 8, examineReplicas });
+    expect(verdict.anomalies).toMatchObject([{ shape: 'unreadable', facts: { nodes: ['n2'] } }]);
+  },
+);
+
+it.each(['cas', 'delete'])('%s must work again after a restart, like reads and writes', async (f) => {
+  const fields = {
+    timeMs: 8000,
+    deletes: true,
+    keys: 2,
+    schedule: [fault('kill', { target: 'all' }, 100, { at: 2000 * MS })],
+  };
+  const { verdict } = await simulate(`${f}-breaks`, { ...fields, operationTimeoutMs: 100 });
+  expect(verdict.anomalies[0]?.facts.summary).toContain(`no ${f} succeeded`);
+});
