@@ -17,6 +17,8 @@ interface TraceSyntax {
   /** The function's name, if it stands in the line above its frame. */
   readonly nameAbove?: RegExp;
   readonly isInnermostLast?: true;
+  /** What the runtime prints only for an error that nothing caught, and the code with which it then exits. */
+  readonly uncaught: { readonly text: RegExp; readonly exitCodes: readonly number[] };
 }
 
 const EXCEPTION_LINE = /^(?:Uncaught |Caused by: |Exception in thread ".*?" )?[\w$.]*(?:Error|Exception)\b/;
@@ -28,16 +30,23 @@ const PYTHON: TraceSyntax = {
   // Another thread may log in between.
   error: ([, ...rest]) => rest.find((line) => EXCEPTION_LINE.test(line)) ?? rest.find((line) => /^\S/.test(line)),
   isInnermostLast: true,
+  // The trace of a handled error begins at the function that caught it.
+  uncaught: {
+    text: /Traceback \(most recent call last\):\n[ |]+File .*, in (?:<module>|_run_module_as_main)$/m,
+    exitCodes: [1],
+  },
 };
 const NODE: TraceSyntax = {
   begins: EXCEPTION_LINE,
   frame: /^ +at (?:async )?(?:(?<name>.+?) \()?(?<file>[^()]+):(?<line>\d+):\d+\)?(?: \{)?$/,
   foreign: /[ (]node:|[\\/]node_modules[\\/]/,
+  uncaught: { text: /^Node\.js v\d[\d.]*$/m, exitCodes: [1, 7] },
 };
 const JAVA: TraceSyntax = {
   begins: EXCEPTION_LINE,
   frame: /^\tat \S+\.(?<name>[^.(]+)\((?<file>[^:)]+):(?<line>\d+)\)/,
   foreign: /at (?:javax?|jdk|sun|kotlinx?|scala|clojure|com\.fasterxml|com\.google)\./,
+  uncaught: { text: /^Exception in thread "/m, exitCodes: [1] },
 };
 const GO: TraceSyntax = {
   begins: /^(?:panic|fatal error|SIG[A-Z]+): | http: panic serving /,
@@ -45,6 +54,7 @@ const GO: TraceSyntax = {
   nameAbove: /([^/\s]+)\([^()]*\)$/,
   // Unlike the paths of modules, those of the standard library have no dot in their first part.
   foreign: /\/pkg\/mod\/|\/vendor\/|\/(?:go|golang|go-?[\d.]+|libexec)\/src\/[^./]+\/|^\t(?:runtime|internal|sync)\//,
+  uncaught: { text: /^(?:panic|fatal error|SIGABRT): /m, exitCodes: [2] },
 };
 const RUBY: TraceSyntax = {
   begins: /^\S.*:\d+:in [`'].*?': /,
@@ -52,12 +62,14 @@ const RUBY: TraceSyntax = {
   foreign: /^[^']*(?:\/gems\/|\/lib\/ruby\/|\/usr\/(?:local\/)?bin\/|<internal:)/,
   printedFrame: /^\S.*:\d+:in [`'][^']*'$/,
   error: ([first]) => first?.replace(/^.*?:in [`'].*?': /, ''),
+  uncaught: { text: /^\S.*:\d+:in [`'].*?': .* \([A-Z][\w:]*\)$/m, exitCodes: [1] },
 };
 const RUST: TraceSyntax = {
   begins: /^thread '.*panicked at \S+$/,
   frame: /(?:panicked|^ {8,}) ?at (?<file>\S+\.rs):(?<line>\d+):\d+:?$/,
   foreign: /\/rustc\/|\/\.cargo\/|\/rustlib\/|at library\//,
   error: (trace) => trace[1],
+  uncaught: { text: /^thread '.*panicked at /m, exitCodes: [101] },
 };
 /** Rust comes before Node.js, whose frames look alike. */
 const LANGUAGES = [PYTHON, RUST, NODE, JAVA, GO, RUBY];
@@ -103,6 +115,15 @@ export function parseFinalTrace(output: readonly string[]): FinalTrace | null {
   const end = trace.findLastIndex((line) => line === error || language.frame.test(line));
   const linesAfter = trace.slice(end + 1).filter((line) => !TRAILER.test(line));
   return { error, frames: findUserFrames(language, trace), linesAfter };
+}
+
+/** Whether an error that nothing caught has ended the program. Leave out `exitCode` if it is not known. */
+export function endsWithUncaughtError(output: readonly string[], exitCode?: number): boolean {
+  // Not every such error comes with frames.
+  const ending = (parseFinalTrace(output) === null ? output.slice(-LINES_AFTER_MAX) : output).join('\n');
+  return LANGUAGES.some(
+    ({ uncaught }) => (exitCode === undefined || uncaught.exitCodes.includes(exitCode)) && uncaught.text.test(ending),
+  );
 }
 
 /** Null unless the output ends with a trace. */

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
 import { type Evidence, type NodeAction, type NodeId, requireControl } from '../../world/world.ts';
+import { isNotDone } from './client/call-outcome.ts';
 import type { NodeControl, RejoiningNodes } from './started-nodes.ts';
 import type { AnySystem, Node } from './system.ts';
 
@@ -118,10 +119,28 @@ export class MemberChanges {
       .sort((a, b) => Number(a === leader.id) - Number(b === leader.id));
     for (const id of leaving) {
       if (!isWanted()) return;
-      this.#removedNodes.add(id);
-      this.changedNodes.add(id);
-      world.allowExit?.(id, true);
-      await this.#system.admin?.remove?.(leader, node(id));
+      await this.#remove(leader, node(id));
+    }
+  }
+
+  /** The node may exit before the request returns, so it may do so from the request on, unless that is refused. */
+  async #remove(leader: Node, leaving: Node): Promise<void> {
+    const { world } = this.#access;
+    const { admin } = this.#system;
+    const { id } = leaving;
+    if (admin?.remove === undefined) return;
+    const wasRequested = this.#removedNodes.has(id);
+    this.#removedNodes.add(id);
+    this.changedNodes.add(id);
+    world.allowExit?.(id, true);
+    try {
+      await admin.remove(leader, leaving);
+    } catch (error) {
+      if (isNotDone(error) && !wasRequested) {
+        this.#removedNodes.delete(id);
+        world.allowExit?.(id, false);
+      }
+      throw error;
     }
   }
 

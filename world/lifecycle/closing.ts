@@ -1,4 +1,4 @@
-/** Decides and words how a node's programs ended after SIGTERM, for real processes and the simulator. */
+/** Words what came of a node's SIGTERM, for real processes and the simulator. */
 
 import { SECOND } from '../../history/time-units.ts';
 import { describeExit } from '../processes/supervisor/exit-output.ts';
@@ -7,9 +7,23 @@ import type { Closing, NodeState } from '../world.ts';
 
 /** A server that ignores the signal, or waits for its clients to leave, does so each time. */
 const LIMIT_AFTER_LATE_NS = SECOND;
-const CRASH_SIGNALS: readonly unknown[] = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGABRT', 'SIGTRAP'];
 
 export const INTERRUPTED_CLOSING: Closing = { outcome: 'interrupted', note: 'went down before it had closed' };
+
+/** How one program has ended after SIGTERM. */
+export interface ClosingExit extends ExitStatus {
+  /** Set if exit-rule.ts does not excuse the exit: how it ended, and its error. */
+  readonly crash?: string;
+}
+
+/**
+ * A crash counts whatever became of the node's other programs. It is no violation, because sound stores crash in their
+ * exit handlers, when their data is long safe. But the trial does not pass.
+ */
+export function addCrash(closing: Closing, exits: readonly ClosingExit[]): Closing {
+  const crash = exits.find((exit) => exit.crash !== undefined)?.crash;
+  return crash === undefined ? closing : { ...closing, note: `crashed while it closed (${crash})`, hasCrashed: true };
+}
 
 /** The closings of one node. */
 export class ClosingHistory {
@@ -19,17 +33,12 @@ export class ClosingHistory {
     return this.#wasLate ? Math.min(requestedNs, LIMIT_AFTER_LATE_NS) : requestedNs;
   }
 
-  /**
-   * `exits` has one entry for each program. No exit is a violation: servers end with any code after SIGTERM, and sound
-   * ones crash in their exit handlers, when their data is long safe. But a trial with such a crash does not pass.
-   */
-  noteClosed(exits: readonly ExitStatus[]): Closing & { readonly exit: ExitStatus } {
+  /** `exits` has one entry for each program. */
+  noteClosed(exits: readonly ClosingExit[]): Closing & { readonly exit: ExitStatus } {
     this.#wasLate = false;
-    const crash = exits.find(({ signal }) => CRASH_SIGNALS.includes(signal));
-    const { code = null, signal = null } = crash ?? exits[0] ?? {};
+    const { code = null, signal = null } = exits.find(({ crash }) => crash !== undefined) ?? exits[0] ?? {};
     const exit = { code, signal };
-    const note = `${crash ? 'crashed while it closed' : 'exited after SIGTERM'} (${describeExit(exit)})`;
-    return { outcome: 'closed', note, exit, ...(crash && { hasCrashed: true }) };
+    return { outcome: 'closed', note: `exited after SIGTERM (${describeExit(exit)})`, exit };
   }
 
   noteLate(limitNs: number, state: NodeState): Closing {

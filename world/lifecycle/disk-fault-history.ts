@@ -1,9 +1,10 @@
 /**
- * Tracks the disk faults injected into one node, to tell an expected exit from a crash. A node may exit if its current
- * incarnation (one run of its process) may have met a disk error, or if one of its files was ever damaged.
+ * Tracks the disk faults injected into one node, for exit-rule.ts. A node has an excuse if its current incarnation (one
+ * run of its process) may have met a disk error, or if one of its files was ever damaged.
  */
 
 import { causesDiskErrors, type DiskCounts, type Evidence, type FileSystemFault } from '../world.ts';
+import type { Excuse } from './exit-rule.ts';
 
 export class DiskFaultHistory {
   #isInjectingErrors = false;
@@ -13,6 +14,10 @@ export class DiskFaultHistory {
    * started.
    */
   #incarnation = { mayFail: false, refusedBefore: 0 };
+
+  get isInjectingErrors(): boolean {
+    return this.#isInjectingErrors;
+  }
 
   noteStart({ refused }: DiskCounts): void {
     this.#incarnation = { mayFail: this.#isInjectingErrors, refusedBefore: refused };
@@ -31,12 +36,9 @@ export class DiskFaultHistory {
     this.#isDamaged ||= damaged === true;
   }
 
-  /**
-   * Returns a function that tells whether the current incarnation may exit. It stays bound to that incarnation after a
-   * restart.
-   */
-  createMayExitCheck(): () => boolean {
+  /** Returns a function that lists the excuses of the current incarnation, even after a restart. */
+  bindExcuses(): () => Excuse[] {
     const incarnation = this.#incarnation;
-    return () => incarnation.mayFail || this.#isDamaged;
+    return () => (this.#isDamaged ? ['damage'] : incarnation.mayFail ? ['disk-error'] : []);
   }
 }

@@ -1,7 +1,7 @@
 /**
  * The lifecycle of a node that consists of external programs, shared by real processes and the simulator. The code that
- * runs the programs calls the `on…` methods. This class keeps the node's state, records its events, and decides what an
- * exit means.
+ * runs the programs calls the `on…` methods. This class keeps the node's state, records its events, and asks
+ * exit-rule.ts what an exit means.
  *
  * Once the node has served, an exit that no fault explains is reported as a crash. A command that daemonizes its server
  * and exits with 0 is a mistake in the user's system file, never a crash.
@@ -20,8 +20,9 @@ import { describeExit, findExitCauseLine, formatLastLines, quoteOutput } from '.
 import type { ExitStatus, ProcessEnd } from '../processes/supervisor/node-process.ts';
 import type { Testbed } from '../processes/testbed.ts';
 import type { Evidence, NodeId, NodeState } from '../world.ts';
-import { ClosingHistory } from './closing.ts';
+import { type ClosingExit, ClosingHistory } from './closing.ts';
 import { addCrashCause } from './crash-cause.ts';
+import { classifyExit, type Excuse, findExcuse } from './exit-rule.ts';
 import type { PathTranslator } from './printed-stack.ts';
 import type { ProgramOutput } from './program-output.ts';
 import { adviseOwnHosts } from './shared-host.ts';
@@ -48,6 +49,7 @@ export interface Incarnation {
 export interface NodeRunner<I extends Incarnation> {
   readonly addresses: Addresses;
   restart(): void;
+  listOutputs(incarnation: I): readonly ProgramOutput[];
   /** Kills the remaining processes of a failed incarnation. */
   clear(incarnation: I): void;
   status?(): HostedStatus | null | undefined;
@@ -100,10 +102,16 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     return this.current === null && this.#cancelRestart === undefined;
   }
 
-  /** A node that is removed from its cluster may exit on its own. */
+  /** A node may exit on its own once its removal from the cluster was requested. */
   allowExit(isAllowed: boolean): void {
+    if (isAllowed && !this.#mayExit) this.markOutputs();
     this.#mayExit = isAllowed;
     this.#wasRemoved ||= isAllowed;
+  }
+
+  /** Call this when the node is asked to end, so that an error that it has survived does not count as its crash. */
+  markOutputs(): void {
+    if (this.current !== null) for (const output of this.#runner.listOutputs(this.current)) output.mark();
   }
 
   /** Makes the incarnation the current one. If the node cannot start now, resolves its start and returns false. */
@@ -177,6 +185,13 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     incarnation.resolveStart({ served: false, reason: 'was killed while it started' });
   }
 
+  /** One of the programs has ended after SIGTERM, and all its output has arrived. */
+  judgeClosingExit(incarnation: I, program: NodeCommand, exit: ExitStatus, output: ProgramOutput): ClosingExit {
+    const { code, signal } = exit;
+    if (this.#findExcuse(incarnation, program, exit, output, ['closing']) !== undefined) return { code, signal };
+    return { code, signal, crash: [describeExit(exit), ...(output.crash === null ? [] : [output.crash])].join('; ') };
+  }
+
   /** All its processes have ended after SIGTERM. Like a killed node, it stays down until a fault restarts it. */
   onClosed(incarnation: I, exit: ExitStatus, at?: number): void {
     this.onKilled(incarnation, { ...exit, closed: true }, at);
@@ -216,9 +231,10 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
   /**
    * One of the programs has ended by itself, and all its output has arrived. The first rule that applies decides:
    * 1. AppArmor denied it a file before it ever served: the trial is broken.
-   * 2. A fault on this node, or its removal from the cluster, explains the exit: it is only recorded.
+   * 2. A fault on this node, or its removal from the cluster, excuses the exit: it is only recorded. After a disk
+   *    error, the node is restarted if the disk is healthy again.
    * 3. It exited with 0 on data from before a removal: the trial is broken.
-   * 4. A fault on a dependency explains the exit: the node is restarted.
+   * 4. A fault on a dependency excuses the exit: the node is restarted.
    * 5. A limitation of the world may explain it: the trial is broken.
    * 6. Otherwise it is a crash.
    */
@@ -232,18 +248,24 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     const appArmorProfile = this.#hasServed
       ? null
       : findDenyingProfile(program.command, [output.errorLine ?? '', ...end.output]);
-    const { reason, ...facts } = this.#explainExit(program, end, output, output.crash ?? quotedOutput);
-    const { faultedDependency } = incarnation;
+    const excuse = this.#findExcuse(incarnation, program, end, output);
+    const { reason, ...facts } = program.explain?.(end, this.#damage !== null) ?? {
+      reason: this.#explainExit(program, end, output, output.crash ?? quotedOutput),
+      expected: excuse !== undefined && excuse !== 'dependency',
+    };
+    const { faultedDependency = null } = incarnation;
     const worldLimitation = this.#runner.findLimitCause?.(incarnation, end) ?? null;
     if (appArmorProfile !== null)
       this.endAsBroken(
         incarnation,
         because('start-denied', { node, name: appArmorProfile, output: quotedOutput ?? '' }),
       );
-    else if (facts.expected) this.#endWithFailure(incarnation, reason, { ...end, ...facts });
-    else if (this.#wasRemoved && end.code === 0)
+    else if (facts.expected) {
+      this.#endWithFailure(incarnation, reason, { ...end, ...facts });
+      if (excuse === 'disk-error' && !program.isDiskFailing?.()) this.#restartSoon(incarnation);
+    } else if (this.#wasRemoved && end.code === 0)
       this.endAsBroken(incarnation, because('member-stayed-out', { node, output: quotedOutput ?? 'it wrote nothing' }));
-    else if (faultedDependency) {
+    else if (excuse === 'dependency') {
       this.#endWithFailure(incarnation, reason, { ...end, expected: true, faultedDependency });
       this.#restartSoon(incarnation);
     } else if (worldLimitation !== null) this.endAsBroken(incarnation, worldLimitation);
@@ -267,16 +289,24 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     this.#reportFailure(reason, null);
   }
 
-  #explainExit(
-    { command, explain, mayExit }: NodeCommand,
-    end: ProcessEnd,
+  #findExcuse(
+    { faultedDependency }: I,
+    program: NodeCommand,
+    exit: ExitStatus,
     output: ProgramOutput,
-    quotedOutput: string | null,
-  ) {
-    const damaged = this.#damage !== null;
-    if (explain !== undefined) return explain(end, damaged);
+    given: readonly Excuse[] = [],
+  ): Excuse | undefined {
+    const excuses = [...given];
+    if (this.#mayExit) excuses.push('removal');
+    if (this.#damage !== null) excuses.push('damage');
+    excuses.push(...(program.listDiskExcuses?.() ?? []));
+    if (faultedDependency) excuses.push('dependency');
+    return findExcuse(classifyExit(exit, output.linesSinceMark), excuses);
+  }
+
+  #explainExit({ command }: NodeCommand, end: ProcessEnd, output: ProgramOutput, quotedOutput: string | null): Reason {
     const role = this.#hasServed ? this.#context.restarts.possibleDependency(this.#id) : undefined;
-    const reason = because('program-exited', {
+    return because('program-exited', {
       node: this.#id,
       program: String(command[0]),
       name: describeExit(end),
@@ -285,7 +315,6 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
       ...(role !== undefined && { role }),
       ...this.#adviseOnFirstStart([output]),
     });
-    return { reason, expected: damaged || this.#mayExit || mayExit?.() === true };
   }
 
   #adviseOnFirstStart(outputs: readonly ProgramOutput[]): { readonly advice?: string } {
@@ -319,7 +348,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     incarnation.ended = true;
     this.#runner.clear(incarnation);
     this.#markDown(incarnation, 'exited');
-    this.#recordEvent('exited', { asked: this.#mayExit, reason, ...facts });
+    this.#recordEvent('exited', { asked: this.#mayExit && facts.expected !== false, reason, ...facts });
     incarnation.resolveStart({ served: false, reason, halt: facts.halt ?? null });
   }
 

@@ -14,6 +14,7 @@ const KEPT_LINES = 1000;
 export class ProgramOutput {
   readonly #kept: string[] = [];
   #firstError: string | undefined;
+  #countSinceMark = 0;
 
   /** Returns the line as the log shows it, and the level with which it began. */
   add(line: string): { readonly text: string; readonly level: LogLevel | undefined } {
@@ -21,6 +22,7 @@ export class ProgramOutput {
     const text = truncateLogLine(rest ?? line);
     if (this.#kept.length >= KEPT_LINES) this.#kept.shift();
     this.#kept.push(text);
+    this.#countSinceMark++;
     if (this.#firstError === undefined && isErrorLine(line)) this.#firstError = text;
     return { text, level: level as LogLevel | undefined };
   }
@@ -32,6 +34,15 @@ export class ProgramOutput {
 
   get keptLines(): readonly string[] {
     return this.#kept;
+  }
+
+  /** Call this when the program is asked to end. What it has printed so far, it has survived. */
+  mark(): void {
+    this.#countSinceMark = 0;
+  }
+
+  get linesSinceMark(): readonly string[] {
+    return this.#kept.slice(Math.max(0, this.#kept.length - this.#countSinceMark));
   }
 
   /** The error with which the output ends, if it is recognised, and the user's own frames. */

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import type { Reason } from '../../history/reasons/reason.ts';
 import type { HostedStatus } from '../hosted-node.ts';
+import type { Excuse } from '../lifecycle/exit-rule.ts';
 import type { Evidence, NodeId } from '../world.ts';
 import { type DeclaredPorts, type PortsByName, portNamesOf } from './network/control.ts';
 import type { ProcessEnd, ProgramLaunch } from './supervisor/node-process.ts';
@@ -30,8 +31,10 @@ export interface NodeCommands {
 }
 
 export interface NodeCommand extends ProgramLaunch {
-  /** Whether a disk fault would explain an exit now. */
-  mayExit?(): boolean;
+  /** The excuses that its disk gives it for an exit now. */
+  listDiskExcuses?(): readonly Excuse[];
+  /** Whether a fault makes its disk fail now. */
+  isDiskFailing?(): boolean;
   /**
    * For a program that says why it exits: the reason, and whether the faults explain it. `damaged`: a fault changed its
    * files.

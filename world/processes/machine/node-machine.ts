@@ -61,24 +61,26 @@ export class NodeMachine {
       ? new FakeClock(`${supervisor.location.directory}.clock`, ensureClockLibrary())
       : null;
     this.#queryTime = time;
+    supervisor.restart = () => void this.start();
   }
 
   /** Adapts one of the node's programs to this machine. */
   adaptCommand(program: NodeCommand): NodeCommand {
-    const mayExit = this.#faultHistory.createMayExitCheck();
+    const listExcuses = this.#faultHistory.bindExcuses();
     const log = this.#connectionLog;
     return {
       ...program,
       ...(log !== undefined && { connectionWatch: { node: this.#supervisor.location.id, log } }),
       environment: { ...program.environment, ...this.#clock?.environment(program.environment) },
-      mayExit: () => mayExit() || this.#disk?.hasFailed === true,
+      listDiskExcuses: () => (this.#disk?.hasFailed ? ['broken-mount'] : listExcuses()),
+      isDiskFailing: () => this.#faultHistory.isInjectingErrors,
     };
   }
 
   async start(): Promise<Evidence> {
     const starting = await this.#enqueue(async () => {
       if (this.#usesMount && this.#disk === null && !this.#isOff) await this.#mount();
-      if (this.#supervisor.lifecycle.isDown) this.#faultHistory.noteStart(await this.#applyDiskFault());
+      if (this.#supervisor.lifecycle.current === null) this.#faultHistory.noteStart(await this.#applyDiskFault());
       const ready = this.#supervisor.start();
       // The promise is wrapped, so that the queue does not wait for the node to become ready.
       return { ready };
@@ -153,6 +155,10 @@ export class NodeMachine {
       return counts;
     });
     return counts ?? this.#earlierCounts;
+  }
+
+  async countDiskCalls(): Promise<DiskCounts> {
+    return (await this.#enqueue(() => this.#applyDiskFault())) ?? this.#earlierCounts;
   }
 
   async damage(damage: FileDamage): Promise<Evidence> {

@@ -85,11 +85,12 @@ export interface NodeProcessOptions extends ProgramLaunch {
 export class NodeProcess {
   /** Resolves once `pid` is known, or the start has failed. */
   readonly launched: Promise<void>;
+  /** Resolves once no process holds its pipes open, and all output has arrived. */
+  readonly drained: Promise<unknown>;
   readonly output = new ProgramOutput();
   /** The program, or its reaper. */
   readonly #process: ChildProcess;
   readonly #hasReaper: boolean;
-  readonly #drained: Promise<unknown>;
   readonly #options: NodeProcessOptions;
   readonly #limit: LogLimit;
   #onLaunched = (): void => {};
@@ -145,7 +146,7 @@ export class NodeProcess {
     else forEachLine(this.#process.stdout, (text) => this.#logLine(text, 'info'));
     forEachLine(this.#process.stderr, (text) => this.#logLine(text, 'error'));
     const { pid, stdout, stderr } = this.#process;
-    this.#drained = Promise.all((this.#hasReaper ? [stdout, stderr] : [this.#process]).map(waitForClose));
+    this.drained = Promise.all((this.#hasReaper ? [stdout, stderr] : [this.#process]).map(waitForClose));
     if (pid === undefined) return;
     if (this.#hasReaper) this.#followReaper(pid);
     else {
@@ -243,7 +244,7 @@ export class NodeProcess {
     if (this.#pid !== undefined) this.#options.watch?.(this.#pid, false);
     this.#options.ended?.(exit);
     setTimeout(() => this.#finish(exit), DRAIN_MS).unref();
-    void this.#drained.then(() => this.#finish(exit));
+    void this.drained.then(() => this.#finish(exit));
   }
 
   #finish({ code, signal }: ExitStatus): void {

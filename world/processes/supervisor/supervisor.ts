@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
-import { INTERRUPTED_CLOSING } from '../../lifecycle/closing.ts';
+import { addCrash, type ClosingExit, INTERRUPTED_CLOSING } from '../../lifecycle/closing.ts';
 import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
@@ -44,7 +44,7 @@ interface ProcessIncarnation extends Incarnation {
   /** Set once it has got SIGTERM. */
   closing?: Promise<Closing>;
   /** How its programs have ended since then. */
-  readonly closedPrograms: ExitStatus[];
+  readonly closedPrograms: ClosingExit[];
   /** The first of its programs to exit on its own. */
   exited?: NodeProcess;
 }
@@ -52,6 +52,8 @@ interface ProcessIncarnation extends Incarnation {
 export class Supervisor {
   readonly location: NodeLocation;
   readonly lifecycle: ProgramNodeLifecycle<ProcessIncarnation>;
+  /** Starts the node again after an exit that a fault excuses. A machine under the node replaces this. */
+  restart = (): void => void this.start();
   readonly #system: NodeCommands;
   readonly #testbed: Testbed;
   readonly #logLimit = new LogLimit();
@@ -67,7 +69,8 @@ export class Supervisor {
     });
     this.lifecycle = new ProgramNodeLifecycle(id, testbed, {
       addresses: testbed.addresses,
-      restart: () => void this.start(),
+      restart: () => this.restart(),
+      listOutputs: ({ processes }) => processes.programs.map(({ output }) => output),
       clear: ({ processes }) => {
         this.#cleared = processes.kill();
       },
@@ -127,7 +130,9 @@ export class Supervisor {
     if (incarnation === null) return INTERRUPTED_CLOSING;
     // A crash just before the signal is still a crash.
     if (this.#isAlive(incarnation) && !this.pids.some(hasEnded))
-      incarnation.closing ??= this.#close(incarnation, this.lifecycle.closings.chooseLimitNs(limitNs));
+      incarnation.closing ??= this.#close(incarnation, this.lifecycle.closings.chooseLimitNs(limitNs)).then((closing) =>
+        addCrash(closing, incarnation.closedPrograms),
+      );
     return incarnation.closing ?? INTERRUPTED_CLOSING;
   }
 
@@ -258,7 +263,6 @@ export class Supervisor {
         program.ended?.(exit);
         if (incarnation.exited || incarnation.ended) return;
         this.lifecycle.noteExit(incarnation);
-        if (incarnation.closing) incarnation.closedPrograms.push(exit);
         if (incarnation.killing || incarnation.closing) return;
         incarnation.exited = child;
         // What it has started may keep its pipes open.
@@ -287,9 +291,11 @@ export class Supervisor {
     const { clock } = this.#testbed;
     const { closings } = this.lifecycle;
     const deadline = clock.now() + limitNs;
+    const { processes, closedPrograms } = incarnation;
+    this.lifecycle.markOutputs();
     while (!incarnation.killing && !incarnation.ended) {
-      if (incarnation.processes.terminate()) {
-        const { exit, ...closing } = closings.noteClosed(incarnation.closedPrograms);
+      if (processes.terminate() && closedPrograms.length === processes.programs.length) {
+        const { exit, ...closing } = closings.noteClosed(closedPrograms);
         incarnation.killing = this.#kill(incarnation, exit);
         return (await incarnation.killing).gone === true ? closing : INTERRUPTED_CLOSING;
       }
@@ -336,12 +342,18 @@ export class Supervisor {
     child: NodeProcess,
     end: ProcessEnd,
   ): Promise<void> {
+    if (incarnation.closing) {
+      // A launcher ends before its server, whose last lines come through the same pipes.
+      if (!incarnation.killing) await child.drained;
+      incarnation.closedPrograms.push(this.lifecycle.judgeClosingExit(incarnation, program, end, child.output));
+      return;
+    }
     // Ignore an exit that follows from another program's exit, or from our own SIGKILL. A crash just before the kill is
     // still a crash.
     const isSideEffect = incarnation.exited
       ? incarnation.exited !== child
       : incarnation.killing && end.signal === 'SIGKILL';
-    if (incarnation.ended || incarnation.closing || isSideEffect) return;
+    if (incarnation.ended || isSideEffect) return;
     incarnation.ended = true;
     await incarnation.launched;
     if (child.pid === undefined) this.lifecycle.onLaunchFailed(incarnation, end.output.join(' '));

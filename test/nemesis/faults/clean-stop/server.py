@@ -25,6 +25,8 @@ def close():
     print("closing", flush=True)
     if closing == "aborts":
         os.abort()
+    elif closing == "raises":
+        raise AssertionError("the last checkpoint is corrupt")
     elif closing == "renames":
         append(os.open("draft", os.O_WRONLY | os.O_CREAT | os.O_TRUNC), values)
         os.rename("draft", "log")

@@ -54,6 +54,13 @@ describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s
       summary: expect.stringContaining('n1 crashed while it closed (signal SIGABRT)'),
     });
   });
+
+  test('is unknown after an uncaught error while closing, even behind launchers', async () => {
+    expect(await runTrial({ closing: 'raises', launched: true })).toMatchObject({
+      outcome: 'unknown',
+      summary: expect.stringMatching(/n1 crashed while it closed .*the last checkpoint is corrupt/),
+    });
+  });
 });
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated hunt', () => {

@@ -75,6 +75,13 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))(
         '',
       ],
       ['a removed member that leaves', [SERVE], 'start remove exits', ''],
+      ['a removed member that aborts', [`${SERVE}; exit 134`], 'start remove exits', 'crash'],
+      [
+        'a segmentation fault while a dependency is down',
+        [`${SERVE}; exit 139`],
+        'start:db start kill:db exits',
+        'crash',
+      ],
       ['a member that stays out', [SERVE], 'start remove add exits', 'member-stayed-out'],
       ['an exit while a dependency is down', [`${SERVE}; exit 1`], 'start:db start kill:db exits serves', ''],
       ['a launcher that leaves at once', ['sleep 999 >/dev/null 2>&1 & sleep 0.02'], 'start', ''],

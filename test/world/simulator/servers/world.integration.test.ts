@@ -124,6 +124,19 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
     expect(seen.failures).toEqual([]);
   });
 
+  it('restarts a node that exits only after its disk has healed, and excuses no second exit', async () => {
+    const { world, seen, act, pass } = await startShells(['echo ready; sleep 1; seq 9999 > file; sleep 2; exit 1'], {
+      equipment: ['mount'],
+    });
+    await act<DiskCounts>((done) => world.fileSystems.setFault('n1', { kind: 'full' }, done));
+    await pass(2);
+    await act<DiskCounts>((done) => world.fileSystems.setFault('n1', { kind: 'none' }, done));
+    await pass(3);
+    expect({ state: world.view('n1').state, failures: seen.failures }).toEqual({ state: 'running', failures: [] });
+    await pass(3);
+    expect(seen.failures).toMatchObject([{ detail: { node: 'n1' } }]);
+  });
+
   const CALL_NOBODY = `perl -MIO::Socket::INET -e 'IO::Socket::INET->new("127.0.0.1:" . ($ENV{PORT} + 1))'`;
 
   it('names the limit on output, and does not blame the node', async () => {

@@ -4,12 +4,12 @@
  */
 
 import type { Reason } from '../../../../history/reasons/reason.ts';
-import { INTERRUPTED_CLOSING } from '../../../lifecycle/closing.ts';
+import { addCrash, type ClosingExit, INTERRUPTED_CLOSING } from '../../../lifecycle/closing.ts';
 import { DiskFaultHistory } from '../../../lifecycle/disk-fault-history.ts';
 import { describeMisplacedListeners } from '../../../lifecycle/listeners.ts';
 import { type Incarnation, ProgramNodeLifecycle } from '../../../lifecycle/node-lifecycle.ts';
 import { ProgramOutput } from '../../../lifecycle/program-output.ts';
-import type { ExitStatus } from '../../../processes/supervisor/node-process.ts';
+import type { NodeCommand } from '../../../processes/node-commands.ts';
 import type {
   Closing,
   DiskCounts,
@@ -41,15 +41,16 @@ interface ServerIncarnation extends Incarnation {
 }
 
 interface ServerClosing {
-  readonly exits: ExitStatus[];
+  readonly exits: ClosingExit[];
   /** Only the first call of each counts. */
   readonly listeners: Done<Closing>[];
   readonly cancelTimer: () => void;
 }
 
 function endClosing({ closing }: ServerIncarnation, result: Closing): void {
-  closing?.cancelTimer();
-  for (const done of closing?.listeners ?? []) done(result);
+  if (closing === undefined) return;
+  closing.cancelTimer();
+  for (const done of closing.listeners) done(addCrash(result, closing.exits));
 }
 
 export class ServerNode {
@@ -68,6 +69,7 @@ export class ServerNode {
     this.lifecycle = new ProgramNodeLifecycle(id, site, {
       addresses: site.layout.addresses,
       restart: () => this.start(() => {}),
+      listOutputs: ({ outputs }) => outputs,
       clear: () => this.machine.killPrograms(),
       stateChanged: (state) => {
         site.clock.traceEvent(EVENT.status, site.nodes.indexOf(id), state);
@@ -119,6 +121,7 @@ export class ServerNode {
       endClosing(incarnation, lifecycle.closings.noteLate(limitNs, lifecycle.state)),
     );
     incarnation.closing = { exits: [], listeners: [done], cancelTimer };
+    lifecycle.markOutputs();
     this.machine.terminatePrograms();
   }
 
@@ -207,11 +210,20 @@ export class ServerNode {
   }
 
   /** A store that the simulator can run until it closes must not become broken by a clean stop. */
-  #onClosingProgramEnd(incarnation: ServerIncarnation, { exits }: ServerClosing, ending: ProgramEnding): void {
+  #onClosingProgramEnd(
+    incarnation: ServerIncarnation,
+    { exits }: ServerClosing,
+    program: NodeCommand,
+    ending: ProgramEnding,
+    output: ProgramOutput,
+  ): void {
     if (ending.exit === undefined) {
       endClosing(incarnation, { outcome: 'interrupted', note: `was killed while it closed: ${ending.reason.text}` });
       this.kill();
-    } else if (exits.push(ending.exit) === incarnation.outputs.length) {
+      return;
+    }
+    exits.push(this.lifecycle.judgeClosingExit(incarnation, program, ending.exit, output));
+    if (exits.length === incarnation.outputs.length) {
       const { exit, ...closing } = this.lifecycle.closings.noteClosed(exits);
       this.machine.killPrograms();
       this.lifecycle.onClosed(incarnation, exit);
@@ -228,13 +240,18 @@ export class ServerNode {
     const { lifecycle } = this;
     const ending = explainEnding(this.#id, program.command[0] ?? '', step, output.keptLines, this.#site.tracer.folder);
     const end = { ...parseWaitStatus(step.detail), output: output.lastLines };
-    if (incarnation.closing !== undefined)
-      return void this.#onClosingProgramEnd(incarnation, incarnation.closing, ending);
-    if (ending.exit === undefined) incarnation.simulatorLimit = ending.reason;
+    const onDisk = {
+      ...program,
+      listDiskExcuses: this.#diskFaults.bindExcuses(),
+      isDiskFailing: () => this.#diskFaults.isInjectingErrors,
+    };
     lifecycle.noteExit(incarnation);
+    if (incarnation.closing !== undefined)
+      return void this.#onClosingProgramEnd(incarnation, incarnation.closing, onDisk, ending, output);
+    if (ending.exit === undefined) incarnation.simulatorLimit = ending.reason;
     if (step.outcome !== 'exited') lifecycle.endAsBroken(incarnation, ending.reason);
     else if (lifecycle.wasLauncher(incarnation, end, this.machine.leftovers()))
       lifecycle.onDaemonized(incarnation, program, end);
-    else lifecycle.onExited(incarnation, { ...program, mayExit: this.#diskFaults.createMayExitCheck() }, end, output);
+    else lifecycle.onExited(incarnation, onDisk, end, output);
   }
 }
