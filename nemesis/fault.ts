@@ -13,6 +13,7 @@ import type { ClientLinks, CustomFaultRunner } from '../world/system-faults.ts';
 import type { DirectedLink, EffectEvidence, FaultHook, NodeId } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
+import type { LastWriteTimes } from './scheduling/failover.ts';
 import type { ClusterView } from './targets/targets.ts';
 import type { FaultTraits } from './traits.ts';
 
@@ -26,6 +27,9 @@ export interface NemesisContext extends ClusterView {
   readonly lostNodes: LostNodes;
   /** Power cuts do not reorder a file's writes, so that a spec of version 1 loses the data that it always has. */
   readonly keepsWriteOrder?: boolean;
+  /** A node that met a disk error is restarted even if it serves, as in the specs before version 3. */
+  readonly restartsAfterDiskErrors?: boolean;
+  readonly lastWriteTimes?: LastWriteTimes;
   /** If set, a network fault has no target unless this holds for one of its links. */
   readonly isLinkUsed?: (link: DirectedLink) => boolean;
   /** How long the fault that is beginning is planned to last. */

@@ -102,6 +102,8 @@ export class MainPhase {
         links: new LinkTable(world),
         lostNodes: this.lostNodes,
         keepsWriteOrder: spec.version === 1,
+        restartsAfterDiskErrors: spec.version < 3,
+        lastWriteTimes: clients.changedAt,
         guessLeader: this.#createLeaderGuesser(),
       };
       const faults = faultsOf(systemOf(spec), spec.world);

@@ -22,16 +22,16 @@ import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.
 
 export const DEFAULT_RATE = 400;
 
-export const SPEC_VERSION = 2;
+export const SPEC_VERSION = 3;
 
 export const SCRIPT_CALLS_MAX = 10_000;
 
 export const specSchema = z.strictObject({
   /**
    * The version of this format. With 1, power cuts never reorder a file's writes, and all simulated servers share one
-   * fixed boot.
+   * fixed boot. With 1 or 2, a node that met a disk error is always restarted.
    */
-  version: z.literal([1, SPEC_VERSION]).default(SPEC_VERSION),
+  version: z.literal([1, 2, SPEC_VERSION]).default(SPEC_VERSION),
   /** Determines every random choice. Default: a new one. */
   seed: z.number().int().min(0).max(SEED_MAX),
   /** Whether the nodes run as real processes or in the simulator. */

@@ -1,23 +1,33 @@
 /**
  * The disk fault for nodes that are external programs: syncs are slow or stall, writes or syncs fail, or the disk is
- * full. A node may exit after an error. The fault counts only if it hit at least one call.
+ * full. The fault counts only if it hit at least one call.
+ *
+ * A node that met an error runs on, because a restart would erase whatever the error has left in its memory. But it
+ * may rightly exit, or refuse writes until an operator restarts it. So the fault lasts until each such node has served
+ * again or has been restarted.
  */
 
 import { z } from 'zod';
+import { MS } from '../../../history/time-units.ts';
 import { below, between } from '../../../seed/draw.ts';
 import {
   causesDiskErrors,
   type DiskCounts,
   type Done,
   type FileSystemFault,
+  type NodeId,
   requireControl,
 } from '../../../world/world.ts';
-import { type Fault, type FaultEffect, toFaultEffect } from '../../fault.ts';
+import { type Fault, type FaultEffect, type NemesisContext, toFaultEffect } from '../../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';
 import { NO_TRAITS } from '../../traits.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { kindOffset: 2, delay: 3 } as const;
+
+/** How long a node gets to serve again on its healed disk. */
+const SERVICE_WAIT_NS = 2000 * MS;
+const POLL_INTERVAL_NS = 50 * MS;
 
 const KINDS = ['slow', 'full', 'sync-error', 'write-error'] as const;
 const DESCRIPTIONS = {
@@ -63,12 +73,19 @@ export const badDisk: Fault = {
         const hits = after.map((counts, index) => counts[counter] - (before[index]?.[counter] ?? 0));
         const noEffect = hits.some((count) => count > 0) ? null : "no write or sync in the nodes' directories met it";
         const stopped = nodes.filter((node) => world.view(node).state === 'exited');
-        // After a disk error, a store may rightly refuse writes until an operator restarts it.
         const failed = nodes.filter((_, index) => causesDiskErrors(kind) && hits[index] !== 0);
-        mapConcurrently(failed, requireControl(world, 'crashes').kill, () =>
-          lostNodes.restart(world, failed, (restarted) =>
-            onHealed(toFaultEffect({ [counter]: hits, stopped, restarted, noEffect })),
-          ),
+        const restart = (stuck: readonly NodeId[]): void =>
+          mapConcurrently(stuck, requireControl(world, 'crashes').kill, () =>
+            lostNodes.restart(world, stuck, (restarted) =>
+              onHealed(toFaultEffect({ [counter]: hits, stopped, restarted, noEffect })),
+            ),
+          );
+        if (context.restartsAfterDiskErrors) return restart(failed);
+        mapConcurrently(
+          failed,
+          (node, decided: Done<boolean>) =>
+            needsRestart(context, node, after[nodes.indexOf(node)] as DiskCounts, decided),
+          (needs) => restart(failed.filter((_, index) => needs[index])),
         );
       });
     setAll({ kind, delayMs }, (before) =>
@@ -81,3 +98,29 @@ export const badDisk: Fault = {
     );
   },
 };
+
+/**
+ * A node serves once it has acknowledged a new write, and its own disk has taken one. The first alone would not do: a
+ * follower that has given up may still pass its clients on to the leader.
+ */
+function needsRestart(
+  { world, lastWriteTimes }: NemesisContext,
+  node: NodeId,
+  atHealing: DiskCounts,
+  done: Done<boolean>,
+): void {
+  const { clock } = world;
+  const healedAt = clock.now();
+  // A node also writes its diagnostics, but does not sync them.
+  const counter = atHealing.syncs > 0 ? 'syncs' : 'writes';
+  const poll = (): void =>
+    requireControl(world, 'fileSystems').counts(node, (counts) => {
+      const { state } = world.view(node);
+      const hasServed = (lastWriteTimes?.get(node) ?? -1) > healedAt && counts[counter] > atHealing[counter];
+      // The fault that has killed the node also restarts it.
+      if (state === 'killed' || (state === 'running' && hasServed)) done(false);
+      else if (state === 'exited' || clock.now() - healedAt >= SERVICE_WAIT_NS) done(true);
+      else clock.after(POLL_INTERVAL_NS, poll);
+    });
+  poll();
+}

@@ -127,15 +127,32 @@ describe('faults of nodes', () => {
     { kind: 'slow', evidence: { slowed: [0, 1] }, calls: [] },
     { kind: 'full', evidence: { refused: [0, 2] }, calls: ['kill n2', 'restart n2'] },
   ])(
-    'a $kind file system counts its own hits, and restarts only nodes that met an error',
+    'in an earlier spec, a $kind file system counts its own hits, and restarts the nodes that met an error',
     ({ kind, evidence, calls }) => {
       cluster.evidence['trouble n1'] = { slowed: 5, refused: 5 };
-      const active = cluster.begin(badDisk, { target: 'minority', kind });
+      const active = cluster.begin(badDisk, { target: 'minority', kind }, 0, { restartsAfterDiskErrors: true });
       cluster.evidence['trouble n2'] = { slowed: 1, refused: 2 };
       expect(cluster.heal(active)).toMatchObject({ tookEffect: true, evidence });
       expect(cluster.calls.slice(2)).toEqual(['trouble n1 none', 'trouble n2 none', ...calls]);
     },
   );
+
+  it.each([
+    { what: 'serves again', state: 'running', writeAt: 1, syncs: 2, isRestarted: false },
+    { what: 'refuses writes', state: 'running', writeAt: -1, syncs: 2, isRestarted: true },
+    { what: 'only passes writes on', state: 'running', writeAt: 1, syncs: 1, isRestarted: true },
+    { what: 'has exited', state: 'exited', writeAt: 1, syncs: 2, isRestarted: true },
+    { what: 'was killed by another fault', state: 'killed', writeAt: -1, syncs: 1, isRestarted: false },
+  ] as const)('after a disk error, a node that $what is restarted: $isRestarted', (given) => {
+    cluster.evidence['trouble n1'] = { refused: 0 };
+    const lastWriteTimes = new Map([['n1', given.writeAt]]);
+    const active = cluster.begin(badDisk, { target: 'one', kind: 'full' }, 0, { lastWriteTimes });
+    cluster.evidence['trouble n1'] = { refused: 1, syncs: 1 };
+    cluster.evidence['counts n1'] = { syncs: given.syncs };
+    cluster.states.n1 = given.state;
+    expect(cluster.heal(active)?.tookEffect).toBe(true);
+    expect(cluster.calls.includes('restart n1')).toBe(given.isRestarted);
+  });
 
   it.each([
     ['jump', [1000]],
