@@ -42,7 +42,20 @@ export const HOLD_MS = 200;
 
 /** These need long keys and values. A store that fills up refuses all further changes. */
 export const SIZE_QUIRKS = ['limits-sizes', 'fills-up', 'compares-numbers', 'returns-previous'] as const;
-export const SIZE_FLAWS = ['loses-long-keys', 'hides-one-length', 'hangs-at-one-length'] as const;
+const STEADY_SIZE_FLAWS = ['hides-long-values', 'miscompares-long-values', 'fails-after-many-keys'] as const;
+export const SIZE_FLAWS = ['loses-long-keys', 'hides-one-length', 'hangs-at-one-length', ...STEADY_SIZE_FLAWS] as const;
+
+/** These show every time, so that Ordeal could take them for the store's design. steady-flaws.ts sets them up. */
+export const STEADY_FLAWS = [
+  ...STEADY_SIZE_FLAWS,
+  'scans-too-little',
+  'repeats-events',
+  'followers-hide-old-keys',
+  'recovers-slowly-once',
+  'never-fails-over',
+  'leaves-hole-in-log',
+] as const;
+export type SteadyFlaw = (typeof STEADY_FLAWS)[number];
 
 /** How a user's own workload is judged: by a built-in model, or by a judge with more or less right declarations. */
 export const OWN_WORKLOADS = ['built-in-model', 'declared', 'misdeclared', 'undeclared'] as const;
@@ -96,8 +109,10 @@ export const FLAWS = [
   'aborts-in-checkpoint',
   'forgets-in-checkpoint',
   'aborts-on-stop',
+  'throws-on-stop',
+  'aborts-when-removed',
   'renumbers-events',
-  ...SIZE_FLAWS,
+  ...new Set([...SIZE_FLAWS, ...STEADY_FLAWS]),
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
 
@@ -136,6 +151,7 @@ export const MISTAKES = {
   'client-wraps-result': WITH_CLIENT,
   'client-returns-false': WITH_CLIENT,
   'client-throws': WITH_CLIENT,
+  'client-has-typo': ['hooks', 'javascript'],
   'client-falls-out-of-step': ['javascript', 'yaml'],
   'watch-includes-end': ['defineNode', ...WITH_CLIENT],
   'model-throws': DESCRIPTIONS,
@@ -185,7 +201,13 @@ export const LARGE_VALUE_BYTES = 1000;
 /** The quirk `limits-sizes` refuses longer keys and values. The flaw `loses-long-keys` begins below that. */
 export const SIZE_LIMITS = { keyBytes: 64, valueBytes: 100, lostKeyBytes: 32 };
 /** Where the other quirks and flaws of sizes begin. The room outlasts Ordeal's usual preflight, but no trial. */
-export const CRITICAL_SIZES = { roomBytes: 2000, hiddenValueBytes: 31, hangingKeyBytes: 33 };
+export const CRITICAL_SIZES = {
+  roomBytes: 2000,
+  hiddenValueBytes: 31,
+  hangingKeyBytes: 33,
+  longValueBytes: 64,
+  manyKeys: 100,
+};
 
 /** `jam` is a fault of the system file's own. */
 export const FAULTS = ['kill', 'pause', 'partition', 'jam', 'membership', 'power', 'clean-stop'] as const;

@@ -17,6 +17,7 @@ import {
   type Switch,
 } from './case.ts';
 import { programOf, recoveryMsOf } from './descriptions/plain-fields.ts';
+import { steadyFlawSpecOf } from './steady-flaws.ts';
 
 export const SPEC_FILE = 'spec.json';
 export const ENTRY = 'entry';
@@ -118,6 +119,7 @@ export function specOf(attempt: Attempt): object {
     network: networkOf(attempt),
     ...(hasShapes(attempt) && { shapes: SHAPES }),
     ...(hasLargeValues(attempt) && { valueBytes: LARGE_VALUE_BYTES }),
+    ...steadyFlawSpecOf(attempt),
   };
 }
 

@@ -45,6 +45,7 @@ import {
   type Workload,
 } from './case.ts';
 import { FLAGS_OF } from './command-line.ts';
+import { withRoomForSteadyFlaw } from './steady-flaws.ts';
 
 /** Draws from `other` in so many of a hundred cases, and shrinks to `plain`. */
 const sometimes = <T>(percent: number, other: fc.Arbitrary<T>, plain: T): fc.Arbitrary<T> =>
@@ -103,6 +104,8 @@ export const cases: fc.Arbitrary<Case> = fc
 export function fitted(drawn: Case): Case {
   return [
     withRoomForMistake,
+    withRoomForSteadyFlaw,
+    withRoomForRemoval,
     withRoomForCheckpoint,
     withRoomForShapes,
     fitToDescription,
@@ -140,6 +143,7 @@ function withRoomForMistake(drawn: Case): Case {
   // A spec can ask for large values in registers, and only a simulated trial falls back to plain ones.
   if (mistake === 'client-falls-out-of-step')
     return { ...one, command: 'run-spec', workload: 'register', model: null, world: 'simulator', inBothWorlds: false };
+  if (mistake === 'client-has-typo') return { ...one, workload: 'register', model: null };
   // Only a built-in model knows the form of a result, an ID may have any form, and a lease is never read.
   if (mistake.startsWith('client-'))
     return {
@@ -158,6 +162,12 @@ function withRoomForMistake(drawn: Case): Case {
   if (mistake.includes('config'))
     return { ...one, spelling: { ...one.spelling, inConfig: SETTINGS, isRedundant: false } };
   return one;
+}
+
+/** Only one kind of cluster removes members. */
+function withRoomForRemoval(drawn: Case): Case {
+  if (!drawn.flaws.includes('aborts-when-removed')) return drawn;
+  return { ...drawn, flaws: ['aborts-when-removed'], quirks: [], description: 'yaml', cluster: 'changing' };
 }
 
 /** Only a spec asks for long keys and values. The other flaws and the mistakes work only on numbers. */
@@ -221,8 +231,9 @@ function fitToDescription(drawn: Case): Case {
 /** Only servers that Ordeal starts get SIGTERM, and no other fault shows what they do then. */
 function fitCleanStop(drawn: Case): Case {
   const { description, faults, flaws } = drawn;
+  const crashes = flaws.includes('aborts-on-stop') || flaws.includes('throws-on-stop');
   // A program that starts the server would hide its abort.
-  const one = withoutQuirks(drawn, flaws.includes('aborts-on-stop') ? PROCESS_QUIRKS : []);
+  const one = withoutQuirks(drawn, crashes ? PROCESS_QUIRKS : []);
   if (description === 'javascript' || description === 'yaml')
     return flaws.some((flaw) => flaw.endsWith('-on-stop')) ? { ...one, faults: ['clean-stop'] } : drawn;
   return {

@@ -219,6 +219,51 @@ export const SIMULATED_NODES: FoundCases = {
 };
 
 export const SIMULATED_PROGRAMS: FoundCases = {
+  'long values that are acknowledged and cannot be read': {
+    fields: { ...SIMULATED, flaws: ['hides-long-values'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
+  'a wrong compare-and-set of long values': {
+    fields: { ...SIMULATED, flaws: ['miscompares-long-values'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
+  'a store that fails every call after many keys': {
+    fields: { ...SIMULATED, flaws: ['fails-after-many-keys'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
+  'followers that read no old key after a restart': {
+    fields: { flaws: ['followers-hide-old-keys'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
+  'a node that outlasts the recovery time between two kills': {
+    fields: { flaws: ['recovers-slowly-once'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
+  'a promised majority that never serves': {
+    fields: { flaws: ['never-fails-over'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
+  'a hole in the log after a disk error': {
+    fields: { flaws: ['leaves-hole-in-log'] },
+    outcome: 'violation',
+    says: /Acknowledged write lost/,
+  },
+  'an abort of a removed member': {
+    fields: { ...SIMULATED, flaws: ['aborts-when-removed'] },
+    outcome: 'violation',
+    says: /Crash: .*SIGABRT/,
+  },
+  'an uncaught error while closing': {
+    fields: { ...SIMULATED, description: 'javascript', flaws: ['throws-on-stop'] },
+    outcome: 'unknown',
+    says: /crashed while it closed/,
+  },
   'sound servers that exit without their primary, in clean stops and pauses': {
     fields: { ...SIMULATED, description: 'javascript', quirks: ['needs-primary'], faults: ['clean-stop', 'pause'] },
     patience: 2,
@@ -309,6 +354,33 @@ export const SIMULATED_PROGRAMS: FoundCases = {
 };
 
 export const ON_PROCESSES: FoundCases = {
+  'a wrong scan in a hunt that names no workload': {
+    fields: { flaws: ['scans-too-little'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
+  'a repeated event in a hunt that names no workload': {
+    fields: { flaws: ['repeats-events'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
+  'a hunt whose only seed has no fault': {
+    fields: {
+      description: 'javascript',
+      command: 'hunt',
+      faults: null,
+      flaws: ['forgets-on-restart'],
+      switches: ['classics'],
+      seed: 3,
+    },
+    outcome: 'vacuous',
+    says: /^VACUOUS/,
+  },
+  'a TypeError in the client after the preflight': {
+    fields: { description: 'javascript', mistake: 'client-has-typo' },
+    outcome: 'broken',
+    says: /trimm is not a function/,
+  },
   'a supervised server that forgets its data in a clean stop': {
     fields: { description: 'yaml', quirks: ['supervised'], flaws: ['forgets-on-stop'] },
     outcome: 'violation',

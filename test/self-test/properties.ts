@@ -23,9 +23,11 @@ import {
   statesHoldTime,
 } from './case.ts';
 import { whyLossIsUntrue } from './oracle/claims.ts';
+import { whyNotGreen } from './oracle/naive-verdict.ts';
 import { whyRoleIsUntrue } from './oracle/roles.ts';
 import { wasFelt } from './oracle/truth.ts';
-import { EXIT, type Run } from './run-case.ts';
+import { EXIT, type Run, type StoredTrial } from './run-case.ts';
+import { steadyFlawOf } from './steady-flaws.ts';
 import { isWorker } from './store/worker.ts';
 
 /** Ordeal meets these outside the user's code, so they are in no journal. */
@@ -91,12 +93,38 @@ export const shouldPass = (run: Run): boolean =>
   !run.attempt.quirks.includes('has-watchdog') &&
   behaved(run);
 
+export const NAIVE_VERDICT_AGREES = 'a naive verdict finds nothing wrong in the record of a green result';
+
+/** Null if the naive verdict objects to none of the trials with these outcomes. */
+export function findObjection(stored: readonly StoredTrial[], outcomes: readonly unknown[]): string | null {
+  for (const trial of stored) {
+    const objection = outcomes.includes(trial.outcome) ? whyNotGreen(trial) : null;
+    if (objection !== null) return `in ${trial.id}, ${objection}`;
+  }
+  return null;
+}
+
 export const PROPERTIES = {
   'the command ends with a documented exit code'({ exitCode }) {
     return Object.values<number | null>(EXIT).includes(exitCode) ? null : 'it hung or crashed';
   },
 
   'every stored record can be exported and read again': ({ roundTripLoss }) => roundTripLoss,
+
+  // A green series must not hide trouble in its vacuous trials either.
+  [NAIVE_VERDICT_AGREES]: (run) => findObjection(run.stored, passed(run) ? ['pass', 'vacuous'] : ['pass']),
+
+  'a flaw that shows every time is never passed'(run) {
+    const flaw = steadyFlawOf(run.attempt);
+    return passed(run) && flaw !== undefined ? `the store has the flaw ${flaw}` : null;
+  },
+
+  'a hunt passes without a fault only if the user asked for none'(run) {
+    const { command, faults } = run.attempt;
+    if (!passed(run) || command !== 'hunt' || faults?.length === 0) return null;
+    const hadEffect = run.stored.some((trial) => trial.faults.some(({ tookEffect }) => tookEffect));
+    return hadEffect || FAULTS.some((fault) => wasFelt(run.truth, fault)) ? null : 'no node felt a fault';
+  },
 
   'a provably wrong answer is never passed'(run) {
     const trial = run.truth.trials.find(({ contradiction, garbage }) => contradiction ?? garbage);

@@ -90,7 +90,7 @@ export function execute(
   });
 }
 
-function listStoredTrials(folder: string): StoredTrial[] {
+export function listStoredTrials(folder: string): StoredTrial[] {
   const directory = join(folder, 'ordeal-data');
   if (!existsSync(join(directory, 'ordeal.sqlite'))) return [];
   const readReport = ({ reportPath }: TrialRow): string =>

@@ -48,6 +48,8 @@ export async function call(url: string, client: string, f: string, given: readon
   if (makes('client-falls-out-of-step') && (await response.clone().text()).length >= LARGE_VALUE_BYTES)
     outOfStep.add(client);
   if (makes('client-throws')) throw new TypeError('response.jsno is not a function');
+  // The preflight does not read this key.
+  if (String(key).endsWith('k3') && makes('client-has-typo')) throw new TypeError('value.trimm is not a function');
   if (makes('client-returns-nothing')) return undefined;
   if (makes('client-wraps-result')) return { value: await resultIn(response) };
   if (makes('client-does-not-parse')) return JSON.stringify(await resultIn(response));

@@ -8,6 +8,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { REFUSED } from '../store/http.ts';
 import { note } from '../store/journal.ts';
 import { thisCase } from '../store/this-case.ts';
+import { crash } from './process-habits.ts';
 
 const isMember = (node: string): boolean =>
   !existsSync(`../${node}/outside`) && (process.env.MEMBERS?.includes(node) ?? true);
@@ -35,6 +36,7 @@ export function answersAsMember(
     const members = nodes.filter(isMember);
     for (const node of nodes) if (!members.includes(node)) note(`${node} felt membership`);
     if (thisCase.mistake === 'member-must-return-empty') exitAfterReturn(members.includes(id));
+    if (thisCase.flaws.includes('aborts-when-removed') && !members.includes(id)) crash(thisCase.seed % 2 === 0);
     response.end(`leader=${members[0]} ${members.map((node) => `member=${node}`)}`);
   } else if (url.startsWith('/member/')) response.writeHead(404).end();
   else if (url.startsWith('/do/') && !isMember(id)) response.writeHead(REFUSED).end();

@@ -12,9 +12,10 @@ export const plainFields = (one: Case) => ({
 export const serverFields = (one: Case) => ({
   unsupportedFaults: {
     ...(!cutsPower(one) && { power: 'it never syncs' }),
-    disk: 'it handles no disk errors',
+    ...(!one.flaws.includes('leaves-hole-in-log') && { disk: 'it handles no disk errors' }),
     clock: 'it reads no wall clock',
   },
+  ...(one.flaws.includes('never-fails-over') && { majorityServes: true }),
   ...(one.mistake === 'wrong-port' && { startMs: 1000 }),
 });
 

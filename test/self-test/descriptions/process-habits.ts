@@ -1,4 +1,4 @@
-/** What a server does as a process: it may detach a worker, or exit when the primary is away. */
+/** What a server does as a process: it may detach a worker, crash, or exit when the primary is away. */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -16,6 +16,13 @@ export function detachWorker(): void {
   const pid = execFileSync('sh', ['-c', script, 'sh', ...WORKER], { encoding: 'utf8' });
   writeFileSync('worker', pid);
   note(`worker ${pid}`);
+}
+
+export function crash(throws: boolean): void {
+  note('misbehaved');
+  note('aborted');
+  if (throws) throw new Error('the store cannot close');
+  process.kill(process.pid, 'SIGABRT');
 }
 
 export function exitWithoutPrimary(): void {

@@ -17,7 +17,7 @@ import { replicaInOwnProcess } from '../store/own-process.ts';
 import { thisCase } from '../store/this-case.ts';
 import { answersAsMember, configuredPeers } from './member.ts';
 import { makes } from './mistakes.ts';
-import { detachWorker, exitIfLocked, exitWithoutPrimary } from './process-habits.ts';
+import { crash, detachWorker, exitIfLocked, exitWithoutPrimary } from './process-habits.ts';
 
 const [id = '', port, label, peers = configuredPeers()] = process.argv.slice(2);
 const nodes = Array.from({ length: thisCase.nodes }, (_, at) => `n${at + 1}`);
@@ -123,14 +123,11 @@ function pingSelf(): void {
   socket.bind(0, '127.0.0.1', () => socket.send('ping', socket.address().port, '127.0.0.1'));
 }
 
-function abort(): void {
-  replica.feel('clean-stop');
-  note('misbehaved');
-  note('aborted');
-  process.kill(process.pid, 'SIGABRT');
-}
-
-if (thisCase.flaws.includes('aborts-on-stop')) process.on('SIGTERM', abort);
+if (thisCase.flaws.includes('aborts-on-stop') || thisCase.flaws.includes('throws-on-stop'))
+  process.on('SIGTERM', () => {
+    replica.feel('clean-stop');
+    crash(thisCase.flaws.includes('throws-on-stop'));
+  });
 if (isSimulatedServer) pingSelf();
 const send = chooseTransport();
 note(`label ${label}`);

@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { findRoundTripLoss } from '../oracle/round-trip.ts';
+import { findObjection, NAIVE_VERDICT_AGREES } from '../properties.ts';
+import { listStoredTrials } from '../run-case.ts';
 import { quoteOutput } from '../search.ts';
 import type { Life, Step } from './life.ts';
 import { advance, createModel, isPossible, type Model } from './model.ts';
@@ -55,6 +57,7 @@ export async function tryLife(ordeal: string, { steps, ...life }: Life): Promise
     else if (!(error instanceof FlawNotFound)) throw error;
   }
   if (lastRun) addFailure('every stored record can be exported and read again', findRoundTripLoss(folder), lastRun);
+  if (lastRun) addFailure(NAIVE_VERDICT_AGREES, findObjection(listStoredTrials(folder), ['pass']), lastRun);
   if (failures.length === 0) rmSync(folder, { recursive: true, force: true });
   return { life: { ...life, steps: model.past }, failures, folder };
 }

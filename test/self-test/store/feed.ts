@@ -38,3 +38,9 @@ export function withOwnRevisions({ value }: Invocation, result: Json): Json {
   if (!Array.isArray(result) || !String((value as Json[])[0]).endsWith('y')) return result;
   return result.map(([revision, ...change]) => [revision + 1, ...change]);
 }
+
+/** A watch that also gets the event at its starting revision, which the watcher has had. */
+export function fromLastEvent(watch: Invocation): Invocation {
+  const [end = null, after] = watch.value as Json[];
+  return { ...watch, value: [end, Math.max(0, Number(after) - 1)] };
+}

@@ -14,6 +14,8 @@ export type Content =
 export type LogEntry =
   | { readonly started: true }
   | { readonly closed: true }
+  /** What a failed write has left. No later change is recovered. */
+  | { readonly hole: true }
   | { readonly trial: number }
   /** `times` is how often the store really applied the change. */
   | { readonly id: string; readonly change: Request; readonly times: number };

@@ -5,11 +5,11 @@
 
 import type { Json } from '../../../history/operation.ts';
 import { CRITICAL_SIZES, type Flaw, LARGE_VALUE_BYTES, SIZE_LIMITS } from '../case.ts';
-import { apply, GARBAGE, showsData, withInvented, workloadOf } from './data-types.ts';
-import { withOwnRevisions } from './feed.ts';
+import { apply, GARBAGE, listIn, showsData, withInvented, workloadOf } from './data-types.ts';
+import { fromLastEvent, withOwnRevisions } from './feed.ts';
 import { claimTrialNumber, note, type Request, recordAnswer, type Status, TRIAL_ZERO } from './journal.ts';
 import { freed } from './lease.ts';
-import type { Log, Reply } from './machine.ts';
+import type { Log, LogEntry, Reply } from './machine.ts';
 import { thisCase } from './this-case.ts';
 
 type Data = Map<string | null, Json>;
@@ -18,6 +18,8 @@ const GARBAGE_EVERY = 5;
 const CHECKPOINT_VALUES_MIN = 6;
 
 const returnsPrevious = (): boolean => thisCase.quirks.includes('returns-previous') && thisCase.ownWorkload !== null;
+
+const isLong = (value: Json | undefined): boolean => String(value).length > CRITICAL_SIZES.longValueBytes;
 
 export class Primary {
   readonly #log: Log;
@@ -37,18 +39,22 @@ export class Primary {
   #largeValues = 0;
   #usedBytes = 0;
   #isHanging = false;
+  #hasHole = false;
   #reads = 0;
   #wrongAnswers = 0;
 
   constructor(log: Log) {
     this.#log = log;
+    let isPastHole = false;
     for (const entry of log.recovered) {
+      isPastHole ||= 'hole' in entry;
       if ('trial' in entry) this.#trial = entry.trial;
       if (!('change' in entry)) continue;
       this.#executed.add(entry.id);
       this.#makeWayFor(entry.change);
-      this.#change(entry.change, entry.times);
+      this.#change(entry.change, isPastHole ? 0 : entry.times);
     }
+    if (isPastHole) note('forgot its data');
     const wasClosed = 'closed' in (log.recovered.at(-1) ?? {});
     const forgets = () => this.#misbehaves('forgets-on-restart') || (wasClosed && this.#misbehaves('forgets-on-stop'));
     if (this.#actual.size > 0 && forgets()) {
@@ -77,7 +83,8 @@ export class Primary {
     this.#executed.add(id);
     const trial = this.#trialNumber();
     if (this.#hangs(request)) return;
-    if (this.#misbehaves('refuses-everything') || this.#isFull(request) || this.#hidesValue(request)) {
+    const isOverrun = this.#actual.size >= CRITICAL_SIZES.manyKeys && this.#misbehaves('fails-after-many-keys');
+    if (this.#misbehaves('refuses-everything') || isOverrun || this.#isFull(request) || this.#hidesValue(request)) {
       reply({ refused: true });
       return;
     }
@@ -86,23 +93,26 @@ export class Primary {
     const correctBefore = this.#correct.get(request.key) ?? null;
     const before = this.#actual.get(request.key) ?? null;
     const [correctAfter, correct] = apply(correctBefore, request);
-    const [after, actual] = apply(before, request);
+    const miscompares = this.#miscompares(request);
+    const [after, actual] = miscompares ? [before, false] : apply(before, request);
     const isChange = after !== before || correctAfter !== correctBefore;
     const hasBegun = this.#snapshot !== null;
     const found = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
-    const shown =
-      request.f === 'watch' && this.#misbehaves('renumbers-events') ? withOwnRevisions(request, found) : found;
+    const shown = this.#flawedRange(request, found);
     const result = this.#hiddenKeys.has(request.key) && request.f === 'read' ? apply(null, request)[1] : shown;
     const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
     if (isWrong) this.#wrongAnswers++;
     const status = this.#status;
     const isDropped =
       isChange && String(request.key).length > SIZE_LIMITS.lostKeyBytes && this.#misbehaves('loses-long-keys');
-    const times = isDropped ? 0 : hasBegun && isChange ? this.#flawedTimes(request) : 1;
+    const times = isDropped || miscompares ? 0 : hasBegun && isChange ? this.#flawedTimes(request) : 1;
     if (isChange) {
       if (before === null) this.#hiddenKeys.clear();
       else this.#hiddenKeys.delete(request.key);
-      this.#log.append({ id, change: request, times });
+      if (!this.#tryAppend({ id, change: request, times })) {
+        reply({ refused: true });
+        return;
+      }
       this.#change(request, times);
     }
     this.#countDown(request, before);
@@ -127,7 +137,34 @@ export class Primary {
     return isFull;
   }
 
+  /** The flawed store refuses the change whose write has failed, but goes on behind it. */
+  #tryAppend(entry: LogEntry): boolean {
+    try {
+      if (this.#hasHole) this.#log.append({ hole: true });
+      this.#log.append(entry);
+      this.#hasHole = false;
+    } catch (error) {
+      if (!this.#misbehaves('leaves-hole-in-log')) throw error;
+      this.#hasHole = true;
+    }
+    return !this.#hasHole;
+  }
+
+  #miscompares({ f, value }: Request): boolean {
+    return f === 'cas' && isLong(listIn(value)[0]) && this.#misbehaves('miscompares-long-values');
+  }
+
+  #flawedRange(request: Request, found: Json): Json {
+    const { f } = request;
+    if (f === 'watch' && this.#misbehaves('renumbers-events')) return withOwnRevisions(request, found);
+    if (!Array.isArray(found)) return found;
+    if (f === 'watch' && this.#misbehaves('repeats-events'))
+      return apply(this.#actual.get(request.key) ?? null, fromLastEvent(request))[1];
+    return f === 'scan' && this.#misbehaves('scans-too-little') ? found.slice(0, -1) : found;
+  }
+
   #hidesValue({ f, key }: Request): boolean {
+    if (f === 'read' && isLong(this.#actual.get(key)) && this.#misbehaves('hides-long-values')) return true;
     const isCritical = f === 'read' && String(this.#actual.get(key)).length === CRITICAL_SIZES.hiddenValueBytes;
     if (!isCritical || !this.#misbehaves('hides-one-length')) return false;
     note('withheld an answer');

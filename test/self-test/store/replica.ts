@@ -1,6 +1,6 @@
 /** A node of the tiny store. It forwards each request to the primary, and writes down the faults that it feels. */
 
-import { type Fault, type Quirk, SIZE_LIMITS } from '../case.ts';
+import { type Fault, type Flaw, type Quirk, SIZE_LIMITS } from '../case.ts';
 import { listIn } from './data-types.ts';
 import { toFeedRequest } from './feed.ts';
 import { note, type Request } from './journal.ts';
@@ -17,6 +17,11 @@ const EVERY = { refusal: 13, droppedReply: 97 };
 /** Many unknown outcomes can leave a history undecided. */
 const DROPPED_REPLIES_MAX = 2;
 
+/** Three times the recovery time of a flawed store. */
+const SLOW_START_MS = 6000;
+/** As in k3-a. The keys of registers end with a digit. */
+const KEY_IN_RANGE = /-\D$/u;
+
 const has = (quirk: Quirk): boolean => thisCase.quirks.includes(quirk);
 
 const isTooLong = ({ key, value }: Request): boolean =>
@@ -30,8 +35,9 @@ function toPrimaryRequest(request: Request): Request {
   if (request.f === 'watch' && thisCase.mistake === 'watch-includes-end')
     return toFeedRequest({ ...request, value: [`${first}+`, second] });
   // The primary keeps one state for each key, so the keys of a range must share one.
-  if (thisCase.workload === 'watch') return toFeedRequest(request);
-  return thisCase.workload === 'scan' ? toMapRequest(request) : request;
+  const workload = (KEY_IN_RANGE.test(String(request.key)) && thisCase.alsoOffers) || thisCase.workload;
+  if (workload === 'watch') return toFeedRequest(request);
+  return workload === 'scan' ? toMapRequest(request) : request;
 }
 
 export class Replica {
@@ -45,6 +51,8 @@ export class Replica {
   readonly #openedStreams = new Set<string>();
   readonly #startedMs: number;
   #isStarting = has('starts-late');
+  /** Null unless it refuses to read all other keys: those that were written through it since its start. */
+  readonly #readableKeys: Set<string | null> | null = null;
 
   constructor(machine: Machine) {
     const { id, nodes, log } = machine;
@@ -52,9 +60,20 @@ export class Replica {
     this.#startedMs = machine.nowMs();
     this.#primary = id === nodes[0] ? new Primary(log) : null;
     if (log.recovered.length > 0) this.feel('kill');
+    const restarts = log.recovered.filter((entry) => 'started' in entry).length;
+    const misbehaves = (flaw: Flaw): boolean => {
+      const hasFlaw = this.#primary === null && thisCase.flaws.includes(flaw);
+      if (hasFlaw) note('misbehaved');
+      return hasFlaw;
+    };
+    // No follower of this store ever takes over, so the promise alone is the flaw.
+    misbehaves('never-fails-over');
+    if (restarts > 0 && misbehaves('followers-hide-old-keys')) this.#readableKeys = new Set();
+    const isSlow = restarts === 1 && misbehaves('recovers-slowly-once');
+    this.#isStarting ||= isSlow;
     log.append({ started: true });
     log.sync(() => {});
-    machine.after(START_MS, () => {
+    machine.after(isSlow ? SLOW_START_MS : START_MS, () => {
       this.#isStarting = false;
     });
     // Without heartbeats, nodes that forward nothing would not be a cluster at all.
@@ -72,8 +91,10 @@ export class Replica {
   request(request: Request, reply: (reply: Reply) => void): void {
     const number = ++this.requests;
     const isBusy = has('busy') && number % EVERY.refusal === 0;
+    if (request.f !== 'read') this.#readableKeys?.add(request.key);
     if (
       this.#isStarting ||
+      this.#readableKeys?.has(request.key) === false ||
       isBusy ||
       (has('limits-sizes') && isTooLong(request)) ||
       (has('only-primary-serves') && this.#primary === null)
