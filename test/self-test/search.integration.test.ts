@@ -23,7 +23,7 @@ function isQuick(one: Case): boolean {
 const isSimulatedNode = (one: Case): boolean =>
   isQuick(one) && one.description === 'defineNode' && one.world === 'simulator' && !repeatsFailure(one);
 
-const SHORT = { seeds: 2, takes: isSimulatedNode, patiences: [1], found: [] };
+const SHORT = { seeds: 2, takes: isSimulatedNode, patiences: [2], found: [] };
 const LONG = { seeds: 10, takes: isQuick, patiences: GROWING_PATIENCE, found: Object.entries(CHECKED_ELSEWHERE) };
 /** Only the usual seeds are known to be decided in one try. */
 const SEARCH = process.env.ORDEAL_TEST_SEED === undefined ? seriesLength({ suite: SHORT, nightly: LONG }) : LONG;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RejoiningNodes } from '../../../systems/define/started-nodes.ts';
 import type { Node, NodeReport, System } from '../../../systems/define/system.ts';
+import { NotDone } from '../../../systems/define/system.ts';
 import { UserOperator } from '../../../systems/define/user-operator.ts';
 import type { AdminAnswer } from '../../../world/operator.ts';
 import type { NodeAction, World, WorldObserver } from '../../../world/world.ts';
@@ -21,6 +22,7 @@ function cluster(founders: string[], admin: System['admin'] = {}, wrap = (report
       ...admin,
     },
   } as unknown as System;
+  const mayExit = new Set<string>();
   const action =
     (name: string): NodeAction =>
     (id, done) => {
@@ -33,6 +35,7 @@ function cluster(founders: string[], admin: System['admin'] = {}, wrap = (report
     view: () => ({ state: 'running' }),
     crashes: { kill: action('kill'), restart: action('start') },
     wipe: action('wipe'),
+    allowExit: (id: string, isAllowed: boolean) => mayExit[isAllowed ? 'add' : 'delete'](id),
   } as unknown as World;
   const operator = new UserOperator(
     system,
@@ -45,7 +48,7 @@ function cluster(founders: string[], admin: System['admin'] = {}, wrap = (report
   operator.stop();
   const change = (...voters: string[]) =>
     new Promise<AdminAnswer>((done) => operator.ask('n1', { order: 'voters', voters }, 1, done));
-  return { calls, joins, operator, change };
+  return { calls, mayExit, joins, operator, change };
 }
 
 describe('a membership change', () => {
@@ -74,6 +77,15 @@ describe('a membership change', () => {
     const { calls, change } = cluster(NODES);
     await change('n2');
     expect(calls).toEqual(['remove n3', 'remove n1']);
+  });
+
+  it.each([
+    { error: new Error('timeout'), allowed: ['n2'] },
+    { error: new NotDone('not the leader'), allowed: [] },
+  ])('lets a node exit unless its removal was surely refused: $error', async ({ error, allowed }) => {
+    const { mayExit, change } = cluster(NODES, { remove: () => Promise.reject(error) });
+    await change('n1');
+    expect([...mayExit]).toEqual(allowed);
   });
 
   it('empties a returning node before adding it, once, however many attempts overlap', async () => {
