@@ -163,6 +163,8 @@ async function openSession(server: Server): Promise<Connection> {
   const connection = await connectToMariadb(server);
   const { isolation, 'snapshot-isolation': snapshotIsolation } = server.options;
   try {
+    // A lenient server would cut a long key off at the column's width, and only warn.
+    await connection.query("set session sql_mode = 'STRICT_ALL_TABLES'");
     await connection.query(`set session transaction isolation level ${isolation.replace('-', ' ')}`);
     if (snapshotIsolation !== 'default')
       await connection.query(`set session innodb_snapshot_isolation = ${snapshotIsolation}`);

@@ -1,6 +1,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
+import { createConnection } from 'mysql2/promise';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import type { ClientAnswer, Connection, SystemRun } from '../../../systems/running-system.ts';
@@ -72,6 +73,17 @@ for (const { system, scheme, schema, server, said } of DATABASES)
       expect(await txn(connection, ...keys.map((key) => ['r', key, null]))).toMatchObject({
         result: keys.map((key, value) => ['r', key, value]),
       });
+    });
+
+    it.runIf(system === 'mariadb')('refuses a key that is too long, even on a server that is not strict', async () => {
+      const { port } = (run.system.world as ProcessesWorld).place('n1');
+      const admin = await createConnection({ host: '127.0.0.1', port, user: 'root' });
+      await admin.query("set global sql_mode = ''").finally(() => admin.destroy());
+      const connection = connect();
+      expect(await txn(connection, ['w', 'k'.repeat(512), 1])).toMatchObject({
+        error: expect.stringContaining('too long'),
+      });
+      connection.close();
     });
 
     it('aborts one of two conflicting transactions, and reports a definite failure', async () => {
