@@ -91,7 +91,9 @@ export function whyInconclusive(trial: TrialSummary, failure: EvidenceRule | nul
   const isWaived = (reason: Reason) => WAIVERS[reason.code as ReasonCode]?.[operationSource]?.(trial, reason);
   if (outcome !== 'pass' && !(outcome === 'vacuous' && reasons.every(isWaived))) return summary;
   if (trial.differences !== undefined && !failure.mayFaultsDiffer) return summary;
-  if (trial.refusedShapes !== undefined) return `unlike the failure, it had ${trial.refusedShapes}`;
+  // A store may be fixed by refusing the data that it mishandled.
+  if (trial.refusedShapes !== undefined && !trial.areShapesRefused)
+    return `unlike the failure, it had ${trial.refusedShapes}`;
   const missing = failure.methods?.find((method) => !trial.methods?.succeeded.includes(method));
   return missing === undefined ? null : `the failure needs ${missing}, which no longer succeeds`;
 }

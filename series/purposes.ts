@@ -72,12 +72,23 @@ const UNFIT_REASONS = [
   ...SIMULATOR_REFUSALS,
 ];
 
-export function classifyResult({ outcome, oracle, reasons, purpose, tested }: TrialSummary): ResultClass {
+export function classifyResult({
+  outcome,
+  oracle,
+  reasons,
+  purpose,
+  tested,
+  mainOperations,
+}: TrialSummary): ResultClass {
   if (outcome === 'pass' || outcome === 'vacuous') return 'clean';
   if (outcome === 'violation') return oracle?.violation === 'liveness' ? 'outage' : 'violation';
-  // A method with another meaning fails the preflight, or breaks the client, as by calling an argument as a function.
-  const isGuess = purpose === 'planning' && WORKLOADS.get(tested[0] ?? '')?.traits.isOptional;
-  if (isGuess && reasons.some(isClientFailure)) return 'unfit';
+  if (purpose === 'planning') {
+    const mismatch = reasons.find(({ code }) => code === 'preflight-failed');
+    if (mismatch !== undefined) return mismatch.data.method === 'foreign' ? 'unfit' : 'spoiled';
+    // A foreign method may also break the client before the main phase, as by calling an argument as a function.
+    const isGuess = WORKLOADS.get(tested[0] ?? '')?.traits.isOptional;
+    if (isGuess && mainOperations === undefined && reasons.some(isClientFailure)) return 'unfit';
+  }
   return reasons.some(({ code }) => UNFIT_REASONS.includes(code)) ? 'unfit' : 'spoiled';
 }
 

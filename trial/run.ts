@@ -22,15 +22,13 @@ import { recordEnvironment } from './environment/record.ts';
 import { selectIoEvents } from './io/select.ts';
 import { maskEventStacks, maskIoEvents } from './masking/io-events.ts';
 import { maskNodeFiles } from './masking/node-files.ts';
-import type { Driver } from './phases/driver.ts';
+import type { DriveResult } from './phases/driver.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { saveMessages } from './save-messages.ts';
 import { assessShapePreflight } from './shapes/assess-preflight.ts';
-import type { ShapeFindings } from './shapes/findings.ts';
 import { fitSpec } from './shapes/limits.ts';
-import { runShapePreflight } from './shapes/preflight.ts';
 import { shapesOf, withShapes } from './shapes/shapes.ts';
 import { type SimulatedTrial, simulateTrial } from './simulate.ts';
 import { systemOf } from './spec/definitions.ts';
@@ -110,7 +108,7 @@ export interface TrialResult {
 type FinishedRun = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks' | 'methods'> & {
   /** Runs once the verdict is stored. */
   readonly tidyUp?: () => void;
-  readonly shaped?: ShapeFindings | undefined;
+  readonly drive?: DriveResult | null;
 };
 
 /**
@@ -210,18 +208,22 @@ async function compareWithOtherRun(spec: CompleteSpec, trial: SimulatedTrial, op
 async function runWithSuitableShapes(given: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
   const { store, signal, onPreflightError, replDriver } = options;
   if (shapesOf(given) === undefined || replDriver !== undefined) return runOnProcesses(given, id, options);
-  const faultFree = { ...given, faults: [], schedule: [] };
+  const { examineReplicas: _, idle: __, ...tested } = given;
+  const faultFree = { ...tested, faults: [], schedule: [] };
   const preflight = await runOnProcesses(faultFree, id, { store, signal, onPreflightError }, true);
   if (preflight.verdict.outcome === 'violation') {
     options.onStopped?.();
     return preflight;
   }
   rmSync(nodeFilesOf(store.directory, id), { recursive: true, force: true });
-  const { limits, doubt } = assessShapePreflight(preflight.verdict, preflight.shaped);
-  const { spec, gaps } = fitSpec(given, limits);
+  const { limits, doubt } = assessShapePreflight(preflight.verdict, preflight.drive);
+  const { spec, gaps, areRefused } = fitSpec(given, limits);
   if (spec !== given) store.saveSpec(id, spec as unknown as Json);
   const trial = await runOnProcesses(spec, id, options);
-  return { ...trial, verdict: reviseVerdict(trial.verdict, { refusedShapes: gaps, preflightDoubt: doubt }) };
+  return {
+    ...trial,
+    verdict: reviseVerdict(trial.verdict, { refusedShapes: gaps, areRefused, preflightDoubt: doubt }),
+  };
 }
 
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
@@ -253,7 +255,7 @@ async function runOnProcesses(
     if (systemRun.system.version !== undefined)
       store.addProvenance(id, { systemVersion: maskSecrets(systemRun.system.version) });
     await (replDriver === undefined
-      ? trialRun.drive(systemRun, options, isShapePreflight ? startShapePreflight : undefined)
+      ? trialRun.drive(systemRun, options, isShapePreflight ? (driver) => driver.startPreflightOnly() : undefined)
       : trialRun.driveRepl(systemRun, replDriver, options));
     if (replDriver !== undefined) store.addProvenance(id, replDriver.provenance());
     durationNs = systemRun.system.world.clock.now();
@@ -288,8 +290,6 @@ async function runOnProcesses(
     durationNs,
     recordingNs: recorder.busyNs,
     tidyUp,
-    shaped: trialRun.result?.shaped,
+    drive: trialRun.result,
   };
 }
-
-const startShapePreflight = (driver: Driver): void => driver.startPreflightOnly(runShapePreflight);

@@ -3,10 +3,13 @@
  * the date, runs them within a time budget, and publishes the results as they come in.
  */
 
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
-import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { DATABASE_FILE, openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
@@ -113,6 +116,16 @@ export function createNightlyCommand(setExitCode: (exitCode: number) => void): C
     });
 }
 
+function readEarlierRuns(store: string): NightlyRun[] {
+  if (!existsSync(join(store, DATABASE_FILE))) return [];
+  const runLog = openNightlyRunLog(store, 'read');
+  try {
+    return runLog.list();
+  } finally {
+    runLog.close();
+  }
+}
+
 async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise<number> {
   await buildStore(flags);
   const startedAt = performance.now();
@@ -124,6 +137,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       runner,
       signal: abortAfter(configured.budget, signal),
       date: simulatedDate,
+      earlier: readEarlierRuns(flags.store),
     }),
     isInterrupted: signal.aborted,
   }));
@@ -189,6 +203,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       remote: queued,
       planningMs,
       discoveries,
+      earlier: earlierRuns,
       shard,
       config: file,
       targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),

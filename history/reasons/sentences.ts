@@ -203,7 +203,11 @@ export const SENTENCES = {
   // The phases of a trial
   'never-served': () => 'the system never served: not every client could connect within 20 s',
   'start-too-harsh': () => 'simulated faults kept some clients from connecting within 20 s; without them all connected',
-  'preflight-failed': ({ call, node, got }: StringFields<'name' | 'call' | 'node' | 'got'>) =>
+  'preflight-failed': ({
+    call,
+    node,
+    got,
+  }: StringFields<'name' | 'call' | 'node' | 'got'> & { readonly method?: 'foreign' }) =>
     `without any fault, ${call} through ${node} ${got}`,
   'contradiction-untrusted': () =>
     'the recorded answers also contradict each other, but the test itself may have caused that: run it again',
@@ -226,7 +230,13 @@ export const SENTENCES = {
     'in a run without faults, the store stopped taking writes after long keys, long values or many keys. ' +
     'If it is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false)',
   'shape-preflight-broken': ({ failure }: StringFields<'name' | 'failure'>) =>
-    `the run that tries long keys and values before the trial was broken: ${failure}`,
+    `the run that tries long keys and values before the trial failed: ${failure}. ` +
+    'If the store or its client is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false)',
+  'client-threw': ({ failure, place }: StringFields<'name' | 'failure' | 'place'>) =>
+    `${failure}, which is an error in the client's code (see ${place}). If the store answered with an error, throw that as an Error`,
+  'renewal-unanswered': () =>
+    'without any fault, a second acquire by the owner of a lease got no answer, although the store refuses others. ' +
+    'Let it renew the lease or return false',
   'crashed-while-closing': ({ node, how }: StringFields<'node' | 'how'>) =>
     `${node} ${how}, although no client saw any harm. If that is acceptable, add clean-stop to "unsupportedFaults"`,
   'change-unfinished': ({ problem, failure }: StringFields<'problem' | 'failure'>) =>

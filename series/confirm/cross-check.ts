@@ -60,7 +60,9 @@ export async function crossCheck(
     return { real: null, why: 'they were not tried' };
   const real = await run(realSpec);
   if (real === null) return STOPPED;
-  const isClean = real.outcome !== 'violation' && whyInconclusive(real, {}) === null;
+  // A trial with other data than the simulated one says nothing about the simulator.
+  const isClean =
+    real.outcome !== 'violation' && real.refusedShapes === undefined && whyInconclusive(real, {}) === null;
   if (!isClean || plan.furtherSeeds === 'never') return { real, realSpec, isClean, isCommon: false };
   const isCommon = plan.furtherSeeds === 'first' || (await failsInFurtherSeeds(spec, plan, run));
   return isCommon === null ? STOPPED : { real, realSpec, isClean, isCommon };

@@ -60,6 +60,7 @@ export interface NightlyRunOptions {
   /** How the workloads were chosen. */
   readonly discoveries?: readonly WorkloadDiscovery[];
   readonly memory?: FailureMemory;
+  readonly earlier?: readonly NightlyRun[];
   readonly paths: OutputPaths;
   readonly signal: AbortSignal;
   /** Called after every change, and a last time when the nightly run ends. */
@@ -73,6 +74,7 @@ const SENTENCE_CHARS_MAX = 3000;
 export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOptions): Promise<NightlyRun> {
   const { shard, signal, onChange, memory = NO_MEMORY } = options;
   const known = new KnownFailures(memory.histories, memory.expected);
+  const earlierItems = (options.earlier ?? []).flatMap((run) => run.items);
   const failedReplays: NightlyItem[] = [];
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
   const budget = new Budget(plan.items, budgetMs, options.planningMs);
@@ -153,13 +155,16 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     },
     skip: ({ id }, reason) =>
       updateItem(id, { state: 'not-run', sentence: `not run: ${reason}`.slice(0, SENTENCE_CHARS_MAX) }),
-    begin({ id }) {
+    begin({ id, check }) {
       updateItem(id, { state: 'running', startedAt: Date.now(), sentence: 'running' });
       publish();
       return {
         paths: { ...options.paths, date: plan.date },
         signal,
         known,
+        testedEarlier: earlierItems
+          .filter((item) => item.check === check && item.storeKey === items.get(id)?.storeKey)
+          .flatMap(({ tested = [] }) => tested),
         finished: record.items.filter(({ state }) => state === 'done'),
         onProgress: (text) => options.onProgress({ id }, text),
       };

@@ -127,6 +127,7 @@ const summarySchema = z.object({
   uncalledMethods: z.array(nameSchema).optional(),
   purpose: z.enum(['seed', 'rerun']).exactOptional(),
   refusedShapes: z.string().optional(),
+  areShapesRefused: z.boolean().optional(),
   shapeNote: z.string().optional(),
   bundle: z.string().optional(),
 });

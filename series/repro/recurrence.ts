@@ -103,8 +103,10 @@ export async function decideRecurrence(failure: RecordedFailure, options: Recurr
       stages.has(SITE_HUNT) && cleanTries < reruns.cleanTries
         ? `reruns missed a crash site of the failure, but ${SITE_HUNT} ran that code, and found nothing`
         : describeCertainty(failure.rate, cleanTries + (options.cleanBefore ?? 0));
+    const refused = runs.find(({ areShapesRefused }) => areShapesRefused)?.refusedShapes;
     const why = [
       certainty,
+      refused && `the store refused some data, so the reruns had ${refused}`,
       failure.spec.original && 'the original trial no longer fails either',
       mayHaveMissedCheckpoint && systemOf(failure.spec).hasCheckpoints !== false && NO_CHECKPOINT,
     ];

@@ -38,6 +38,8 @@ it.each([
   [{ keysCutAt: 50 }, {}, 'violation', /^$/],
   [{ valuesCutAt: 127 }, {}, 'violation', /^$/],
   [{ valueMax: 130 }, {}, 'pass', /^no values over 128 bytes/],
+  [{ readableMax: 130 }, {}, 'violation', /^$/],
+  [{ answeredMax: 130 }, {}, 'unknown', /^no values over 128 bytes/],
   [{ keepsHighest: true }, {}, 'pass', /^no large values .*fetch/],
   [{ returnsPrevious: true }, {}, 'pass', /^no large values .*store/],
   [{}, { copy: {} }, 'pass', /^no long keys .*fetch/],

@@ -3,6 +3,7 @@ import { deflateSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
+import { whyInconclusive } from '../../series/evidence.ts';
 import { runStored, withScratchDatabase } from '../../series/executors/stored-run.ts';
 import { simulateUnrecorded } from '../../series/executors/unrecorded-run.ts';
 import { KnownFailures } from '../../series/nightly/failures/known-failures.ts';
@@ -37,14 +38,23 @@ it('a store that takes large values passes, and the history has small ones', asy
   expect(recording.operations.filter(({ value, result }) => typeof (value ?? result) === 'string')).toEqual([]);
 });
 
-it.each(['parses', 'refuses', 'hangs'])(
-  'a store that %s passes with plain values, and the pass says so',
-  async (flaw) => {
-    const { outcome, coverage } = (await simulate(flaw)).verdict;
-    expect({ outcome, valueBytes: coverage?.valueBytes }).toEqual({ outcome: 'pass', valueBytes: undefined });
-    expect(coverage?.allowedGaps?.join()).toContain('no large values (with');
-  },
-);
+it.each(['parses', 'refuses'])('a store that %s passes with plain values, and the pass says so', async (flaw) => {
+  const { outcome, coverage } = (await simulate(flaw)).verdict;
+  expect({ outcome, valueBytes: coverage?.valueBytes }).toEqual({ outcome: 'pass', valueBytes: undefined });
+  expect(coverage?.allowedGaps?.join()).toContain('no large values (with');
+});
+
+it('a store that never answers a large write has not refused it', async () => {
+  const { verdict } = await simulate('hangs');
+  expect(verdict).toMatchObject({ outcome: 'unknown', reasons: [expect.stringContaining('--no-large-values')] });
+});
+
+it.each([
+  ['refuses', null],
+  ['parses', expect.stringContaining('no large values')],
+])('a rerun without its large values counts only if the store refused them: %s', async (flaw, why) => {
+  expect(whyInconclusive(await simulateUnrecorded(buildSpec(flaw), {}), {})).toEqual(why);
+});
 
 it.each(['truncates', 'unsynced', 'drops', 'exits', 'overflows', 'sticks'])(
   'a violation that needs large values stands: %s',

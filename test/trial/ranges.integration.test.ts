@@ -63,13 +63,13 @@ it.each([
 });
 
 it.each([
-  { scan: 'range', workloads: ['register', 'scan'] },
-  { scan: 'inclusive', workloads: ['register'] },
-  { scan: 'prefix', workloads: ['register'] },
-])('a hunt passes a client that scans by $scan, with the workloads $workloads', async ({ scan, workloads }) => {
+  { scan: 'range', expected: 'pass', workloads: ['register', 'scan'] },
+  { scan: 'inclusive', expected: 'violation', workloads: ['register', 'scan'] },
+  { scan: 'keys', expected: 'pass', workloads: ['register'] },
+])('a hunt of a client that scans by $scan has the workloads $workloads', async ({ scan, expected, workloads }) => {
   const root = projectWith({ 'system.mjs': describeSystem(scan) });
   const { outcome, plan } = JSON.parse((await ordealIn(root, 'hunt', ...BRIEF, '--seeds', '1')).out);
-  expect({ outcome, workloads: plan.workloads }).toEqual({ outcome: 'pass', workloads });
+  expect({ outcome, workloads: plan.workloads }).toEqual({ outcome: expected, workloads });
 });
 
 it.each([

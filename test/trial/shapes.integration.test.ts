@@ -8,6 +8,7 @@ import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { drawShapes } from '../../series/hunt/templates/shapes.ts';
 import { searchSmallest } from '../../series/shrink/search.ts';
 import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
+import type { DriveResult } from '../../trial/phases/driver.ts';
 import { assessShapePreflight } from '../../trial/shapes/assess-preflight.ts';
 import { DataEncoding, withEncoding } from '../../trial/shapes/encoding.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
@@ -91,12 +92,13 @@ it.each([
   [{ keyMax: 16 }, /^no keys over 16 bytes \(with 17 bytes, a write failed with "key too long"\)$/],
   [{ keyMax: 250, valueMax: 4096 }, /^no keys over 250 bytes .*; no values over 4,096 bytes/],
   [{ quirk: 'only-numbers' }, /^no large values/],
-  [{ quirk: 'parses-keys' }, /^no long keys \(with 8 bytes, a read returned/],
+  [{ quirk: 'parses-keys' }, /^no long keys \(with a short text, a read returned/],
   [{ room: 1000 }, /^only 2\d\d bulk keys \(after \d+, writes failed with "full"\)$/],
   [{ quirk: 'slow' }, /^no bulk keys \(the store took \d+ within 10 s\)$/],
 ])('a store with the limits %j passes, and the pass names them', async (options, gap) => {
   const { verdict, fittedSpec } = await simulate(options, 1200, { ratePerSecond: 8, timeMs: 6000 });
   expect(verdict.coverage?.noLargeValues).toMatch(gap);
+  expect(verdict.outcome).toMatch(/pass|vacuous/);
   expect(verdict.reasons.filter((reason) => !reason.includes('overlap'))).toEqual([]);
   expect((await simulateTrial(fittedSpec as CompleteSpec)).fittedSpec).toBeUndefined();
 });
@@ -148,8 +150,12 @@ it.each([
   expect(best.spec.shapes).toEqual(shapes);
 });
 
-it.each([128, 4096])('a value of %i bytes that is acknowledged and cannot be read is no limit', async (at) => {
-  const { verdict } = await simulate({ flaw: 'hides-value', at });
+it.each([
+  { flaw: 'hides-value', at: 128 },
+  { flaw: 'hides-long-values', at: 24 },
+  { flaw: 'hides-long-values', at: 4096 },
+])('a value that is acknowledged and cannot be read is no limit: %j', async (options) => {
+  const { verdict } = await simulate(options);
   expect(verdict.anomalies.map(({ shape }) => shape)).toEqual(['unreadable']);
 });
 
@@ -164,9 +170,22 @@ it('a compare-and-set that suits only numbers keeps the values plain', async () 
   expect(verdict.coverage?.noLargeValues).toMatch(/no large values .*a compare-and-set returned false/);
 });
 
-it('a store that hangs among many keys has shown no limit', async () => {
-  const { verdict } = await simulate({ flaw: 'hangs', at: 700 }, 1000);
-  expect(verdict).toMatchObject({ outcome: 'unknown', codedReasons: [{ code: 'shapes-stopped-store' }] });
+it('a compare-and-set that wrongly refuses a long value is a violation', async () => {
+  const { verdict } = await simulate({ textBytesMax: 4000 }, 128, { system: NUMERIC_CAS, schedule: [] });
+  expect(verdict.outcome).toBe('violation');
+});
+
+it.each([
+  [{ flaw: 'hangs', at: 700 }, 'violation', []],
+  [{ flaw: 'dies', at: 700 }, 'violation', []],
+  [{ flaw: 'refuses-all-writes', at: 700 }, 'unknown', ['store-may-be-full']],
+  [{ flaw: 'ignores-long-values', at: 4096 }, 'unknown', ['shape-preflight-broken']],
+])('a store with %j has shown no limit, and the trial is %s', async (options, outcome, codes) => {
+  const { verdict } = await simulate(options, 1000);
+  expect({ outcome: verdict.outcome, codes: verdict.codedReasons?.map(({ code }) => code) ?? [] }).toEqual({
+    outcome,
+    codes,
+  });
 });
 
 it.each([
@@ -174,10 +193,11 @@ it.each([
   [['error-unhandled'], false, true],
   [['error-unhandled', 'contradiction-untrusted'], true, true],
   [['node-escaped'], true, true],
-])('a preflight that broke with %j (after plain data worked: %s) prevents a pass: %s', (codes, hasWorked, prevents) => {
+])('a preflight that broke with %j (at the first text: %s) prevents a pass: %s', (codes, isTryingText, prevents) => {
   const codedReasons = codes.map((code) => ({ code, data: {}, text: code }));
   const verdict = { outcome: 'broken', reasons: codes, codedReasons } as unknown as Verdict;
   const limits = { keyBytes: { taken: 0 }, valueBytes: { taken: 0 }, keys: { taken: 0 } };
-  const { doubt } = assessShapePreflight(verdict, { encoding: new DataEncoding({}), ...(hasWorked && { limits }) });
+  const shaped = { encoding: new DataEncoding({}), limits, isTryingText };
+  const { doubt } = assessShapePreflight(verdict, { shaped } as DriveResult);
   expect(doubt !== undefined).toBe(prevents);
 });

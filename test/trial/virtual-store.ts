@@ -58,7 +58,8 @@ function startServers(nodes: readonly NodeId[], habits: string, clock: ServerTim
     const { hostname, pathname } = new URL(String(url));
     const serve = servers.get(hostname);
     await new Promise<void>((resolve) => clock.after(LATENCY_NS, resolve));
-    if (serve === undefined || serve !== servers.get(hostname)) throw new TypeError('fetch failed');
+    if (serve === undefined || serve !== servers.get(hostname))
+      throw new TypeError('fetch failed', { cause: 'refused' });
     const [status, result] = await serve(pathname || '/', body);
     return new Response(Buffer.from(JSON.stringify(result)), { status });
   };

@@ -265,12 +265,16 @@ export class Clients {
   }
 
   /** Runs an operation while no fault is active. Its timeout grows with the number of earlier `failures`. */
-  runFaultFree(client: TrialClient, invocation: Invocation, failures = 0): Coroutine<ClientAnswer> {
+  runFaultFree(
+    client: TrialClient,
+    invocation: Invocation,
+    failures = 0,
+    toRecord?: (answer: ClientAnswer) => ClientAnswer,
+  ): Coroutine<ClientAnswer> {
     return awaitCallback((done) => {
       const invokedAt = this.#trial.system.world.clock.now();
-      this.runOperation(client, invocation, this.faultFreeTimeoutNs(failures), (answer) =>
-        done(this.#markTimeout(answer, invokedAt, failures)),
-      );
+      const onAnswer = (answer: ClientAnswer) => done(this.#markTimeout(answer, invokedAt, failures));
+      this.runOperation(client, invocation, this.faultFreeTimeoutNs(failures), onAnswer, toRecord);
     });
   }
 

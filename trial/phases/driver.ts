@@ -24,6 +24,7 @@ import type { Workload } from '../../workload/workload.ts';
 import type { FaultHook, NodeId } from '../../world/world.ts';
 import { BulkKeys } from '../shapes/bulk.ts';
 import type { ShapeFindings } from '../shapes/findings.ts';
+import { runShapePreflight } from '../shapes/preflight.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { mayDelete } from '../spec/deletes.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
@@ -79,6 +80,8 @@ export interface DriveResult {
   readonly neverServed: boolean;
   /** A call showing that the client and the store do not work together. It blames the test setup, not the store. */
   readonly clientMismatch?: PreflightMismatch;
+  /** That call may be to a method with another meaning than the workload's. */
+  readonly isMethodForeign?: boolean;
   /** How many nodes served each kind of operation in the preflight. */
   readonly servingNodeCounts?: ServingNodeCounts;
   /** Why the preflight turned deletes off. */
@@ -196,9 +199,10 @@ export class Driver {
     this.#run(this.#runPhases());
   }
 
-  startPreflightOnly(preflight = runPreflight): void {
-    this.#result.abandoned = true;
-    this.#run(this.#runPreflight(preflight));
+  /** For a spec with shapes, this is their preflight. */
+  startPreflightOnly(): void {
+    this.#result.abandoned = this.#trial.clients.shaped === undefined;
+    this.#run(this.#result.abandoned ? this.#runPreflight() : this.#runShapePreflight());
   }
 
   /** Ends the main phase now. The other phases follow. */
@@ -343,6 +347,17 @@ export class Driver {
     Object.assign(this.#result, yield* preflight(this.#trial, this.onPreflightError), { isClientUnproven: false });
   }
 
+  *#runShapePreflight(): Coroutine {
+    const { system, clients } = this.#trial;
+    const bulk = new BulkKeys(this.#trial);
+    this.#bulk = bulk;
+    yield* this.#runPreflight((trial) => runShapePreflight(trial, bulk));
+    if (this.#result.clientMismatch !== undefined) return;
+    this.#result.healedAt = this.#result.mainEndedAt = system.world.clock.now();
+    // A user's workload has had its final reads.
+    yield* clients.recording ? this.#recoverAndRead() : this.#recover();
+  }
+
   *#loadBulkKeys(): Coroutine {
     const { shaped } = this.#trial.clients;
     const count = shaped?.encoding.shapes.bulkKeys;
@@ -392,17 +407,15 @@ export class Driver {
 
   /** Waits until the system serves again. False if it does not. An outage that began earlier gets no new time. */
   *#recover(outageSince?: number): Coroutine<boolean> {
-    const { system, workload } = this.#trial;
+    const { system, workload, clients } = this.#trial;
+    const takesNewKeys = workload.agreesInMs === null && !clients.shaped?.mayBeFull;
     const since = outageSince ?? this.outageClock.findUnfinishedRestart() ?? system.world.clock.now();
     const outage =
       (yield* awaitSteadyNodes(this.#trial, this.#intactNodes())) ??
       (yield* awaitOtherRoles(this.#trial, this.#intactNodes(), since)) ??
       (yield* this.#provesByConnecting()
         ? recoverByConnecting(this.#trial)
-        : this.#probeWith(
-            workload.agreesInMs === null ? workload.unconditionalKinds() : workload.kinds().reads,
-            since,
-          ));
+        : this.#probeWith(takesNewKeys ? workload.unconditionalKinds() : workload.kinds().reads, since));
     if (outage === null) this.#result.recoveredAfterNs ??= system.world.clock.now() - this.#result.healedAt;
     else this.#recordOutage(outage);
     return outage === null;

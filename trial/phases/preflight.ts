@@ -29,7 +29,7 @@ import { PreflightRetries } from './preflight-retries.ts';
 import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, runProbe } from './probe.ts';
 import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
 import { findObstacleInSpec, type RenewalObstacle, tryRenewal } from './renewals/try-renewal.ts';
-import { tryDelete } from './try-delete.ts';
+import { isRefusedDelete, tryDelete } from './try-delete.ts';
 import { tryExample } from './try-example.ts';
 import { tryWatch } from './try-watch.ts';
 
@@ -45,7 +45,16 @@ export type PreflightResult =
       readonly unusableDelete?: PreflightMismatch;
       readonly renewalObstacle?: RenewalObstacle | undefined;
     }
-  | { readonly clientMismatch: PreflightMismatch };
+  | FailedPreflight;
+
+interface FailedPreflight {
+  readonly clientMismatch: PreflightMismatch;
+  /**
+   * The method's first plain calls failed, or answered in another form. A hunt goes by the names of methods, and the
+   * user may have written this one for something else. A hang, or a wrong answer in the right form, is no sign of that.
+   */
+  readonly isMethodForeign: boolean;
+}
 
 /** A follower may need a moment to learn of its leader. */
 const SURVEYS_MAX = 3;
@@ -60,19 +69,18 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   const initialMembers = trial.clients.nodes;
   const isTrusted = systemOf(trial.spec).hasTrustedClient === true || hasProvenClient(trial);
   if (isTrusted) yield* awaitFirstChange(trial, initialMembers, retries);
-  const clientMismatch = isTrusted ? null : yield* tryOperations(trial, initialMembers, retries);
-  if (clientMismatch !== null) return { clientMismatch };
+  const failure = isTrusted ? null : yield* tryOperations(trial, initialMembers, retries);
+  if (failure !== null) return failure;
   const wrongWatch = trial.workload.traits.followsFeed ? yield* tryWatch(trial) : null;
-  if (wrongWatch !== null) return { clientMismatch: buildPreflightMismatch(trial, wrongWatch, wrongWatch.expected) };
-  const misfit = trial.spec.guessedWorkload ? yield* tryExample(trial) : null;
-  if (misfit !== null) return { clientMismatch: buildPreflightMismatch(trial, misfit, misfit.expected) };
+  if (wrongWatch !== null) return buildFailure(trial, wrongWatch, wrongWatch.isForeign === true, wrongWatch.expected);
+  if (trial.spec.guessedWorkload) yield* tryExample(trial);
   const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);
   if (trial.workload.traits.followsFeed)
     servingNodeCounts.set(trial.workload.kinds().reads[0] ?? '', yield* countWatchingNodes(trial));
   // Trials that begin with faults need no such test: their nodes declare their operations, and have no user's client.
   const problem = trial.workload.deletes && trialTraits(trial.spec).startsFaultFree ? yield* tryDelete(trial) : null;
-  if (problem !== null && trial.spec.script?.some(isDelete))
-    return { clientMismatch: buildPreflightMismatch(trial, problem) };
+  if (problem !== null && (!isRefusedDelete(problem) || trial.spec.script?.some(isDelete)))
+    return buildFailure(trial, problem, false);
   if (problem !== null) trial.workload.deletes = false;
   const inSpec = findObstacleInSpec(trial);
   const renewalObstacle = inSpec === null ? yield* tryRenewal(trial) : inSpec;
@@ -114,7 +122,7 @@ function* tryOperations(
   trial: TrialContext,
   nodes: readonly NodeId[],
   retries: PreflightRetries,
-): Coroutine<PreflightMismatch | null> {
+): Coroutine<FailedPreflight | null> {
   const { spec, system, workload, clients } = trial;
   const { clock } = system.world;
   const attempts = new PreflightAttempts(trial);
@@ -153,7 +161,7 @@ function* tryOperations(
       if (attempts.definiteError !== null || attempts.findUnresolved() === null) return attempts.definiteError;
     }
     if (isLast) return attempts.findUnresolved();
-    yield* retries.pause(round, deadline, attempts.findFailingOperation());
+    yield* retries.pause(round, deadline, attempts.findFailingOperation()?.clientMismatch ?? null);
   }
 }
 
@@ -161,13 +169,13 @@ function* tryOperations(
 class PreflightAttempts {
   readonly readBack: ReadBackCheck;
   /** A mistake that no retry can fix. */
-  definiteError: PreflightMismatch | null = null;
+  definiteError: FailedPreflight | null = null;
   readonly #trial: TrialContext;
   /** For each kind, its latest failure; null once it has succeeded. */
-  readonly #failures = new Map<string, PreflightMismatch | null>();
+  readonly #failures = new Map<string, FailedPreflight | null>();
   #justWritten: Json = null;
   /** Undefined until an unwritten key has been read; null once that has succeeded. */
-  #unwrittenReadFailure: PreflightMismatch | null | undefined;
+  #unwrittenReadFailure: FailedPreflight | null | undefined;
 
   constructor(trial: TrialContext) {
     this.#trial = trial;
@@ -177,7 +185,8 @@ class PreflightAttempts {
   observe(exchange: AnsweredCall): void {
     const { invocation, answer } = exchange;
     const expected = answer.isMistake ? 'an answer' : this.readBack.observe(exchange);
-    if (expected !== null) this.definiteError ??= buildPreflightMismatch(this.#trial, exchange, expected);
+    if (expected !== null)
+      this.definiteError ??= buildFailure(this.#trial, exchange, !this.readBack.hasSeenRightForm, expected);
     const kind = operationKindOf(invocation);
     const casExpected = expectedValueOf(invocation);
     const isRefused =
@@ -187,27 +196,37 @@ class PreflightAttempts {
     if (casExpected === null || this.#failures.get(kind) === null) return;
     const wanted = isRefused ? 'true, because that value had just been written' : undefined;
     const hasWorked = answer.outcome === 'ok' && !isRefused;
-    this.#failures.set(kind, hasWorked ? null : buildPreflightMismatch(this.#trial, exchange, wanted));
+    this.#failures.set(kind, hasWorked ? null : buildFailure(this.#trial, exchange, true, wanted));
   }
 
   /** If reading a missing key were an error, lost data would look like an outage. */
   observeUnwrittenRead(exchange: AnsweredCall): void {
     if (this.#unwrittenReadFailure === null || !this.readBack.knowsForm) return;
     this.#unwrittenReadFailure =
-      exchange.answer.outcome === 'ok' ? null : buildPreflightMismatch(this.#trial, exchange, EXPECTED_FOR_UNWRITTEN);
+      exchange.answer.outcome === 'ok' ? null : buildFailure(this.#trial, exchange, true, EXPECTED_FOR_UNWRITTEN);
   }
 
   /** An operation that has not succeeded yet. Changes come first, because they may be why reads fail. */
-  findFailingOperation(): PreflightMismatch | null {
+  findFailingOperation(): FailedPreflight | null {
     return [...this.#failures.values()].findLast((failure) => failure !== null) ?? this.#unwrittenReadFailure ?? null;
   }
 
   /** What has not worked yet; null if everything has. */
-  findUnresolved(): PreflightMismatch | null {
-    const { missed } = this.readBack;
+  findUnresolved(): FailedPreflight | null {
+    const { missed, hasSeenRightForm } = this.readBack;
     const unseen = missed && { ...buildPreflightMismatch(this.#trial, missed, missed.expected), hint: NEVER_READ_BACK };
-    return this.findFailingOperation() ?? unseen;
+    return this.findFailingOperation() ?? (unseen && { clientMismatch: unseen, isMethodForeign: !hasSeenRightForm });
   }
+}
+
+function buildFailure(
+  trial: TrialContext,
+  exchange: AnsweredCall,
+  mayBeForeign: boolean,
+  expected?: string,
+): FailedPreflight {
+  const isMethodForeign = mayBeForeign && !exchange.answer.isTimeout;
+  return { clientMismatch: buildPreflightMismatch(trial, exchange, expected), isMethodForeign };
 }
 
 export function buildPreflightMismatch(

@@ -79,6 +79,8 @@ export const EXPECTED_FOR_UNWRITTEN = 'null for a key that was never written';
 export class ReadBackCheck {
   /** The latest read that missed a write. Null again, for good, once any read has shown one. */
   missed: (AnsweredCall & { readonly expected: string }) | null = null;
+  /** Whether a read has answered in the documented form, rightly or not. An empty answer for a new key shows none. */
+  hasSeenRightForm = false;
   readonly #kind: ModelTraits['readBack'];
   readonly #form: ReadForm | null;
   /** The values that may have been written to each key. */
@@ -145,6 +147,7 @@ export class ReadBackCheck {
     const { result } = exchange.answer;
     if (!isEntryList(result)) return ENTRIES_FORM;
     const values = new Map(result);
+    this.hasSeenRightForm ||= result.some(([, value]) => typeof value === 'number');
     const written = [...this.#written.keys()].filter((key) => touchesKey(exchange.invocation, key));
     for (const key of new Set([...values.keys(), ...written])) {
       if (!this.#written.has(key)) return `${ENTRIES_FORM}, with only keys that were written`;
@@ -161,8 +164,11 @@ export class ReadBackCheck {
   #checkRead(key: string | null, found: Json, exchange: AnsweredCall): string | null {
     const form = this.#form as ReadForm;
     const written = this.#written.get(key);
-    if (written === undefined)
-      return found === null || isDeepStrictEqual(found, form.empty) ? null : EXPECTED_FOR_UNWRITTEN;
+    const isEmpty = found === null || isDeepStrictEqual(found, form.empty);
+    if (written === undefined && isEmpty) return null;
+    // Null is no list and no sum. It is what a register's `read` says about the key of a set or a counter.
+    this.hasSeenRightForm ||= found === null ? form.empty === null : form.hasRightType(found, written ?? [0]);
+    if (written === undefined) return EXPECTED_FOR_UNWRITTEN;
     const expected = form.describeExpected(written);
     if (found !== null && !form.hasRightType(found, written)) return expected;
     this.#hasReadBack ||= found !== null && form.containsWritten(found, written);

@@ -1,19 +1,16 @@
 /**
- * Checks, before any fault, that a client's `watch` has the meaning that the workload needs. Each wrong answer here is
- * a likely mistake in the client, which would later look like a violation: a value that was not parsed, a start that is
- * off by one, a buffer that is not emptied, or a range that is ignored.
+ * Checks, before any fault, that a client's `watch` delivers events, and in the documented form. Its calls also meet
+ * the ends of a range and resume a stream. The checker judges whether those events are the right ones.
  */
 
 import { shortJson } from '../../checker/models/history-model.ts';
-import { rangeOf, touchesKey } from '../../history/declarations/keys-and-values.ts';
+import { rangeOf } from '../../history/declarations/keys-and-values.ts';
 import {
   continueWatch,
   feedItemsOf,
   isFeedEvent,
   isWatchAnswer,
-  startRevisionOf,
   WATCH_ANSWER_FORM,
-  writtenRevisionOf,
 } from '../../history/declarations/watches.ts';
 import type { Invocation } from '../../history/operation.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
@@ -21,7 +18,11 @@ import type { Coroutine } from './coroutine.ts';
 import { type FollowedWatch, followWatch, writeThroughAnyNode } from './final-watches.ts';
 import type { AnsweredCall } from './probe.ts';
 
-export type WatchMismatch = AnsweredCall & { readonly expected?: string };
+export interface WatchMismatch extends AnsweredCall {
+  readonly expected?: string;
+  /** The first watch failed, or answered in another form. */
+  readonly isForeign?: boolean;
+}
 
 /** Null if the watch works through the first node that serves it. */
 export function* tryWatch(trial: TrialContext): Coroutine<WatchMismatch | null> {
@@ -32,18 +33,14 @@ export function* tryWatch(trial: TrialContext): Coroutine<WatchMismatch | null> 
     Invocation,
     Invocation,
   ];
-  const writes: AnsweredCall[] = [];
-  function* write({ key }: Invocation): Coroutine<AnsweredCall> {
-    writes.push(yield* writeThroughAnyNode(trial, writer, clients.nodes, key as string));
-    return writes.at(-1) as AnsweredCall;
-  }
+  const write = ({ key }: Invocation) => writeThroughAnyNode(trial, writer, clients.nodes, key as string);
   function* follow(first: Invocation, written: AnsweredCall): Coroutine<FollowedWatch> {
-    const isWrong = (exchange: AnsweredCall): boolean => findMistake(exchange, writes) !== null;
+    const isWrong = (exchange: AnsweredCall): boolean => findMistake(exchange) !== null;
     return yield* followWatch(trial, client, first, written.invocation, isWrong);
   }
   function explain({ last }: FollowedWatch, { invocation: { key, value } }: AnsweredCall): WatchMismatch {
     const expected =
-      findMistake(last, writes) ??
+      findMistake(last) ??
       `the event [revision, "${key}", ${shortJson(value)}] to arrive, on a stream that stays open between calls`;
     return { ...last, expected };
   }
@@ -56,7 +53,7 @@ export function* tryWatch(trial: TrialContext): Coroutine<WatchMismatch | null> 
     clients.moveTo(client, node);
     opened = yield* follow(watch, first);
   }
-  if (opened.end !== 'arrived') return explain(opened, first);
+  if (opened.end !== 'arrived') return { ...explain(opened, first), isForeign: opened.end !== 'late' };
 
   const { home } = client;
   yield* write(otherWatch);
@@ -74,19 +71,13 @@ export function* tryWatch(trial: TrialContext): Coroutine<WatchMismatch | null> 
   return null;
 }
 
-/** What was expected of a wrong answer; null for any other. */
-function findMistake({ invocation, answer }: AnsweredCall, writes: readonly AnsweredCall[]): string | null {
+/** What was expected of an answer of the wrong form; null for any other. */
+function findMistake({ answer }: AnsweredCall): string | null {
   if (answer.isMistake) return 'an answer';
   if (answer.outcome !== 'ok') return null;
   if (!isWatchAnswer(answer.result)) return WATCH_ANSWER_FORM;
-  const after = startRevisionOf(invocation);
-  for (const [revision, key, value] of feedItemsOf(answer.result).filter(isFeedEvent)) {
-    if (!touchesKey(invocation, key)) return 'only keys of the range, without its end, as they were written';
-    if (revision <= after) return `only events after revision ${after}`;
-    if (typeof value !== typeof writes[0]?.invocation.value) return 'each value as it was written, a number';
-    const source = writes.find((write) => write.invocation.key === key && write.invocation.value === value);
-    const returned = writtenRevisionOf(source?.answer.result ?? null) ?? revision;
-    if (returned !== revision) return `the revision ${returned}, which the write returned`;
-  }
-  return null;
+  const events = feedItemsOf(answer.result).filter(isFeedEvent);
+  return events.every(([, , value]) => value === null || typeof value === 'number')
+    ? null
+    : 'each value as it was written, a number';
 }

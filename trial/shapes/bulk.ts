@@ -46,6 +46,11 @@ export class BulkKeys {
     this.#isStrict = !allowsStaleReads(trial.spec.expect) && trial.spec.model === undefined;
   }
 
+  /** Adds a key that was written elsewhere to those that `check` reads. */
+  include(key: SideKey): void {
+    this.#keys.push(key);
+  }
+
   /** Writes the next keys, up to this position. Returns why it stopped early, if it did: a refusal, or the time. */
   *write(end: number, limitMs: number): Coroutine<ClientAnswer | 'time' | null> {
     const { spec, clients } = this.#trial;
@@ -120,13 +125,16 @@ export class BulkKeys {
     const bulk = this;
     const unread = new Set(this.#keys.filter(({ isWritten }) => isWritten));
     const limitMs = BULK_CHECK_MS + spec.recoveryMs;
+    let failedCount = 0;
     yield* this.#runStage(this.#keys, limitMs, function* (client, key) {
       const answer = yield* bulk.#read(client, key, nodes);
       if (answer?.outcome === 'ok') unread.delete(key);
+      else if (answer !== null) failedCount++;
       return answer;
     });
-    // A few keys get all the patience of a final read, and so are recorded.
-    const insisted = this.#hasProof() ? [] : [...unread].slice(0, WRONG_KEYS_MAX);
+    // Each key whose reads failed gets all the patience of a final read, and so is recorded. They precede those for
+    // which there was no time, which alone may stay unchecked.
+    const insisted = this.#hasProof() ? [] : [...unread].slice(0, Math.max(WRONG_KEYS_MAX, failedCount));
     this.#recordWrongKeys(insisted);
     this.result.unchecked = unread.size;
     for (const { readCall } of insisted) {

@@ -19,4 +19,10 @@ export interface ShapeFindings {
   limits?: StoreLimits;
   /** In that preflight, the store stopped taking plain writes too. It may be stuck in a checkpoint. */
   isStuck?: boolean;
+  /** There, it has not taken every bulk key. From then on it need only serve the keys that it has. */
+  mayBeFull?: boolean;
+  /** There, a call went wrong in a way that is no refusal, and that the final reads will not show. */
+  trouble?: string;
+  /** That preflight is finding out whether the store and its client take any text. */
+  isTryingText?: boolean;
 }

@@ -11,8 +11,10 @@ import { PLAIN_KEY_BYTES_MAX, shapesOf, withShapes } from './shapes.ts';
 export interface Limit {
   /** The most that has worked. */
   taken: number;
-  /** What happened beyond that. */
-  refusal?: string;
+  /** Why there was no more. */
+  why?: string;
+  /** The store has refused to write more. Otherwise Ordeal has not tried. */
+  isRefused?: boolean;
 }
 
 export interface StoreLimits {
@@ -23,9 +25,13 @@ export interface StoreLimits {
   readonly endedBy?: string;
 }
 
-export function refuseLengths({ keyBytes, valueBytes }: StoreLimits, refusal: string): void {
-  for (const limit of [keyBytes, valueBytes]) Object.assign(limit, { taken: 0, refusal });
+export function ruleOutLengths({ keyBytes, valueBytes }: StoreLimits, why: string): void {
+  for (const limit of [keyBytes, valueBytes]) Object.assign(limit, { taken: 0, why });
 }
+
+/** For a write that failed. A store may refuse with an error or by closing the connection, but not by silence. */
+export const isRefusal = ({ isTimeout, isMistake, isTypeError }: ClientAnswer): boolean =>
+  !isTimeout && !isMistake && !isTypeError;
 
 export const describeAnswer = ({ outcome, result, error }: ClientAnswer): string =>
   escapeToOneLine(truncate(outcome === 'ok' ? `returned ${shortJson(result)}` : `failed with "${error}"`, 120));
@@ -48,8 +54,14 @@ function fitBulkKeys(wanted: number, room: number): number {
   return addHeadroom(fitting) <= room ? Math.min(wanted, fitting) : 0;
 }
 
-/** `gaps` has a clause for each thing that the store does not get. */
-export function fitShapes(wanted: Shapes, limits: StoreLimits): { readonly shapes: Shapes; readonly gaps: string[] } {
+export interface ShapeGaps {
+  /** A clause for each thing that the store does not get. */
+  readonly gaps: readonly string[];
+  /** It has refused all of them. */
+  readonly areRefused: boolean;
+}
+
+export function fitShapes(wanted: Shapes, limits: StoreLimits): ShapeGaps & { readonly shapes: Shapes } {
   const { keyPrefixBytes = 0, valueBytes = [], bulkKeys = 0, bulkKeyBytes = [] } = wanted;
   const shapes = {
     keyPrefixBytes: Math.min(keyPrefixBytes, Math.max(0, limits.keyBytes.taken - PLAIN_KEY_BYTES_MAX)),
@@ -58,7 +70,7 @@ export function fitShapes(wanted: Shapes, limits: StoreLimits): { readonly shape
     bulkKeyBytes: bulkKeyBytes.filter((bytes) => bytes <= limits.keyBytes.taken),
   };
   const { endedBy = 'the preflight did not get that far' } = limits;
-  const describe = (gap: string, { refusal = endedBy }: Limit) => `${gap} (${refusal})`;
+  const describe = (gap: string, { why = endedBy, isRefused }: Limit) => ({ text: `${gap} (${why})`, isRefused });
   const longestKey = Math.max(...shapes.bulkKeyBytes, shapes.keyPrefixBytes && limits.keyBytes.taken);
   const longestValue = Math.max(0, ...shapes.valueBytes);
   const gaps = [
@@ -71,12 +83,12 @@ export function fitShapes(wanted: Shapes, limits: StoreLimits): { readonly shape
       ),
     shapes.bulkKeys < bulkKeys &&
       describe(`${shapes.bulkKeys ? `only ${formatCount(shapes.bulkKeys)}` : 'no'} bulk keys`, limits.keys),
-  ];
-  return { shapes, gaps: gaps.filter((gap) => gap !== false) };
+  ].filter((gap) => gap !== false);
+  return { shapes, gaps: gaps.map(({ text }) => text), areRefused: gaps.every(({ isRefused }) => isRefused) };
 }
 
 /** Returns the very same spec if the store takes all of it. */
-export function fitSpec(spec: CompleteSpec, limits = NOTHING_TAKEN): { spec: CompleteSpec; gaps: string[] } {
-  const { shapes, gaps } = fitShapes(shapesOf(spec) ?? {}, limits);
-  return { spec: gaps.length === 0 ? spec : withShapes(spec, shapes), gaps };
+export function fitSpec(spec: CompleteSpec, limits = NOTHING_TAKEN): ShapeGaps & { readonly spec: CompleteSpec } {
+  const { shapes, gaps, areRefused } = fitShapes(shapesOf(spec) ?? {}, limits);
+  return { spec: gaps.length === 0 ? spec : withShapes(spec, shapes), gaps, areRefused };
 }

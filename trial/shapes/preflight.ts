@@ -3,26 +3,30 @@
  * before the trial, which may leave the store full or a connection confused.
  *
  * After the usual preflight with plain data, it tries ever longer keys, then ever longer values, and then writes more
- * keys than the trial will. Only calls that keep failing set a limit. A crash or a wrong answer is a violation here
- * too, unless even the shortest text does not come back: such a store or client parses its keys or values.
+ * keys than the trial will. Only a refused write sets a limit. The driver ends the run with the usual recovery and
+ * final reads, so whatever was acknowledged is judged by the ordinary rules.
+ *
+ * A store or client may parse its keys or values as numbers. So a text that is no longer than plain data comes first,
+ * unjudged. If even that does not come back, this part of the data stays plain.
  */
 
-import { isCompareAndSet, isReadOnlyOperation } from '../../history/declarations/questions.ts';
+import { rangeOf } from '../../history/declarations/keys-and-values.ts';
+import { isCompareAndSet } from '../../history/declarations/questions.ts';
 import { MS } from '../../history/time-units.ts';
+import type { ClientAnswer } from '../../systems/running-system.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
 import { type Coroutine, sleep } from '../phases/coroutine.ts';
 import { runFinalReads } from '../phases/final-reads.ts';
 import { type PreflightResult, runPreflight } from '../phases/preflight.ts';
 import { PreflightRetries } from '../phases/preflight-retries.ts';
 import { PROBE_PAUSE_NS } from '../phases/probe.ts';
-import { allowsStaleReads } from '../spec/expect.ts';
 import { SHORTEST_KEY_BYTES, SHORTEST_VALUE_BYTES, type Shapes } from '../spec/shapes.ts';
 import { BULK_LOAD_MS } from '../spec/time-limit.ts';
-import { BulkKeys } from './bulk.ts';
+import type { BulkKeys } from './bulk.ts';
 import type { ShapeFindings } from './findings.ts';
-import { addHeadroom, describeAnswer, fitShapes, type Limit, refuseLengths } from './limits.ts';
+import { addHeadroom, describeAnswer, fitShapes, isRefusal, type Limit, ruleOutLengths } from './limits.ts';
 import { Rehearsal } from './rehearsal.ts';
-import { type Lengths, PLAIN_KEY_BYTES_MAX, SWEEP_KEYS } from './shapes.ts';
+import { formatBulkKey, type Lengths, lengthsOf, PLAIN_KEY_BYTES_MAX } from './shapes.ts';
 import { SideKey } from './side-key.ts';
 
 const TRIES = 3;
@@ -33,8 +37,16 @@ const WORTHWHILE_KEYS = 3300;
 /** Below the bulk keys. */
 const FIRST_KEY_NUMBER = 700_001;
 
-/** The limits grow as it goes, so that they hold what was proved even if an error in the client ends the run. */
-export function* runShapePreflight(trial: TrialContext): Coroutine<PreflightResult> {
+/** A text such as "v12_xy". */
+const TINY_VALUE_BYTES = 6;
+/** The last try of a write waits as if it had failed this often, so that a busy machine does not look like a hang. */
+const LAST_TRY_FAILURES = 7;
+
+/**
+ * The limits grow as it goes, so that they hold what was proved even if an error in the client ends the run. Each key
+ * keeps the lengths with which it was written, and `bulk` gets those that the final reads do not know.
+ */
+export function* runShapePreflight(trial: TrialContext, bulk: BulkKeys): Coroutine<PreflightResult> {
   const shaped = trial.clients.shaped as ShapeFindings;
   const { encoding } = shaped;
   const { shapes } = encoding;
@@ -44,55 +56,42 @@ export function* runShapePreflight(trial: TrialContext): Coroutine<PreflightResu
   const limits = { keyBytes: { taken: 0 }, valueBytes: { taken: 0 }, keys: { taken: 0 } };
   shaped.limits = limits;
   if (encoding.isForUserWorkload) {
-    // This run's history is judged too, and a user's judge may rely on final reads.
-    yield* runFinalReads(trial, trial.clients.nodes);
+    // A rehearsal may change any key, so the history ends before it. A user's judge may rely on final reads.
+    const { unreadable } = yield* runFinalReads(trial, trial.clients.nodes);
+    if (unreadable !== null) shaped.trouble = `a final ${unreadable.invocation.f} ${describeAnswer(unreadable.answer)}`;
+    trial.clients.recording = false;
     yield* new Rehearsal(trial, shaped).findLimits(limits, listKeyLengths(shapes), listValueLengths(shapes));
     return usual;
   }
   if (!trial.system.operations.has('read')) {
-    refuseLengths(limits, 'the client has no read to try them with');
+    ruleOutLengths(limits, 'the client has no read to try them with');
     return usual;
   }
-  const prober = new LengthProber(trial, shaped);
-  yield* prober.climb(limits.keyBytes, listKeyLengths(shapes), (keyBytes) => ({ keyBytes }));
+  const prober = new LengthProber(trial, shaped, bulk);
+  const textKey = { keyBytes: SHORTEST_KEY_BYTES };
+  yield* prober.climb(limits.keyBytes, textKey, listKeyLengths(shapes), (keyBytes) => ({ keyBytes }));
   // Some limits are on the whole request, so values are tried on keys as long as the workload's.
   const { keyPrefixBytes } = fitShapes(shapes, limits).shapes;
   const keyBytes = keyPrefixBytes && keyPrefixBytes + PLAIN_KEY_BYTES_MAX;
-  yield* prober.climb(limits.valueBytes, listValueLengths(shapes), (valueBytes) => ({ keyBytes, valueBytes }));
-  if (!trial.workload.traits.isRegister && !shaped.isStuck) {
-    encoding.shapes = { keyPrefixBytes, valueBytes: fitShapes(shapes, limits).shapes.valueBytes?.slice(-1) };
-    const refusal = yield* tryRangeCalls(trial);
-    if (refusal !== null) refuseLengths(limits, refusal);
-  }
-  if (shapes.bulkKeys !== undefined && !shaped.isStuck) {
-    encoding.shapes = fitShapes(shapes, limits).shapes;
-    // After a violation, more keys would only take time.
-    const hasViolation = prober.hasSeenWrongAnswer && !allowsStaleReads(trial.spec.expect);
-    const count = hasViolation ? Math.min(shapes.bulkKeys, SWEEP_KEYS) : shapes.bulkKeys;
-    const mayHang = yield* fillStore(trial, shaped, addHeadroom(count), limits.keys);
-    if (mayHang) shaped.isStuck = !(yield* prober.findServingNode());
-  }
+  const textValue = { valueBytes: TINY_VALUE_BYTES };
+  yield* prober.climb(limits.valueBytes, textValue, listValueLengths(shapes), (valueBytes) => ({
+    keyBytes,
+    valueBytes,
+  }));
+  if (shaped.isStuck) return usual;
+  const fitted = fitShapes(shapes, limits).shapes;
+  yield* sendExample(trial, shaped, { keyPrefixBytes, valueBytes: fitted.valueBytes?.slice(-1) });
+  if (shapes.bulkKeys !== undefined)
+    yield* fillStore(shaped, bulk, { ...fitted, bulkKeys: addHeadroom(shapes.bulkKeys) }, limits.keys);
   return usual;
 }
 
-/** A call for a range has two long keys, and its answer several long values. Returns what kept failing, or null. */
-function* tryRangeCalls(trial: TrialContext): Coroutine<string | null> {
-  const { workload, clients } = trial;
-  const client = clients.all[0] as TrialClient;
-  workload.useNewProbeKey();
-  const { reads, changes } = workload.kinds();
+/** A call for a range has two long keys, and its answer several long values. The final reads repeat it. */
+function* sendExample({ workload, clients }: TrialContext, { encoding }: ShapeFindings, shapes: Shapes): Coroutine {
   const example = workload.drawExample()?.calls ?? [];
-  const draw = (kind: string) => workload.drawProbe(client.number, client.count++, kind);
-  const keys = example.flatMap(({ key }) => key ?? []);
-  const calls = example.length > 0 ? [...example, ...workload.finalOperations(keys)] : [...changes, ...reads].map(draw);
-  for (const call of calls) {
-    let answer = yield* clients.runFaultFree(client, call);
-    // A written value must stay unique.
-    for (let tries = 1; answer.outcome !== 'ok' && isReadOnlyOperation(call) && tries < TRIES; tries++)
-      answer = yield* clients.runFaultFree(client, call, tries);
-    if (answer.outcome !== 'ok' && isReadOnlyOperation(call)) return `a ${call.f} ${describeAnswer(answer)}`;
-  }
-  return null;
+  for (const call of [...example, ...workload.finalOperations(example.flatMap(({ key }) => key ?? []))])
+    for (const key of [call.key, rangeOf(call)?.to ?? call.key]) encoding.pinned.set(key, lengthsOf(shapes, key));
+  for (const call of example) yield* clients.runFaultFree(clients.all[0] as TrialClient, call);
 }
 
 const sortDistinct = (lengths: readonly number[]): number[] => [...new Set(lengths)].sort((a, b) => a - b);
@@ -112,10 +111,10 @@ function listValueLengths({ valueBytes = [] }: Shapes): number[] {
   return [...sortDistinct([SHORTEST_VALUE_BYTES, ...valueBytes]), ...Array<number>(repeats).fill(valueBytes[0] ?? 0)];
 }
 
-/** Returns whether it stopped early without a refusal from the store. */
-function* fillStore(trial: TrialContext, shaped: ShapeFindings, count: number, limit: Limit): Coroutine<boolean> {
-  shaped.encoding.shapes = { ...shaped.encoding.shapes, bulkKeys: count };
-  const bulk = new BulkKeys(trial);
+function* fillStore(shaped: ShapeFindings, bulk: BulkKeys, shapes: Shapes, limit: Limit): Coroutine {
+  const { bulkKeys: count = 0 } = shapes;
+  for (const key of Array.from({ length: count }, (_, position) => formatBulkKey(position)))
+    shaped.encoding.pinned.set(key, lengthsOf(shapes, key));
   shaped.bulk = bulk.result;
   const stoppedBy = yield* bulk.write(count, BULK_LOAD_MS);
   const worthwhile = Math.min(count, WORTHWHILE_KEYS);
@@ -125,115 +124,131 @@ function* fillStore(trial: TrialContext, shaped: ShapeFindings, count: number, l
   const { written } = bulk.result;
   // A store that is busy now and then has room all the same.
   limit.taken = stoppedBy === null && 2 * written > count ? count : written;
-  const seconds = ((getsOvertime ? 2 : 1) * BULK_LOAD_MS) / 1000;
-  if (stoppedBy === 'time') limit.refusal = `the store took ${written} within ${seconds} s`;
-  else if (limit.taken < count)
-    limit.refusal = `after ${written}, writes ${stoppedBy === null ? 'failed' : describeAnswer(stoppedBy)}`;
-  return stoppedBy === 'time' || stoppedBy?.isTimeout === true;
+  if (stoppedBy === 'time') {
+    limit.why = `the store took ${written} within ${((getsOvertime ? 2 : 1) * BULK_LOAD_MS) / 1000} s`;
+    return;
+  }
+  shaped.mayBeFull = written < count;
+  limit.why = `after ${written}, writes ${stoppedBy === null ? 'failed' : describeAnswer(stoppedBy)}`;
+  limit.isRefused = stoppedBy === null || isRefusal(stoppedBy);
+  if (!limit.isRefused) shaped.trouble ??= `with bulk keys, ${limit.why}`;
 }
 
-interface LengthRefusal {
-  readonly text: string;
-  /** The write was acknowledged, and a later call failed. */
-  readonly wasWritten: boolean;
+interface FailedTry {
+  readonly call: string;
+  readonly answer: ClientAnswer;
 }
 
 class LengthProber {
-  hasSeenWrongAnswer = false;
   readonly #trial: TrialContext;
   readonly #findings: ShapeFindings;
+  readonly #bulk: BulkKeys;
   readonly #client: TrialClient;
   #keyCount = 0;
+  #hasFailedRead = false;
 
-  constructor(trial: TrialContext, findings: ShapeFindings) {
+  constructor(trial: TrialContext, findings: ShapeFindings, bulk: BulkKeys) {
     this.#trial = trial;
     this.#findings = findings;
+    this.#bulk = bulk;
     this.#client = trial.clients.all[0] as TrialClient;
   }
 
-  /** Raises the limit through these lengths, until one is refused. */
-  *climb(limit: Limit, steps: readonly number[], toLengths: (bytes: number) => Lengths): Coroutine {
-    /** The longest length that has worked, although a shorter one has not. */
-    let proved = 0;
+  /** If a short `text` comes back, raises the limit through these lengths, until a write fails. */
+  *climb(limit: Limit, text: Lengths, steps: readonly number[], toLengths: (bytes: number) => Lengths): Coroutine {
+    if (steps.length > 0 && !this.#findings.isStuck) yield* this.#climb(limit, text, steps, toLengths);
+    // A store that stopped serving has refused nothing. The trial should meet that too, so that it can be shrunk.
+    if (this.#findings.isStuck) limit.taken = steps.at(-1) ?? 0;
+  }
+
+  *#climb(limit: Limit, text: Lengths, steps: readonly number[], toLengths: (bytes: number) => Lengths): Coroutine {
+    // If the client ends the run here, no final read will judge an earlier read that failed.
+    this.#findings.isTryingText = !this.#hasFailedRead;
+    const foreign = yield* this.#retry((failures) => this.#tryText(text, failures));
+    this.#findings.isTryingText = false;
+    if (foreign !== null) {
+      limit.why = `with a short text, ${foreign.call} ${describeAnswer(foreign.answer)}`;
+      if (foreign.answer.isTimeout) this.#findings.trouble ??= limit.why;
+      return;
+    }
     for (const [step, bytes] of steps.entries()) {
-      const isSkipped = this.#findings.isStuck || bytes <= proved;
-      const refusal = isSkipped ? null : yield* this.#tryWithRetries(toLengths(bytes), step === 0);
-      if (refusal?.wasWritten && step > 0) proved = yield* this.#findLongerThatWorks(steps, bytes, toLengths);
-      const isLimit = refusal !== null && bytes > proved;
-      limit.taken = isLimit ? (steps.findLast((shorter) => shorter < bytes) ?? 0) : bytes;
-      if (!isLimit) continue;
-      limit.refusal = `with ${bytes} bytes, ${refusal.text}`;
+      const failed = yield* this.#retry((failures) => this.#tryLengths(toLengths(bytes), failures));
+      limit.taken = failed === null ? bytes : (steps.slice(0, step).findLast((shorter) => shorter < bytes) ?? 0);
+      if (failed === null) continue;
+      limit.why = `with ${bytes} bytes, ${failed.call} ${describeAnswer(failed.answer)}`;
+      limit.isRefused = isRefusal(failed.answer);
+      if (!limit.isRefused) this.#findings.trouble ??= limit.why;
       return;
     }
   }
 
-  /**
-   * A client may be unable to take a long answer. But if a longer one works, the store has acknowledged something that
-   * it cannot read, which the trial must judge. Returns 0 if none of a few works.
-   */
-  *#findLongerThatWorks(
-    steps: readonly number[],
-    bytes: number,
-    toLengths: (bytes: number) => Lengths,
-  ): Coroutine<number> {
-    const longer = steps.filter((other) => other > bytes);
-    for (const candidate of new Set([longer[0], longer[longer.length >> 1], longer.at(-1)])) {
-      if (candidate === undefined) continue;
-      this.#trial.clients.reconnect(this.#client);
-      if ((yield* this.#writeAndRead(toLengths(candidate), false)) === null) return candidate;
-    }
-    return 0;
-  }
-
-  /** Returns what kept failing, or null. */
-  *#tryWithRetries(lengths: Lengths, isShortest: boolean): Coroutine<LengthRefusal | null> {
-    for (let tries = 1; ; tries++) {
-      const refusal = yield* this.#writeAndRead(lengths, isShortest);
-      if (refusal === null) return null;
+  /** Null once a try succeeds. Otherwise returns a timeout only if most tries had one, since a reply may get lost. */
+  *#retry(tryOnce: (failures: number) => Coroutine<FailedTry | null>): Coroutine<FailedTry | null> {
+    const failures: FailedTry[] = [];
+    while (failures.length < TRIES && !this.#findings.isStuck) {
+      const failed = yield* tryOnce(failures.length === TRIES - 1 ? LAST_TRY_FAILURES : 0);
+      if (failed === null) return null;
+      failures.push(failed);
       yield* sleep(this.#trial.system.world.clock, PROBE_PAUSE_NS);
-      this.#findings.isStuck = !(yield* this.findServingNode());
-      if (this.#findings.isStuck) return null;
-      if (tries === TRIES) return refusal;
+      this.#findings.isStuck = !(yield* this.#findServingNode());
     }
+    const timeouts = failures.filter(({ answer }) => answer.isTimeout);
+    return (
+      (2 * timeouts.length > failures.length ? timeouts[0] : failures.find((one) => !timeouts.includes(one))) ?? null
+    );
   }
 
-  /** Reads twice, because a client may leave part of a long answer unread, and take it for the next one. */
-  *#writeAndRead(lengths: Lengths, isShortest: boolean): Coroutine<LengthRefusal | null> {
+  /** Returns the first call that failed or answered wrongly. None is recorded, and its keys are not read again. */
+  *#tryText(lengths: Lengths, failures: number): Coroutine<FailedTry | null> {
+    const { clients, workload } = this.#trial;
+    const readsRange = !workload.traits.isRegister && lengths.keyBytes === undefined;
     // Only a second key shows that the store takes all keys of an unknown form for the same.
-    const keys = Array.from({ length: isShortest ? 2 : 1 }, () => this.#createKey(lengths));
+    const keys = [this.#createKey(lengths, readsRange ? '-a' : ''), this.#createKey(lengths)] as const;
     for (const key of keys) {
-      const answer = yield* key.write(this.#client);
-      if (answer.outcome !== 'ok') return { text: `a write ${describeAnswer(answer)}`, wasWritten: false };
+      const answer = yield* key.write(this.#client, failures);
+      if (answer.outcome !== 'ok') return { call: 'a write', answer };
     }
-    for (const key of [...keys, ...keys]) {
-      const answer = yield* key.read(this.#client);
-      const isWrong = key.wrongResult !== undefined;
-      if (answer.outcome !== 'ok' || (isWrong && isShortest))
-        return { text: `a read ${describeAnswer(answer)}`, wasWritten: true };
-      if (!isWrong) continue;
-      if (!this.hasSeenWrongAnswer) this.#trial.clients.recordLate(key.takeUnrecorded());
-      this.hasSeenWrongAnswer = true;
-      return null;
+    for (const key of keys) {
+      const answer = yield* key.read(this.#client, failures);
+      if (answer.outcome !== 'ok' || key.wrongResult !== undefined) return { call: 'a read', answer };
     }
-    return yield* this.#tryCompareAndSet(keys[0] as SideKey);
+    for (const call of readsRange ? workload.finalOperations([keys[0].key]) : []) {
+      const { answer } = yield* clients.runAside(this.#client, call, failures);
+      if (answer.outcome !== 'ok') return { call: `a ${call.f}`, answer };
+    }
+    if (!this.#hasCompareAndSet()) return null;
+    const answer = yield* keys[0].replace(this.#client, failures);
+    return answer.outcome === 'ok' && answer.result !== false ? null : { call: 'a compare-and-set', answer };
   }
 
-  /** A client may send the expected value in a way that suits only numbers. */
-  *#tryCompareAndSet(key: SideKey): Coroutine<LengthRefusal | null> {
-    if (!this.#trial.workload.kinds().changes.some((f) => isCompareAndSet({ f }))) return null;
-    const answer = yield* key.replace(this.#client);
-    const hasWorked = answer.outcome === 'ok' && answer.result !== false;
-    return hasWorked ? null : { text: `a compare-and-set ${describeAnswer(answer)}`, wasWritten: true };
+  /** Returns a change that failed. Wrong answers are left to the checker, and failed reads to the final reads. */
+  *#tryLengths(lengths: Lengths, failures: number): Coroutine<FailedTry | null> {
+    const key = this.#createKey(lengths);
+    const written = yield* key.write(this.#client, failures);
+    if (written.outcome !== 'ok') return { call: 'a write', answer: written };
+    this.#bulk.include(key);
+    // A client may leave part of a long answer unread, and take it for the next one.
+    const reads = [yield* key.read(this.#client), yield* key.read(this.#client)];
+    this.#hasFailedRead ||= reads.every(({ outcome }) => outcome !== 'ok');
+    const answer = this.#hasCompareAndSet() ? yield* key.replace(this.#client, failures) : written;
+    if (key.wrongResult !== undefined) this.#trial.clients.recordLate(key.takeUnrecorded());
+    // The calls of any key may be recorded later, and must then be the last of their process.
+    this.#trial.clients.reconnect(this.#client);
+    return answer.outcome === 'ok' ? null : { call: 'a compare-and-set', answer };
   }
 
-  #createKey(lengths: Lengths): SideKey {
-    const key = `k${FIRST_KEY_NUMBER + this.#keyCount++}`;
+  #hasCompareAndSet(): boolean {
+    return this.#trial.workload.kinds().changes.some((f) => isCompareAndSet({ f }));
+  }
+
+  #createKey(lengths: Lengths, suffix = ''): SideKey {
+    const key = `k${FIRST_KEY_NUMBER + this.#keyCount++}${suffix}`;
     this.#findings.encoding.pinned.set(key, lengths);
     return new SideKey(this.#trial.clients, key, this.#keyCount);
   }
 
   /** Moves the client, on a new connection, to a node that takes a plain write. */
-  *findServingNode(): Coroutine<boolean> {
+  *#findServingNode(): Coroutine<boolean> {
     const { spec, system, clients, workload } = this.#trial;
     const { clock } = system.world;
     const { nodes } = clients;
@@ -243,10 +258,7 @@ class LengthProber {
     const first = Math.max(0, nodes.indexOf(client.home));
     // A store that is full may still overwrite a key.
     const [usedKey] = clients.changedKeys;
-    if (typeof usedKey === 'string') {
-      workload.useProbeKey(usedKey);
-      this.#findings.encoding.pinned.set(usedKey, {});
-    }
+    if (typeof usedKey === 'string') workload.useProbeKey(usedKey);
     for (let round = 0; round < nodes.length || clock.now() <= deadline; round++) {
       clients.reconnect(client, nodes[(first + round) % nodes.length]);
       const write = workload.drawProbe(client.number, client.count++, 'write');

@@ -1,7 +1,8 @@
 /**
  * Learns which lengths suit a user's workload. Its declarations may miss a key, and its store may calculate with the
  * values. So some of its calls run one at a time with plain data, and again with the shortest prefix and padding. Only
- * if the answers are the same does it get longer ones. These must merely succeed, and the trial judges their answers.
+ * if the answers are the same does it get longer ones, up to a length at which a change is refused. The trial judges
+ * their answers. It cannot pass if a read failed here, or a call hung.
  *
  * Each replay has a prefix of its own, and so begins with empty keys. None of the calls is recorded.
  */
@@ -10,7 +11,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { operationTraitsOf } from '../../history/declarations/built-in.ts';
 import { listWrites } from '../../history/declarations/keys-and-values.ts';
-import { storesValue } from '../../history/declarations/questions.ts';
+import { isReadOnlyOperation, storesValue } from '../../history/declarations/questions.ts';
 import type { Json } from '../../history/json.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -22,13 +23,21 @@ import { type AnsweredCall, PROBE_PAUSE_NS } from '../phases/probe.ts';
 import { SHORTEST_KEY_BYTES, type Shapes } from '../spec/shapes.ts';
 import { isPaddable } from './encoding.ts';
 import type { ShapeFindings } from './findings.ts';
-import { describeAnswer, type Limit, refuseLengths, type StoreLimits } from './limits.ts';
+import { describeAnswer, isRefusal, type Limit, ruleOutLengths, type StoreLimits } from './limits.ts';
 
 const CALLS = 120;
 const KEYS = 4;
 const TRIES = 3;
 
 const maskNumbers = (result: Json): string => JSON.stringify(result).replace(/\d+/g, '0');
+
+/** A call that went otherwise than with plain data. */
+interface Deviation extends AnsweredCall {
+  readonly plain: ClientAnswer;
+}
+
+const describeDeviation = ({ invocation, answer, plain }: Deviation): string =>
+  `${formatClientCall(invocation)} ${describeAnswer(answer)}, but with plain data it ${describeAnswer(plain)}`;
 
 export class Rehearsal {
   readonly #trial: TrialContext;
@@ -47,7 +56,7 @@ export class Rehearsal {
   /** Both lists of lengths ascend from the shortest possible. */
   *findLimits(limits: StoreLimits, keyLengths: readonly number[], valueLengths: readonly number[]): Coroutine {
     const failure = yield* this.#runPlainCalls();
-    if (failure !== null) return refuseLengths(limits, failure);
+    if (failure !== null) return ruleOutLengths(limits, failure);
     const prefixes = keyLengths.length > 0 ? keyLengths : [SHORTEST_KEY_BYTES];
     yield* this.#search(limits.keyBytes, prefixes, (keyPrefixBytes) => ({ keyPrefixBytes }));
     // Some limits are on the whole request. But the comparison must not meet a flaw that long keys have.
@@ -55,10 +64,11 @@ export class Rehearsal {
       keyPrefixBytes: bytes === valueLengths[0] ? SHORTEST_KEY_BYTES : limits.keyBytes.taken,
       valueBytes: [bytes],
     });
-    if (limits.keyBytes.taken === 0) limits.valueBytes.refusal = 'they can be tried only on keys with a prefix';
+    if (limits.keyBytes.taken === 0) limits.valueBytes.why = 'they can be tried only on keys with a prefix';
     else if (!this.#calls.some(({ invocation }) => listWrites(invocation).some(([, value]) => isPaddable(value))))
-      limits.valueBytes.refusal = 'the workload writes no whole numbers';
+      limits.valueBytes.why = 'the workload writes no whole numbers';
     else yield* this.#search(limits.valueBytes, valueLengths, withValues);
+    Object.assign(this.#findings.encoding, { shapes: {}, prefixStart: '' });
   }
 
   /** Returns why the calls are no basis for a comparison, or null. */
@@ -96,12 +106,20 @@ export class Rehearsal {
     let open = lengths;
     for (let step = 0; open.length > 0 && !this.#findings.isStuck; step++) {
       const bytes = open[[0, open.length - 1][step] ?? open.length >> 1] as number;
-      let refusal = yield* this.#replay(toShapes(bytes), step === 0);
-      if (refusal !== null && limit.taken > 0) yield* this.#awaitService();
-      if (refusal !== null) refusal = yield* this.#replay(toShapes(bytes), step === 0);
-      if (refusal === null) limit.taken = bytes;
-      else limit.refusal = `with ${bytes} bytes, ${refusal}`;
-      open = open.filter((other) => (refusal === null ? other > bytes : other < bytes));
+      const isShortest = step === 0;
+      this.#findings.isTryingText = isShortest;
+      let deviation = yield* this.#replay(toShapes(bytes), isShortest);
+      if (deviation !== null && limit.taken > 0) yield* this.#awaitService();
+      if (deviation !== null) deviation = yield* this.#replay(toShapes(bytes), isShortest);
+      this.#findings.isTryingText = false;
+      const isTaken = deviation === null || (!isShortest && isReadOnlyOperation(deviation.invocation));
+      if (deviation !== null) {
+        limit.why = `with ${bytes} bytes, ${describeDeviation(deviation)}`;
+        limit.isRefused = !isShortest && !isTaken && isRefusal(deviation.answer);
+        if (isShortest ? deviation.answer.isTimeout : !limit.isRefused) this.#findings.trouble ??= limit.why;
+      }
+      if (isTaken) limit.taken = bytes;
+      open = open.filter((other) => (isTaken ? other > bytes : other < bytes));
     }
   }
 
@@ -118,19 +136,23 @@ export class Rehearsal {
     }
   }
 
-  /** Describes the first call that went otherwise than with plain data. Null if there is none. */
-  *#replay(shapes: Shapes, comparesResults: boolean, calls = this.#calls): Coroutine<string | null> {
+  /** Null if all goes as with plain data. A failed change comes first: it may explain a failed read. */
+  *#replay(shapes: Shapes, comparesResults: boolean, calls = this.#calls): Coroutine<Deviation | null> {
     const { encoding } = this.#findings;
     encoding.shapes = shapes;
     encoding.prefixStart = `x${++this.#replays}x`;
+    let failedRead: Deviation | null = null;
     for (const { client, invocation, answer: plain } of calls) {
-      const answer = yield* this.#call(client, invocation);
+      const isRead = isReadOnlyOperation(invocation);
+      if (isRead && failedRead !== null) continue;
+      const answer = yield* this.#call(client, invocation, isRead || !comparesResults);
       const differs = comparesResults && !this.#isSameResult(invocation, plain.result, answer.result);
       if (answer.outcome === 'ok' && !differs) continue;
       this.#trial.clients.reconnect(client);
-      return `${formatClientCall(invocation)} ${describeAnswer(answer)}, but with plain data it ${describeAnswer(plain)}`;
+      if (comparesResults || !isRead) return { invocation, answer, plain };
+      failedRead = { invocation, answer, plain };
     }
-    return null;
+    return failedRead;
   }
 
   /** The numbers in a write's answer may differ, if they did so before any value was padded. */
@@ -141,10 +163,11 @@ export class Rehearsal {
     return this.#varying.has(invocation.f) && maskNumbers(shaped) === maskNumbers(plain);
   }
 
-  *#call(client: TrialClient, invocation: Invocation): Coroutine<ClientAnswer> {
+  *#call(client: TrialClient, invocation: Invocation, mayActTwice = false): Coroutine<ClientAnswer> {
     for (let tries = 1; ; tries++) {
       const { answer } = yield* this.#trial.clients.runAside(client, invocation, tries);
-      if (answer.outcome !== 'fail' || tries === TRIES) return answer;
+      const mayRetry = answer.outcome === 'fail' || (answer.outcome === 'info' && mayActTwice);
+      if (!mayRetry || tries === TRIES) return answer;
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A key that is written once, perhaps deleted, and then only read. Its operations stay out of the history unless an
- * answer looks wrong. They are then recorded with their true times, and the usual checker decides.
+ * A key that is written once, perhaps replaced or deleted, and otherwise only read. Its operations stay out of the
+ * history unless an answer looks wrong. They are then recorded with their true times, and the usual checker decides.
  */
 
 import type { Invocation, Json } from '../../history/operation.ts';
@@ -16,7 +16,7 @@ export class SideKey {
   isWritten = false;
   /** The write has definitely failed, so it may be sent again. */
   isRefused = false;
-  /** The answer of a read that no outcome of the write and the delete explains. */
+  /** An answer that no outcome of the earlier changes explains. */
   wrongResult: Json | undefined;
   readonly #value: number;
   readonly #clients: Clients;
@@ -31,10 +31,11 @@ export class SideKey {
     this.readCall = { f: 'read', key, value: null };
   }
 
-  *write(client: TrialClient): Coroutine<ClientAnswer> {
+  *write(client: TrialClient, failures = 0): Coroutine<ClientAnswer> {
     // The checker tells writes apart by their values, and a refused one with the same value proves nothing.
     this.#unrecorded = [];
-    const answer = yield* this.#change(client, { f: 'write', key: this.key, value: this.#value }, this.#value);
+    const call = { f: 'write', key: this.key, value: this.#value };
+    const answer = yield* this.#change(client, call, this.#value, failures);
     this.isWritten = answer.outcome === 'ok';
     this.isRefused = answer.outcome === 'fail';
     return answer;
@@ -45,10 +46,12 @@ export class SideKey {
     return this.#change(client, buildDelete(this.key), null);
   }
 
-  /** A compare-and-set from the written value to another. The key must not be read afterwards. */
-  *replace(client: TrialClient): Coroutine<ClientAnswer> {
-    const call = { f: 'cas', key: this.key, value: [this.#value, this.#value + 1] };
-    return (yield* this.#clients.runAside(client, call)).answer;
+  /** A compare-and-set from the written value to another. Only for a key that `isWritten`. */
+  *replace(client: TrialClient, failures: number): Coroutine<ClientAnswer> {
+    const next = this.#value + 1;
+    const answer = yield* this.#change(client, { f: 'cas', key: this.key, value: [this.#value, next] }, next, failures);
+    if (answer.outcome === 'ok' && answer.result === false) this.wrongResult = false;
+    return answer;
   }
 
   *read(client: TrialClient, failures = 0): Coroutine<ClientAnswer> {
@@ -65,11 +68,11 @@ export class SideKey {
     return this.#unrecorded.splice(0);
   }
 
-  *#change(client: TrialClient, invocation: Invocation, after: Json): Coroutine<ClientAnswer> {
-    const { call, answer } = yield* this.#clients.runAside(client, invocation);
+  *#change(client: TrialClient, invocation: Invocation, after: Json, failures = 0): Coroutine<ClientAnswer> {
+    const { call, answer } = yield* this.#clients.runAside(client, invocation, failures);
     this.#unrecorded.push(call);
-    if (answer.outcome === 'ok') this.#possible = [after];
-    if (answer.outcome === 'info') this.#possible = [...this.#possible, after];
+    if (call.outcome === 'ok') this.#possible = [after];
+    if (call.outcome === 'info') this.#possible = [...this.#possible, after];
     return answer;
   }
 }

@@ -101,8 +101,8 @@ export const specSchema = z.strictObject({
    */
   stopsEarly: z.boolean().optional(),
   /**
-   * A hunt has chosen the workload by the names of the client's methods. The preflight then also checks that they mean
-   * what the workload expects, and the trial is broken if they do not.
+   * A hunt has chosen the workload by the names of the client's methods. The preflight then also sends the workload's
+   * example.
    */
   guessedWorkload: z.boolean().optional(),
   /** The shortest and the longest time that a drawn fault lasts. Default: short and long ones. */

@@ -14,10 +14,10 @@ const WAITING_PHASES = 3;
 /** The usual limit for a stage of loading bulk keys, and how long their check may take beyond the recovery time. */
 export const BULK_LOAD_MS = 10_000;
 export const BULK_CHECK_MS = 30_000;
-/** The preflight's writes, and the trial's writes, deletes and reads. */
-const CALLS_PER_BULK_KEY = 3.5;
+/** The preflight's writes and reads, and the trial's writes, deletes and reads. */
+const CALLS_PER_BULK_KEY = 4.5;
 /** Those of the preflight's lengths, and of its spare keys. */
-const SHAPE_PREFLIGHT_CALLS = 500;
+const SHAPE_PREFLIGHT_CALLS = 800;
 
 /** About how many calls a spec's shapes add to its trial. */
 export const countShapeCalls = ({ shapes, largeValues }: CompleteSpec): number =>
@@ -77,7 +77,9 @@ export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
   const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec) + countOutageWaits(spec) * spec.recoveryMs;
   const hasShapes = (spec.shapes ?? spec.valueBytes) !== undefined;
-  const shapesMs = hasShapes ? startMs + 10 * BULK_LOAD_MS + BULK_CHECK_MS + 2 * WAITING_PHASES * spec.recoveryMs : 0;
+  const shapesMs = hasShapes
+    ? startMs + 10 * BULK_LOAD_MS + 2 * BULK_CHECK_MS + 2 * WAITING_PHASES * spec.recoveryMs
+    : 0;
   return (
     startMs + shapesMs + mainMs + (1 + countFinalFaults(spec)) * WAITING_PHASES * spec.recoveryMs + spec.check.timeMs
   );

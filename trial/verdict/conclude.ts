@@ -31,6 +31,7 @@ import { resolveOperations } from '../../workload/registry.ts';
 import type { RefusedCall } from '../../world/refused-call.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
+import { RENEWAL_UNANSWERED } from '../phases/renewals/try-renewal.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
@@ -128,6 +129,7 @@ const PRECEDENCE: readonly Rule[] = [
     applies: ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsFaultFree && [because('never-served')],
   },
   { outcome: 'broken', applies: ({ doubt }) => doubt?.code === 'healing-unproved' && [doubt] },
+  { outcome: 'broken', applies: ({ doubt }) => doubt?.code === 'client-threw' && [doubt] },
   { outcome: 'broken', applies: ({ judged }) => judged.outcome === 'broken' && [] },
   // The cluster served only after the world's own faults had stopped.
   { outcome: 'vacuous', applies: ({ drive }) => drive?.neverServed && [because('start-too-harsh')] },
@@ -145,6 +147,7 @@ const PRECEDENCE: readonly Rule[] = [
   { outcome: 'unknown', applies: whyOutageUnconfirmed },
   { outcome: 'unknown', applies: whyClientCrashed },
   { outcome: 'unknown', applies: whyCommitSuspect },
+  { outcome: 'unknown', applies: whyRenewalHung },
   { outcome: 'unknown', applies: whyClosingFailed },
   { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
   { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
@@ -233,7 +236,7 @@ function hasRunToEnd(spec: CompleteSpec, { abandoned, clientMismatch, neverServe
 
 function whyPreflightFailed({ spec, drive, unconnected = [] }: Assessment): Reasons | false {
   if (drive?.clientMismatch === undefined) return false;
-  const reasons = preflightReasons(drive.clientMismatch);
+  const reasons = preflightReasons(drive.clientMismatch, drive.isMethodForeign);
   if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
   return [...reasons, `${describeNeverConnected(unconnected)}: see the logs under "nodes" in the results folder`];
 }
@@ -252,6 +255,11 @@ function whyHistoryUnreliable(
   const spoiling = failures.find(isCause);
   if (spoiling === undefined) return false;
   return [spoiling.reason, ...(judged.outcome === 'violation' ? [because('contradiction-untrusted')] : [])];
+}
+
+/** A lock that never refuses makes its callers wait, and may make its owner wait too. */
+function whyRenewalHung({ drive, operations }: Assessment): Reasons | false {
+  return drive?.renewalObstacle === RENEWAL_UNANSWERED && !lacksRefusal(operations) && [because('renewal-unanswered')];
 }
 
 /** Such a crash may be in the store's last checkpoint, or only in an exit handler of the program that hosts it. */
@@ -369,9 +377,18 @@ function withoutFindings({ model, judging, statistics }: Verdict, outcome: Trial
   };
 }
 
-function preflightReasons({ call, node, got, expected, place, hint }: PreflightMismatch): (Reason | string)[] {
+function preflightReasons(mismatch: PreflightMismatch, isForeign = false): (Reason | string)[] {
+  const { call, node, got, expected, place, hint } = mismatch;
   return [
-    onOneLine(because('preflight-failed', { name: call.replace(/\(.*/s, ''), call, node, got: truncate(got, 200) })),
+    onOneLine(
+      because('preflight-failed', {
+        name: call.replace(/\(.*/s, ''),
+        call,
+        node,
+        got: truncate(got, 200),
+        ...(isForeign && { method: 'foreign' }),
+      }),
+    ),
     escapeToOneLine(`expected ${expected}${place === null ? '' : ` (see ${place})`}`),
     ...(hint === undefined ? [] : [hint]),
   ];

@@ -43,6 +43,12 @@ const UNDO_CALLS = {
  * then cannot serve is the store's fault only if they are known to hold the data too.
  */
 export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
+  const failed = drive.finalReads?.unreadable ?? drive.outage?.exchange;
+  if (failed && (failed.answer.isMistake || failed.answer.isTypeError)) {
+    const { invocation, answer } = failed;
+    const place = answer.place ?? 'the client';
+    return { doubt: because('client-threw', { name: invocation.f, failure: describeFailedCall(failed), place }) };
+  }
   const findings = assessOutage(spec, drive);
   const { anomaly } = findings;
   const { unhealedHook, damaged = [], servingNodeCounts = new Map<string, number>() } = drive;
@@ -87,7 +93,7 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   if (majority !== undefined) return { anomaly: buildMajorityAnomaly(spec, drive, majority, exchange) };
   // Reads are probed first, so they work. No preflight can tell how many bytes a store has room for.
   const isRefusedChange = !isReadOnlyOperation(exchange.invocation) && !exchange.answer.isTimeout;
-  if (isRefusedChange && spec.shapes !== undefined && shapesOf(spec) !== undefined)
+  if (isRefusedChange && (spec.shapes ?? drive.shaped?.limits) !== undefined && shapesOf(spec) !== undefined)
     return { doubt: because('store-may-be-full', { failure: describeFailedCall(exchange) }) };
   const summary = `no ${f} succeeded through ${joinWithAnd(nodes)} (${escapeToOneLine(exchange.answer.error ?? '')})`;
   return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, exchange) };

@@ -15,6 +15,8 @@ export interface Revision {
   readonly replacedTrial?: Verdict;
   /** The shapes of data that the preflight ruled out, and why. */
   readonly refusedShapes?: readonly string[];
+  /** The store has refused to write all of those. */
+  readonly areRefused?: boolean;
   /** The preflight of shapes had trouble that shows neither a limit nor a violation. */
   readonly preflightDoubt?: Reason | undefined;
   /** The lengths of keys and values, which the history does not show. */
@@ -45,10 +47,11 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
     if (replacedTrial.outcome === 'vacuous') return markAlsoVacuous(replacedTrial);
     return hasReason(verdict, 'also-vacuous') && { reasons: [], codedReasons: [] };
   },
-  ({ coverage }, { refusedShapes = [] }) => {
+  ({ coverage }, { refusedShapes = [], areRefused }) => {
     if (!coverage || refusedShapes.length === 0) return false;
+    const refusal = areRefused && { largeValuesRefused: true };
     const gaps = refusedShapes.map((what) => createGap('shape-refused', what));
-    return { coverage: addAllowedGaps({ ...coverage, noLargeValues: refusedShapes.join('; ') }, gaps) };
+    return { coverage: addAllowedGaps({ ...coverage, noLargeValues: refusedShapes.join('; '), ...refusal }, gaps) };
   },
   (_, { shapes }) => shapes && { shapes },
   ({ coverage }, { gotOwnHosts }) =>
@@ -76,7 +79,7 @@ export const SIMULATOR_DOUBTS = ['worlds-disagree', 'failed-after-refusal'] as c
 /** Whether a revised verdict outlasts judging its record again. The record does not show why it was revised. */
 export const keepsRevision = (revised: Verdict, judgedAgain: Verdict): boolean =>
   hasReason(revised, 'machine-overloaded', ...SIMULATOR_DOUBTS) ||
-  (hasReason(revised, 'variable-lacking', 'shapes-stopped-store', 'shape-preflight-broken') &&
+  (hasReason(revised, 'variable-lacking', 'shapes-stopped-store', 'shape-preflight-broken', 'renewal-unanswered') &&
     judgedAgain.outcome !== 'violation');
 
 export function reviseVerdict(verdict: Verdict, revision: Revision): Verdict {

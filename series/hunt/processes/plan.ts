@@ -49,6 +49,8 @@ export interface HuntPlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 's
   readonly workloads?: string[];
   /** Those that it has left out, each with the reason. */
   readonly unfitWorkloads?: ProcessPlan['leftOut'];
+  /** What earlier nightly runs have tested. These workloads did fit the client, so none of them is left out. */
+  readonly testedEarlier?: readonly string[] | undefined;
 }
 
 export const OPT_IN_FAULT_REASON = 'this kind of system gets it only if --faults names it';
@@ -120,12 +122,13 @@ function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>
 }
 
 /**
- * Finds the workloads that the client supports, if necessary by trying each briefly. Adds those that fail to `leftOut`.
+ * Finds the workloads that the client supports, if necessary by trying each briefly. Adds those whose methods are
+ * foreign to `leftOut`. Any other failure counts against the hunt.
  */
 async function discoverWorkloads(
   baseSpec: CompleteSpec,
   runner: Runner,
-  { tally, signal }: HuntPlanOptions,
+  { tally, signal, testedEarlier = [] }: HuntPlanOptions,
   leftOut: Record<string, string>,
 ): Promise<string[]> {
   const { operations } = systemOf(baseSpec);
@@ -148,7 +151,8 @@ async function discoverWorkloads(
     const first = await runPlanningTrial(workload, false);
     if (first === null || classifyResult(first) !== 'unfit') return;
     // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
-    const second = isRegister(workload) ? null : await runPlanningTrial(workload, false);
+    const mustFit = isRegister(workload) || testedEarlier.includes(workload);
+    const second = mustFit ? null : await runPlanningTrial(workload, false);
     if (second !== null && classifyResult(second) === 'unfit') unfit.set(workload, first);
     else tally.addSpoiled(first);
   }

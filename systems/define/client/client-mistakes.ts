@@ -7,6 +7,7 @@ import { readFileSync } from 'node:fs';
 import { formatFileName } from '../../../runtime/stack.ts';
 import { listFileAndImports } from '../../../runtime/user-code/user-file.ts';
 import { isResponse, WrongResultError } from '../../../runtime/user-code/user-results.ts';
+import type { ClientAnswer } from '../../running-system.ts';
 
 /** How long stray errors are still ignored after the nodes have stopped, since unawaited requests fail then. */
 const STRAY_ERROR_GRACE_MS = 1000;
@@ -28,6 +29,12 @@ export function isUserCodeBug(error: unknown): boolean {
   if (error instanceof ReferenceError || error instanceof UnawaitedError || error instanceof WrongResultError)
     return true;
   return error instanceof TypeError && /is not a (function|constructor)|Failed to parse URL/.test(error.message);
+}
+
+/** What an error says about the client's own code. `fetch` reports a network error as a TypeError with a cause. */
+export function classifyClientError(error: unknown): Pick<ClientAnswer, 'isMistake' | 'isTypeError'> {
+  if (isUserCodeBug(error)) return { isMistake: true };
+  return error instanceof TypeError && !('cause' in error) ? { isTypeError: true } : {};
 }
 
 /** Statuses that a client may rightly take for an answer: no such key, already there, or another value. */

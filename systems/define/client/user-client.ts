@@ -17,7 +17,7 @@ import {
   outcomeOfError,
   toStrictJson,
 } from './call-outcome.ts';
-import { callWatchingFetch, isUserCodeBug } from './client-mistakes.ts';
+import { callWatchingFetch, classifyClientError } from './client-mistakes.ts';
 import { isHttpUrl } from './node-addresses.ts';
 import type { TextValues } from './text-values.ts';
 
@@ -119,7 +119,7 @@ export class UserConnection implements Connection {
           error: messageOf(error),
           noClient: 'threw',
           place,
-          isMistake: isUserCodeBug(error),
+          ...classifyClientError(error),
         });
       }
       if (this.#settings.isJoining?.(this.#node))
@@ -139,7 +139,7 @@ export class UserConnection implements Connection {
         const result = texts?.decodeResult(operation, outcome.result, body) ?? outcome.result;
         if (outcome.outcome !== 'info') return complete({ ...outcome, result });
         const place = findErrorLocation(thrown, folder) ?? undefined;
-        complete({ ...outcome, place, ...(isUserCodeBug(thrown) && { isMistake: true }) });
+        complete({ ...outcome, place, ...classifyClientError(thrown) });
       });
     });
   }

@@ -27,12 +27,18 @@ it('a holder keeps its lease for many hold times, although its turns would come 
 
 it.each([
   ['refuses', 'was not granted'],
-  ['hangs', 'was not granted'],
   ['only-confirms', 'did not extend'],
 ])('a store that %s at a second acquire passes, with that gap', async (again, gap) => {
   const { verdict } = await simulateTrial(specWith(again));
   expect(verdict.outcome).toBe('pass');
   expect(verdict.coverage?.allowedGaps?.join()).toContain(gap);
+});
+
+it.each([
+  ['hangs', 'unknown'],
+  ['lowers-token', 'violation'],
+])('a store that %s at a second acquire is %s', async (again, outcome) => {
+  expect((await simulateTrial(specWith(again))).verdict.outcome).toBe(outcome);
 });
 
 it('a client whose renewal returns no token is not asked to renew', async () => {

@@ -90,16 +90,16 @@ it('a node that served watches in the preflight must serve the final ones', asyn
   expect(anomalies).toMatchObject([{ shape: 'unreadable', facts: { nodes: ['n2'] } }]);
 });
 
+it.each(['starts-early', 'keeps-buffer', 'with-end', 'any-key', 'other-revision'])(
+  'a wrong answer in the documented form is a violation: %s',
+  async (habit) => expect((await runFeed(habit)).outcome).toBe('violation'),
+);
+
 it.each([
   ['silent', /to arrive/],
   ['redis', /a list of \[revision, key/],
   ['objects', /a list of \[revision, key/],
   ['texts', /as it was written/],
-  ['starts-early', /only events after revision/],
-  ['keeps-buffer', /only events after revision/],
-  ['with-end', /without its end/],
-  ['any-key', /only keys of the range/],
-  ['other-revision', /which the write returned/],
 ])("a client's mistake is broken in the preflight: %s", async (habit, expected) => {
   const { outcome, misunderstanding } = await runFeed(habit);
   expect({ outcome, expected: misunderstanding?.expected }).toEqual({

@@ -5,7 +5,15 @@ import { defineNode } from 'ordeal';
 export default defineNode({
   name: 'copying',
   nodes: 1,
-  options: { keysCutAt: 1e6, valuesCutAt: 1e6, valueMax: 1e6, keepsHighest: false, returnsPrevious: false },
+  options: {
+    keysCutAt: 1e6,
+    valuesCutAt: 1e6,
+    valueMax: 1e6,
+    readableMax: 1e6,
+    answeredMax: 1e6,
+    keepsHighest: false,
+    returnsPrevious: false,
+  },
   operations: ['store', 'copy', 'fetch'],
   start({ options }) {
     const rows = new Map();
@@ -13,6 +21,8 @@ export default defineNode({
     return {
       request({ f, key, value }, reply) {
         const held = rows.get(slotOf(key)) ?? null;
+        if (f === 'fetch' && held?.length > options.readableMax) return reply.notDone('bad record');
+        if (value?.length > options.answeredMax) return;
         if (f === 'fetch') return reply.ok({ key, held });
         if (value.length > options.valueMax) return reply.notDone('too long');
         if (f === 'copy') rows.set(slotOf(value.to), held);

@@ -9,7 +9,9 @@ export default defineNode({
   nodes: 3,
   holdMs: 400,
   // What a second acquire by the owner does.
-  options: { again: ['extends', 'refuses', 'hangs', 'only-confirms', 'omits-token', 'extends-five-times'] },
+  options: {
+    again: ['extends', 'refuses', 'hangs', 'only-confirms', 'omits-token', 'lowers-token', 'extends-five-times'],
+  },
   operations: ['acquire'],
   start(host) {
     const { again } = host.options;
@@ -28,6 +30,7 @@ export default defineNode({
         if (again === 'hangs') return;
         const renewalsMax = { 'only-confirms': 0, 'extends-five-times': 5 }[again] ?? Infinity;
         if (lease.renewals++ < renewalsMax) lease.until = until;
+        if (again === 'lowers-token') return reply.ok(lease.token - 1);
         reply.ok(again === 'omits-token' || lease.token);
       },
     };

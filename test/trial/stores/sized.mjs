@@ -18,6 +18,10 @@ export default defineNode({
       'hides-row',
       'hides-value',
       'hangs',
+      'hides-long-values',
+      'dies',
+      'refuses-all-writes',
+      'ignores-long-values',
     ],
     at: 0,
     // Ways in which a correct store is awkward.
@@ -53,6 +57,8 @@ export default defineNode({
     }
     function change(key, value, reply) {
       if (flaw === 'hangs' && rows.size >= at) return;
+      if (flaw === 'ignores-long-values' && value?.length >= at) return;
+      if (flaw === 'refuses-all-writes' && rows.size >= at) return reply.notDone('read-only');
       if (value?.length > valueMax) return reply.notDone('value too long');
       if (quirk === 'only-numbers' && typeof value === 'string') return reply.notDone('not a number');
       if (rows.size >= room && !rows.has(slotOf(key))) return reply.notDone('full');
@@ -71,9 +77,11 @@ export default defineNode({
     }
     function execute({ f, key, value }, reply) {
       if (key.length > keyMax) return reply.notDone('key too long');
+      if (flaw === 'dies' && rows.size >= at) return reply.notDone('index out of range');
       if (f !== 'read') return change(key, f === 'write' ? value : null, reply);
       if (flaw === 'hides-row' && hasRestarted && [...rows.keys()][at] === key) return reply.notDone('bad page');
       if (flaw === 'hides-value' && rows.get(key)?.length === at) return reply.notDone('bad record');
+      if (flaw === 'hides-long-values' && rows.get(key)?.length >= at) return reply.notDone('bad record');
       reply.ok(rows.get(slotOf(key)) ?? null);
     }
     return {

@@ -1,7 +1,7 @@
 /**
  * Finds out in the preflight whether a second `acquire` by the same owner renews a lease. A client need not offer that.
- * It may refuse, wait, or even grant the lease again without extending it, and none of these must look like a
- * violation. So the renewals of this test are recorded with an unknown outcome.
+ * It may refuse, wait as it does for any held key, or confirm the lease without extending it, and none of these must
+ * look like a violation. So these renewals are recorded with an unknown outcome, unless their token is wrong.
  *
  * A lease may last longer than its stated hold time. The test therefore compares two: the renewed lease must outlast
  * one that was granted after it.
@@ -16,10 +16,13 @@ import { holdMsOf } from '../../spec/hold-time.ts';
 import { serviceWaitsMs } from '../../spec/time-limit.ts';
 import { trialTraits } from '../../spec/traits.ts';
 import type { TrialClient, TrialContext } from '../clients.ts';
-import { awaitCallback, type Coroutine, sleep } from '../coroutine.ts';
+import { type Coroutine, sleep } from '../coroutine.ts';
 
 /** Why leases are not renewed, or null if they are. */
 export type RenewalObstacle = string | null;
+
+/** Only a lock that makes all its callers wait may pass with this. */
+export const RENEWAL_UNANSWERED = 'a second acquire by the same owner was not answered';
 
 /** Two clients do nothing but renew and compete, and the workload needs two more. */
 const CLIENTS_MIN = 4;
@@ -97,14 +100,15 @@ function* renew(
   call: Invocation,
   grant: ClientAnswer,
 ): Coroutine<RenewalObstacle> {
-  const answer = yield* awaitCallback<ClientAnswer>((done) =>
-    clients.runOperation(client, call, clients.faultFreeTimeoutNs(), done, markGrantAsIndeterminate),
+  const hasOlderToken = ({ result }: ClientAnswer): boolean =>
+    isToken(grant.result) && isToken(result) && Number.parseFloat(`${result}`) < Number.parseFloat(`${grant.result}`);
+  const answer = yield* clients.runFaultFree(client, call, 0, (given) =>
+    hasOlderToken(given) ? given : markGrantAsIndeterminate(given),
   );
+  if (answer.isTimeout) return RENEWAL_UNANSWERED;
   if (!isGranted(answer)) return 'a second acquire by the same owner was not granted';
-  const keepsToken = isToken(grant.result)
-    ? isToken(answer.result) && Number.parseFloat(`${answer.result}`) >= Number.parseFloat(`${grant.result}`)
-    : answer.result === true;
-  return keepsToken ? null : 'a second acquire by the same owner did not return its token';
+  const keepsForm = isToken(grant.result) ? isToken(answer.result) : answer.result === true;
+  return keepsForm ? null : 'a second acquire by the same owner did not return its token';
 }
 
 const markGrantAsIndeterminate = (answer: ClientAnswer): ClientAnswer =>
