@@ -137,6 +137,7 @@ function* fillStore(shaped: ShapeFindings, bulk: BulkKeys, shapes: Shapes, limit
 interface FailedTry {
   readonly call: string;
   readonly answer: ClientAnswer;
+  readonly isOutOfStep?: boolean;
 }
 
 class LengthProber {
@@ -176,7 +177,7 @@ class LengthProber {
       limit.taken = failed === null ? bytes : (steps.slice(0, step).findLast((shorter) => shorter < bytes) ?? 0);
       if (failed === null) continue;
       limit.why = `with ${bytes} bytes, ${failed.call} ${describeAnswer(failed.answer)}`;
-      limit.isRefused = isRefusal(failed.answer);
+      limit.isRefused = !failed.isOutOfStep && isRefusal(failed.answer);
       if (!limit.isRefused) this.#findings.trouble ??= limit.why;
       return;
     }
@@ -227,13 +228,17 @@ class LengthProber {
     const written = yield* key.write(this.#client, failures);
     if (written.outcome !== 'ok') return { call: 'a write', answer: written };
     this.#bulk.include(key);
-    // A client may leave part of a long answer unread, and take it for the next one.
-    const reads = [yield* key.read(this.#client), yield* key.read(this.#client)];
-    this.#hasFailedRead ||= reads.every(({ outcome }) => outcome !== 'ok');
-    const answer = this.#hasCompareAndSet() ? yield* key.replace(this.#client, failures) : written;
+    const first = yield* key.read(this.#client);
+    const second = yield* key.read(this.#client);
+    this.#hasFailedRead ||= first.outcome !== 'ok' && second.outcome !== 'ok';
+    // A client may leave part of a long answer unread, and take it for the next one. In a trial, it would then
+    // acknowledge writes that the store never got.
+    const isOutOfStep = first.outcome === 'ok' && second.outcome === 'info' && !second.isTimeout;
+    const answer = this.#hasCompareAndSet() && !isOutOfStep ? yield* key.replace(this.#client, failures) : written;
     if (key.wrongResult !== undefined) this.#trial.clients.recordLate(key.takeUnrecorded());
     // The calls of any key may be recorded later, and must then be the last of their process.
     this.#trial.clients.reconnect(this.#client);
+    if (isOutOfStep) return { call: 'a second read on the same connection', answer: second, isOutOfStep };
     return answer.outcome === 'ok' ? null : { call: 'a compare-and-set', answer };
   }
 
