@@ -29,17 +29,7 @@ describe.each([
   ['a long pause', { timeMs: 7000, schedule: [fault('pause', ONE, 6000)] }],
   ['a long partition', { timeMs: 7000, schedule: [fault('partition', { shape: 'one', mode: 'drop' }, 6000)] }],
   ['a brief wait for a failover', { schedule: [fault('kill', ONE, 600, { until: 'failover' })] }],
-  [
-    'a round',
-    {
-      schedule: [
-        fault('kill', ONE, 700, { round: { number: 1 } }),
-        fault('pause', ONE, 10, { at: 800 * MS, round: { number: 1, hits: 'same', waitAfterBeginNs: 100 * MS } }),
-      ].map((step, index) =>
-        index === 0 ? { ...step, kind: 'partition', asked: { order, shape: 'one', mode: 'drop' } } : step,
-      ),
-    },
-  ],
+  ['a round', { schedule: [fault('kill', ONE, 10, { round: { number: 1, waitAfterBeginNs: 600 * MS } })] }],
 ])('a majority must serve during %s', (_, fields) => {
   it.each([
     ['none', 'pass'],
