@@ -41,7 +41,7 @@ export interface NemesisObserver {
   aim?(index: number): ScheduledFault | undefined;
   /** How many changes the system has acknowledged. */
   countWrites?(): number;
-  /** Whether the store fails to serve although it must. A wait for service or for a failover then outlasts its limit. */
+  /** Whether the store fails to serve although it must. Waits for service or a failover then go on. */
   isInOutage?(): boolean;
 }
 

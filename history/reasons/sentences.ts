@@ -215,6 +215,8 @@ export const SENTENCES = {
   'outage-unconfirmed': ({ seconds }: NumberFields<'seconds'>) =>
     `the clients' calls failed for over ${seconds} s while the store had to serve, but probes with a longer timeout and a new key ` +
     'then succeeded. If the store may be that slow, raise --recovery-time',
+  'change-never-served': ({ name }: StringFields<'name'>) =>
+    `before any fault, no ${name} succeeded within the recovery time`,
   'majority-unproved': ({ failure }: StringFields<'failure'>) =>
     `${failure}. They should have been a healthy majority, but a hook of the running cluster may have hit them too: try it by hand`,
   'commit-suspect': ({ clue }: StringFields<'clue'>) =>

@@ -70,8 +70,10 @@ const ROWS: Record<string, Row[]> = {
     ['a missing login', { store: 'needs-login' }, /HTTP 401/],
     ['a missing login, without a preflight', { store: 'needs-login' }, /HTTP 401/, { clientsAfterMs: 0, schedule: [] }],
   ],
-  vacuous: [
+  unknown: [
     ['a node that cannot be read for convergence', { store: 'n3-refuses-reads', client: 'keyless' }, /final read of every node.*n3/, gossip],
+  ],
+  vacuous: [
     ['operations that succeed only outside the faults', {}, /succeeded/, { schedule: killAll.map((kill) => ({ ...kill, at: 0 })), timeMs: 900, ratePerSecond: 10 }],
   ],
   pass: [

@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
+import { textsOf } from '../../history/gaps/gap.ts';
 import { listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
@@ -14,14 +15,14 @@ const simulate = (flaw: string, more: object = {}) => simulateTrial(ownSpec({ ..
 
 async function gapsOf(flaw: string, more?: object): Promise<string> {
   const { outcome, coverage, model } = (await simulate(flaw, more)).verdict;
-  return `${outcome}: ${coverage && listCoverageGaps(coverage, 3, model).join('; ')}`;
+  return `${outcome}: ${coverage && textsOf(listCoverageGaps(coverage, 3, model)).join('; ')}`;
 }
 
 async function readsOfCutOffNode(more: object): Promise<number> {
   const { recording, drive } = await simulate('cut-off', {
     timeMs: 3000,
     operationTimeoutMs: 500,
-    recoveryMs: 100,
+    recoveryMs: 3000,
     ...more,
   });
   const main = recording.operations.slice(0, drive?.performed.length);
@@ -48,12 +49,12 @@ it('every node keeps a client that writes', async () => {
 });
 
 it('a sound trial has no gaps of nodes, writes or rate', async () => {
-  expect(await gapsOf('none')).toMatch(/^pass: no node reported a leader/);
+  expect(await gapsOf('none')).toMatch(/^pass: no failover was seen/);
 });
 
 it('the gaps name the nodes that never answered, and the rate that was reached', async () => {
   expect(await gapsOf('deaf', { clients: 12, ratePerSecond: 3000 })).toMatch(
-    /^pass: n2 and n3 never answered a client.*; only [\d,]+ of the 6,000 operations that the rate asked for/,
+    /^pass: no client was served through n2 and n3 .*; the load was light, with [\d,]+ of 6,000 planned/,
   );
 });
 
@@ -72,8 +73,8 @@ it('nodes that never replicate keep a weak promise, and the gaps say so', async 
 it('most operations failing is a gap', () => {
   const coverage = { leaderChanges: 1, restarts: 1, okDuringFaults: 1, keysRead: 1, unsyncedDropped: true };
   const load = { asked: 0, ran: 264, ok: 59 };
-  expect(listCoverageGaps({ ...coverage, peersConnected: true, load }, 3, 'set')).toEqual([
-    'only 59 of 264 operations succeeded, not counting the first and final checks',
+  expect(listCoverageGaps({ ...coverage, peersConnected: true, load }, 3, 'set')).toMatchObject([
+    { text: 'the load was light, with 59 of 264 planned operations done' },
   ]);
 });
 

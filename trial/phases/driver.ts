@@ -37,7 +37,8 @@ import { type FinalReads, foundEverything, runFinalReads } from './final-reads.t
 import { runFinalWatches } from './final-watches.ts';
 import { MainPhase } from './main-phase.ts';
 import { type Outage, OutageClock } from './outages/outage-clock.ts';
-import { buildPreflightMismatch, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
+import { buildPreflightMismatch, type PreflightResult, runPreflight } from './preflight.ts';
+import type { ServingNodeCounts } from './probe.ts';
 import {
   awaitLateReplies,
   awaitOtherRoles,
@@ -84,6 +85,8 @@ export interface DriveResult {
   readonly isMethodForeign?: boolean;
   /** How many nodes served each kind of operation in the preflight. */
   readonly servingNodeCounts?: ServingNodeCounts;
+  /** A kind of change, if the preflight has waited in vain for any to succeed. */
+  readonly unservedChange?: string | undefined;
   /** Why the preflight turned deletes off. */
   readonly unusableDelete?: PreflightMismatch;
   readonly renewalObstacle?: RenewalObstacle | undefined;

@@ -16,8 +16,7 @@ import { systemOf } from '../spec/definitions.ts';
 import { buildJudgeOptions, checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
-import type { ServingNodeCounts } from './preflight.ts';
-import { type AnsweredCall, PROBE_PAUSE_NS } from './probe.ts';
+import { type AnsweredCall, PROBE_PAUSE_NS, type ServingNodeCounts } from './probe.ts';
 import { isPastEnd, mayHoldChange } from './read-demands.ts';
 import { canRepeatFinalReads, countRequiredNodes, readThroughEachNode, type UnreadableData } from './replica-reads.ts';
 

@@ -21,8 +21,7 @@ import { buildJudgeOptions } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
 import type { FinalReads } from './final-reads.ts';
-import type { ServingNodeCounts } from './preflight.ts';
-import { type AnsweredCall, PROBE_PAUSE_NS, runProbe } from './probe.ts';
+import { type AnsweredCall, PROBE_PAUSE_NS, runProbe, type ServingNodeCounts } from './probe.ts';
 import { countRequiredNodes } from './replica-reads.ts';
 
 const PAUSE_NS = { first: 10 * MS, max: 1000 * MS };
@@ -98,7 +97,7 @@ export function* writeThroughAnyNode(
   }
 }
 
-/** Counts the nodes whose watchers get an event. An empty answer proves nothing, since the stream may yet be refused. */
+/** Counts the nodes whose watchers get an event. An empty answer proves nothing: the stream may yet be refused. */
 export function* countWatchingNodes(trial: TrialContext): Coroutine<number> {
   const { system, workload, clients } = trial;
   const { clock } = system.world;

@@ -26,22 +26,24 @@ import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, sleep } from './coroutine.ts';
 import { countWatchingNodes } from './final-watches.ts';
 import { PreflightRetries } from './preflight-retries.ts';
-import { type AnsweredCall, findServingNodes, type ProbeSurvey, probeNodes, runProbe } from './probe.ts';
+import {
+  type AnsweredCall,
+  findServingNodes,
+  type ProbeSurvey,
+  probeNodes,
+  runProbe,
+  type ServingNodeCounts,
+} from './probe.ts';
 import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
 import { findObstacleInSpec, type RenewalObstacle, tryRenewal } from './renewals/try-renewal.ts';
 import { isRefusedDelete, tryDelete } from './try-delete.ts';
 import { tryExample } from './try-example.ts';
 import { tryWatch } from './try-watch.ts';
 
-/**
- * How many nodes serve each kind of operation. It holds numbers and not names, because the leader may be another node
- * after the faults.
- */
-export type ServingNodeCounts = ReadonlyMap<string, number>;
-
 export type PreflightResult =
   | {
       readonly servingNodeCounts: ServingNodeCounts;
+      readonly unservedChange?: string | undefined;
       readonly unusableDelete?: PreflightMismatch;
       readonly renewalObstacle?: RenewalObstacle | undefined;
     }
@@ -68,7 +70,7 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   const retries = new PreflightRetries(trial, onError);
   const initialMembers = trial.clients.nodes;
   const isTrusted = systemOf(trial.spec).hasTrustedClient === true || hasProvenClient(trial);
-  if (isTrusted) yield* awaitFirstChange(trial, initialMembers, retries);
+  const unservedChange = isTrusted ? yield* awaitFirstChange(trial, initialMembers, retries) : undefined;
   const failure = isTrusted ? null : yield* tryOperations(trial, initialMembers, retries);
   if (failure !== null) return failure;
   const wrongWatch = trial.workload.traits.followsFeed ? yield* tryWatch(trial) : null;
@@ -87,6 +89,7 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   for (const client of trial.clients.all) trial.clients.moveTo(client);
   return {
     servingNodeCounts,
+    unservedChange,
     renewalObstacle,
     ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }),
   };
@@ -99,10 +102,12 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
 const hasProvenClient = ({ spec, clients }: TrialContext): boolean =>
   spec.shapes !== undefined && Object.keys(clients.shaped?.encoding.shapes ?? {}).length > 0;
 
-/**
- * The nodes may have to elect a leader first. If they never take a change, the trial goes on, and is vacuous at best.
- */
-function* awaitFirstChange(trial: TrialContext, nodes: readonly NodeId[], retries: PreflightRetries): Coroutine {
+/** The nodes may have to elect a leader first. If they never take a change, this returns its kind. */
+function* awaitFirstChange(
+  trial: TrialContext,
+  nodes: readonly NodeId[],
+  retries: PreflightRetries,
+): Coroutine<string | undefined> {
   const { spec, system, workload } = trial;
   const { clock } = system.world;
   const kinds = workload.unconditionalKinds().filter((kind) => workload.kinds().changes.includes(kind));
@@ -111,10 +116,11 @@ function* awaitFirstChange(trial: TrialContext, nodes: readonly NodeId[], retrie
     const survey: ProbeSurvey = new Map();
     workload.useNewProbeKey();
     yield* probeNodes(trial, nodes, kinds, survey, round);
-    if (kinds.some((kind) => findServingNodes(survey, kind).length > 0)) return;
+    if (kinds.some((kind) => findServingNodes(survey, kind).length > 0)) return undefined;
     const [failed] = survey.get(kinds[0] ?? '')?.values() ?? [];
     yield* retries.pause(round, deadline, failed ? buildPreflightMismatch(trial, failed) : null);
   }
+  return kinds[0];
 }
 
 /** Goes from node to node, one operation at a time, until everything has worked once. */

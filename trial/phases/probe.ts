@@ -22,6 +22,12 @@ export interface AnsweredCall {
   readonly answer: ClientAnswer;
 }
 
+/**
+ * How many nodes serve each kind of operation. It holds numbers and not names, because the leader may be another node
+ * after the faults.
+ */
+export type ServingNodeCounts = ReadonlyMap<string, number>;
+
 /** For each kind of operation, the latest exchange through each node. */
 export type ProbeSurvey = Map<string, Map<NodeId, AnsweredCall>>;
 

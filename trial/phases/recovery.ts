@@ -12,8 +12,14 @@ import type { TrialClient, TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
 import type { Majority } from './outages/majority.ts';
 import type { Outage } from './outages/outage-clock.ts';
-import type { ServingNodeCounts } from './preflight.ts';
-import { type AnsweredCall, findServingNodes, PROBE_PAUSE_NS, type ProbeSurvey, probeNodes } from './probe.ts';
+import {
+  type AnsweredCall,
+  findServingNodes,
+  PROBE_PAUSE_NS,
+  type ProbeSurvey,
+  probeNodes,
+  type ServingNodeCounts,
+} from './probe.ts';
 
 /** The nodes that did not serve again within the recovery time. */
 export interface RecoveryOutage {

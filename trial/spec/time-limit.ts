@@ -60,22 +60,22 @@ export function forcedWaitsMs(spec: CompleteSpec): number {
   return Math.ceil(Math.min(serviceWaitsMs(spec), faultsNs / MS) + CRASH_POINT_SHARE * crashPointWaitsMs(spec));
 }
 
-/** The waits that an outage can prolong to the recovery time. During a fault, only a promise of a majority does that. */
-function countOutageWaits(spec: CompleteSpec): number {
+/** An outage can prolong a wait to the recovery time. During a fault, that takes the promise of a majority. */
+function outageWaitsMs(spec: CompleteSpec): number {
   const hasPromise = systemOf(spec).guarantees?.majorityServes;
-  return spec.schedule.flatMap(({ awaitServiceNs = Infinity, until, round }) =>
-    [
-      awaitServiceNs < spec.recoveryMs * MS,
-      round?.waitAfterHealNs !== undefined,
-      hasPromise && (until ?? round?.waitAfterBeginNs) !== undefined,
-    ].filter(Boolean),
-  ).length;
+  return spec.schedule
+    .flatMap(({ awaitServiceNs, until, round }) => [
+      awaitServiceNs,
+      round?.waitAfterHealNs,
+      ...(hasPromise ? [round?.waitAfterBeginNs, until && 0] : []),
+    ])
+    .reduce<number>((sum, limitNs = Infinity) => sum + Math.max(0, spec.recoveryMs - Math.ceil(limitNs / MS)), 0);
 }
 
 /** How long a trial's phases may take together on a slow but working system. */
 export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
-  const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec) + countOutageWaits(spec) * spec.recoveryMs;
+  const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec) + outageWaitsMs(spec);
   const hasShapes = (spec.shapes ?? spec.valueBytes) !== undefined;
   const shapesMs = hasShapes
     ? startMs + 10 * BULK_LOAD_MS + 2 * BULK_CHECK_MS + 2 * WAITING_PHASES * spec.recoveryMs

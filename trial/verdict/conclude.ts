@@ -144,6 +144,7 @@ const PRECEDENCE: readonly Rule[] = [
   },
   // A store may refuse damaged files. Any other failure to serve is not lawful, even if the store may not be to blame.
   { outcome: 'unknown', applies: ({ doubt }) => doubt && doubt.code !== 'damage-stopped-service' && [doubt] },
+  { outcome: 'unknown', applies: whyNeverServed },
   { outcome: 'unknown', applies: whyOutageUnconfirmed },
   { outcome: 'unknown', applies: whyClientCrashed },
   { outcome: 'unknown', applies: whyCommitSuspect },
@@ -266,6 +267,12 @@ function whyRenewalHung({ drive, operations }: Assessment): Reasons | false {
 function whyClosingFailed({ faults }: Assessment): Reasons | undefined {
   const crash = faults.flatMap(({ evidence }) => evidence.closings ?? []).find(({ hasCrashed }) => hasCrashed);
   return crash && [because('crashed-while-closing', { node: String(crash.node), how: String(crash.note) })];
+}
+
+/** If the client is trusted, the trial goes on after a preflight in which the store took no change. */
+function whyNeverServed({ drive, gaps }: Assessment): Reasons | undefined {
+  const { unservedChange: name } = drive ?? {};
+  return name === undefined ? undefined : [because('change-never-served', { name }), ...gaps.vacuous];
 }
 
 /** A workload's own rules, or a lock that is never released, may make a store refuse every call on the keys in use. */

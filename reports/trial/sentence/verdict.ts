@@ -147,6 +147,19 @@ function describePass({ verdict, faults }: TrialData): string {
   return `no inconsistency found in ${pluralize(operations, 'operation')}${keysPhrase}${faultsPhrase}.`;
 }
 
+/** The trial ran to its end, and had trouble for which the store may not be to blame. */
+const TROUBLE_CODES = [
+  'change-never-served',
+  'change-unfinished',
+  'client-exited',
+  'commit-suspect',
+  'crashed-while-closing',
+  'majority-unproved',
+  'outage-unconfirmed',
+  'recovery-refused',
+  'renewal-unanswered',
+] as const;
+
 function describeUnknown(data: TrialData): string {
   const { verdict } = data;
   // A failure in the simulator was withdrawn after a cross-check on real processes.
@@ -154,6 +167,8 @@ function describeUnknown(data: TrialData): string {
   const undecided = verdict.keys.filter((key) => key.valid === 'unknown');
   const [first] = undecided;
   if (first === undefined) {
+    if (verdict.valid === true && hasReason(verdict, ...TROUBLE_CODES))
+      return `no answer was wrong, but ${joinReasons(verdict.reasons, '', WITH_ADVICE_CHARS_MAX)}`;
     const reasons = joinReasons(verdict.reasons, 'no reason was recorded');
     return verdict.valid === true
       ? `no inconsistency up to the point where the trial ended: ${reasons}`

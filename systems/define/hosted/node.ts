@@ -44,8 +44,8 @@ export interface NodeDefinition<O extends OptionDefaults = OptionDefaults, State
    */
   readonly raft?: boolean;
   /**
-   * True if a healthy majority must serve within the recovery time while the other nodes are down or cut off. Default: true
-   * with `raft: true`.
+   * True if a healthy majority must serve within the recovery time while the other nodes are down or cut off.
+   * Default: true with `raft: true`.
    */
   readonly majorityServes?: boolean;
   /**

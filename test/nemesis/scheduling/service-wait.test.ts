@@ -42,6 +42,6 @@ it('an optional fault is left out when the time is up', async () => {
 it('time limits and estimates allow for the waits', () => {
   const plain = specOf({}, 'processes');
   const waiting = specOf({ awaitServiceNs: 10e9 }, 'processes');
-  expect(longestTrialMs(waiting) - longestTrialMs(plain)).toBe(30_000);
+  expect(longestTrialMs(waiting) - longestTrialMs(plain)).toBe(3 * waiting.recoveryMs);
   expect(estimateTrialMs(waiting) - estimateTrialMs(plain)).toSatisfy((ms: number) => ms > 0 && ms < 30_000);
 });

@@ -75,7 +75,7 @@ describe('a night with mixed outcomes', () => {
     const summary = renderSummary(buildNightlyPage(buildNightlyRun(9, [...mixed.items, broken, broken]), []));
     expect(summary).toContain('| canary | 1 | 1 | · | · | · | · | · |\n| trial | 8 | 1 | 2 | 3 | 1 | · | 1 |');
     expect(summary).toContain('| bug (shard 2) | caught |');
-    expect(summary).toContain('**Not tested:** ` trial/skipped (not run)');
+    expect(summary).toContain('**Not tested:** ` Left out: trial/skipped (not run)');
   });
 
   it('lists the worst trials first in the index, and marks only new failures', () => {

@@ -156,9 +156,12 @@ const REFUSED = {
   reasons: [because('program-unfit', { node: 'n1', name: 'x', how: 'x' })],
 } as const;
 
+const PAUSED = { tested: ['register', 'pause'] };
+
 it.each([
-  { name: 'a fifth of the seeds', onProcesses: 2 },
-  { name: 'half, if a named fault has had no effect', requested: ['kill'], onProcesses: 5 },
+  { name: 'a fifth of the seeds', inSimulator: PAUSED, onProcesses: 2 },
+  { name: 'half, if no fault has had an effect', onProcesses: 5 },
+  { name: 'half, if a named fault has had no effect', requested: ['kill'], inSimulator: PAUSED, onProcesses: 5 },
   { name: 'all, if the simulator refuses a seed', inSimulator: REFUSED, onProcesses: 10 },
 ])('servers get full speed first on processes, and $name', async ({ requested, inSimulator, onProcesses }) => {
   const shared = { target: { system: 'etcd' }, bugs: [], plan: { ...plan, faults: ['kill'], timeMs: null } };
@@ -171,7 +174,9 @@ it.each([
     seedsPerJob: 1,
     capacity: () => 1,
     async run({ from }) {
-      return [{ ...trialOf(from, part, 'pass'), ...(part === parts.main ? inSimulator : { tested: ['kill'] }) }];
+      return [
+        { ...trialOf(from, part, 'pass'), ...(part === parts.main ? inSimulator : { tested: ['register', 'kill'] }) },
+      ];
     },
   });
   await runHunt(parts, { from: 1, seedsMax: 10, tally, createExecutor });

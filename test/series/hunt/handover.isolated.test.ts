@@ -26,7 +26,7 @@ async function huntWithSecondSeed(runSecond: SeedExecutor['run']) {
     async run(batch, signals) {
       if (batch.from === 2 && world === 'simulator') return runSecond(batch, signals);
       await new Promise((resolve) => setTimeout(resolve, 30_000));
-      return [buildSummary('pass', { seed: batch.from, world })];
+      return [buildSummary('pass', { seed: batch.from, world, tested: ['register', 'kill'] })];
     },
   });
   const hunt = runHunt(parts, { from: 1, seedsMax: null, budgetMs: BUDGET_MS, tally, createExecutor });

@@ -176,9 +176,9 @@ it('a night says since when a node is silent', () => {
     buildNightlyRun(1, [buildItem({ gaps: [] })]),
     buildNightlyRun(2, silent),
   ]);
-  expect(gaps).toEqual([
-    expect.stringContaining('n3 never answered'),
-    'n3 fell silent after the nightly run of 2026-11-01',
+  expect(gaps).toMatchObject([
+    { code: 'nodes-idle' },
+    { text: 'no client was served through n3, unlike in the nightly run of 2026-11-01' },
   ]);
 });
 
@@ -190,7 +190,7 @@ it('a hunt that met an expected failure still has the gaps of its passes', () =>
     isExpected: true,
     gaps: ['no node restarted'],
   });
-  expect(buildNightlyPage(buildNightlyRun(1, [hunt]), []).gaps).toEqual(['no node restarted']);
+  expect(buildNightlyPage(buildNightlyRun(1, [hunt]), []).gaps).toMatchObject([{ text: 'no node restarted' }]);
 });
 
 it('the open violations of tonight’s systems are replayed on one shard each, the longest waiting first', () => {

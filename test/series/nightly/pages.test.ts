@@ -204,8 +204,8 @@ it('a falling trend is captioned from its first value to its last', () => {
 
 it('the index warns beside the verdict if no canary ran, and tells a failure once', () => {
   const index = (...items: NightlyItem[]) => renderIndex(buildNightlyPage(buildNightlyRun(1, items), []));
-  expect(index(hunt)).toMatch(/No canary ran.*canaries: \[.*<\/header>/s);
-  expect(index(hunt, canary)).not.toContain('No canary ran');
+  expect(index(hunt)).toMatch(/No canary tested.*canaries: \[.*<\/header>/s);
+  expect(index(hunt, canary)).not.toContain('No canary tested');
   expect(
     index(buildFailedItem('violation', 'stale read', { sentence: 'client 3 read 7' })).split('client 3 read 7'),
   ).toHaveLength(2);

@@ -55,7 +55,7 @@ describe.each([
   });
 
   it('hides nothing that qualifies a pass', () => {
-    for (const words of ['ticket 12', 'Acknowledged write lost', 'no canary', 'no hunt', '100 checks such as'])
+    for (const words of ['ticket 12', 'Acknowledged write lost', 'No canary', 'No hunt', '100 checks such as'])
       expect(show(qualifiedPass)).toContain(words);
   });
 
@@ -79,16 +79,17 @@ describe.each([
   });
 });
 
-it('a pass with every qualification, or a failure, takes six short lines in the terminal', () => {
+it('a pass with every qualification, or a failure, takes at most eight short lines in the terminal', () => {
   for (const page of [qualifiedPass, buildNightlyPage(buildNightlyRun(1, [lost, lost], { unplanned }), [])])
-    expect(inTerminal(page)).toMatch(/^(.{1,140}\n){6}$/);
+    expect(inTerminal(page)).toMatch(/^(.{1,140}\n){5,8}$/);
   expect(formatNightlyRun(qualifiedPass, { out: 'out', verbose: true })).toContain('no room for trial/98');
 });
 
-it('a pass names each of many gaps', () => {
-  const gaps = [...'abcdefgh'].map((name) => `no node reported the state ${name}, so no fault was aimed at one`);
-  const text = inTerminal(buildNightlyPage(buildNightlyRun(1, [buildItem({ gaps })]), []));
-  expect(text).toContain('the state h, so no fault was aimed at one; the checker');
+it('a pass names three of many gaps, and --verbose all', () => {
+  const gaps = [...'abcdefgh'].map((name) => `no node reported the state ${name}`);
+  const page = buildNightlyPage(buildNightlyRun(1, [buildItem({ gaps })]), []);
+  expect(inTerminal(page)).toMatch(/canary.*\n.*state a\.\n.*state b\.\n +\(6 more with --verbose\)/);
+  expect(formatNightlyRun(page, { out: 'out', verbose: true })).toContain('the state h');
 });
 
 it('a new failure does not borrow the name and headline of an expected one in the same trial', () => {
@@ -122,8 +123,8 @@ it.each([
 });
 
 it('a full line counts the entries that it leaves out', () => {
-  const run = buildNightlyRun(1, [lost], { unplanned, noHunt: 'no-time' });
-  expect(inTerminal(buildNightlyPage(run, []))).toContain('(+1 not shown)');
+  const items = [...'abcdefgh'].map((id) => buildItem({ id, outcome: 'unknown', sentence: 'x'.repeat(60) }));
+  expect(inTerminal(buildNightlyPage(buildNightlyRun(1, items), []))).toContain('(+4 not shown)');
 });
 
 it('a green run that had no time for the failed check still gives a commit to bisect from', () => {

@@ -40,7 +40,7 @@ describe('a Maelstrom node', () => {
     ['keeps its registers', 'none', WEAK, 'pass'],
     ['reads an unwritten key as 0', 'zero', WEAK, 'violation'],
     ['shows only the writes of the same transaction', 'forgets', WEAK, 'vacuous', 'model-untested'],
-    ['refuses every write', 'only-reads', WEAK, 'vacuous', 'kind-never-succeeded'],
+    ['refuses every write', 'only-reads', WEAK, 'unknown', 'change-never-served'],
     ['reads a list as a number', 'zero', { workload: 'txn-list-append' }, 'violation', 'protocol-error'],
     ['refuses to poll an unwritten key, and keeps the latest commit', 'refuses-new-keys', KAFKA, 'pass'],
     ['refuses to poll past the end of a log', 'refuses-the-end', KAFKA, 'pass'],

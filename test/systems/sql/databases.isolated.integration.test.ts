@@ -75,16 +75,17 @@ for (const { system, scheme, schema, server, said } of DATABASES)
       });
     });
 
-    it.runIf(system === 'mariadb')('refuses a key that is too long, even on a server that is not strict', async () => {
-      const { port } = (run.system.world as ProcessesWorld).place('n1');
-      const admin = await createConnection({ host: '127.0.0.1', port, user: 'root' });
-      await admin.query("set global sql_mode = ''").finally(() => admin.destroy());
-      const connection = connect();
-      expect(await txn(connection, ['w', 'k'.repeat(512), 1])).toMatchObject({
-        error: expect.stringContaining('too long'),
+    if (system === 'mariadb')
+      it('refuses a key that is too long, even on a server that is not strict', async () => {
+        const { port } = (run.system.world as ProcessesWorld).place('n1');
+        const admin = await createConnection({ host: '127.0.0.1', port, user: 'root' });
+        await admin.query("set global sql_mode = ''").finally(() => admin.destroy());
+        const connection = connect();
+        expect(await txn(connection, ['w', 'k'.repeat(512), 1])).toMatchObject({
+          error: expect.stringContaining('too long'),
+        });
+        connection.close();
       });
-      connection.close();
-    });
 
     it('aborts one of two conflicting transactions, and reports a definite failure', async () => {
       const ann = connect();

@@ -15,9 +15,10 @@ import type { LostNodes } from '../../../nemesis/lost-nodes.ts';
 import type { ClientAnswer } from '../../../systems/running-system.ts';
 import type { NodeId } from '../../../world/world.ts';
 import { systemOf } from '../../spec/definitions.ts';
+import { hasPickedOperations } from '../../spec/script.ts';
 import { trialTraits } from '../../spec/traits.ts';
 import type { TrialClient, TrialContext } from '../clients.ts';
-import type { ServingNodeCounts } from '../preflight.ts';
+import type { ServingNodeCounts } from '../probe.ts';
 import { findHealthyMajority, type Majority } from './majority.ts';
 
 export interface Outage {
@@ -29,7 +30,7 @@ export interface Outage {
 }
 
 /** What the clock needs to know of its trial. */
-export interface OutageContext {
+export interface OutageClockContext {
   readonly lostNodes: LostNodes;
   /** Null while a fault begins or heals. */
   faultsInForce(): readonly FaultRecord[] | null;
@@ -58,18 +59,19 @@ export class OutageClock {
   /** How often a fault has begun or ended. */
   faultChanges = 0;
   readonly #trial: TrialContext;
-  readonly #context: OutageContext;
+  readonly #context: OutageClockContext;
   readonly #streaks = { reads: new Map<NodeId, FailureStreak>(), changes: new Map<NodeId, FailureStreak>() };
+  /** The nodes through which a call has succeeded since the faults last changed. */
+  readonly #served = { reads: new Set<NodeId>(), changes: new Set<NodeId>() };
   readonly #unaskedNs: number;
   /** Calls that began earlier met other faults. */
   #watchedSince = 0;
-  #hasChanged = false;
   /** A system with `afterHealing` may need that step after any fault, unless it has served since. */
   #mayNeedOperator = false;
   /** The last fault has ended, but a node that it restarted did not become ready in time. */
   #hasStartTimedOut = false;
 
-  constructor(trial: TrialContext, context: OutageContext) {
+  constructor(trial: TrialContext, context: OutageClockContext) {
     const { operationTimeoutMs, recoveryMs } = trial.spec;
     this.#trial = trial;
     this.#context = context;
@@ -99,9 +101,9 @@ export class OutageClock {
     if (answer.outcome === 'ok') {
       // The client may have turned to another node, and was served all the same.
       for (const node of [client.home, answer.node]) streaks.delete(node);
-      if (category === 'reads') return;
-      this.#hasChanged = true;
-      if (this.#mayNeedOperator) this.#mayNeedOperator = this.#context.faultsInForce()?.length !== 0;
+      this.#served[category].add(client.home);
+      if (category === 'changes' && this.#mayNeedOperator)
+        this.#mayNeedOperator = this.#context.faultsInForce()?.length !== 0;
       return;
     }
     const streak = this.#findStreak(category, client.home) ?? {
@@ -128,7 +130,7 @@ export class OutageClock {
     if (duty === null) return null;
     const { nodes, majority } = duty;
     const starts = CATEGORIES.map((category) => {
-      const needed = majority === null ? Math.min(nodes.length, this.#countServingBeforeFaults(category)) : 1;
+      const needed = Math.min(majority === null ? nodes.length : 1, this.#countServingBeforeFaults(category));
       const failingSince = nodes.flatMap((node) => this.#findStreak(category, node)?.since ?? []);
       return failingSince.sort((a, b) => a - b)[nodes.length - needed] ?? Infinity;
     });
@@ -136,11 +138,16 @@ export class OutageClock {
     return since === Infinity ? null : { since, majority };
   }
 
-  /** Whether the next step of the faults must wait. The calls through a majority may take a while to time out. */
+  /** Whether the next step of the faults must wait. A majority must first have served, or have had time to fail. */
   mustHold(): boolean {
     if (this.findOutage() !== null) return true;
-    const isEarly = this.#trial.system.world.clock.now() < this.#watchedSince + this.#unaskedNs;
-    return isEarly && !this.#hasChanged && Boolean(this.#findDuty()?.majority);
+    const { spec, system, workload } = this.#trial;
+    const isEarly = system.world.clock.now() < this.#watchedSince + this.#unaskedNs;
+    const majority = isEarly && !hasPickedOperations(spec) ? this.#findDuty()?.majority : null;
+    if (!majority) return false;
+    const { canOnlyRead, changes } = workload.kinds();
+    const lacks = (category: Category): boolean => !majority.nodes.some((node) => this.#served[category].has(node));
+    return (canOnlyRead && lacks('reads')) || (changes.length > 0 && lacks('changes'));
   }
 
   /** When the last fault began to heal, if a node has failed to become ready since. */
@@ -165,7 +172,9 @@ export class OutageClock {
     const { world } = system;
     const faults = this.#context.faultsInForce();
     const hasBackgroundFaults = !trialTraits(spec).startsFaultFree && spec.simulation !== null;
-    if (faults === null || hasBackgroundFaults || this.#mayNeedOperator) return null;
+    // Simulated clients may begin before their nodes do.
+    const isFirstStart = this.faultChanges === 0 && this.#isStarting();
+    if (faults === null || hasBackgroundFaults || isFirstStart || this.#mayNeedOperator) return null;
     const members = this.#context.members();
     const needed = systemOf(spec).roles ? this.#context.lostNodes.excludeLost(world.nodes) : members;
     // A node that was allowed to exit stays down until the faults end.
@@ -178,7 +187,7 @@ export class OutageClock {
   #countServingBeforeFaults(category: Category): number {
     const serving = this.#context.servingBeforeFaults();
     const counts = this.#trial.workload.kinds()[category].flatMap((kind) => serving?.get(kind) ?? []);
-    return counts.length === 0 ? 1 : Math.max(1, Math.min(...counts));
+    return counts.length === 0 ? 1 : Math.min(...counts);
   }
 
   #findStreak(category: Category, node: NodeId): FailureStreak | undefined {
@@ -193,8 +202,10 @@ export class OutageClock {
 
   #reset(): void {
     this.#watchedSince = this.#trial.system.world.clock.now();
-    this.#hasChanged = false;
     this.#hasStartTimedOut = false;
-    for (const category of CATEGORIES) this.#streaks[category].clear();
+    for (const category of CATEGORIES) {
+      this.#streaks[category].clear();
+      this.#served[category].clear();
+    }
   }
 }

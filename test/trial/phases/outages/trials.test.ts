@@ -29,7 +29,15 @@ describe.each([
   ['a long pause', { timeMs: 7000, schedule: [fault('pause', ONE, 6000)] }],
   ['a long partition', { timeMs: 7000, schedule: [fault('partition', { shape: 'one', mode: 'drop' }, 6000)] }],
   ['a brief wait for a failover', { schedule: [fault('kill', ONE, 600, { until: 'failover' })] }],
-  ['a round', { schedule: [fault('kill', ONE, 10, { round: { number: 1, waitAfterBeginNs: 600 * MS } })] }],
+  [
+    'a round',
+    {
+      schedule: [
+        fault('partition', { shape: 'one', mode: 'drop' }, 700, { round: { number: 1, hits: 'leader' } }),
+        fault('pause', ONE, 10, { at: 800 * MS, round: { number: 1, hits: 'same', waitAfterBeginNs: 100 * MS } }),
+      ],
+    },
+  ],
 ])('a majority must serve during %s', (_, fields) => {
   it.each([
     ['none', 'pass'],
