@@ -10,10 +10,32 @@ const LIMIT_AFTER_LATE_NS = SECOND;
 
 export const INTERRUPTED_CLOSING: Closing = { outcome: 'interrupted', note: 'went down before it had closed' };
 
-/** How one program has ended after SIGTERM. */
+/** How one program or process has ended after SIGTERM. */
 export interface ClosingExit extends ExitStatus {
   /** Set if exit-rule.ts does not excuse the exit: how it ended, and its error. */
   readonly crash?: string;
+}
+
+/**
+ * The exits after SIGTERM of a node's single processes: the first of each program, and the orphans that were alive at
+ * the signal. A program's own exit does not show that its server crashed after a launcher had ended, and it is never
+ * judged if some other process stays. These are judged when the closing is over, because their output comes later.
+ */
+export class ProcessExits {
+  readonly #judges: (() => ClosingExit)[] = [];
+
+  add(exit: ExitStatus, judge: () => ClosingExit): void {
+    // A launcher ends in this way, and the output may then be that of a server which still runs.
+    if (exit.signal !== 'SIGTERM') this.#judges.push(judge);
+  }
+
+  clear(): void {
+    this.#judges.length = 0;
+  }
+
+  judge(): ClosingExit[] {
+    return this.#judges.map((judge) => judge());
+  }
 }
 
 /**
@@ -33,7 +55,7 @@ export class ClosingHistory {
     return this.#wasLate ? Math.min(requestedNs, LIMIT_AFTER_LATE_NS) : requestedNs;
   }
 
-  /** `exits` has one entry for each program. */
+  /** `exits` begins with one entry for each program. */
   noteClosed(exits: readonly ClosingExit[]): Closing & { readonly exit: ExitStatus } {
     this.#wasLate = false;
     const { code = null, signal = null } = exits.find(({ crash }) => crash !== undefined) ?? exits[0] ?? {};

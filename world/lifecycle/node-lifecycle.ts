@@ -185,7 +185,7 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     incarnation.resolveStart({ served: false, reason: 'was killed while it started' });
   }
 
-  /** One of the programs has ended after SIGTERM, and all its output has arrived. */
+  /** One of the programs or of their processes has ended after SIGTERM, and all its output has arrived. */
   judgeClosingExit(incarnation: I, program: NodeCommand, exit: ExitStatus, output: ProgramOutput): ClosingExit {
     const { code, signal } = exit;
     if (this.#findExcuse(incarnation, program, exit, output, ['closing']) !== undefined) return { code, signal };

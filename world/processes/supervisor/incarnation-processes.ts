@@ -23,6 +23,7 @@ export class IncarnationProcesses {
   /** Identifies this incarnation. Its processes inherit it in the environment variable MARKER_VARIABLE. */
   readonly marker: string;
   readonly #terminated = new Set<number>();
+  #aliveAtSigterm: readonly number[] | undefined;
 
   constructor(marker: string) {
     this.marker = marker;
@@ -73,13 +74,18 @@ export class IncarnationProcesses {
    * order. No process gets the signal twice. Call it until it returns true, which means that all have ended.
    */
   terminate(): boolean {
+    this.#aliveAtSigterm ??= this.members().filter((pid) => !hasEnded(pid));
     const due = [...this.pids, ...(this.programs.some(({ ended }) => ended) ? this.#listOrphans() : [])];
     signalAll(
       due.filter((pid) => !this.#terminated.has(pid)),
       'SIGTERM',
     );
     for (const pid of due) this.#terminated.add(pid);
-    return due.length === 0 && this.#reapers.length === 0;
+    return due.length === 0 && this.#reapers.length === 0 && !this.programs.some(({ awaitsReports }) => awaitsReports);
+  }
+
+  wasAliveAtSigterm(pid: number): boolean {
+    return this.#aliveAtSigterm?.includes(pid) ?? false;
   }
 
   #listOrphans(): number[] {

@@ -68,6 +68,8 @@ export interface NodeProcessOptions extends ProgramLaunch {
   readonly adoptsOrphans?: boolean;
   /** Called when the program or its reaper has started, and when it has exited. */
   watch?(pid: number, isRunning: boolean): void;
+  /** Called when the reaper has seen an orphan of the program end. */
+  onOrphanExit?(pid: number, exit: ExitStatus): void;
   /** The file that keeps the child's full output. */
   readonly outputFile?: string;
   /** Lets several processes share one limit. By default, each has its own. */
@@ -96,6 +98,7 @@ export class NodeProcess {
   #onLaunched = (): void => {};
   #pid: number | undefined;
   #reaper: number | undefined;
+  #awaitsReports = false;
   #ended = false;
   #isFinished = false;
   #wasKilled = false;
@@ -165,6 +168,11 @@ export class NodeProcess {
     return this.#reaper;
   }
 
+  /** Whether more reports of the reaper may come. The last ones can arrive after it has exited. */
+  get awaitsReports(): boolean {
+    return this.#awaitsReports;
+  }
+
   /** Whether its orphans should be adopted, but there is no reaper or it was killed. */
   get losesOrphans(): boolean {
     return this.#options.adoptsOrphans === true && (!this.#hasReaper || this.#process.signalCode !== null);
@@ -210,7 +218,10 @@ export class NodeProcess {
     this.#reaper = pid;
     this.#options.watch?.(pid, true);
     const reports = this.#process.stdio[3] as Readable;
-    const allRead = waitForClose(reports);
+    this.#awaitsReports = true;
+    const allRead = waitForClose(reports).then(() => {
+      this.#awaitsReports = false;
+    });
     forEachLine(reports, (line) => this.#onReaperReport(parseReaperReport(line)));
     this.#process.on('exit', (code, signal) => {
       this.#reaper = undefined;
@@ -224,6 +235,7 @@ export class NodeProcess {
     if (report.kind === 'started') this.#onStarted(report.pid);
     else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
     else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
+    else if (report.kind === 'reaped') this.#options.onOrphanExit?.(report.pid, report);
     else this.#onExit(report);
   }
 

@@ -52,8 +52,12 @@ chdir '/';
 my $error = <$error_in>;
 report($error ? ('failed', $error) : ('started', $program));
 while ((my $pid = $is_watched ? wait_and_watch() : wait) > 0) {
-  next if $error || $pid != $program;
+  next if $error;
   my $status = $?;
+  if ($pid != $program) {
+    report('reaped', $status, $pid);
+    next;
+  }
   report('interrupted') if $is_watched && has_interrupted_call();
   report('ended', $status);
   $program = 0;

@@ -60,7 +60,9 @@ export type ReaperReport =
   | { readonly kind: 'failed'; readonly error: string }
   /** Precedes `ended` if a signal interrupted a call that the watch on connections held. */
   | { readonly kind: 'interrupted' }
-  | { readonly kind: 'ended'; readonly code: number | null; readonly signal: string | null };
+  | { readonly kind: 'ended'; readonly code: number | null; readonly signal: string | null }
+  /** An orphan has ended. */
+  | { readonly kind: 'reaped'; readonly pid: number; readonly code: number | null; readonly signal: string | null };
 
 let isAvailable: boolean | undefined;
 
@@ -119,16 +121,21 @@ function buildWatchEnv({ node, log }: ConnectionWatch, command: readonly string[
   };
 }
 
-/** Parses "started PID", "failed ERRNO", "interrupted" or "ended STATUS". */
+/** Parses "started PID", "failed ERRNO", "interrupted", "ended STATUS" or "reaped STATUS PID". */
 export function parseReaperReport(line: string): ReaperReport {
-  const [kind, digits] = line.split(' ');
+  const [kind, digits, pid] = line.split(' ');
   const number = Number(digits);
   if (kind === 'started') return { kind, pid: number };
   if (kind === 'interrupted') return { kind };
   if (kind === 'failed') return { kind, error: getSystemErrorName(-number) };
-  // A status of wait(2) has the signal in its low 7 bits, and the exit code in its second byte.
-  const signal = number & 0x7f;
-  if (signal === 0) return { kind: 'ended', code: number >> 8, signal: null };
+  if (kind === 'reaped') return { kind, pid: Number(pid), ...parseWaitStatus(number) };
+  return { kind: 'ended', ...parseWaitStatus(number) };
+}
+
+/** A status of wait(2) has the signal in its low 7 bits, and the exit code in its second byte. */
+function parseWaitStatus(status: number): { readonly code: number | null; readonly signal: string | null } {
+  const signal = status & 0x7f;
+  if (signal === 0) return { code: status >> 8, signal: null };
   const [name = String(signal)] = Object.entries(constants.signals).find(([, value]) => value === signal) ?? [];
-  return { kind: 'ended', code: null, signal: name };
+  return { code: null, signal: name };
 }

@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
-import { addCrash, type ClosingExit, INTERRUPTED_CLOSING } from '../../lifecycle/closing.ts';
+import { addCrash, type ClosingExit, INTERRUPTED_CLOSING, ProcessExits } from '../../lifecycle/closing.ts';
 import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
@@ -45,6 +45,7 @@ interface ProcessIncarnation extends Incarnation {
   closing?: Promise<Closing>;
   /** How its programs have ended since then. */
   readonly closedPrograms: ClosingExit[];
+  readonly processExits: ProcessExits;
   /** The first of its programs to exit on its own. */
   exited?: NodeProcess;
 }
@@ -111,6 +112,7 @@ export class Supervisor {
       const incarnation: ProcessIncarnation = {
         processes,
         closedPrograms: [],
+        processExits: new ProcessExits(),
         startedAt: this.#testbed.clock.now(),
         resolveStart,
       };
@@ -131,7 +133,7 @@ export class Supervisor {
     // A crash just before the signal is still a crash.
     if (this.#isAlive(incarnation) && !this.pids.some(hasEnded))
       incarnation.closing ??= this.#close(incarnation, this.lifecycle.closings.chooseLimitNs(limitNs)).then((closing) =>
-        addCrash(closing, incarnation.closedPrograms),
+        addCrash(closing, [...incarnation.closedPrograms, ...incarnation.processExits.judge()]),
       );
     return incarnation.closing ?? INTERRUPTED_CLOSING;
   }
@@ -244,6 +246,10 @@ export class Supervisor {
     // A program with `talk` uses stdout for messages. One with an IPC `channel` is Ordeal's own.
     const logsToStdout = program.talk === undefined && program.channel === undefined;
     const sanitizers = new SanitizerReader(id, clock, observer);
+    const noteClosingExit = (exit: ExitStatus): void =>
+      incarnation.processExits.add(exit, () =>
+        this.lifecycle.judgeClosingExit(incarnation, program, exit, child.output),
+      );
     const child: NodeProcess = new NodeProcess({
       ...program,
       command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
@@ -259,8 +265,12 @@ export class Supervisor {
       onLogLine: (level, text) => observer.logLine({ at: clock.now(), node: id, level, text }),
       adoptsOrphans: program.channel === undefined,
       watch: (pid, isRunning) => network.send(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),
+      onOrphanExit: (pid, exit) => {
+        if (incarnation.processes.wasAliveAtSigterm(pid)) noteClosingExit(exit);
+      },
       ended: (exit) => {
         program.ended?.(exit);
+        if (incarnation.closing) noteClosingExit(exit);
         if (incarnation.exited || incarnation.ended) return;
         this.lifecycle.noteExit(incarnation);
         if (incarnation.killing || incarnation.closing) return;
@@ -291,11 +301,11 @@ export class Supervisor {
     const { clock } = this.#testbed;
     const { closings } = this.lifecycle;
     const deadline = clock.now() + limitNs;
-    const { processes, closedPrograms } = incarnation;
+    const { processes, closedPrograms, processExits } = incarnation;
     this.lifecycle.markOutputs();
     while (!incarnation.killing && !incarnation.ended) {
       if (processes.terminate() && closedPrograms.length === processes.programs.length) {
-        const { exit, ...closing } = closings.noteClosed(closedPrograms);
+        const { exit, ...closing } = closings.noteClosed([...closedPrograms, ...processExits.judge()]);
         incarnation.killing = this.#kill(incarnation, exit);
         return (await incarnation.killing).gone === true ? closing : INTERRUPTED_CLOSING;
       }

@@ -136,7 +136,7 @@ export const CRASH_CONDITIONS = ['none', 'unwritten', 'unsynced'] as const;
 export const CRASH_REPORTS = ['unwritten', 'unsynced', 'halted', 'site'] as const;
 
 /** Observation records from the tracer (servers/observations.ts). */
-export const OBSERVATIONS = ['read-shifted-clock', 'left-processes'] as const;
+export const OBSERVATIONS = ['read-shifted-clock', 'left-processes', 'closing-exit'] as const;
 
 /** I/O records from the tracer. servers/io/records.ts has their fields. */
 export const IO_REPORTS = [

@@ -1,6 +1,7 @@
 /**
- * Records for two facts that only the tracer can observe (tracer/observations.c): that a server has read its wall clock
- * while a fault had shifted it, and that it left processes behind when it exited.
+ * Records for facts that only the tracer can observe: that a server has read its wall clock while a fault had shifted
+ * it, that it left processes behind when it exited (both in tracer/observations.c), and the wait status of a process
+ * that ended while it closed (tracer/signals/closing.c).
  */
 
 import type { StepRecord } from '../programs/records.ts';

@@ -25,6 +25,8 @@ def close():
     print("closing", flush=True)
     if closing == "aborts":
         os.abort()
+    elif closing == "segfaults":
+        signal.raise_signal(signal.SIGSEGV)
     elif closing == "raises":
         raise AssertionError("the last checkpoint is corrupt")
     elif closing == "renames":

@@ -55,6 +55,30 @@ describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s
     });
   });
 
+  test('takes effect on a sound store behind launchers', async () => {
+    expect(await runTrial({ launched: true })).toMatchObject({
+      outcome: 'pass',
+      tested: expect.arrayContaining(['clean-stop']),
+    });
+  });
+
+  test.each([
+    ['aborts', 'SIGABRT'],
+    ['segfaults', 'SIGSEGV'],
+  ])('is unknown if a server %s after its launchers have ended', async (closing, signal) => {
+    expect(await runTrial({ closing, launched: true })).toMatchObject({
+      outcome: 'unknown',
+      summary: expect.stringContaining(`n1 crashed while it closed (signal ${signal})`),
+    });
+  });
+
+  test('is unknown after an abort, even if a worker stays until it is killed', async () => {
+    expect(await runTrial({ closing: 'aborts', hasStubbornWorker: true }, 2000 * MS)).toMatchObject({
+      outcome: 'unknown',
+      summary: expect.stringContaining('n1 crashed while it closed (signal SIGABRT)'),
+    });
+  });
+
   test('is unknown after an uncaught error while closing, even behind launchers', async () => {
     expect(await runTrial({ closing: 'raises', launched: true })).toMatchObject({
       outcome: 'unknown',

@@ -4,7 +4,7 @@
  */
 
 import type { Reason } from '../../../../history/reasons/reason.ts';
-import { addCrash, type ClosingExit, INTERRUPTED_CLOSING } from '../../../lifecycle/closing.ts';
+import { addCrash, type ClosingExit, INTERRUPTED_CLOSING, ProcessExits } from '../../../lifecycle/closing.ts';
 import { DiskFaultHistory } from '../../../lifecycle/disk-fault-history.ts';
 import { describeMisplacedListeners } from '../../../lifecycle/listeners.ts';
 import { type Incarnation, ProgramNodeLifecycle } from '../../../lifecycle/node-lifecycle.ts';
@@ -41,7 +41,9 @@ interface ServerIncarnation extends Incarnation {
 }
 
 interface ServerClosing {
+  /** One for each program that has ended. */
   readonly exits: ClosingExit[];
+  readonly processExits: ProcessExits;
   /** Only the first call of each counts. */
   readonly listeners: Done<Closing>[];
   readonly cancelTimer: () => void;
@@ -50,7 +52,8 @@ interface ServerClosing {
 function endClosing({ closing }: ServerIncarnation, result: Closing): void {
   if (closing === undefined) return;
   closing.cancelTimer();
-  for (const done of closing.listeners) done(addCrash(result, closing.exits));
+  const exits = [...closing.exits, ...closing.processExits.judge()];
+  for (const done of closing.listeners) done(addCrash(result, exits));
 }
 
 export class ServerNode {
@@ -120,7 +123,7 @@ export class ServerNode {
     const cancelTimer = this.#site.clock.after(limitNs, () =>
       endClosing(incarnation, lifecycle.closings.noteLate(limitNs, lifecycle.state)),
     );
-    incarnation.closing = { exits: [], listeners: [done], cancelTimer };
+    incarnation.closing = { exits: [], processExits: new ProcessExits(), listeners: [done], cancelTimer };
     lifecycle.markOutputs();
     this.machine.terminatePrograms();
   }
@@ -179,6 +182,7 @@ export class ServerNode {
         directory: program.directory ?? directory,
         position,
         onOutput: (lines, errorLines) => log([...lines, ...errorLines]),
+        onClosingExit: (status) => this.#onClosingProcessEnd(incarnation, program, status, output),
         onEnd: (step) => this.#onProgramEnd(incarnation, program, step, output),
       });
     }
@@ -209,22 +213,44 @@ export class ServerNode {
       : awaitFirstSend(this.#id, this.#site, ready);
   }
 
+  #onClosingProcessEnd(
+    incarnation: ServerIncarnation,
+    program: ServerCommand,
+    status: number,
+    output: ProgramOutput,
+  ): void {
+    const exit = parseWaitStatus(status);
+    const onDisk = this.#addDiskFaults(program);
+    incarnation.closing?.processExits.add(exit, () =>
+      this.lifecycle.judgeClosingExit(incarnation, onDisk, exit, output),
+    );
+  }
+
+  #addDiskFaults(program: ServerCommand): NodeCommand {
+    return {
+      ...program,
+      listDiskExcuses: this.#diskFaults.bindExcuses(),
+      isDiskFailing: () => this.#diskFaults.isInjectingErrors,
+    };
+  }
+
   /** A store that the simulator can run until it closes must not become broken by a clean stop. */
   #onClosingProgramEnd(
     incarnation: ServerIncarnation,
-    { exits }: ServerClosing,
+    { exits, processExits }: ServerClosing,
     program: NodeCommand,
     ending: ProgramEnding,
     output: ProgramOutput,
   ): void {
     if (ending.exit === undefined) {
+      processExits.clear();
       endClosing(incarnation, { outcome: 'interrupted', note: `was killed while it closed: ${ending.reason.text}` });
       this.kill();
       return;
     }
     exits.push(this.lifecycle.judgeClosingExit(incarnation, program, ending.exit, output));
     if (exits.length === incarnation.outputs.length) {
-      const { exit, ...closing } = this.lifecycle.closings.noteClosed(exits);
+      const { exit, ...closing } = this.lifecycle.closings.noteClosed([...exits, ...processExits.judge()]);
       this.machine.killPrograms();
       this.lifecycle.onClosed(incarnation, exit);
       endClosing(incarnation, closing);
@@ -240,11 +266,7 @@ export class ServerNode {
     const { lifecycle } = this;
     const ending = explainEnding(this.#id, program.command[0] ?? '', step, output.keptLines, this.#site.tracer.folder);
     const end = { ...parseWaitStatus(step.detail), output: output.lastLines };
-    const onDisk = {
-      ...program,
-      listDiskExcuses: this.#diskFaults.bindExcuses(),
-      isDiskFailing: () => this.#diskFaults.isInjectingErrors,
-    };
+    const onDisk = this.#addDiskFaults(program);
     lifecycle.noteExit(incarnation);
     if (incarnation.closing !== undefined)
       return void this.#onClosingProgramEnd(incarnation, incarnation.closing, onDisk, ending, output);

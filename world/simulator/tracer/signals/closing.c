@@ -9,6 +9,17 @@
 void on_closing_record(const struct record *record, const char *data) {
   (void)record, (void)data;
   program->is_closing = true;
+  EACH(process, program->processes) process->was_alive_at_closing = !process->has_ended;
+}
+
+/*
+ * Call this for a process that has ended and that no parent has waited for. The program's own status is that of its
+ * first process, which says nothing about a server that crashes after its launcher has ended.
+ */
+void report_closing_exit(const struct process *process) {
+  if (!process->was_alive_at_closing || process->parent != NULL) return;
+  emit_record(
+      (struct record){.subject = SUBJECT_OBSERVATION, .kind = OBSERVATION_CLOSING_EXIT, .values = {process->status}});
 }
 
 /* The scheduler calls this before each turn. */

@@ -132,13 +132,19 @@ static void end_process(struct process *process, int status) {
   report_exit_to_gdb(process, status);
   record_process_end(process, status);
   process->has_ended = true;
+  process->status = status;
   delete_aio_contexts(process);
   close(process->pidfd);
   drop_fd_copies(process);
   delete_timers(process);
   // A parent that ignores SIGCHLD is left nothing to wait for.
   process->is_reaped = kill(process->pid, 0) != 0;
-  EACH(child, program->processes) if (child->parent == process) child->parent = find_parent(child->pid);
+  EACH(child, program->processes) {
+    if (child->parent != process) continue;
+    child->parent = find_parent(child->pid);
+    if (child->has_ended && !child->is_reaped) report_closing_exit(child);
+  }
+  report_closing_exit(process);
   if (process->parent != NULL) {
     process->parent->preferred_thread_id = process->creator_id;
     note_signal(process->parent);
@@ -148,9 +154,8 @@ static void end_process(struct process *process, int status) {
     if (thread->state == ON_CHILD) retry_call(thread);
   }
   undo_semaphores(process);
-  if (process == program->root) program->root_status = status;
   if (program->is_closing ? !has_living_process() : process == program->root)
-    end_program_with(program->has_executed ? OUTCOME_EXITED : OUTCOME_NOT_STARTED, program->root_status);
+    end_program_with(program->has_executed ? OUTCOME_EXITED : OUTCOME_NOT_STARTED, program->root->status);
 }
 
 void on_task_death(pid_t tid, int status) {
