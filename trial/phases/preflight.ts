@@ -166,8 +166,27 @@ function* tryOperations(
       }
       if (attempts.definiteError !== null || attempts.findUnresolved() === null) return attempts.definiteError;
     }
-    if (isLast) return attempts.findUnresolved();
+    if (isLast) {
+      if (attempts.findFailingOperation() === null) yield* readBackExample(trial, nodes, attempts);
+      return attempts.definiteError ?? attempts.findUnresolved();
+    }
     yield* retries.pause(round, deadline, attempts.findFailingOperation()?.clientMismatch ?? null);
+  }
+}
+
+/**
+ * A probe writes one key, so a scan that drops its last entry shows nothing, like a mistaken client. The workload's
+ * example writes several. If one of those comes back, the client works, and the checker judges the missing ones.
+ */
+function* readBackExample(trial: TrialContext, nodes: readonly NodeId[], attempts: PreflightAttempts): Coroutine {
+  const { clients, workload } = trial;
+  const client = clients.all[0] as TrialClient;
+  for (const node of nodes) {
+    const example = attempts.readBack.missed && workload.drawExample();
+    if (example === null) return;
+    clients.moveTo(client, node);
+    for (const invocation of example.calls)
+      attempts.observe({ invocation, answer: yield* clients.runFaultFree(client, invocation) });
   }
 }
 
