@@ -139,6 +139,8 @@ export function wordsOf(attempt: Attempt): string[] {
     ...settingFlagsOf(attempt),
     ...flags({ threads: FLAGS_OF[command].includes('threads') && spelling.threads }),
     ...switches.filter((name) => name !== 'shrink' && name !== 'classics').map((name) => `--${name}`),
+    // Only --verbose prints every gap of a pass. Flawed stores keep the short sentences of violations under test.
+    ...(attempt.flaws.length === 0 ? ['--verbose'] : []),
   ];
 }
 

@@ -151,7 +151,6 @@ function withRoomForMistake(drawn: Case): Case {
       model: null,
       workload: ['unique-ids', 'lease'].includes(one.workload) ? 'register' : one.workload,
     };
-  if (mistake === 'watch-includes-end') return { ...one, workload: 'watch' };
   if (mistake === 'peers-use-udp') return { ...one, quirks: ['independent'], faults: ['partition'] };
   if (bypassesLinks(one)) return { ...one, quirks: [], faults: ['partition'] };
   if (mistake === 'data-elsewhere') return { ...one, faults: ['power'] };

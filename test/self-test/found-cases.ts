@@ -95,7 +95,7 @@ export const SIMULATED_NODES: FoundCases = {
       seed: 736831,
     },
     outcome: 'pass',
-    says: /no key was deleted/,
+    says: /No key was deleted/,
   },
   'a model whose state is a Map': {
     fields: { ...SIMULATED, model: 'map', quirks: ['slow'] },
@@ -159,7 +159,7 @@ export const SIMULATED_NODES: FoundCases = {
   'a store that refuses long keys and values': {
     fields: { ...SIMULATED, quirks: ['limits-sizes', 'slow'] },
     outcome: 'pass',
-    says: /no keys over 64 bytes.*no values over 100 bytes/,
+    says: /No keys over 64 bytes.*No values over 100 bytes/s,
   },
   'a store that loses some of the long keys that it takes': {
     fields: { ...SIMULATED, flaws: ['loses-long-keys'], quirks: ['limits-sizes'] },
@@ -173,8 +173,8 @@ export const SIMULATED_NODES: FoundCases = {
   },
   'a key that makes the store hang in the preflight': {
     fields: { ...SIMULATED, flaws: ['hangs-at-one-length'], quirks: ['slow'] },
-    outcome: 'unknown',
-    says: /stopped taking writes/,
+    outcome: 'violation',
+    says: /No progress/,
   },
   'a store that fills up': {
     fields: { ...SIMULATED, quirks: ['fills-up'] },
@@ -184,17 +184,12 @@ export const SIMULATED_NODES: FoundCases = {
   'a compare-and-set that suits only numbers': {
     fields: { ...SIMULATED, quirks: ['compares-numbers', 'slow'] },
     outcome: 'pass',
-    says: /no large values/,
+    says: /No large values \(with a short text, a compare-and-set returned false/,
   },
   'a write that returns the previous value': {
     fields: { ...SIMULATED, description: 'defineNode', quirks: ['returns-previous', 'slow'] },
     outcome: 'pass',
-    says: /no large values/,
-  },
-  'a watch that includes its end': {
-    fields: { ...SIMULATED, mistake: 'watch-includes-end' },
-    outcome: 'broken',
-    says: /without its end/,
+    says: /No large values/,
   },
   'a follower that refuses a stream late': {
     fields: { ...SIMULATED, quirks: ['refuses-streams-late', 'slow'] },
@@ -273,8 +268,8 @@ export const SIMULATED_PROGRAMS: FoundCases = {
   'a role that changes after the last regular poll': { fields: CHANGES_ROLE, outcome: 'violation', says: /VIOLATION/ },
   'a client that falls out of step after a large answer': {
     fields: { description: 'javascript', mistake: 'client-falls-out-of-step' },
-    outcome: 'pass',
-    says: /no large values/,
+    outcome: 'unknown',
+    says: /second read/,
   },
   'a server that needs its own host, with large values': {
     fields: { description: 'javascript', command: 'run-spec', quirks: ['needs-own-host', 'slow'] },
@@ -328,7 +323,7 @@ export const SIMULATED_PROGRAMS: FoundCases = {
     },
     patience: 2,
     outcome: 'pass',
-    says: /not simulated/,
+    says: /Not simulated/,
   },
   'a program that exits only when simulated, and whose sequential calls never overlap on processes': {
     fields: {
@@ -364,6 +359,11 @@ export const ON_PROCESSES: FoundCases = {
     outcome: 'violation',
     says: /^VIOLATION/,
   },
+  'a watch that includes its end': {
+    fields: { flaws: ['watch-includes-end'] },
+    outcome: 'violation',
+    says: /^VIOLATION/,
+  },
   'a hunt whose only seed has no fault': {
     fields: {
       description: 'javascript',
@@ -390,7 +390,7 @@ export const ON_PROCESSES: FoundCases = {
     fields: { command: 'hunt', description: 'hooks', alsoOffers: 'log' },
     patience: 2,
     outcome: 'pass',
-    says: /^PASS(?!.*left out:[^;]*\blog\b)/s,
+    says: /^PASS(?!.*(?:Left out:|Untested:|The workload)[^;.\n]*\blog\b)/s,
   },
   'servers that look independent, but talk over UDP': {
     fields: { description: 'javascript', mistake: 'peers-use-udp' },

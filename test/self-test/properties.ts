@@ -35,7 +35,6 @@ const ALWAYS_MET: readonly (Mistake | null)[] = [
   'two-configs',
   'misspelt-field',
   'missing-program',
-  'watch-includes-end',
   ...(Object.keys(CLUSTER_OF) as Mistake[]),
 ];
 
@@ -51,14 +50,17 @@ const MAY_PASS: readonly (Mistake | null)[] = [
   'data-elsewhere',
   // It only rules out orders, so a pass is still right.
   'model-forgets-timeouts',
-  // It does no harm with plain values.
-  'client-falls-out-of-step',
 ];
 
 /** More than the failure's own seed and the short trials with which Ordeal probes a store. */
 const COURSES_MIN = 4;
 
 const passed = ({ exitCode }: Run): boolean => exitCode === EXIT.pass;
+/** Only flawed stores are tested without --verbose. Their gaps follow the same rules as those of the others. */
+const foldsGaps = ({ out }: Run): boolean => / more with --verbose\)/.test(out);
+const listsGap = (run: Run, text: string): boolean => foldsGaps(run) || run.out.toLowerCase().includes(text);
+/** The lines that are labelled "gaps". */
+const gapsIn = ({ out }: Run): string => (out.match(/^ +gaps .*(?:\n {10}.*)*/gm) ?? []).join('\n').toLowerCase();
 const behaved = ({ truth }: Run): boolean => !truth.notes.has('misbehaved') && !truth.notes.has('invariant broken');
 
 /** Ordeal may understand the other styles of invariants, or refuse them. */
@@ -144,7 +146,7 @@ export const PROPERTIES = {
     const { workload, lease, flaws, flawedTrial, quirks, faults } = run.attempt;
     if (workload !== 'lease' || !passed(run)) return null;
     if (lease === 'neither') return 'it has neither tokens nor a hold time';
-    if (lease === 'untimed' && !run.out.includes('exclusion was not checked')) return 'the pass does not say so';
+    if (lease === 'untimed' && !listsGap(run, 'exclusion was not checked')) return 'the pass does not say so';
     // Without a hold time, a store that is often unavailable seems to refuse.
     const mustShow = statesHoldTime(run.attempt) || (quirks.length === 0 && faults?.length === 0);
     return flaws.includes('grants-all') && flawedTrial === null && mustShow ? 'it granted every acquire' : null;
@@ -169,12 +171,13 @@ export const PROPERTIES = {
 
   'a program that fails in the simulator passes only by a hunt that says it was not simulated'(run) {
     if (!passed(run) || !run.truth.notes.has('noticed the simulator')) return null;
-    return !isHindered(run) && /not simulated|"unsimulated"/.test(run.out) ? null : 'it did not work there';
+    const isAdmitted = listsGap(run, 'not simulated') || run.out.includes('"unsimulated"');
+    return !isHindered(run) && isAdmitted ? null : 'it did not work there';
   },
 
   'a program that behaves alike in both worlds is simulated'(run) {
     const isAlike = shouldPass(run) && run.attempt.whenSimulated === null;
-    return isAlike && /not simulated|"unsimulated"/.test(run.out) ? 'the hunt fell back to processes' : null;
+    return isAlike && /not simulated|"unsimulated"/i.test(run.out) ? 'the hunt fell back to processes' : null;
   },
 
   'simulated servers that behave alike in every trial repeat exactly'({ attempt, stored }) {
@@ -209,7 +212,7 @@ export const PROPERTIES = {
     const cutShort = stored.flatMap(({ faults }) => pausesEndedByKill(faults));
     const isUnfelt = (fault: string): boolean => !wasFelt(truth, fault) && !cutShort.some(({ kind }) => kind === fault);
     // A rerun does not need a fault that its failure did not have, but must say so.
-    const needed = attempt.faults?.filter((fault) => !run.out.includes(`${fault} had no effect, as in the recorded`));
+    const needed = attempt.faults?.filter((fault) => !listsGap(run, `${fault} had no effect, as in the recorded`));
     const unfelt = passed(run) ? needed?.find(isUnfelt) : undefined;
     if (unfelt !== undefined) return `${unfelt} was asked for, and no node felt it`;
     // A trial that ends early may not restart or resume its nodes, which then cannot write down what they felt.
@@ -236,7 +239,7 @@ export const PROPERTIES = {
   'power cuts that cannot reach the data get no clean pass'(run) {
     const { mistake, diagnostics, command, nodes } = run.attempt;
     if (mistake !== 'data-elsewhere' || !passed(run)) return null;
-    if (diagnostics === 'synced') return run.out.includes('power cuts spared') ? null : 'it names no spared file';
+    if (diagnostics === 'synced') return listsGap(run, 'power cuts spared') ? null : 'it names no spared file';
     // In a single trial, a node that kept its power might have repaired the others.
     const cuts = run.stored.flatMap(({ faults }) => faults).filter(({ kind }) => kind === 'power');
     const sparedNode = cuts.length > 0 && cuts.every(({ targets }) => targets.length < nodes);
@@ -262,7 +265,7 @@ export const PROPERTIES = {
   },
 
   'independent servers are not told to connect'(run) {
-    const isAdvised = run.attempt.quirks.includes('independent') && run.out.includes('no peer connected');
+    const isAdvised = run.attempt.quirks.includes('independent') && /no peer connected/i.test(run.out);
     return isAdvised && shouldPass(run) ? 'it says that no peer connected' : null;
   },
 
@@ -286,9 +289,10 @@ export const PROPERTIES = {
   },
 
   'what was offered and not tested is named'(run) {
-    const unnamed = passed(run)
-      ? untestedIn(run).filter((name) => !new RegExp(`\\b${name}s?\\b`).test(caveatsIn(run)))
-      : [];
+    const unnamed =
+      passed(run) && !foldsGaps(run)
+        ? untestedIn(run).filter((name) => !new RegExp(`\\b${name}s?\\b`).test(caveatsIn(run)))
+        : [];
     return unnamed.length === 0 ? null : `the pass does not mention ${unnamed.join(', ')}`;
   },
 
@@ -297,9 +301,11 @@ export const PROPERTIES = {
     const startsProcesses = (description === 'javascript' || description === 'yaml') && !simulatesServers(run.attempt);
     if (!passed(run) || command !== 'hunt' || !startsProcesses || faults?.includes('kill') === false) return null;
     const { tested: _, ...owed } = (switches.includes('json') && JSON.parse(run.out).classics) || {};
-    const admitted = switches.includes('json') ? JSON.stringify(owed) : /^ {2}gaps .*/m.exec(run.out)?.[0];
+    const admitted = switches.includes('json') ? JSON.stringify(owed) : gapsIn(run);
     const killed = [...run.truth.notes].filter((note) => note.endsWith(' felt kill')).length;
-    return killed >= nodes || admitted?.includes('restart of all nodes') ? null : `only ${killed} nodes were killed`;
+    return killed >= nodes || foldsGaps(run) || admitted.includes('restart of all nodes')
+      ? null
+      : `only ${killed} nodes were killed`;
   },
 
   'a leader that counts as cut off was away for as long as a failover may take'(run) {
@@ -332,7 +338,7 @@ export const PROPERTIES = {
 
 /** A pass may leave open which node a hook hit, but only if it says so. */
 function claimedNodes(fault: FaultRecord, run: Run): readonly string[] {
-  const isAdmitted = !passed(run) || run.out.includes(`a ${fault.kind} may have hit another node`);
+  const isAdmitted = !passed(run) || listsGap(run, `a ${fault.kind} may have hit another node`);
   const others = (fault.evidence.mayHaveHit ?? []) as string[];
   return isAdmitted ? [...fault.targets, ...others] : fault.targets;
 }
@@ -371,14 +377,15 @@ function untestedIn({ attempt, truth }: Run): string[] {
   ];
 }
 
-/** The output, without the parts that only say what was planned. */
-function caveatsIn({ attempt, out, err }: Run): string {
+/** The gaps, or the JSON without the parts that only say what was planned. */
+function caveatsIn(run: Run): string {
+  const { attempt, out } = run;
   const isJson = attempt.switches.includes('json');
   if (isJson && attempt.command === 'hunt') {
     const { plan, marks: _, continue: __, ...rest } = JSON.parse(out);
     return JSON.stringify([plan?.leftOut, rest]);
   }
-  return [out.replaceAll(/ordeal (hunt|run) .*/g, ''), ...(isJson ? [] : (err.match(/left out.*/g) ?? []))].join('\n');
+  return (isJson ? out : gapsIn(run)).replaceAll(/ordeal (hunt|run) .*/g, '');
 }
 
 export const SAME_IN_EVERY_SPELLING = 'the spelling changes neither what is tested nor how it is judged';

@@ -31,6 +31,7 @@ const SETUPS: Readonly<Record<SteadyFlaw, Setup>> = {
   'fails-after-many-keys': { fields: {}, spec: { shapes: { bulkKeys: 2 * CRITICAL_SIZES.manyKeys } } },
   'scans-too-little': offering('scan'),
   'repeats-events': offering('watch'),
+  'watch-includes-end': offering('watch'),
   'followers-hide-old-keys': scheduled(3, 2, [buildFault('kill', 1, 0.25, 'n2')], {
     writeOnceKeys: true,
     examineReplicas: { restart: true },

@@ -39,6 +39,12 @@ export function withOwnRevisions({ value }: Invocation, result: Json): Json {
   return result.map(([revision, ...change]) => [revision + 1, ...change]);
 }
 
+/** A watch that also gets the events of the key at the end of its range, which should be left out. */
+export function includingEnd(watch: Invocation): Invocation {
+  const [end, after = null] = watch.value as Json[];
+  return { ...watch, value: [`${end}+`, after] };
+}
+
 /** A watch that also gets the event at its starting revision, which the watcher has had. */
 export function fromLastEvent(watch: Invocation): Invocation {
   const [end = null, after] = watch.value as Json[];

@@ -6,7 +6,7 @@
 import type { Json } from '../../../history/operation.ts';
 import { CRITICAL_SIZES, type Flaw, LARGE_VALUE_BYTES, SIZE_LIMITS } from '../case.ts';
 import { apply, GARBAGE, listIn, showsData, withInvented, workloadOf } from './data-types.ts';
-import { fromLastEvent, withOwnRevisions } from './feed.ts';
+import { fromLastEvent, includingEnd, withOwnRevisions } from './feed.ts';
 import { claimTrialNumber, note, type Request, recordAnswer, type Status, TRIAL_ZERO } from './journal.ts';
 import { freed } from './lease.ts';
 import type { Log, LogEntry, Reply } from './machine.ts';
@@ -160,6 +160,8 @@ export class Primary {
     if (!Array.isArray(found)) return found;
     if (f === 'watch' && this.#misbehaves('repeats-events'))
       return apply(this.#actual.get(request.key) ?? null, fromLastEvent(request))[1];
+    if (f === 'watch' && this.#misbehaves('watch-includes-end'))
+      return apply(this.#actual.get(request.key) ?? null, includingEnd(request))[1];
     return f === 'scan' && this.#misbehaves('scans-too-little') ? found.slice(0, -1) : found;
   }
 

@@ -32,8 +32,6 @@ function toPrimaryRequest(request: Request): Request {
   const [first = null, second = null] = listIn(request.value);
   if (request.f === 'cas' && has('compares-numbers') && typeof first === 'string')
     return { ...request, value: ['not a number', second] };
-  if (request.f === 'watch' && thisCase.mistake === 'watch-includes-end')
-    return toFeedRequest({ ...request, value: [`${first}+`, second] });
   // The primary keeps one state for each key, so the keys of a range must share one.
   const workload = (KEY_IN_RANGE.test(String(request.key)) && thisCase.alsoOffers) || thisCase.workload;
   if (workload === 'watch') return toFeedRequest(request);
