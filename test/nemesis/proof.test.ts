@@ -36,7 +36,12 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
     timerClocks: { set: says({ acknowledged: false }), reset: says({ acknowledged: false }) },
     wallClocks: { shift() {}, observe: says({ seen: false }) },
     hostDisks: { set: says({ acknowledged: false }), flipBit: says({ flipped: false }) },
-    fileSystems: { setFault: says({ slowed: 0, refused: 0 }), counts: says({}), damage: says({ damaged: false }) },
+    fileSystems: {
+      setFault: says({ slowed: 0, refused: 0 }),
+      counts: says({}),
+      noteRecovery() {},
+      damage: says({ damaged: false }),
+    },
     power: { stallSyncs: says({}), cut: says({ writes: 0 }) },
     wipe: says({ wiped: false }),
     clock: { now: () => now, after },

@@ -53,7 +53,12 @@ export class ScriptedCluster {
       timerClocks: { set: logged('clock'), reset: logged('reset') },
       wallClocks: { shift: (node, ms) => void this.calls.push(`shift ${node} ${ms}`), observe: logged('observe') },
       hostDisks: { set: logged('disk'), flipBit: logged('flip') },
-      fileSystems: { setFault: logged('trouble'), counts: logged('counts'), damage: logged('damage', 'killed') },
+      fileSystems: {
+        setFault: logged('trouble'),
+        counts: logged('counts'),
+        noteRecovery() {},
+        damage: logged('damage', 'killed'),
+      },
       power: { stallSyncs: logged('stall'), cut: logged('cut', 'killed') },
       wipe: logged('wipe'),
       links: {

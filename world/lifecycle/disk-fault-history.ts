@@ -1,6 +1,7 @@
 /**
  * Tracks the disk faults injected into one node, for exit-rule.ts. A node has an excuse if its current incarnation (one
- * run of its process) may have met a disk error, or if one of its files was ever damaged.
+ * run of its process) may have met a disk error, or if one of its files was ever damaged. Once it has served again, the
+ * error no longer explains an abort.
  */
 
 import { causesDiskErrors, type DiskCounts, type Evidence, type FileSystemFault } from '../world.ts';
@@ -9,18 +10,19 @@ import type { Excuse } from './exit-rule.ts';
 export class DiskFaultHistory {
   #isInjectingErrors = false;
   #isDamaged = false;
+  #refused = 0;
   /**
-   * Whether the current incarnation may have met a disk error, and how many calls the disk had failed before it
-   * started.
+   * Whether the current incarnation may have met a disk error since it started or last recovered from one, and how many
+   * calls the disk had failed by then.
    */
-  #incarnation = { mayFail: false, refusedBefore: 0 };
+  #incarnation = { mayFail: false, refusedBefore: 0, hasRecovered: false };
 
   get isInjectingErrors(): boolean {
     return this.#isInjectingErrors;
   }
 
   noteStart({ refused }: DiskCounts): void {
-    this.#incarnation = { mayFail: this.#isInjectingErrors, refusedBefore: refused };
+    this.#incarnation = { mayFail: this.#isInjectingErrors, refusedBefore: refused, hasRecovered: false };
   }
 
   /** Call this before the disk's fault changes. Call the returned function with the disk's counts afterwards. */
@@ -28,8 +30,14 @@ export class DiskFaultHistory {
     this.#isInjectingErrors = causesDiskErrors(kind);
     this.#incarnation.mayFail ||= this.#isInjectingErrors;
     return ({ refused }) => {
+      this.#refused = refused;
       this.#incarnation.mayFail = this.#isInjectingErrors || refused > this.#incarnation.refusedBefore;
     };
+  }
+
+  noteRecovery(): void {
+    if (this.#isInjectingErrors || !this.#incarnation.mayFail) return;
+    Object.assign(this.#incarnation, { mayFail: false, refusedBefore: this.#refused, hasRecovered: true });
   }
 
   noteDamage({ damaged }: Evidence): void {
@@ -39,6 +47,10 @@ export class DiskFaultHistory {
   /** Returns a function that lists the excuses of the current incarnation, even after a restart. */
   bindExcuses(): () => Excuse[] {
     const incarnation = this.#incarnation;
-    return () => (this.#isDamaged ? ['damage'] : incarnation.mayFail ? ['disk-error'] : []);
+    return () => {
+      if (this.#isDamaged) return ['damage'];
+      if (incarnation.mayFail) return ['disk-error'];
+      return incarnation.hasRecovered ? ['earlier-disk-error'] : [];
+    };
   }
 }

@@ -19,6 +19,8 @@ const EXCUSED_EXITS = {
   removal: ['orderly'],
   damage: ['orderly', 'abort'],
   'disk-error': ['orderly', 'abort'],
+  /** The node has served since. */
+  'earlier-disk-error': ['orderly'],
   dependency: ['orderly', 'abort'],
   /** Ordeal's own disk has failed, which makes the trial broken. */
   'broken-mount': ['orderly', 'abort', 'segfault'],

@@ -262,7 +262,8 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
       );
     else if (facts.expected) {
       this.#endWithFailure(incarnation, reason, { ...end, ...facts });
-      if (excuse === 'disk-error' && !program.isDiskFailing?.()) this.#restartSoon(incarnation);
+      const hasMetDiskError = excuse === 'disk-error' || excuse === 'earlier-disk-error';
+      if (hasMetDiskError && !program.isDiskFailing?.()) this.#restartSoon(incarnation);
     } else if (this.#wasRemoved && end.code === 0)
       this.endAsBroken(incarnation, because('member-stayed-out', { node, output: quotedOutput ?? 'it wrote nothing' }));
     else if (excuse === 'dependency') {

@@ -117,6 +117,7 @@ function needsRestart(
     requireControl(world, 'fileSystems').counts(node, (counts) => {
       const { state } = world.view(node);
       const hasServed = (lastWriteTimes?.get(node) ?? -1) > healedAt && counts[counter] > atHealing[counter];
+      if (state === 'running' && hasServed) requireControl(world, 'fileSystems').noteRecovery(node);
       // The fault that has killed the node also restarts it.
       if (state === 'killed' || (state === 'running' && hasServed)) done(false);
       else if (state === 'exited' || clock.now() - healedAt >= SERVICE_WAIT_NS) done(true);

@@ -36,9 +36,10 @@ function findAbnormalExit({ nodeEvents, faults }: StoredRecord): string | null {
     if (kind !== 'exited' || !detail) return false;
     const end = detail.signal ?? detail.code;
     const hasAborted = ABORTS.includes(end) || (end !== 0 && detail.output?.some((line) => UNCAUGHT_ERROR.test(line)));
-    const hasBadDisk = faults.some(
-      (fault) => ['disk', 'flip', 'wipe'].includes(fault.kind) && fault.targets.includes(node) && fault.startedAt <= at,
-    );
+    // A disk fault ends once its nodes serve again. Damage stays.
+    const hasBadDisk = faults
+      .filter(({ targets, startedAt }) => targets.includes(node) && startedAt <= at)
+      .some((fault) => ['flip', 'wipe'].includes(fault.kind) || (fault.kind === 'disk' && at <= (fault.endedAt ?? at)));
     const isUnexpected = Reflect.get(detail, 'expected') === false;
     return isUnexpected || SEGFAULTS.includes(end) || (hasAborted && !hasBadDisk && !detail.faultedDependency);
   });

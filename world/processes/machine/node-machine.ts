@@ -77,6 +77,10 @@ export class NodeMachine {
     };
   }
 
+  noteDiskRecovery(): void {
+    this.#faultHistory.noteRecovery();
+  }
+
   async start(): Promise<Evidence> {
     const starting = await this.#enqueue(async () => {
       if (this.#usesMount && this.#disk === null && !this.#isOff) await this.#mount();

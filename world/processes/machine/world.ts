@@ -91,6 +91,7 @@ export class MachineWorld extends ProcessesWorld {
   readonly fileSystems: FileSystems = {
     setFault: (node, fault, done) => void this.#machine(node).setDiskFault(fault).then(done),
     counts: (node, done) => void this.#machine(node).countDiskCalls().then(done),
+    noteRecovery: (node) => this.#machine(node).noteDiskRecovery(),
     damage: (node, damage, done) => void this.#machine(node).damage(damage).then(done),
   };
   readonly wallClocks: WallClocks = {

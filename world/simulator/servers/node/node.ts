@@ -165,6 +165,10 @@ export class ServerNode {
     return counts;
   }
 
+  noteDiskRecovery(): void {
+    this.#diskFaults.noteRecovery();
+  }
+
   damage(damage: FileDamage): Evidence {
     this.kill();
     const evidence = this.machine.disk.damage(damage);
