@@ -251,6 +251,8 @@ export const SENTENCES = {
     `"flip" damaged ${damage}, and nothing shows that the other nodes can serve without it: ${failure}`,
   'final-read-failed': ({ failure }: StringFields<'failure'>) =>
     `convergence needs a final read of every node, but ${failure}`,
+  'bulk-failed': ({ failure }: StringFields<'failure'>) =>
+    `before any fault, while the bulk keys were loaded, ${failure}, again and again for the whole recovery time`,
   'bulk-unchecked': ({ unchecked, written }: { readonly unchecked: number; readonly written: number }) =>
     `${unchecked} of the ${written} bulk keys could not be read in time, so they may be lost`,
 

@@ -371,9 +371,10 @@ export class Driver {
   }
 
   *#checkBulkKeys(): Coroutine {
-    const { finalReads, recoveredAfterNs } = this.#result;
+    const { finalReads, recoveredAfterNs, servingNodeCounts } = this.#result;
     if (this.#bulk === undefined || finalReads?.unreadable !== null || recoveredAfterNs === null) return;
-    this.#result.finalReads = { ...finalReads, unreadable: yield* this.#bulk.check(this.#currentMembers()) };
+    const unreadable = yield* this.#bulk.check(this.#currentMembers(), servingNodeCounts);
+    this.#result.finalReads = { ...finalReads, unreadable };
   }
 
   *#recoverAndRead(): Coroutine {

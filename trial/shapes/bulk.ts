@@ -10,10 +10,13 @@ import type { NodeId } from '../../world/world.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
 import { type Coroutine, runConcurrently, sleep } from '../phases/coroutine.ts';
 import { readWithRetries } from '../phases/final-reads.ts';
-import { type AnsweredCall, PROBE_PAUSE_NS } from '../phases/probe.ts';
+import { PROBE_PAUSE_NS, type ServingNodeCounts } from '../phases/probe.ts';
+import { countRequiredNodes, readThroughEachNode, type UnreadableData } from '../phases/replica-reads.ts';
 import { allowsStaleReads } from '../spec/expect.ts';
 import { BULK_CHECK_MS, BULK_LOAD_MS } from '../spec/time-limit.ts';
+import { hasBackgroundFaults } from '../spec/traits.ts';
 import type { BulkResult } from './findings.ts';
+import { describeAnswer } from './limits.ts';
 import { formatBulkKey, SWEEP_KEYS } from './shapes.ts';
 import { SideKey } from './side-key.ts';
 
@@ -22,6 +25,8 @@ const DELETED_RUN = 200;
 const SAMPLED_ONE_IN = 31;
 /** The history gets no more wrong keys than this. */
 const WRONG_KEYS_MAX = 3;
+/** No more keys than this are read again through each node. */
+const SUSPECT_KEYS_MAX = 20;
 /** A stage ends once its clients have had this many failures each, without a success between them. */
 const FAILURES_PER_CLIENT_MAX = 8;
 const READ_TRIES = 4;
@@ -30,6 +35,13 @@ const CLIENTS_MAX = 8;
 
 const isToBeDeleted = (position: number): boolean =>
   position < SWEEP_KEYS ? position % 2 === 1 : Math.floor(position / DELETED_RUN) % 3 === 1;
+
+/** One try of a call that has failed so often. It is settled unless it must be tried again. */
+type Attempt = (
+  client: TrialClient,
+  key: SideKey,
+  failures: number,
+) => Coroutine<{ readonly answer: ClientAnswer | null; readonly isSettled: boolean }>;
 
 export class BulkKeys {
   readonly result: BulkResult = { written: 0, deleted: 0, wrong: 0 };
@@ -88,12 +100,12 @@ export class BulkKeys {
   *load(count: number): Coroutine {
     const { clients } = this.#trial;
     for (const end of new Set([Math.min(count, SWEEP_KEYS), count])) {
-      if (this.#hasProof()) break;
+      if (this.#hasProof() || this.result.failure !== undefined) break;
       // The preflight has written more keys within this time.
       yield* this.write(end, 2 * BULK_LOAD_MS);
       yield* this.#readSample();
     }
-    if (this.#trial.workload.deletes && !this.#hasProof()) {
+    if (this.#trial.workload.deletes && !this.#hasProof() && this.result.failure === undefined) {
       yield* this.#deleteSome();
       yield* this.#readSample();
     }
@@ -103,10 +115,11 @@ export class BulkKeys {
   *#deleteSome(): Coroutine {
     const { result } = this;
     const keys = this.#keys.filter((key, position) => key.isWritten && isToBeDeleted(position));
-    yield* this.#runStage(keys, BULK_LOAD_MS, function* (client, key) {
-      const answer = yield* key.delete(client);
+    yield* this.#runAndInsist(keys, 'a delete', function* (client, key, failures) {
+      const answer = yield* key.delete(client, failures);
       if (answer.outcome === 'ok') result.deleted++;
-      return answer;
+      // A store may refuse to change anything.
+      return { answer, isSettled: !answer.isTimeout };
     });
   }
 
@@ -114,20 +127,55 @@ export class BulkKeys {
     if (!this.#isStrict) return;
     const isSweep = this.#end <= SWEEP_KEYS;
     const sample = this.#keys.filter((_, position) => isSweep || position % SAMPLED_ONE_IN === 0);
-    yield* this.#runStage(sample, BULK_LOAD_MS, (client, key) => this.#read(client, key));
+    const bulk = this;
+    yield* this.#runAndInsist(sample, 'a read', function* (client, key, failures) {
+      const answer = yield* bulk.#read(client, key, failures);
+      return { answer, isSettled: answer === null || answer.outcome === 'ok' };
+    });
     this.#recordWrongKeys([]);
   }
 
-  /** Returns the last try of a read that never succeeded, if there is one. */
-  *check(nodes: readonly NodeId[]): Coroutine<AnsweredCall | null> {
+  /** No fault is in force yet, so a call that fails is repeated until the recovery time is over. */
+  *#runAndInsist(keys: readonly SideKey[], call: string, attempt: Attempt): Coroutine {
+    const { spec, system, clients } = this.#trial;
+    const { clock } = system.world;
+    const { nodes } = clients;
+    const failingSince = new Map<SideKey, number>();
+    yield* this.#runStage(keys, BULK_LOAD_MS, function* (client, key) {
+      const since = clock.now();
+      const { answer, isSettled } = yield* attempt(client, key, 0);
+      if (!isSettled) failingSince.set(key, since);
+      return answer;
+    });
+    if (failingSince.size === 0 || hasBackgroundFaults(spec)) return;
+    const client = clients.all[0] as TrialClient;
+    for (const [key, since] of failingSince) {
+      for (let failures = 1, lateTries = 0; this.result.failure === undefined; failures++) {
+        if (clock.now() > since + spec.recoveryMs * MS) lateTries++;
+        const { answer, isSettled } = yield* attempt(client, key, failures);
+        if (isSettled || answer === null) break;
+        if (lateTries === nodes.length) this.result.failure = `${call} of ${key.key} ${describeAnswer(answer)}`;
+        clients.reconnect(client, nodes[failures % nodes.length]);
+        yield* sleep(clock, PROBE_PAUSE_NS);
+      }
+    }
+    clients.reconnect(client);
+  }
+
+  /** Returns the last try of a read that never succeeded, or not through enough nodes, if there is one. */
+  *check(nodes: readonly NodeId[], servingBeforeFaults?: ServingNodeCounts): Coroutine<UnreadableData | null> {
     const { spec, clients } = this.#trial;
     if (this.#hasProof()) return null;
     const bulk = this;
     const unread = new Set(this.#keys.filter(({ isWritten }) => isWritten));
     const limitMs = BULK_CHECK_MS + spec.recoveryMs;
     let failedCount = 0;
+    /** The keys that one node failed to read, with the node that then did. */
+    const moved = new Map<SideKey, NodeId>();
     yield* this.#runStage(this.#keys, limitMs, function* (client, key) {
-      const answer = yield* bulk.#read(client, key, nodes);
+      const { home } = client;
+      const answer = yield* bulk.#read(client, key, 0, nodes);
+      if (answer?.outcome === 'ok' && client.home !== home) moved.set(key, client.home);
       if (answer?.outcome === 'ok') unread.delete(key);
       else if (answer !== null) failedCount++;
       return answer;
@@ -135,14 +183,20 @@ export class BulkKeys {
     // Each key whose reads failed gets all the patience of a final read, and so is recorded. They precede those for
     // which there was no time, which alone may stay unchecked.
     const insisted = this.#hasProof() ? [] : [...unread].slice(0, Math.max(WRONG_KEYS_MAX, failedCount));
-    this.#recordWrongKeys(insisted);
+    const isSuspect = ({ readCall }: SideKey): boolean =>
+      !this.#hasProof() && countRequiredNodes(servingBeforeFaults, readCall, nodes) > 1;
+    const suspects = [...moved].filter(([key]) => isSuspect(key)).slice(-SUSPECT_KEYS_MAX);
+    this.#recordWrongKeys([...insisted, ...suspects.map(([key]) => key)]);
     this.result.unchecked = unread.size;
     for (const { readCall } of insisted) {
       const exchange = yield* readWithRetries(this.#trial, clients.all[0] as TrialClient, readCall, nodes);
       if (exchange.answer.outcome !== 'ok') return exchange;
       this.result.unchecked--;
     }
-    return null;
+    if (suspects.length === 0) return null;
+    for (const [{ key }] of suspects) clients.changedKeys.add(key);
+    const answeredBy = new Map(suspects.map(([{ readCall }, node]) => [readCall, node]));
+    return (yield* readThroughEachNode(this.#trial, nodes, answeredBy, servingBeforeFaults)).unreadable;
   }
 
   #hasProof(): boolean {
@@ -150,10 +204,15 @@ export class BulkKeys {
   }
 
   /** Null if enough keys are wrong already. */
-  *#read(client: TrialClient, key: SideKey, nodes = this.#trial.clients.nodes): Coroutine<ClientAnswer | null> {
+  *#read(
+    client: TrialClient,
+    key: SideKey,
+    earlierFailures: number,
+    nodes = this.#trial.clients.nodes,
+  ): Coroutine<ClientAnswer | null> {
     const { clients, system } = this.#trial;
     if (this.#isStrict && this.result.wrong >= WRONG_KEYS_MAX) return null;
-    let answer = yield* key.read(client);
+    let answer = yield* key.read(client, earlierFailures);
     for (
       let failures = 1;
       answer.outcome !== 'ok' && key.isWritten && failures < READ_TRIES + nodes.length;

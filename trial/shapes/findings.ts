@@ -9,6 +9,8 @@ export interface BulkResult {
   wrong: number;
   /** How many written keys the last check did not read. Undefined before that check. */
   unchecked?: number;
+  /** A call that kept failing for the whole recovery time while the keys were loaded. */
+  failure?: string;
 }
 
 /** What a run with shapes has sent and found so far. It is filled in as the run goes, because that may end early. */

@@ -12,6 +12,7 @@
 
 import { rangeOf } from '../../history/declarations/keys-and-values.ts';
 import { isCompareAndSet } from '../../history/declarations/questions.ts';
+import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import type { TrialClient, TrialContext } from '../phases/clients.ts';
@@ -24,7 +25,15 @@ import { SHORTEST_KEY_BYTES, SHORTEST_VALUE_BYTES, type Shapes } from '../spec/s
 import { BULK_LOAD_MS } from '../spec/time-limit.ts';
 import type { BulkKeys } from './bulk.ts';
 import type { ShapeFindings } from './findings.ts';
-import { addHeadroom, describeAnswer, fitShapes, isRefusal, type Limit, ruleOutLengths } from './limits.ts';
+import {
+  addHeadroom,
+  describeAnswer,
+  fitShapes,
+  isRefusal,
+  type Limit,
+  ruleOutLengths,
+  type StoreLimits,
+} from './limits.ts';
 import { Rehearsal } from './rehearsal.ts';
 import { formatBulkKey, type Lengths, lengthsOf, PLAIN_KEY_BYTES_MAX } from './shapes.ts';
 import { SideKey } from './side-key.ts';
@@ -70,6 +79,7 @@ export function* runShapePreflight(trial: TrialContext, bulk: BulkKeys): Corouti
   const prober = new LengthProber(trial, shaped, bulk);
   const textKey = { keyBytes: SHORTEST_KEY_BYTES };
   yield* prober.climb(limits.keyBytes, textKey, listKeyLengths(shapes), (keyBytes) => ({ keyBytes }));
+  if (!trial.workload.traits.isRegister) yield* prober.fitRangeCalls(shapes, limits);
   // Some limits are on the whole request, so values are tried on keys as long as the workload's.
   const { keyPrefixBytes } = fitShapes(shapes, limits).shapes;
   const keyBytes = keyPrefixBytes && keyPrefixBytes + PLAIN_KEY_BYTES_MAX;
@@ -87,11 +97,15 @@ export function* runShapePreflight(trial: TrialContext, bulk: BulkKeys): Corouti
 }
 
 /** A call for a range has two long keys, and its answer several long values. The final reads repeat it. */
-function* sendExample({ workload, clients }: TrialContext, { encoding }: ShapeFindings, shapes: Shapes): Coroutine {
+function* sendExample({ workload, clients }: TrialContext, shaped: ShapeFindings, shapes: Shapes): Coroutine {
   const example = workload.drawExample()?.calls ?? [];
   for (const call of [...example, ...workload.finalOperations(example.flatMap(({ key }) => key ?? []))])
-    for (const key of [call.key, rangeOf(call)?.to ?? call.key]) encoding.pinned.set(key, lengthsOf(shapes, key));
+    pinKeys(shaped, call, shapes);
   for (const call of example) yield* clients.runFaultFree(clients.all[0] as TrialClient, call);
+}
+
+function pinKeys({ encoding }: ShapeFindings, call: Invocation, shapes: Shapes): void {
+  for (const key of [call.key, rangeOf(call)?.to ?? call.key]) encoding.pinned.set(key, lengthsOf(shapes, key));
 }
 
 const sortDistinct = (lengths: readonly number[]): number[] => [...new Set(lengths)].sort((a, b) => a - b);
@@ -160,6 +174,27 @@ class LengthProber {
     if (steps.length > 0 && !this.#findings.isStuck) yield* this.#climb(limit, text, steps, toLengths);
     // A store that stopped serving has refused nothing. The trial should meet that too, so that it can be shrunk.
     if (this.#findings.isStuck) limit.taken = steps.at(-1) ?? 0;
+  }
+
+  /**
+   * A call for a range has two keys, so a limit on the whole request may refuse it, although each key fits. That is so
+   * if the store refuses it for an empty range, and also refuses to write one key as long as both.
+   */
+  *fitRangeCalls(wanted: Shapes, limits: StoreLimits): Coroutine {
+    const { clients, workload } = this.#trial;
+    for (;;) {
+      const { keyPrefixBytes } = fitShapes(wanted, limits).shapes;
+      const [call] = workload.finalOperations([`k${FIRST_KEY_NUMBER + this.#keyCount++}-a`]);
+      if (!keyPrefixBytes || call === undefined || this.#findings.isStuck) return;
+      pinKeys(this.#findings, call, { keyPrefixBytes });
+      const { answer } = yield* clients.runAside(this.#client, call);
+      if (answer.outcome === 'ok' || !isRefusal(answer)) return;
+      const keyBytes = 2 * (keyPrefixBytes + PLAIN_KEY_BYTES_MAX);
+      const failed = yield* this.#retry((failures) => this.#tryLengths({ keyBytes }, failures));
+      if (failed === null || !isRefusal(failed.answer)) return;
+      const why = `with two keys of ${keyBytes / 2} bytes, a ${call.f} ${describeAnswer(answer)}`;
+      Object.assign(limits.keyBytes, { taken: Math.floor(keyBytes / 4), why, isRefused: true });
+    }
   }
 
   *#climb(limit: Limit, text: Lengths, steps: readonly number[], toLengths: (bytes: number) => Lengths): Coroutine {

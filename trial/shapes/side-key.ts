@@ -42,8 +42,8 @@ export class SideKey {
   }
 
   /** Only for a key that `isWritten`: a write with an unknown outcome could still follow the delete. */
-  delete(client: TrialClient): Coroutine<ClientAnswer> {
-    return this.#change(client, buildDelete(this.key), null);
+  delete(client: TrialClient, failures = 0): Coroutine<ClientAnswer> {
+    return this.#change(client, buildDelete(this.key), null, failures);
   }
 
   /** A compare-and-set from the written value to another. Only for a key that `isWritten`. */

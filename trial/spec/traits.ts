@@ -2,6 +2,7 @@
 
 import { traitsOf, type WorldKind, type WorldTraits } from '../../world/traits.ts';
 import { namedSystem, type SpecNames } from './definitions.ts';
+import type { CompleteSpec } from './schema.ts';
 
 export interface TrialTraits extends WorldTraits {
   /** The nodes are servers in the simulator. Waiting is nearly free there, but starts and operations are expensive. */
@@ -33,3 +34,7 @@ export function trialTraits(spec: SpecNames & { readonly world: WorldKind }): Tr
     showsNodeState: !isLikeProcesses,
   };
 }
+
+/** Whether the simulator's own faults are in force from the first event until the end of the main phase. */
+export const hasBackgroundFaults = (spec: CompleteSpec): boolean =>
+  !trialTraits(spec).startsFaultFree && spec.simulation !== null;

@@ -72,7 +72,8 @@ export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFin
 function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const unreadable = drive.finalReads?.unreadable ?? null;
   if (unreadable !== null) return assessUnreadableData(spec, drive, unreadable);
-  const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
+  const { written = 0, unchecked = written, failure } = drive.shaped?.bulk ?? {};
+  if (drive.recoveredAfterNs !== null && failure !== undefined) return { doubt: because('bulk-failed', { failure }) };
   if (drive.recoveredAfterNs !== null)
     return unchecked === 0 ? {} : { doubt: because('bulk-unchecked', { unchecked, written }) };
   const { nodes = [], exchange = null, majority } = drive.outage ?? {};
