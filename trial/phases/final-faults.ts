@@ -14,6 +14,7 @@ import type { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { addEffect, buildFaultRecord } from '../../nemesis/records.ts';
 import { currentLeaders } from '../../nemesis/rerun/targeting.ts';
 import { currentLeader, type FaultTarget } from '../../nemesis/targets/targets.ts';
+import { draws, pick } from '../../seed/draw.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { isWorthFinalFaults } from '../spec/final-faults.ts';
@@ -67,11 +68,12 @@ export class FinalFaults {
   /** Followers that serve have shown their state already. Whether they can do without their leader, rounds show. */
   chooseLeaderToReplace(servingNodes: readonly NodeId[]): NodeId | null {
     const { spec, system } = this.#trial;
-    const { failoverMs, guarantees } = systemOf(spec);
-    if (this.#kill === undefined || !spec.examineReplicas?.failover || failoverMs === 0) return null;
-    if (servingNodes.length <= 1) return servingNodes[0] ?? null;
-    const hasRounds = trialTraits(spec).recoversSlowly;
-    return guarantees?.majorityServes && !hasRounds ? currentLeader(system) : null;
+    const { failoverMs } = systemOf(spec);
+    if (this.#kill === undefined || !spec.examineReplicas?.failover) return null;
+    if (servingNodes.length === 1 && failoverMs !== 0) return servingNodes[0] ?? null;
+    if (!this.#provesMajority()) return null;
+    // A store that names no leader must do without any one node.
+    return currentLeader(system) ?? pick(draws(spec.seed, 'trial.final failover')(0), this.#trial.clients.nodes);
   }
 
   restartAll(): Coroutine<RecoveryOutage | null> {
@@ -99,8 +101,15 @@ export class FinalFaults {
       yield* sleep(clock, failoverNs / 2);
       yield* probeNodes(this.#trial, nodes, [kind], survey);
     }
-    const majority = findServingNodes(survey, kind).length > 0 ? null : this.#outageClock.findMajority([kill]);
+    if (findServingNodes(survey, kind).length > 0 && !this.#provesMajority()) return null;
+    const majority = this.#outageClock.findMajority([kill]);
     return majority && (yield* confirmOutage(this.#trial, () => nodes, null, { since, majority }));
+  }
+
+  /** Without rounds, only this failover can show that a majority serves, writes too. */
+  #provesMajority(): boolean {
+    const { spec } = this.#trial;
+    return systemOf(spec).guarantees?.majorityServes === true && !trialTraits(spec).recoversSlowly;
   }
 
   *#killDuring(params: FaultTarget, downtime: Downtime): Coroutine<RecoveryOutage | null> {

@@ -36,7 +36,7 @@ const OVERLOAD_PAUSE_NS = 50 * MS;
  */
 const OPERATIONS_PER_TURN_MAX = 32;
 const OVERTIME_STEP_NS = 100 * MS;
-/** After slow failovers, a trial goes on for at most this long to finish the faults that it must have. */
+/** After slow failovers, a trial goes on for at most this long to finish the faults that it must have. An outage gets its whole recovery time. */
 const CATCH_UP_MAX_NS = 60_000 * MS;
 const LEADER_POLL_NS = 50 * MS;
 /** Operations of each client in the burst after a fault begins or heals, or the leader changes. */
@@ -196,7 +196,7 @@ export class MainPhase {
       this.#isPlayingScript ||
       this.#isBelowQuota() ||
       system.world.crashPoints?.isAwaitingSite() ||
-      (this.nemesis?.hasRequiredFaultsLeft() && overtimeNs < CATCH_UP_MAX_NS);
+      (this.nemesis?.hasRequiredFaultsLeft() && (overtimeNs < CATCH_UP_MAX_NS || this.#outageClock.findOutage()));
     if (this.#end === null || (overtimeNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }

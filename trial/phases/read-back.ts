@@ -166,8 +166,9 @@ export class ReadBackCheck {
     const written = this.#written.get(key);
     const isEmpty = found === null || isDeepStrictEqual(found, form.empty);
     if (written === undefined && isEmpty) return null;
-    // Null is no list and no sum. It is what a register's `read` says about the key of a set or a counter.
-    this.hasSeenRightForm ||= found === null ? form.empty === null : form.hasRightType(found, written ?? [0]);
+    // Outside a transaction, null is no list and no sum, but what a register's `read` says about the key of a set.
+    const allowsNull = form.empty === null || isTransaction(exchange.invocation);
+    this.hasSeenRightForm ||= found === null ? allowsNull : form.hasRightType(found, written ?? [0]);
     if (written === undefined) return EXPECTED_FOR_UNWRITTEN;
     const expected = form.describeExpected(written);
     if (found !== null && !form.hasRightType(found, written)) return expected;

@@ -5,7 +5,16 @@ const HEARTBEAT_NS = 50e6;
 const SILENCE_MAX_NS = 4 * HEARTBEAT_NS;
 /** How long the others wait before they do without n1. */
 const TAKEOVER_NS = { 'never-fails-over': Infinity, 'fails-over-slowly': 2e9, 'fails-over-late': 5e9 };
+const OTHER_FLAWS = [
+  'reads-need-n1',
+  'writes-need-n1',
+  'old-keys-unreadable',
+  'cas-breaks',
+  'delete-breaks',
+  'hangs-after-one-restart',
+];
 let values;
+let firstStarts = 0;
 
 // biome-ignore lint/style/noDefaultExport: a system file has one
 export default defineNode({
@@ -13,14 +22,16 @@ export default defineNode({
   nodes: 3,
   majorityServes: true,
   options: {
-    flaw: ['none', ...Object.keys(TAKEOVER_NS), 'reads-need-n1', 'old-keys-unreadable', 'cas-breaks', 'delete-breaks'],
+    flaw: ['none', ...Object.keys(TAKEOVER_NS), ...OTHER_FLAWS],
+    hasStatus: true,
   },
   operations: ['read', 'write', 'cas', 'delete'],
   start(host) {
-    const { flaw } = host.options;
-    const isRestart = host.disk.read('started') !== null;
-    if (!isRestart) values = new Map();
-    host.disk.replace('started', new Uint8Array(1), () => {});
+    const { flaw, hasStatus } = host.options;
+    const restarts = host.disk.read('started')?.length ?? 0;
+    const isRestart = restarts > 0;
+    if (!isRestart && firstStarts++ % host.nodes.length === 0) values = new Map();
+    host.disk.replace('started', new Uint8Array(restarts + 1), () => {});
     const oldKeys = new Set(flaw === 'old-keys-unreadable' ? values.keys() : []);
     let heardAt = host.now();
     const beat = () => {
@@ -33,11 +44,12 @@ export default defineNode({
       message() {
         heardAt = host.now();
       },
-      status: () => ({ role: host.id === 'n1' ? 'leader' : 'follower', term: 1 }),
+      ...(hasStatus && { status: () => ({ role: host.id === 'n1' ? 'leader' : 'follower', term: 1 }) }),
       request({ f, key, value }, reply) {
+        if (flaw === 'hangs-after-one-restart' && restarts === 1) return;
         const lacksLeader = silenceNs() > SILENCE_MAX_NS;
         if (lacksLeader && silenceNs() < (TAKEOVER_NS[flaw] ?? 2 * SILENCE_MAX_NS)) return reply.notDone('no leader');
-        if (f === 'read' && lacksLeader && flaw === 'reads-need-n1') return reply.notDone('no read index');
+        if (lacksLeader && flaw === (f === 'read' ? 'reads-need-n1' : 'writes-need-n1')) return reply.notDone('no n1');
         if (f === 'read') return oldKeys.has(key) ? reply.notDone('bad page') : reply.ok(values.get(key) ?? null);
         if (isRestart && flaw === `${f}-breaks`) return;
         if (f === 'cas' && (values.get(key) ?? null) !== value[0]) return reply.ok(false);

@@ -16,7 +16,7 @@ import type { ClientAnswer } from '../../../systems/running-system.ts';
 import type { NodeId } from '../../../world/world.ts';
 import { systemOf } from '../../spec/definitions.ts';
 import { hasPickedOperations } from '../../spec/script.ts';
-import { trialTraits } from '../../spec/traits.ts';
+import { hasBackgroundFaults } from '../../spec/traits.ts';
 import type { TrialClient, TrialContext } from '../clients.ts';
 import type { ServingNodeCounts } from '../probe.ts';
 import { findHealthyMajority, type Majority } from './majority.ts';
@@ -63,6 +63,8 @@ export class OutageClock {
   readonly #streaks = { reads: new Map<NodeId, FailureStreak>(), changes: new Map<NodeId, FailureStreak>() };
   /** The nodes through which a call has succeeded since the faults last changed. */
   readonly #served = { reads: new Set<NodeId>(), changes: new Set<NodeId>() };
+  /** Those through which a call has ended in any way since then. */
+  readonly #answered = new Set<NodeId>();
   readonly #unaskedNs: number;
   /** Calls that began earlier met other faults. */
   #watchedSince = 0;
@@ -96,6 +98,7 @@ export class OutageClock {
     const category = isReadOnlyOperation(invocation) ? 'reads' : 'changes';
     // Even a replica that takes no changes may answer that a compare-and-set does not match.
     const isMismatch = category === 'changes' && answer.outcome === 'ok' && answer.result === false;
+    if (invokedAt >= this.#watchedSince) this.#answered.add(client.home);
     if (invokedAt < this.#watchedSince || isMismatch || answer.isMistake) return;
     const streaks = this.#streaks[category];
     if (answer.outcome === 'ok') {
@@ -138,13 +141,15 @@ export class OutageClock {
     return since === Infinity ? null : { since, majority };
   }
 
-  /** Whether the next step of the faults must wait. A majority must first have served, or have had time to fail. */
+  /** Whether the next step of the faults must wait. Those who must serve have first to do so, or have time to fail. */
   mustHold(): boolean {
     if (this.findOutage() !== null) return true;
     const { spec, system, workload } = this.#trial;
     const isEarly = system.world.clock.now() < this.#watchedSince + this.#unaskedNs;
-    const majority = isEarly && !hasPickedOperations(spec) ? this.#findDuty()?.majority : null;
-    if (!majority) return false;
+    const duty = isEarly && this.faultChanges > 0 && !hasPickedOperations(spec) ? this.#findDuty() : null;
+    if (duty === null) return false;
+    const { nodes, majority } = duty;
+    if (majority === null) return this.#mayHang(nodes);
     const { canOnlyRead, changes } = workload.kinds();
     const lacks = (category: Category): boolean => !majority.nodes.some((node) => this.#served[category].has(node));
     return (canOnlyRead && lacks('reads')) || (changes.length > 0 && lacks('changes'));
@@ -171,10 +176,9 @@ export class OutageClock {
     const { spec, system } = this.#trial;
     const { world } = system;
     const faults = this.#context.faultsInForce();
-    const hasBackgroundFaults = !trialTraits(spec).startsFaultFree && spec.simulation !== null;
     // Simulated clients may begin before their nodes do.
     const isFirstStart = this.faultChanges === 0 && this.#isStarting();
-    if (faults === null || hasBackgroundFaults || isFirstStart || this.#mayNeedOperator) return null;
+    if (faults === null || hasBackgroundFaults(spec) || isFirstStart || this.#mayNeedOperator) return null;
     const members = this.#context.members();
     const needed = systemOf(spec).roles ? this.#context.lostNodes.excludeLost(world.nodes) : members;
     // A node that was allowed to exit stays down until the faults end.
@@ -182,6 +186,14 @@ export class OutageClock {
     if (faults.length === 0 && needed.every(isUp)) return { nodes: members, majority: null };
     const majority = this.findMajority(faults);
     return majority && { nodes: majority.nodes, majority };
+  }
+
+  /** A node that answers nothing has no failed calls until they time out. */
+  #mayHang(nodes: readonly NodeId[]): boolean {
+    const hasClients = (node: NodeId): boolean => this.#trial.clients.all.some(({ home }) => home === node);
+    const silent = nodes.filter((node) => hasClients(node) && !this.#answered.has(node));
+    const needed = Math.max(...CATEGORIES.map((category) => this.#countServingBeforeFaults(category)));
+    return silent.length > Math.max(0, nodes.length - needed);
   }
 
   #countServingBeforeFaults(category: Category): number {
@@ -203,6 +215,7 @@ export class OutageClock {
   #reset(): void {
     this.#watchedSince = this.#trial.system.world.clock.now();
     this.#hasStartTimedOut = false;
+    this.#answered.clear();
     for (const category of CATEGORIES) {
       this.#streaks[category].clear();
       this.#served[category].clear();

@@ -89,7 +89,8 @@ function* compareExpiries(trial: TrialContext, client: TrialClient): Coroutine<R
   for (let tries = 0; tries < 2; tries++) {
     yield* pause(POLL_INTERVAL);
     const answer = yield* acquireAsNewOwner(PREFLIGHT_KEYS.renewed);
-    if (isGranted(answer) || answer.outcome === 'info') return 'a second acquire by its owner did not extend a lease';
+    if (answer.outcome === 'info') return "a rival's acquire in the preflight may have been granted";
+    if (isGranted(answer)) return 'a second acquire by its owner did not extend a lease';
   }
   return null;
 }

@@ -70,10 +70,35 @@ it.each([
 it.each([
   ['none', 'pass'],
   ['never-fails-over', 'no-failover'],
+  ['writes-need-n1', 'no-failover'],
 ])('the final failover of %s gives %s', async (flaw, expected) => {
   const schedule = [fault('pause', { ...ONE, order: ['n3'] }, 100)];
   const { result, faults } = await simulate(flaw, { schedule, examineReplicas: { failover: true } });
   expect({ result, killed: faults[1]?.targets }).toEqual({ result: expected, killed: ['n1'] });
+});
+
+it('without a known leader, the final failover kills a node that the seed picks', async () => {
+  const fields = { schedule: [fault('pause', ONE, 100)], examineReplicas: { failover: true }, timeMs: 600 };
+  const results = new Set<string>();
+  for (const seed of [1, 2, 3, 4, 5, 6]) {
+    const options = { flaw: 'never-fails-over', hasStatus: false };
+    const { result, faults } = await simulate(options.flaw, { ...fields, seed, options });
+    results.add(`${faults[1]?.targets[0] === 'n1' ? 'n1' : 'another'}: ${result}`);
+  }
+  expect([...results].sort()).toEqual(['another: pass', 'n1: no-failover']);
+});
+
+it('a wait for a failover lasts as long as the recovery time, however long that is', async () => {
+  const schedule = [fault('kill', ONE, 600, { until: 'failover' })];
+  const fields = { schedule, recoveryMs: 90_000 };
+  expect((await simulate('never-fails-over', fields)).result).toBe('no-failover');
+});
+
+it('the next crash waits for a node that hangs, although the others serve', async () => {
+  const n2 = { ...ONE, order: ['n2'] };
+  const schedule = [fault('kill', n2, 100), fault('kill', n2, 100, { at: 600 * MS, awaitServiceNs: 3000 * MS })];
+  expect((await simulate('hangs-after-one-restart', { schedule, clients: 15 })).result).toBe('no-progress');
+  expect((await simulate('none', { schedule, clients: 15 })).result).toBe('pass');
 });
 
 it('a simulated hunt asks for that failover only of a node that promises one, and may be killed', () => {
