@@ -13,6 +13,7 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
+import { excerptDifferences } from '../../runtime/text.ts';
 import type { HistoryModel } from '../models/history-model.ts';
 import type { Rejection } from '../porcupine-ts/src/explain/violation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
@@ -142,9 +143,10 @@ function buildAnomalyWithoutSearch(
 
 function buildAnomaly(
   { key, operations, historyModel }: ExplainRequest,
-  violation: Violation,
+  whole: Violation,
   classified: ClassifiedAnomaly | null,
 ): Anomaly {
+  const violation = shortenStates(whole);
   // `about` is the part of the outputs that matters, and `startsFrom` an operation that fixes the core's initial state.
   // `longest` holds the longest legal prefixes, each with the operations that cannot come next (`blocked`).
   const { core, about, startsFrom, confirmedBy, minimal, longest, stuckAt } = violation;
@@ -183,6 +185,22 @@ function buildAnomaly(
       ...(about === null ? {} : { about }),
       ...(startsFrom === null ? {} : { startsFrom }),
     },
+  };
+}
+
+const STATE_CHARACTERS_MAX = 200;
+
+/** Cuts long states down to where they differ from those that are shown beside them. */
+function shortenStates(violation: Violation): Violation {
+  const { startsFrom, impasse } = violation;
+  const longest = violation.longest.slice(0, LISTED_ORDERS_MAX);
+  const reached = [...longest, ...(startsFrom === null ? [] : [startsFrom])].map(({ state }) => state);
+  const states = excerptDifferences(reached, STATE_CHARACTERS_MAX);
+  return {
+    ...violation,
+    longest: longest.map((prefix, at) => ({ ...prefix, state: states[at] as string })),
+    startsFrom: startsFrom && { ...startsFrom, state: states.at(-1) as string },
+    ...(impasse && { impasse: { ...impasse, states: excerptDifferences(impasse.states, STATE_CHARACTERS_MAX) } }),
   };
 }
 
@@ -242,7 +260,7 @@ function describeStuckOrders(
     return [...steps, { text: 'No earlier or concurrent operation explains this answer.', operations: core }];
   if (longest.length === 0)
     return [...steps, { text: 'No order of these operations explains all answers.', operations: core }];
-  for (const { ids, state, blocked } of longest.slice(0, LISTED_ORDERS_MAX)) {
+  for (const { ids, state, blocked } of longest) {
     const these = ids.length === 1 ? 'this operation' : 'these operations';
     if (ids.length > 0) steps.push({ text: `After ${these} ${describeState(state)}.`, operations: ids });
     else if (startsFrom === null) steps.push({ text: `The initial state is ${state}.`, operations: [] });

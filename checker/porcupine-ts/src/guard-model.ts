@@ -56,7 +56,7 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>, unorderedKey?: U
     ...functions,
     describeState: (state) =>
       model.describeState === undefined && whyNotJson(state) !== null
-        ? inspectValue(state)
+        ? inspectValue(state, WHOLE_STATE)
         : describeState(model, state),
     ...(partition === undefined ? {} : { partition: guardPartition(model, partition) }),
   };
@@ -64,19 +64,23 @@ export const guardModel = <S, I, O>(model: GivenModel<S, I, O>, unorderedKey?: U
   return isNondeterministic ? (determinize(guarded) as unknown as Model<S, I, O>) : guarded;
 };
 
+const BRIEF = { depth: 3, parts: 10, characters: 200 };
+/** A state may contain itself, so even this has a depth. */
+const WHOLE_STATE = { depth: 6, parts: Infinity, characters: 1_000_000 };
+
 /** Formats a value for a message. Node's `inspect` would tie the search to Node. */
-export function inspectValue(value: unknown, depth = 3): string {
-  if (typeof value === 'string') return `'${value.slice(0, 200)}'`;
+export function inspectValue(value: unknown, max = BRIEF): string {
+  if (typeof value === 'string') return `'${value.slice(0, max.characters)}'`;
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null || value instanceof Error) return String(value);
-  if (depth === 0) return '…';
-  const inspect = (part: unknown): string => inspectValue(part, depth - 1);
+  if (max.depth === 0) return '…';
+  const inspect = (part: unknown): string => inspectValue(part, { ...max, depth: max.depth - 1 });
   const isList = Array.isArray(value);
   const tag = tagOf(value);
-  const entries =
-    isList || tag === 'Set' || tag === 'Map' ? takeFirst(value as Iterable<unknown>) : takeFirst(Object.entries(value));
+  const items = isList || tag === 'Set' || tag === 'Map' ? (value as Iterable<unknown>) : Object.entries(value);
+  const entries = takeFirst(items, max.parts + 1);
   const parts = entries.map((entry, at) => {
-    if (at === SHOWN_PARTS_MAX) return '…';
+    if (at === max.parts) return '…';
     if (isList || tag === 'Set') return inspect(entry);
     const [name, part] = entry as [unknown, unknown];
     return tag === 'Map' ? `${inspect(name)} => ${inspect(part)}` : `${name}: ${inspect(part)}`;
@@ -85,15 +89,12 @@ export function inspectValue(value: unknown, depth = 3): string {
   // An instance without visible fields may have private ones.
   if (parts.length === 0)
     return isList ? '[]' : `${className}${className && tag !== 'Map' && tag !== 'Set' ? '{…}' : '{}'}`;
-  return (isList ? `[ ${parts.join(', ')} ]` : `${className}{ ${parts.join(', ')} }`).slice(0, 200);
+  return (isList ? `[ ${parts.join(', ')} ]` : `${className}{ ${parts.join(', ')} }`).slice(0, max.characters);
 }
 
-const SHOWN_PARTS_MAX = 10;
-
-/** One more than are shown, to tell whether there are others. */
-function takeFirst(items: Iterable<unknown>): unknown[] {
+function takeFirst(items: Iterable<unknown>, count: number): unknown[] {
   const first: unknown[] = [];
-  for (const item of items) if (first.push(item) > SHOWN_PARTS_MAX) break;
+  for (const item of items) if (first.push(item) === count) break;
   return first;
 }
 

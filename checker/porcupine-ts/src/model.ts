@@ -222,10 +222,14 @@ export const partitionByConnected =
 export const describeOperation = <S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): string =>
   model.describe?.(input, output) ?? `${formatJson(input)} → ${output === undefined ? '?' : formatJson(output)}`;
 
+/** The text is whole, because only a comparison with other states shows which parts matter. */
 export const describeState = <S, I, O>(model: Pick<Model<S, I, O>, 'describeState'>, state: S): string =>
-  model.describeState?.(state) ?? formatJson(state);
+  model.describeState?.(state) ?? stringify(state);
+
+const stringify = (value: unknown): string =>
+  JSON.stringify(value, (_, part) => (typeof part === 'bigint' ? String(part) : part)) ?? String(value);
 
 const formatJson = (value: unknown): string => {
-  const json = JSON.stringify(value, (_, part) => (typeof part === 'bigint' ? String(part) : part)) ?? String(value);
+  const json = stringify(value);
   return json.length > 200 ? `${json.slice(0, 200)}… (${json.length} characters)` : json;
 };

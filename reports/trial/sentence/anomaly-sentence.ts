@@ -18,7 +18,7 @@ import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
+import { excerptDifferences, formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
   describeKey,
@@ -35,7 +35,6 @@ import type { TrialData } from '../trial-data.ts';
 import { describeBlame } from './blame.ts';
 import { describeNearestFaults } from './circumstances.ts';
 import { createSentenceContext, describeKeyGroup, isElement, type SentenceContext } from './context.ts';
-import { shortenDistinctly } from './long-values.ts';
 import { buildPhrases, type Detail, formatWholeAnswer } from './phrases.ts';
 import { chooseAnomalyScale } from './precision.ts';
 import { describePremises, describeValueFlipFlop, premisesOf, premisesOfLoss } from './premises.ts';
@@ -266,9 +265,8 @@ function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Det
   const hasResult = result !== null || isPlainRead(operation);
   const formatAnswer = detail === 'full' ? formatWholeAnswer : formatValue;
   const answer = outcome !== 'ok' ? 'was refused' : hasResult ? `returned ${formatAnswer(result)}` : 'was acknowledged';
-  const states = facts.possibleStates
-    .slice(0, detail === 'full' ? STATES_MAX : 1)
-    .map((state, _, shown) => shortenDistinctly(state, shown, STATE_CHARACTERS_MAX));
+  const excerpts = excerptDifferences(facts.possibleStates.slice(0, STATES_MAX), STATE_CHARACTERS_MAX);
+  const states = detail === 'full' ? excerpts : excerpts.slice(0, 1);
   const { call } = buildPhrases(context, scale, operation, detail);
   return `${call} ${answer}, the first answer that no order explains; possible states there include ${states.join(' and ')}`;
 }

@@ -6,7 +6,7 @@
 import { isCompareAndSet, isTransaction } from '../../../history/declarations/questions.ts';
 import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
-import { truncate } from '../../../runtime/text.ts';
+import { commonPrefixLength, truncate } from '../../../runtime/text.ts';
 import { ELLIPSIS, isSmallRecord } from '../../wording.ts';
 
 /** A common prefix up to this length is kept, since the difference still fits in every label. */
@@ -78,10 +78,4 @@ function trimRecord(record: Fields, others: readonly Fields[]): Json {
     [name]: trimValue(value, siblings),
     ...Object.fromEntries(rest),
   };
-}
-
-function commonPrefixLength(a: string, b: string): number {
-  let length = 0;
-  while (length < a.length && a[length] === b[length]) length++;
-  return length;
 }

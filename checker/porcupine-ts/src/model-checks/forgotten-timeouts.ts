@@ -115,7 +115,7 @@ export class TimeoutCheck<S, I, O> {
 
   #createError(verb: 'rejects' | 'skips', { state, input, answer }: Step<S, I>): Error {
     return new ModelContractError(
-      `step of the model ${this.#model.name} forgets timeouts: in the state ${describeState(this.#model, state)}, ` +
+      `step of the model ${this.#model.name} forgets timeouts: in the state ${describeState(this.#model, state).slice(0, 200)}, ` +
         `it applies ${inspectValue(input)} with the answer ${inspectValue(answer)}, but ${verb} it with undefined. ` +
         'A call that timed out may have taken effect, so treat undefined as the answer that this state would give',
     );

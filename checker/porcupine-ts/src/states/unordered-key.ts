@@ -9,6 +9,7 @@
  */
 
 import { StateSerializer } from '../state-serializer.ts';
+import { collectionKindOf } from '../value.ts';
 
 /**
  * A part with a shorter text gets a number in its place. A longer one stays, because the searches estimate their memory
@@ -82,7 +83,9 @@ export class UnorderedKey extends StateSerializer {
   #serializePart(source: object, previous: readonly SerializedPart[]): SerializedPart {
     const parts: SerializedPart[] = [];
     this.#container = { previous, position: 0, parts };
-    const text = super.serializeObject(source);
+    // The methods of a Map or a Set from another realm, such as a test runner's sandbox, cannot be watched.
+    const isForeign = !(source instanceof Object) && collectionKindOf(source) !== null;
+    const text = isForeign ? this.serializeExport(source) : super.serializeObject(source);
     // A whole state is nearly always new.
     return { source, text: source === this.#state ? text : this.#abbreviate(text), parts };
   }

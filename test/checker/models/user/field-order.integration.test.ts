@@ -4,6 +4,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { judge } from '../../../../checker/judge.ts';
 import type { Model } from '../../../../checker/models/user/user-model.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
+import { describeVerdict } from '../../check-as-file.ts';
 
 type Call = readonly [f: string, value: Json, result: Json, invokedAt: number, completedAt: number];
 
@@ -30,6 +31,7 @@ function addInPairs(pairs: number, swapped: readonly number[] = []) {
 interface Container<State> {
   readonly empty: () => State;
   readonly add: (state: State, name: string) => State;
+  readonly has: (state: State, name: string) => boolean;
   readonly list: (state: State) => string[];
 }
 
@@ -40,32 +42,58 @@ class Registry {
   }
 }
 
+const OBJECT = {
+  empty: (): object => ({}),
+  add: (state: object, name: string) => ({ ...state, [name]: 1 }),
+  has: (state: object, name: string) => name in state,
+};
 const container = <State>(parts: Container<State>) => parts as Container<unknown>;
 const CONTAINERS: Record<string, Container<unknown>> = {
-  'an object': container({ empty: () => ({}), add: (state, name) => ({ ...state, [name]: 1 }), list: Object.keys }),
+  'an object': container({ ...OBJECT, list: (state) => Object.keys(state) }),
+  'an object in a for…in loop': container({
+    ...OBJECT,
+    list(state) {
+      const names: string[] = [];
+      for (const name in state) names.push(name);
+      return names;
+    },
+  }),
+  'an object that is read as JSON': container({
+    ...OBJECT,
+    list: (state) => JSON.stringify(state).match(/[a-z]\d*/g) ?? [],
+  }),
+  'a Map whose copy is listed': container({
+    empty: () => new Map<string, number>(),
+    add: (map, name) => new Map(map).set(name, 1),
+    has: (map, name) => map.has(name),
+    list: (map) => Array.from(new Map(map), ([name]) => name),
+  }),
   'a Map inside a list': container<[Map<string, object>]>({
     empty: () => [new Map()],
     add: ([map], name) => [structuredClone(map).set(name, { name })],
+    has: ([map], name) => map.has(name),
     list: ([map]) => [...map.keys()],
   }),
   'a Set': container({
     empty: () => new Set<string>(),
     add: (set, name) => new Set(set).add(name),
+    has: (set, name) => set.has(name),
     list: (set) => [...set],
   }),
   'an instance': container({
     empty: () => new Registry({}),
     add: ({ names }, name) => new Registry({ ...names, [name]: true }),
+    has: ({ names }, name) => name in names,
     list: ({ names }) => Object.keys(names),
   }),
 };
 
 type Question = (names: readonly string[], value: Json) => Json;
 
-const buildModel = ({ empty, add, list }: Container<unknown>, ask: Question): Model => ({
+const buildModel = ({ empty, add, has, list }: Container<unknown>, ask: Question): Model => ({
   init: empty,
   step(state, { f, value }, result) {
-    const answer = f === 'add' ? !list(state).includes(value as string) : ask(list(state), value);
+    const answer = f === 'add' ? !has(state, value as string) : ask(list(state), value);
     if (result !== undefined && JSON.stringify(result) !== JSON.stringify(answer)) return undefined;
     return f === 'add' && answer ? add(state, value as string) : state;
   },
@@ -86,12 +114,23 @@ const ORDERED_QUESTIONS: Record<string, Question> = {
 };
 
 describe.each(Object.entries(CONTAINERS))('a state that is %s', (_, parts) => {
-  it('is rejected in few steps, if the model ignores its order', async () => {
+  it('is rejected in few steps, if the model does not list it', async () => {
     const { order, andThen } = addInPairs(24);
     const model = buildModel(parts, sorted);
-    for (const history of [andThen('add', 'a1', true), andThen('ask', null, order.slice(1).sort())])
-      expect(await judgeWith(history, model, FEW_STEPS)).toMatchObject({ outcome: 'violation' });
+    expect(await judgeWith(andThen('add', 'a1', true), model, FEW_STEPS)).toMatchObject({ outcome: 'violation' });
     expect(await judgeWith(andThen('ask', null, order.toSorted()), model)).toMatchObject({ outcome: 'pass' });
+  });
+
+  it('is not accused if the model reads any one position among many', async () => {
+    const model = buildModel(parts, (names, position) => names[position as number] ?? null);
+    for (let swapped = 0; swapped < 99; swapped += 7) {
+      const adds = Array.from(
+        { length: 100 },
+        (_, at): Call => ['add', `u${at}`, true, 10 * at, 10 * at + (at === swapped ? 18 : 8)],
+      );
+      const history = buildHistory([...adds, ['ask', swapped, `u${swapped + 1}`, 1000, 1005]]);
+      expect({ swapped, outcome: (await judgeWith(history, model)).outcome }).toEqual({ swapped, outcome: 'pass' });
+    }
   });
 
   it.each(Object.entries(ORDERED_QUESTIONS))('is not accused if its order shows in %s', async (_, ask) => {
@@ -125,6 +164,65 @@ it.each(['/', ', ', '-'])(
     expect((await judgeWith(numbered, model, FEW_STEPS)).outcome).toBe('unknown');
   },
 );
+
+it('reports no violation if the limits end the search that watches the steps', async () => {
+  const model = buildModel(CONTAINERS['a Set'] as Container<unknown>, (names) => [...names]);
+  const { order, andThen } = addInPairs(3, [0]);
+  const outcomes = new Set<string>();
+  for (let stepsMax = 1; stepsMax < 200; stepsMax++)
+    outcomes.add((await judgeWith(andThen('ask', null, order), model, stepsMax)).outcome);
+  expect([...outcomes]).toEqual(['unknown', 'pass']);
+});
+
+it('keeps the order for a step that loops over its own copy of the state', async () => {
+  const cache: Model<Record<string, true>> = {
+    init: () => ({}),
+    step(names, { f, value }, result) {
+      if (f === 'has') return result === undefined || result === (value as string) in names ? names : undefined;
+      const next: Record<string, true> = { ...names, [value as string]: true };
+      if (f === 'add') return next;
+      for (const oldest in next) {
+        delete next[oldest];
+        break;
+      }
+      return next;
+    },
+  };
+  for (const kept of ['a', 'b']) {
+    const history = buildHistory([
+      ['add', 'a', null, 0, 5],
+      ['add', 'b', null, 1, 6],
+      ['replace', 'c', null, 10, 11],
+      ['has', kept, true, 20, 21],
+    ]);
+    expect({ kept, outcome: (await judgeWith(history, cache as Model)).outcome }).toEqual({ kept, outcome: 'pass' });
+  }
+});
+
+it('leaves the built-in functions as they were', async () => {
+  const listBuiltIns = () => [Map, Set, Map.prototype.keys, Set.prototype.constructor, Object.keys, JSON.stringify];
+  const before = listBuiltIns();
+  await judgeWith(
+    addInPairs(3).andThen('add', 'a1', true),
+    buildModel(CONTAINERS['a Set'] as Container<unknown>, sorted),
+  );
+  expect(listBuiltIns().filter((builtIn, at) => builtIn !== before[at])).toEqual([]);
+});
+
+it.each(Object.keys(CONTAINERS))('shows where the possible states differ, if they are %s', async (name) => {
+  const model = buildModel(CONTAINERS[name] as Container<unknown>, (names) => [...names]);
+  const adds = Array.from({ length: 120 }, (_, at): Call => {
+    const overlapsNext = at === 60 || at === 118;
+    return ['add', `u${at}`, true, 10 * at, 10 * at + (overlapsNext ? 18 : 8)];
+  });
+  const history = buildHistory([...adds, ['ask', null, adds.map(([, value]) => value).toSpliced(90, 1), 1200, 1205]]);
+  const verdict = await judgeWith(history, model);
+  const [, shown = ''] = /states there include (.*)/.exec(describeVerdict(history, verdict)) ?? [];
+  const states = shown.split(' and ');
+  expect(states.length).toBeGreaterThan(1);
+  for (const state of states) expect(state).toMatch(/u11[89]/);
+  expect(new Set(states).size).toBe(states.length);
+});
 
 it('keeps the order for a cache that evicts long before an answer shows it', async () => {
   const cache: Model<Record<string, true>> = {
@@ -188,6 +286,7 @@ it('takes a state whose class only imitates a Map', async () => {
   const parts = container({
     empty: () => new ListMap([]),
     add: (map, name) => new ListMap([...map, [name, true]]),
+    has: (map, name) => map.pairs.some(([known]) => known === name),
     list: (map) => [...map].map(([name]) => name),
   });
   const { andThen } = addInPairs(2);
