@@ -2,6 +2,7 @@
 // compiled as they are called.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
 import { Script } from 'node:vm';
 
 /**
@@ -11,10 +12,10 @@ export function loadCached(file) {
   const cache = `${file}.${process.version}-${process.arch}.cache`;
   const cachedData = ignoreErrors(() => readFileSync(cache));
   // V8 validates a cache only by the length of the source. That suffices, because each build has its own folder.
-  const source = `(function (module, require) {${readFileSync(file, 'utf8')}\n})`;
+  const source = `(function (module, require, MODULE_URL, importFromHost) {${readFileSync(file, 'utf8')}\n})`;
   const script = new Script(source, { filename: file, cachedData });
   const module = {};
-  script.runInThisContext()(module, createRequire(file));
+  script.runInThisContext()(module, createRequire(file), pathToFileURL(file).href, (url) => import(url));
   const writeCache = () => {
     writeFileSync(`${cache}.${process.pid}`, script.createCachedData());
     renameSync(`${cache}.${process.pid}`, cache);

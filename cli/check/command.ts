@@ -146,13 +146,26 @@ export function createCheckCommand(setExitCode: (exitCode: number) => void): Com
 }
 
 async function runCheck(flags: CheckFlags): Promise<number> {
-  const { model, workload, expect, consistencyModels, config, initial, budget, memory, holdTime, map, ...settings } =
-    flags;
+  const {
+    model,
+    loadedModel,
+    workload,
+    expect,
+    consistencyModels,
+    config,
+    initial,
+    budget,
+    memory,
+    holdTime,
+    map,
+    ...settings
+  } = flags;
   if (flags.total !== undefined && parseDecimal(flags.total) === null)
     throw new InputError(`--total must be a number, not "${flags.total}"`);
   const { options } = await resolveJudgeFlags(
     {
       model,
+      loadedModel,
       workload,
       config,
       expect: consistencyModels === undefined ? expect : joinRepeatedFlag(consistencyModels, expect),

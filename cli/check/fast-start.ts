@@ -1,9 +1,11 @@
 /**
  * `ordeal check` as a program of its own. Most checks take less time than compiling Ordeal, so bin/cached-script.mjs
- * starts this one from V8's code cache. It has no reports and loads no files of a project.
+ * starts this one from V8's code cache. It has no reports and no project, and of the user's files it loads only a
+ * model and a map that Node can import by itself.
  */
 
 import { CommanderError } from 'commander';
+import { isPlainModule } from '../../runtime/user-code/plain-module.ts';
 import { reportFatalError } from '../fatal-error.ts';
 import { needsProject } from '../flags/checker.ts';
 import { createCheckCommand } from './command.ts';
@@ -21,9 +23,16 @@ export async function runFastCheck(args: readonly string[]): Promise<number | nu
   command.exitOverride().configureOutput({ writeOut() {}, writeErr() {} });
   command.hook('preAction', async () => {
     const flags = command.opts<WatchFlags & { out?: string; map?: string }>();
+    const { model = '', map, out } = flags;
+    const isPlain = out === undefined && (map === undefined || isPlainModule(map));
+    const withoutModel = { ...flags, model: undefined };
+    if (isPlain && isPlainModule(model) && !needsProject(withoutModel) && !needsWatching(command.args, withoutModel)) {
+      const { loadPlainModel } = await import('../../trial/imported/plain-model.ts');
+      command.setOptionValue('loadedModel', (await loadPlainModel(model)) ?? undefined);
+    }
     if (needsWatching(command.args, flags)) exitCode = await runWatchedCheck(command.args, flags);
     // The error is silent and is caught below. It skips the action, which a child has run or the whole program will.
-    if (exitCode !== null || (flags.out ?? flags.map) !== undefined || needsProject(flags)) command.error('');
+    if (exitCode !== null || !isPlain || needsProject(flags)) command.error('');
   });
   try {
     await command.parseAsync([...args], { from: 'user' });

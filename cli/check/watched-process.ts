@@ -46,7 +46,7 @@ export function needsWatching(paths: readonly string[], flags: WatchFlags): bool
   if (isWatched || isDebugged) return false;
   // A child would not inherit the descriptor that a shell opens for `<(command)`.
   if (paths.some((path) => /^\/(?:dev|proc\/self)\/fd\//.test(path))) return false;
-  // The states of a user's model may have any size.
+  // A project may name a model, whose states may have any size. Beside loading the project, a child costs little.
   if (needsProject(flags)) return true;
   try {
     const sizes = listHistoryFiles(paths).map(estimateBytes);

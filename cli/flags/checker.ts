@@ -6,6 +6,7 @@
 import { type Command, Option } from 'commander';
 import { isBuiltInModel, MODEL_NAMES, resolveModel } from '../../checker/models/registry.ts';
 import { whyOptionsUnsupported } from '../../checker/models/settings.ts';
+import type { UserModel } from '../../checker/models/user/user-model.ts';
 import {
   type ImportOptions,
   type JudgeNames,
@@ -21,6 +22,8 @@ import { createConfigOption } from './project.ts';
 
 export interface JudgeFlags extends JudgeNames {
   readonly config?: string | undefined;
+  /** The file that `model` names, if it is loaded already. No project is then needed. */
+  readonly loadedModel?: UserModel | undefined;
 }
 
 export const createExpectOption = (): Option =>
@@ -53,7 +56,9 @@ export async function resolveJudgeFlags(flags: JudgeFlags, settings: Omit<Import
   const importOptions = { ...(await loadImportOptions(flags)), ...settings };
   if (!isBuiltInModel(importOptions.model) && !isFileName(importOptions.model))
     throw new InputError(describeUnknownName('model', importOptions.model, ['auto', ...MODEL_NAMES]));
-  const options = resolveModelOption(importOptions);
+  const options = flags.loadedModel
+    ? { ...importOptions, model: flags.loadedModel }
+    : resolveModelOption(importOptions);
   const whyUnsupported = options.model === 'auto' ? null : whyOptionsUnsupported(resolveModel(options.model), options);
   if (whyUnsupported !== null) throw new InputError(whyUnsupported);
   return { importOptions, options };
@@ -63,7 +68,9 @@ const hasConfigFile = ({ config }: JudgeFlags): boolean =>
   config !== undefined || findConfigFiles(projectRoot()).length > 0;
 
 export const needsProject = (flags: JudgeFlags): boolean =>
-  hasConfigFile(flags) || flags.workload !== undefined || isFileName(flags.model ?? '');
+  hasConfigFile(flags) ||
+  flags.workload !== undefined ||
+  (isFileName(flags.model ?? '') && flags.loadedModel === undefined);
 
 /**
  * The project's code is imported only when needed: that loads every system and schema, which takes longer than most

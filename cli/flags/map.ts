@@ -9,7 +9,7 @@ export const createMapOption = (): Option =>
     'a JavaScript or TypeScript file whose default export turns each record of a history file into an operation or event',
   );
 
-/** Throws InputError. The loader is imported on demand, because the fast start of `check` lacks it. */
+/** Throws InputError. The loader is imported on demand, because most checks need none. */
 export async function resolveMapFlag(file: string | undefined): Promise<Pick<ParserOptions, 'map'>> {
   if (file === undefined) return {};
   const { loadMapFile } = await import('../../trial/imported/map-file.ts');

@@ -8,6 +8,10 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledPath } from '../compiled.ts';
 import { initialize, resolve } from './import-hooks.ts';
+import { isPlainModule } from './plain-module.ts';
+
+/** A script that starts from a code cache cannot use `import()`, so bin/cached-script.mjs lends it this function. */
+declare const importFromHost: ((url: string) => Promise<{ readonly [name: string]: unknown }>) | undefined;
 
 /** Which loader hooks this thread has registered so far. */
 let registeredHooks: 'nothing' | 'JavaScript' | 'TypeScript' = 'nothing';
@@ -25,11 +29,12 @@ export async function importUserModule(file: string): Promise<{ readonly [name: 
     // Register our hooks after tsx's, so that ours run first.
     registerImportHooks();
     registeredHooks = 'TypeScript';
-  } else if (registeredHooks === 'nothing') {
+  } else if (registeredHooks === 'nothing' && !isPlainModule(file)) {
     registerImportHooks();
     registeredHooks = 'JavaScript';
   }
-  return import(pathToFileURL(path.resolve(file)).href);
+  const url = pathToFileURL(path.resolve(file)).href;
+  return typeof importFromHost === 'undefined' ? import(url) : importFromHost(url);
 }
 
 function registerImportHooks(): void {

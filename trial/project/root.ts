@@ -70,3 +70,11 @@ export function listAncestors(folder: string): string[] {
 export function toProjectPath(file: string, root = projectRoot()): string {
   return path.isAbsolute(file) && isInside(root, file) ? `./${relativePath(root, file)}` : file;
 }
+
+/** Like `toProjectPath`. A file outside the project keeps an absolute path only if the user `typed` one. */
+export function toProjectName(file: string, typed: string): string {
+  const projectPath = toProjectPath(file);
+  return path.isAbsolute(projectPath) && !typed.split(/["' ]/).some(path.isAbsolute)
+    ? relativePath(projectRoot(), file)
+    : projectPath;
+}

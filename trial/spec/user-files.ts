@@ -12,14 +12,13 @@ import type { Json } from '../../history/operation.ts';
 import { mayExecute } from '../../runtime/optional-files.ts';
 import { isScriptOnWindows, ONLY_EXECUTABLES_HINT } from '../../runtime/process/windows-processes.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
-import { relativePath } from '../../runtime/slashes.ts';
 import { importUserFile, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
 import type { System } from '../../systems/define/system.ts';
 import type { SystemDescription } from '../../systems/define/yaml/schema.ts';
 import { splitCommand, whyBadShebang } from '../../systems/maelstrom/node-programs.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { InputError } from '../input-error.ts';
-import { projectRoot, toProjectPath } from '../project/root.ts';
+import { projectRoot, toProjectName } from '../project/root.ts';
 import { findSystemProject } from '../project/system-project.ts';
 import { readYamlSystem } from '../project/yaml-system.ts';
 import type { Definitions, FileRole, SpecNames, UserFileRecord } from './definitions.ts';
@@ -39,13 +38,7 @@ export const isUserFile = (role: FileRole, name: string): boolean => role === 'n
 
 /** Converts a name relative to `folder` to its canonical form, relative to the project's root: "./test/store.js". */
 export function nameInProject(role: FileRole, name: string, folder: string): string {
-  const normalize = (file: string): string => {
-    const projectPath = toProjectPath(file);
-    // A file outside the project keeps an absolute path only if it was given one.
-    return path.isAbsolute(projectPath) && !name.split(/["' ]/).some(path.isAbsolute)
-      ? relativePath(projectRoot(), file)
-      : projectPath;
-  };
+  const normalize = (file: string): string => toProjectName(file, name);
   if (role === 'node') return splitCommand(name, folder).map(normalize).map(quoteForPosixShell).join(' ');
   return isFileName(name) ? normalize(path.resolve(folder, name)) : name;
 }
