@@ -7,13 +7,16 @@
 import { runInNewContext } from 'node:vm';
 import type { Operation } from '../history/operation.ts';
 import { buildVerdictReasons } from '../history/reasons/reason.ts';
+import { judgeEachKey, needsKeyCheck } from './each-key.ts';
 import { isWeakConsistency } from './expectations.ts';
 import type { Swap } from './explain/registers.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions, OVERTIME_MS, toStoredJudging } from './judge-options.ts';
 import { isNotNilRead, judgeLinearizable, NIL_READS_IGNORED_NOTE, withReason } from './linearizability.ts';
 import { accountForMalformed, MalformedAnswer, type SeparatedAnswers, separateMalformed } from './malformed.ts';
+import { useModelNames } from './models/function-names.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
-import { resolveLinearizableModel, resolveModel } from './models/registry.ts';
+import { listInitialWrites, removeInitialWrites, takesInitialWrites } from './models/initial-values.ts';
+import { findLinearizableModel, resolveModel } from './models/registry.ts';
 import { applyDefaultExpect, whyOptionsUnsupported } from './models/settings.ts';
 import type { JudgeLinearizable, WholeModel } from './models/whole/whole-model.ts';
 import { ModelContractError } from './porcupine-ts/src/model.ts';
@@ -52,12 +55,13 @@ export function judgeOrError(
  * on the whole history.
  */
 export function judgeWellFormed(
-  operations: readonly Operation[],
+  recorded: readonly Operation[],
   requested: JudgeOptions,
 ): (SeparatedAnswers & { readonly verdict: Verdict; readonly audit: RecordAudit | null }) | ModelError | HistoryError {
   const startedMs = performance.now();
   try {
-    const detected = resolveModel(requested.model ?? 'auto', operations);
+    const detected = resolveModel(requested.model ?? 'auto', recorded);
+    const operations = typeof requested.model === 'object' ? recorded : useModelNames(detected, recorded);
     // An empty history does not show which model is meant.
     const options = operations.length === 0 ? requested : resolveOptions(detected, requested);
     const { everyAnswer } = options;
@@ -93,7 +97,8 @@ export function judgeWellFormed(
  */
 export function rewriteAssumedAnswers(operations: readonly Operation[], { judging }: Verdict): readonly Operation[] {
   if (!judging?.everyAnswer) return operations;
-  const audit = auditRecord(resolveModel(judging.model, operations), operations, judging);
+  const model = resolveModel(judging.model, operations);
+  const audit = auditRecord(model, useModelNames(model, operations), judging);
   if (audit === null) return operations;
   return audit.operations.map(({ plainWrite: _, ...operation }: Operation & Partial<Swap>) => operation);
 }
@@ -108,16 +113,23 @@ function resolveOptions(model: HistoryModel | WholeModel, requested: JudgeOption
   return { ...applyDefaultExpect(model, requested), ...(typeof requested.model !== 'object' && { model: model.name }) };
 }
 
+const createJudgeAs =
+  (options: JudgeOptions, startedMs: number): JudgeLinearizable =>
+  (name, rewritten) => {
+    const model = findLinearizableModel(name);
+    return judgeLinearizable(model, useModelNames(model, rewritten), { ...options, model: name }, startedMs);
+  };
+
 function judgeWholeHistory(model: WholeModel, operations: readonly Operation[], options: JudgeOptions): Verdict {
+  const { initial = null, ...otherOptions } = options;
+  if (initial !== null && takesInitialWrites(model)) {
+    const initialWrites = listInitialWrites(model, operations, initial).filter(({ value }) => value !== null);
+    const verdict = removeInitialWrites(judgeWholeHistory(model, [...initialWrites, ...operations], otherOptions));
+    const { overlappingPairs } = verdict.statistics;
+    return { ...verdict, statistics: { ...verdict.statistics, ...countHistory(operations), overlappingPairs } };
+  }
   const namedOptions = { ...options, model: model.name };
-  const startedMs = performance.now();
-  const judgeAs: JudgeLinearizable = (name, rewritten, changes) =>
-    judgeLinearizable(
-      resolveLinearizableModel(name, rewritten),
-      rewritten,
-      { ...options, ...changes, model: name },
-      startedMs,
-    );
+  const judgeAs = createJudgeAs(options, performance.now());
   if (options.nilReads !== 'any') return model.judge(operations, namedOptions, judgeAs);
   return withReason(model.judge(operations.filter(isNotNilRead), namedOptions, judgeAs), NIL_READS_IGNORED_NOTE);
 }
@@ -135,6 +147,10 @@ function judgeObject(
   const { expect = [], nilReads } = options;
   if (expect.length > 0 && expect.every(isWeakConsistency))
     return judgeWeakConsistency(model, operations, expect, options, startedMs);
+  if (needsKeyCheck(model, operations)) {
+    const byKey = judgeEachKey(operations, createJudgeAs(options, startedMs));
+    if (byKey.outcome === 'violation') return { ...byKey, model: model.name };
+  }
   const verdict = judgeLinearizable(model, operations, options, startedMs);
   if (model.reviseVerdict !== undefined) return model.reviseVerdict(verdict, operations, options);
   if (options.everyAnomaly) return verdict;

@@ -9,6 +9,7 @@ import type { Json, Operation } from '../history/operation.ts';
 import { dependsOnState, isReadOnly } from '../history/operation-names.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
+import { useModelNames } from './models/function-names.ts';
 import { type HistoryModel, moveValueToResult } from './models/history-model.ts';
 import { resolveModel } from './models/registry.ts';
 import type { UserModel } from './models/user/user-model.ts';
@@ -136,7 +137,7 @@ export function findVacuousHistoryReasons(operations: readonly Operation[], mode
  * been wrong.
  */
 function hasStateDependentAnswer(model: HistoryModel, ok: readonly Operation[]): boolean {
-  const answered = ok
+  const answered = useModelNames(model, ok)
     .map((operation) => moveValueToResult(operation, model))
     .filter(({ f, result }) => result !== null && f !== 'txn');
   if (answered.length === 0) return false;

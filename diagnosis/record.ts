@@ -1,11 +1,13 @@
 /** What a diagnosis is made from. Times are integer nanoseconds since the start of the trial. */
 
 import { separateMalformed } from '../checker/malformed.ts';
+import { useModelNames } from '../checker/models/function-names.ts';
 import { normaliseRefusedCas } from '../checker/models/mismatch.ts';
 import { findBuiltInModel } from '../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../checker/verdict.ts';
 import { attachTraits, resolveDeclarations } from '../history/declarations/built-in.ts';
-import { isRangeRead, narrowToKey } from '../history/declarations/range-reads.ts';
+import { narrowToKey, readsManyKeys } from '../history/declarations/key-reads.ts';
+import { keysOf, rangeOf } from '../history/declarations/keys-and-values.ts';
 import type { IoRecord } from '../history/io-events.ts';
 import { countLeading } from '../history/lists.ts';
 import type { Json, Operation } from '../history/operation.ts';
@@ -40,7 +42,7 @@ export function findOperation({ operations }: TrialRecord, index: number | null 
 const narrowed = new WeakMap<Operation, Map<string, Operation>>();
 
 /**
- * Like `findOperation`, as the anomaly sees it. For an anomaly of one key, a read of a range is a read of that key. The
+ * Like `findOperation`, as the anomaly sees it. For an anomaly of one key, a read of many is a read of that key. The
  * same arguments give the same object.
  */
 export function findInAnomaly(
@@ -49,7 +51,10 @@ export function findInAnomaly(
   index: number | null | undefined,
 ): Operation | undefined {
   const operation = findOperation(record, index);
-  if (operation === undefined || key === null || facts.wholeRange === true || !isRangeRead(operation)) return operation;
+  if (operation === undefined || key === null || facts.wholeRange === true || !readsManyKeys(operation))
+    return operation;
+  // A model may judge a group of keys together, under a name that is none of them.
+  if (rangeOf(operation) === null && !keysOf(operation).includes(key)) return operation;
   const byKey = narrowed.get(operation) ?? new Map<string, Operation>();
   if (!byKey.has(key)) narrowed.set(operation, byKey.set(key, narrowToKey(operation, key)));
   return byKey.get(key);
@@ -63,7 +68,8 @@ export function findInAnomaly(
 export function normaliseAsJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
   const model = findBuiltInModel(verdict.model);
   const ownTraits = resolveDeclarations(verdict.declarations, model === undefined);
-  const declared = operations.map((operation) => attachTraits(operation, ownTraits));
+  const named = model === undefined ? operations : useModelNames(model, operations);
+  const declared = named.map((operation) => attachTraits(operation, ownTraits));
   if (model === undefined) return declared;
   const hasMalformed = hasReason(verdict, 'answer-malformed');
   return (hasMalformed ? separateMalformed(model, declared).wellFormed : declared).map(normaliseRefusedCas);

@@ -24,7 +24,7 @@ export function stringifyExactly(value: Json | object, replacer?: typeof encodeB
 /** From here on, JavaScript writes a number with an exponent, so it is taken for a float. */
 const FLOAT_MIN = 1e21;
 
-function isLargeInteger(value: Json): boolean {
+export function isLargeInteger(value: Json): boolean {
   if (typeof value === 'number') return Math.abs(value) > Number.MAX_SAFE_INTEGER && Math.abs(value) < FLOAT_MIN;
   return (
     typeof value === 'string' && /^-?[1-9]\d{15,}N$/.test(value) && !Number.isSafeInteger(Number(value.slice(0, -1)))

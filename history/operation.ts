@@ -58,6 +58,10 @@ export interface Operation extends Readonly<z.output<typeof operationSchema>> {}
 export const isRecord = (json: Json | undefined): json is { readonly [name: string]: Json } =>
   typeof json === 'object' && json !== null && !Array.isArray(json);
 
+/** A field of an answer, whose name may be an EDN keyword. */
+export const fieldOf = (json: Json, name: string): Json | undefined =>
+  isRecord(json) ? (json[name] ?? json[`:${name}`]) : undefined;
+
 export const isFinalRead = ({ f, value }: Operation): boolean => value === FINAL_READ && (f === 'read' || f === 'get');
 
 /** When an operation ended, or else when it began. */

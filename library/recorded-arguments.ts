@@ -1,10 +1,11 @@
 /** Turns the arguments of a recorded call into the operation's key and value. */
 
 import { isUtf8 } from 'node:buffer';
+import { isLimitName, isRangeOptionName } from '../history/conventions/range-fields.ts';
 import { operationTraitsOf } from '../history/declarations/built-in.ts';
 import { actsOn, declaresRole, isCompareAndSet } from '../history/declarations/questions.ts';
 import { encodeBigInt } from '../history/large-integers.ts';
-import type { Json } from '../history/operation.ts';
+import { isRecord, type Json } from '../history/operation.ts';
 
 /** An argument as it was at the call. It has no `json` if JSON cannot hold it. */
 export interface RecordedArgument {
@@ -70,6 +71,10 @@ export function snapshotArgument(argument: unknown): RecordedArgument {
  * ignore a trailing options object, as in `write(key, value, { timeout })`.
  */
 export function buildCallValue(f: string, args: readonly RecordedArgument[], isUserModel: boolean): Json {
+  if (!isUserModel && operationTraitsOf({ f }).argument === 'end' && args.length === 2) {
+    const limit = findLimit(f, args[1]?.json ?? null);
+    if (limit !== null) return [buildCallValue(f, args.slice(0, 1), false), limit];
+  }
   const count = isUserModel ? args.length : countModelArguments(f, args.length);
   const extra = args.slice(count).find(({ type }) => type !== 'object' && type !== 'undefined');
   if (extra !== undefined)
@@ -84,6 +89,15 @@ export function buildCallValue(f: string, args: readonly RecordedArgument[], isU
     return json;
   });
   return values.length > 1 ? values : (values[0] ?? null);
+}
+
+/** The limit of a range, as in `scan(from, to, 10)` or `scan(from, to, { limit: 10 })`. Null if there is none. */
+function findLimit(f: string, argument: Json): Json {
+  const options = Object.entries(isRecord(argument) ? argument : {});
+  const unknown = options.find(([name, value]) => isRangeOptionName(name) && value);
+  if (unknown !== undefined)
+    throw new TypeError(`${f} was called with the option "${unknown[0]}", which the model does not know`);
+  return typeof argument === 'number' ? argument : (options.find(([name]) => isLimitName(name))?.[1] ?? null);
 }
 
 /** How many arguments after the key the built-in models expect for `f`. */

@@ -20,7 +20,7 @@ function formatItem(item: FeedItem | string): string {
   if (typeof item === 'string') return item;
   if (!isFeedEvent(item)) return `progress ${item[0]}`;
   const [revision, key, value] = item;
-  return `${revision}: ${truncate(key, 16)}${value === null ? ' deleted' : ` = ${truncate(JSON.stringify(value), 12)}`}`;
+  return `${revision}: ${truncate(String(key), 16)}${value === null ? ' deleted' : ` = ${truncate(JSON.stringify(value), 12)}`}`;
 }
 
 /** "41: k1-a = 7, 43: k1-b deleted". */

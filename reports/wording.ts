@@ -2,7 +2,8 @@
 
 import type { Anomaly } from '../checker/verdict.ts';
 import { operationTraitsOf } from '../history/declarations/built-in.ts';
-import { rangeOf } from '../history/declarations/keys-and-values.ts';
+import { type KeyEntry, listEntries } from '../history/declarations/key-reads.ts';
+import { type KeyRange, limitOf, rangeOf } from '../history/declarations/keys-and-values.ts';
 import {
   actsOn,
   declaresRole,
@@ -14,7 +15,6 @@ import {
   isTransaction,
   stepNameOf,
 } from '../history/declarations/questions.ts';
-import { isEntryList, isRangeRead, type RangeEntry } from '../history/declarations/range-reads.ts';
 import { isWatch, startRevisionOf } from '../history/declarations/watches.ts';
 import { type Notation, replaceProcessMentions } from '../history/notation.ts';
 import { isFinalRead, isRecord, type Json, type Operation } from '../history/operation.ts';
@@ -148,7 +148,7 @@ export function describeRequest(operation: Operation): string {
     return `${noun} of ${formatValue(argument)}${key === null ? '' : ` to ${describeKey(key)}`}`;
   if (isWatch(operation) && Array.isArray(argument)) return `${noun} after revision ${startRevisionOf(operation)}`;
   const range = rangeOf(operation);
-  if (range !== null) return `${noun}${of} up to ${describeKey(range.to)}`;
+  if (range !== null) return `${noun}${of} ${describeRangeEnd(operation, range)}`;
   const on = key === null ? '' : ` on ${describeKey(key)}`;
   const cas = isCompareAndSet(operation) ? asPair(argument) : null;
   if (cas !== null) return `${noun} ${formatValue(cas[0])}→${formatValue(cas[1])}${on}`;
@@ -158,6 +158,11 @@ export function describeRequest(operation: Operation): string {
   const argumentPhrase =
     argument === null ? '' : ` ${actsOn(operation, 'lock') ? 'for' : 'of'} ${formatValue(argument)}`;
   return `${noun}${argumentPhrase}${on}`;
+}
+
+function describeRangeEnd(operation: Operation, { to }: KeyRange): string {
+  const limit = limitOf(operation);
+  return `up to ${to === null ? 'the last key' : describeKey(to)}${limit === null ? '' : ` with a limit of ${limit}`}`;
 }
 
 /** Whether the operation is called for its result, as a read or a dequeue is. */
@@ -171,10 +176,10 @@ export function formatOperationLabel(operation: Operation): string {
   let text =
     isCompareAndSet(operation) || isTransaction(operation) ? operation.f : truncate(operationNounOf(operation.f), 16);
   const steps = formatTransactionSteps(operation, true);
-  const range = isRangeRead(operation) ? rangeOf(operation) : null;
+  const range = rangeOf(operation);
   if (cas !== null) text += ` ${cas.map(formatShortValue).join('→')}`;
   else if (steps !== null) text += ` ${limitItems(steps, BAR_CHARACTERS_MAX).join('; ')}`;
-  else if (range !== null) text += ` up to ${describeKey(range.to)}`;
+  else if (range !== null) text += ` ${describeRangeEnd(operation, range)}`;
   else if (isFinalRead(operation)) text = `final ${text}`;
   else if (operation.value !== null) text += ` ${formatShortValue(operation.value)}`;
   if (operation.outcome === 'fail') return `${text} ✗`;
@@ -184,13 +189,14 @@ export function formatOperationLabel(operation: Operation): string {
   const hasAnswer = isPlainRead(operation) || (returnsValue(operation) && (result !== null || value === null));
   const isMereAcknowledgement = result === null || result === value || result === true;
   const isSimpleOperation = steps === null && cas === null;
-  if (range !== null && isEntryList(result)) return `${text} → ${formatEntries(result, BAR_CHARACTERS_MAX)}`;
+  const entries = listEntries(operation);
+  if (entries !== null) return `${text} → ${formatEntries(entries, BAR_CHARACTERS_MAX)}`;
   if (hasAnswer || (isSimpleOperation && !isMereAcknowledgement)) text += ` → ${formatShortValue(result)}`;
   return text;
 }
 
-/** The answer for a range: "k1-a: 5, k1-c: 7". */
-export function formatEntries(entries: readonly RangeEntry[], max = STEPS_CHARACTERS_MAX): string {
+/** The answer for many keys: "k1-a: 5, k1-c: 7". */
+export function formatEntries(entries: readonly KeyEntry[], max = STEPS_CHARACTERS_MAX): string {
   const items = entries.map(([key, value]) => `${formatKeyName(key)}: ${formatShortValue(value)}`);
   return items.length === 0 ? 'nothing' : limitItems(items, max).join(', ');
 }

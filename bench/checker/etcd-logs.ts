@@ -12,7 +12,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { judge } from '../../checker/judge.ts';
 import { translateOperations } from '../../checker/linearizability.ts';
-import { resolveLinearizableModel } from '../../checker/models/registry.ts';
+import { findLinearizableModel } from '../../checker/models/registry.ts';
 import { check } from '../../checker/porcupine-ts/src/check.ts';
 import { casRegister } from '../../checker/porcupine-ts/src/models/register.ts';
 import { readHistory } from '../../history/files/read-history.ts';
@@ -50,7 +50,7 @@ const files = readdirSync(folder)
   .filter((file) => /\.log(?:\.gz)?$/.test(file) && statSync(file).size > 0);
 if (files.length === 0) throw new Error(`${folder} has no .log files`);
 const logs = await Promise.all(files.map(async (file) => (await readHistory(file)).operations));
-const model = resolveLinearizableModel('cas-register', []);
+const model = findLinearizableModel('cas-register');
 const histories = logs.map((operations) => translateOperations(operations, model));
 
 const checkWithExplanations = async (): Promise<void> => {

@@ -66,7 +66,10 @@ export async function tryAlternativeInterpretations(
   const nilReadIndexes = new Set(operations.filter((operation) => !isNotNilRead(operation)).map(({ index }) => index));
   const hasNilRead =
     nilReadIndexes.size > 0 && verdict.anomalies.every(({ core }) => core.some((index) => nilReadIndexes.has(index)));
-  for (const { options: overrides, note } of model.alternatives ?? [])
-    if ((overrides.nilReads === undefined || hasNilRead) && (await passes(overrides))) return addNote(note);
+  for (const { options: overrides, rewrite, note } of model.alternatives ?? []) {
+    const history = rewrite?.(operations) ?? operations;
+    if (rewrite !== undefined && history.every((operation, at) => operation === operations[at])) continue;
+    if ((overrides.nilReads === undefined || hasNilRead) && (await passes(overrides, history))) return addNote(note);
+  }
   return initialGuess === null ? verdict : addNote(initialGuess.note);
 }

@@ -4,6 +4,7 @@
  * verdicts are examined in the same way, and none of this changes an outcome.
  */
 
+import { splitIntoKeyReads } from '../../history/declarations/key-reads.ts';
 import {
   actsOn,
   isPlainRead,
@@ -12,7 +13,6 @@ import {
   stepNameOf,
   updatesState,
 } from '../../history/declarations/questions.ts';
-import { splitRangeReads } from '../../history/declarations/range-reads.ts';
 import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { requestedStepsOf } from '../../history/operation.ts';
@@ -42,7 +42,7 @@ export interface ExaminedHistory extends Losses {
 }
 
 export function findLosses(recorded: readonly Operation[], verdict: Verdict, cluster: ClusterFacts): ExaminedHistory {
-  const operations = splitRangeReads(recorded);
+  const operations = splitIntoKeyReads(recorded);
   const byKey = groupByKey(verdict.judging?.nilReads === 'any' ? operations.filter(isNotNilRead) : operations);
   const { holds, readBack, finalReads } = modelTraits(verdict.model);
   const hasTransactions = operations.some(isTransaction);

@@ -3,6 +3,11 @@
  * has a violation, it is judged again with these guesses, to tell the user whether `--initial` would explain it.
  */
 
+import { operationTraitsOf } from '../../history/declarations/built-in.ts';
+import { splitIntoKeyReads } from '../../history/declarations/key-reads.ts';
+import { listReads } from '../../history/declarations/keys-and-values.ts';
+import { isSetWrite } from '../../history/declarations/questions.ts';
+import { isWatch } from '../../history/declarations/watches.ts';
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { PUT_IF_VERSION } from '../../history/operation-names.ts';
@@ -55,7 +60,9 @@ export function guessInitialValues(
   if (operations.some(({ f }) => f === PUT_IF_VERSION)) return [];
   const hasElements = isCollection(model.traits);
   const empty = hasElements ? [] : (model.initial ?? null);
+  // A watch may deliver an initial value at any time.
   const ignoresRealTime =
+    operations.some(isWatch) ||
     judgeOptions?.expect?.every((level) => level !== 'linearizable' && !isRealTimeLevel(level)) === true;
   const keyGuesses = [...collectAccessesByKey(operations, model, deadlineMs)].map(([key, accesses]) => {
     const reads = classifyReads(accesses, ignoresRealTime).filter(({ value }) => value !== null || nilReads !== 'any');
@@ -187,7 +194,9 @@ function collectAccessesByKey(
 ): Map<string | null, Access[]> {
   const accesses = new Map<string | null, Access[]>();
   const seenElements = new Map<string | null, Set<Value>>();
-  for (const operation of operations.toSorted((a, b) => (a.completedAt ?? 0) - (b.completedAt ?? 0))) {
+  for (const operation of splitIntoKeyReads(operations).toSorted(
+    (a, b) => (a.completedAt ?? 0) - (b.completedAt ?? 0),
+  )) {
     if (performance.now() > deadlineMs) return new Map();
     const { f, outcome, value, result } = operation;
     const addRead = (key: string | null, item: Json): void => {
@@ -196,7 +205,7 @@ function collectAccessesByKey(
     };
     const addWrite = (key: string | null, item: Json | typeof ANY_VALUE): void =>
       pushToGroup(accesses, key, { operation, put: item });
-    const role = model.functions?.[f];
+    const role = isSetWrite(operation) ? 'puts' : (model.functions?.[f] ?? operationTraitsOf(operation).role);
     const { key } = operation;
     if (f === 'txn') {
       const written = new Set<string>();
@@ -205,6 +214,8 @@ function collectAccessesByKey(
           addWrite(stepKey, /^(?:w|write|put)$/.test(stepName) ? item : ANY_VALUE);
           written.add(stepKey);
         } else if (!written.has(stepKey)) addRead(stepKey, item);
+    } else if (isWatch(operation)) {
+      for (const [eventKey, item] of listReads(operation)) if (item !== null) addRead(eventKey, item);
     } else if (f === 'cas') {
       if (!Array.isArray(value) || outcome === 'fail' || result === false) continue;
       addRead(key, value[0] as Json);

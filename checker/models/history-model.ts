@@ -47,6 +47,8 @@ export interface TranslatedOperation {
  */
 export interface AlternativeInterpretation {
   readonly options: JudgeOptions;
+  /** The history as this interpretation reads it. It is tried only if that changes an operation. */
+  rewrite?(operations: readonly Operation[]): readonly Operation[];
   /** The note to show if the file passes with these options. */
   readonly note: string;
 }

@@ -4,12 +4,16 @@
  * synthetic write that precedes all other operations.
  */
 
-import type { Json, Operation } from '../../history/operation.ts';
-import { namesWithRole } from '../../history/operation-names.ts';
+import { KnownKeys } from '../../history/declarations/key-reads.ts';
+import { rangeOf } from '../../history/declarations/keys-and-values.ts';
+import { isPlainWrite, isSetWrite, storesValue } from '../../history/declarations/questions.ts';
+import { isRecord, type Json, type Operation } from '../../history/operation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
-import { type HistoryModel, stripColon } from './history-model.ts';
+import { listFunctions } from './function-names.ts';
+import { type HistoryModel, type NamedModel, stripColon } from './history-model.ts';
 import { isCollection } from './traits.ts';
+import type { WholeModel } from './whole/whole-model.ts';
 
 /** Initial values by key (null in a history without keys). A collection can have several. */
 type InitialValues = ReadonlyMap<string | null, readonly Json[]>;
@@ -24,24 +28,52 @@ export function resolveInitial(
   given: Json | undefined,
 ): { readonly initial: Value; readonly initialWrites: readonly Operation[] } {
   if (given === undefined || given === null) return { initial: model.initial, initialWrites: [] };
-  if (isCollection(model.traits)) {
-    const isByKey = typeof given === 'object' && !Array.isArray(given);
-    const entries = isByKey ? Object.entries(given) : [...keysOf(operations)].map((key) => [key, given] as const);
-    const elements = new Map(entries.map(([key, list]) => [key, Array.isArray(list) ? list : [list]]));
-    return { initial: model.initial, initialWrites: buildInitialWrites(elements, model, operations) };
-  }
-  if (typeof given !== 'object' || Array.isArray(given)) return { initial: given, initialWrites: [] };
+  if (!isCollection(model.traits) && !namesKeys(given, operations)) return { initial: given, initialWrites: [] };
   const keys = keysOf(operations);
-  const entriesOfKnownKeys = Object.entries(given).filter(([key]) => keys.has(key));
-  // An object that names none of the history's keys is itself the value.
-  if (entriesOfKnownKeys.length === 0) return { initial: given, initialWrites: [] };
-  const values = new Map(entriesOfKnownKeys.map(([key, value]) => [key, [value]] as const));
-  return { initial: model.initial, initialWrites: buildInitialWrites(values, model, operations) };
+  const values = [...listInitialValues(model, operations, given)].filter(
+    ([key]) => isCollection(model.traits) || keys.has(key),
+  );
+  return { initial: model.initial, initialWrites: buildInitialWrites(new Map(values), model, operations) };
 }
 
+/** An object that names none of the history's keys is itself the value, unless a range may hold its keys. */
+function namesKeys(given: Json, operations: readonly Operation[]): boolean {
+  if (!isRecord(given)) return false;
+  const keys = keysOf(operations);
+  return Object.keys(given).some((key) => keys.has(key)) || operations.some(hasRange);
+}
+
+const hasRange = (operation: Operation): boolean => rangeOf(operation) !== null;
+
+function listInitialValues(model: NamedModel, operations: readonly Operation[], given: Json): InitialValues {
+  const hasElements = isCollection(model.traits);
+  const isByKey = hasElements ? isRecord(given) : namesKeys(given, operations);
+  const keys = isByKey ? [] : operations.some(hasRange) ? new KnownKeys(operations).all : [...keysOf(operations)];
+  const entries = isByKey ? Object.entries(given ?? {}) : keys.map((key) => [key, given] as const);
+  return new Map(entries.map(([key, value]) => [key, hasElements && Array.isArray(value) ? value : [value]]));
+}
+
+const findStoringFunction = (model: NamedModel): string | undefined =>
+  listFunctions(model).find((f) => storesValue({ f }) || isSetWrite({ f }));
+
+/** Whether a model that judges whole histories gets `--initial` as writes. Counters and transactions read the option. */
+export function takesInitialWrites(model: WholeModel): boolean {
+  const f = findStoringFunction(model);
+  return f !== undefined && (isPlainWrite({ f }) || isCollection(model.traits));
+}
+
+export const acceptInitialWrites = (model: WholeModel): WholeModel =>
+  takesInitialWrites(model) ? { ...model, acceptedOptions: [...(model.acceptedOptions ?? []), 'initial'] } : model;
+
+/** For a model that `takesInitialWrites`. */
+export const listInitialWrites = (model: WholeModel, operations: readonly Operation[], given: Json): Operation[] =>
+  buildInitialWrites(listInitialValues(model, operations, given), model, operations);
+
+export const isInitialWrite = ({ index }: Operation): boolean => index < 0;
+
 /** Synthetic operations that store these values before the history begins. Negative indexes mark them. */
-function buildInitialWrites(values: InitialValues, model: HistoryModel, operations: readonly Operation[]): Operation[] {
-  const [f] = namesWithRole(model.functions ?? {}, 'puts');
+function buildInitialWrites(values: InitialValues, model: NamedModel, operations: readonly Operation[]): Operation[] {
+  const f = findStoringFunction(model);
   if (f === undefined) return [];
   let start = Number.POSITIVE_INFINITY;
   for (const { invokedAt } of operations) start = Math.min(start, invokedAt);
@@ -69,7 +101,8 @@ export function removeInitialWrites(verdict: Verdict): Verdict {
     if (core.length === anomaly.core.length) return anomaly;
     const culprit = anomaly.culprit !== null && anomaly.culprit >= 0 ? anomaly.culprit : null;
     // The explanation may mention a synthetic write, so report the anomaly as unclassified.
-    return { ...anomaly, shape: 'no-order', core, culprit, argument: [], facts: {} };
+    const facts = anomaly.facts.wholeRange ? { wholeRange: true } : {};
+    return { ...anomaly, shape: 'no-order', core, culprit, argument: [], facts };
   };
   return { ...verdict, anomalies: verdict.anomalies.map(keepRecorded) };
 }

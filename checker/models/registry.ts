@@ -33,6 +33,7 @@ import { TRANSACTION_MODELS } from '../transactions/models.ts';
 import { priorityQueueModel, queueModel, setModel, stackModel, unorderedQueueModel } from './collections.ts';
 import { counterModel, mutexModel, semaphoreModel } from './counters-and-locks.ts';
 import { etcdModel } from './etcd/model.ts';
+import { findModelName, listFunctions, useModelNames } from './function-names.ts';
 import {
   acceptAnyForm,
   createOperationError,
@@ -45,6 +46,7 @@ import {
   stripColon,
   supportsFunction,
 } from './history-model.ts';
+import { acceptInitialWrites } from './initial-values.ts';
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from './judged-parts.ts';
 import { interpretUpdateAnswers } from './kv/answers.ts';
 import { interpretAppendAnswers } from './kv/appends.ts';
@@ -196,7 +198,7 @@ export const LINEARIZABLE_MODELS: readonly HistoryModel[] = [
   etcdModel,
 ];
 
-/** The models that judge a history as a whole. "auto" tries them first. */
+/** The models that judge a history as a whole. "auto" asks their `recognises` first. */
 const WHOLE_MODELS: readonly WholeModel[] = [
   ...TRANSACTION_MODELS,
   bankModel,
@@ -210,7 +212,7 @@ const WHOLE_MODELS: readonly WholeModel[] = [
   leaseModel,
   orderedMapModel,
   orderedMapSnapshotModel,
-];
+].map(acceptInitialWrites);
 
 /** The models that users can choose from, with their descriptions. */
 export const OFFERED_MODELS: readonly NamedModel[] = [...LINEARIZABLE_MODELS, ...WHOLE_MODELS];
@@ -244,32 +246,42 @@ export function resolveModel(
 ): HistoryModel | WholeModel {
   if (typeof requested !== 'string') return adaptUserModel(requested, operations);
   const name = BY_NAME.get(requested)?.name ?? requested;
-  const fits = (model: WholeModel): boolean =>
-    name === 'auto' ? model.recognises?.(operations) === true : model.name === name;
-  const model = WHOLE_MODELS.find(fits) ?? resolveLinearizableModel(name, operations);
-  return 'judge' in model ? model : (model.specialiseFor?.(operations) ?? model);
+  const model =
+    name === 'auto'
+      ? detectModel(operations)
+      : (WHOLE_MODELS.find((whole) => whole.name === name) ?? findLinearizableModel(name));
+  return 'judge' in model ? model : (model.specialiseFor?.(useModelNames(model, operations)) ?? model);
+}
+
+/** Throws ModelError if no linearizable object has this name. */
+export function findLinearizableModel(name: string): HistoryModel {
+  const found = LINEARIZABLE_MODELS.find((model) => model.name === name);
+  if (found !== undefined) return found;
+  throw new ModelError(`unknown model "${name}"; available: auto, ${MODEL_NAMES.join(', ')}`);
 }
 
 /**
- * Looks up a linearizable object's model. "auto" picks the first model that supports all of the history's functions and
- * recognises the history. Throws ModelError if no model fits.
+ * Takes the first model that knows all of the history's functions, and recognises the history if others know them too.
+ * Throws ModelError if no model fits.
  */
-export function resolveLinearizableModel(name: string, operations: readonly Operation[]): HistoryModel {
-  if (name !== 'auto') {
-    const found = LINEARIZABLE_MODELS.find((model) => model.name === name);
-    if (found !== undefined) return found;
-    throw new ModelError(`unknown model "${name}"; available: auto, ${MODEL_NAMES.join(', ')}`);
-  }
-  const used = collectFunctionNames(operations);
-  const candidates = LINEARIZABLE_MODELS.filter((model) => [...used].every((f) => supportsFunction(model, f)));
+function detectModel(operations: readonly Operation[]): HistoryModel | WholeModel {
+  const recognised = WHOLE_MODELS.find((model) => model.recognises?.(operations));
+  if (recognised !== undefined) return recognised;
+  const used = [...collectFunctionNames(operations)];
+  const candidates = LINEARIZABLE_MODELS.filter((model) => used.every((f) => supportsFunction(model, f)));
   const fitting =
     candidates.find((model) => model.recognises?.(operations) ?? true) ??
     detectDespiteMalformed(candidates, operations);
   if (fitting !== undefined) return fitting;
+  const knowing = [...LINEARIZABLE_MODELS, ...WHOLE_MODELS].find((model) => used.every((f) => findModelName(model, f)));
+  if (candidates.length === 0 && knowing !== undefined) {
+    const renamed = useModelNames(knowing, operations);
+    return renamed === operations ? knowing : detectModel(renamed);
+  }
   const error = combineModelErrors(candidates, operations);
   if (error !== null) throw error;
-  const unsupported = operations.find(({ f }) => !LINEARIZABLE_MODELS.some((model) => supportsFunction(model, f)));
-  throw new ModelError(describeUnknownFunctions([...used]), unsupported?.index ?? null);
+  const unsupported = operations.find(({ f }) => !OFFERED_MODELS.some((model) => findModelName(model, f)));
+  throw new ModelError(describeUnknownFunctions(used), unsupported?.index ?? null);
 }
 
 /** The model that recognises the well-formed answers, if over twice as many answers fit it as fit any other. */
@@ -291,10 +303,8 @@ const LISTED_FUNCTIONS_MAX = 10;
 
 /** Keeps the error short by naming only the closest model and the functions that it lacks. */
 function describeUnknownFunctions(used: readonly string[]): string {
-  const functionsOf = (model: HistoryModel | WholeModel): readonly string[] =>
-    'functions' in model ? Object.keys(model.functions) : model.reads === 'everything' ? [] : Object.keys(model.reads);
   const unknownTo = (model: HistoryModel | WholeModel): readonly string[] =>
-    used.filter((f) => !functionsOf(model).includes(f));
+    used.filter((f) => !findModelName(model, f));
   const formatList = (names: readonly string[]): string =>
     `${names.slice(0, LISTED_FUNCTIONS_MAX).join(', ')}${names.length > LISTED_FUNCTIONS_MAX ? ', …' : ''}`;
   const nearest = [...LINEARIZABLE_MODELS, ...WHOLE_MODELS].sort(
@@ -306,7 +316,7 @@ function describeUnknownFunctions(used: readonly string[]): string {
   const nearestHint =
     nearest === undefined || unknownTo(nearest).length === used.length
       ? ''
-      : `; nearest is ${nearest.name}, which lacks ${formatList(unknownTo(nearest))} and knows ${functionsOf(nearest).join(', ')}`;
+      : `; nearest is ${nearest.name}, which lacks ${formatList(unknownTo(nearest))} and knows ${listFunctions(nearest).join(', ')}`;
   return `no model knows ${used.length === 1 ? '' : 'all of '}${formatList(used)}${nearestHint} (models and what they know: ordeal check --help; for a model of your own: --model FILE)`;
 }
 

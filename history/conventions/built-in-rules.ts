@@ -7,6 +7,7 @@ import type { RawHistory } from '../formats/file-history.ts';
 import type { ValueRules } from '../formats/value-rules.ts';
 import { CallRewriter } from './call-rewriter.ts';
 import { resolveDataFields } from './data-fields.ts';
+import { adoptRangeFields } from './range-fields.ts';
 import { ReplyObjects } from './reply-objects.ts';
 import { resolveEchoes } from './required-answers.ts';
 import { weighShape } from './weigh-shape.ts';
@@ -24,6 +25,7 @@ export const createBuiltInRules = (model: string): RunRules => ({
   weighShape,
   createCallReader: (builder) => new CallRewriter(builder),
   createReplyDetector: (fields) => new ReplyObjects(fields),
+  adoptFields: adoptRangeFields,
   finishRun(run, expect) {
     requireNoKeysInText(run);
     const notes = [...resolveEchoes(run, model), ...applyConventions(run, /^auto$|\bset\b/.test(model))];

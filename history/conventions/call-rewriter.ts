@@ -3,6 +3,7 @@
  * to tell what the record's fields mean. What one record leaves open, replies/ decides at the end of the file.
  */
 
+import { readsManyKeys } from '../declarations/key-reads.ts';
 import type { CallReader } from '../formats/builder/call-reader.ts';
 import { compareResults, requireConsistentResult } from '../formats/builder/contradictions.ts';
 import { readOutcome, setOutcome } from '../formats/builder/outcomes.ts';
@@ -138,6 +139,7 @@ export class CallRewriter extends ProvisionalCalls implements CallReader {
     if (resultField !== undefined) operation.result = builder.requireResult(f, value, resultField);
     if (operation.outcome !== 'ok') return reported;
     if (f === 'txn') requireConsistentResult(operation, true, fields.line);
+    if (resultField === undefined && readsManyKeys(operation)) builder.noteMissingResult(f);
     // The rest concerns reads whose value field may hold the value read. If they have a result field too,
     // replies/blanks.ts chooses between the two at the end of the file.
     if ((resultField !== undefined && argument === null) || !returnsFoundValue(f)) return reported;

@@ -3,11 +3,12 @@
  * expect of them.
  */
 
+import { declaresRole } from '../declarations/questions.ts';
 import type { RawHistory } from '../formats/file-history.ts';
 import { endTimeOf, type Json, type Operation } from '../operation.ts';
-import { hasRole, isRead } from '../operation-names.ts';
+import { isRead } from '../operation-names.ts';
 
-const answersByRole = hasRole('asks', 'issues');
+const answersByRole = declaresRole('asks', 'issues');
 /** Their answer is optional, and is judged if there is one. On a lost key it equals the argument. */
 const ACCUMULATING = ['inc', 'dec', 'append'];
 
@@ -17,7 +18,7 @@ export function resolveEchoes({ echoes, operations, functions, reading }: RawHis
   if (echoes === undefined || reading?.records === 'own events') return [];
   const isLog = model === 'log' || functions.has('poll');
   const mustAnswer = (f: string): boolean =>
-    answersByRole(f) ||
+    answersByRole({ f }) ||
     f === 'send' ||
     (f === 'append' && isLog) ||
     (f === 'acquire' && (model === 'fenced-lock' || model === 'lease'));

@@ -63,7 +63,7 @@ export const CONVENTIONAL_OPERATIONS: TraitsByName = {
 /** These hold only under a built-in model. Under a user's own, the names mean nothing until they are declared. */
 const FURTHER_OPERATIONS: TraitsByName = {
   watch: { role: 'asks', target: 'feed', argument: ['end', null], answer: [[null, 'key', 'value']], spreads: true },
-  scan: { role: 'asks', target: 'range', argument: 'end', answer: [['key', 'value']] },
+  scan: { role: 'asks', target: 'register', argument: 'end', answer: [['key', 'value']] },
 };
 
 const BY_NAME = new Map(Object.entries({ ...CONVENTIONAL_OPERATIONS, ...FURTHER_OPERATIONS }));

@@ -26,7 +26,7 @@ export const LAYOUT_PARTS = ['key', 'end', 'value', 'expected', 'steps'] as cons
 
 /**
  * Where keys and values stand in an argument or an answer.
- * - `'key'`: a key. `'end'`: the first key beyond a range that begins at the operation's key.
+ * - `'key'`: a key. `'end'`: the first key beyond a range that begins at the operation's key; null if it has no end.
  * - `'value'`: a value that the argument writes, or that the answer has read. It belongs to the `'key'` beside it, or
  *   else to the operation's key. `'expected'`: a value that the key must hold.
  * - `'steps'`: the micro-operations of a transaction, each `[f, key, value]`.
@@ -53,19 +53,8 @@ export interface OperationTraits extends Omit<OperationDeclaration, 'readOnly'> 
   readonly role?: OperationRole;
   /** Its argument is a list, whose items a client's method gets one by one. */
   readonly spreads?: true;
-  /** What it acts on. A `register` is the key's value as a whole, and a `range` is many of those. */
-  readonly target?:
-    | 'register'
-    | 'range'
-    | 'version'
-    | 'text'
-    | 'set'
-    | 'queue'
-    | 'log'
-    | 'offsets'
-    | 'lock'
-    | 'job'
-    | 'feed';
+  /** What it acts on. A `register` is the key's value as a whole. */
+  readonly target?: 'register' | 'version' | 'text' | 'set' | 'queue' | 'log' | 'offsets' | 'lock' | 'job' | 'feed';
   /** It takes away the key's value, an element or a hold. */
   readonly removes?: true;
   /** What sentences call it, if not by its name. */

@@ -4,7 +4,8 @@ import type { Json } from '../json.ts';
 import { isRecord, type Operation } from '../operation.ts';
 import { operationTraitsOf } from './built-in.ts';
 import type { DataLayout, DeclaredCall } from './declaration.ts';
-import { isReadOnlyOperation, isReadStep } from './questions.ts';
+import { compareNumbers, compareTexts, isNumericKey, type KeyOrder } from './key-order.ts';
+import { isReadOnlyOperation, isReadStep, isTransaction } from './questions.ts';
 
 export type KeyValue = readonly [key: string | null, value: Json];
 
@@ -15,6 +16,8 @@ type Side = 'argument' | 'answer';
 
 function layoutOf(call: DeclaredCall, side: Side): DataLayout {
   const declared = operationTraitsOf(call)[side];
+  // A range may come with a limit.
+  if (declared === 'end' && Array.isArray(call.value)) return ['end', null];
   if (declared !== undefined) return declared;
   return side === 'argument' && !isReadOnlyOperation(call) ? 'value' : null;
 }
@@ -31,15 +34,39 @@ function visit(layout: DataLayout, json: Json, key: string | null, side: Side, v
     });
   }
   if (typeof layout === 'string') return visitor(layout, json, key);
-  if (typeof json !== 'object' || json === null || Array.isArray(layout) !== Array.isArray(json)) return json;
-  const isList = Array.isArray(layout) && layout.length === 1;
-  const layoutAt = (field: string): DataLayout =>
-    isList ? layout[0] : Object.hasOwn(layout, field) ? Reflect.get(layout, field) : null;
-  const entries: [string, Json][] = Object.entries(json);
-  const named = isList ? undefined : entries.find(([field]) => layoutAt(field) === 'key');
+  if (Array.isArray(layout)) {
+    if (!Array.isArray(json)) return json;
+    if (layout.length === 1) return json.map((item: Json) => visit(layout[0], item, key, side, visitor));
+    const named = layout.indexOf('key');
+    const owner = named < 0 || named >= json.length ? key : String(json[named]);
+    return json.map((item: Json, at) => visit(layout[at] ?? null, item, owner, side, visitor));
+  }
+  if (!isRecord(json)) return json;
+  const layoutAt = (field: string): DataLayout => (Object.hasOwn(layout, field) ? Reflect.get(layout, field) : null);
+  const fields = Object.entries(json);
+  const named = fields.find(([field]) => layoutAt(field) === 'key');
   const owner = named === undefined ? key : String(named[1]);
-  const visited = entries.map(([field, item]) => [field, visit(layoutAt(field), item, owner, side, visitor)] as const);
-  return isRecord(json) ? Object.fromEntries(visited) : visited.map(([, item]) => item);
+  return Object.fromEntries(fields.map(([field, item]) => [field, visit(layoutAt(field), item, owner, side, visitor)]));
+}
+
+function fits(layout: DataLayout, json: Json | undefined): boolean {
+  if (layout === 'key') return typeof json === 'string' || typeof json === 'number';
+  if (layout === null || typeof layout === 'string') return true;
+  if (!Array.isArray(layout))
+    return isRecord(json) && Object.entries(layout).every(([field, part]) => fits(part, json[field]));
+  // Some languages write an empty list as null.
+  if (layout.length === 1) return json === null || (Array.isArray(json) && json.every((item) => fits(layout[0], item)));
+  return Array.isArray(json) && json.length === layout.length && layout.every((part, at) => fits(part, json[at]));
+}
+
+export const fitsAnswerLayout = (call: DeclaredCall, result: Json): boolean => fits(layoutOf(call, 'answer'), result);
+
+/** For messages: "a list of [key, value] pairs". */
+export function describeAnswerLayout(call: DeclaredCall): string {
+  const layout = layoutOf(call, 'answer');
+  const format = (part: DataLayout): string => JSON.stringify(part).replaceAll('"', '').replace(/[,:]/g, '$& ');
+  if (!Array.isArray(layout) || layout.length !== 1) return format(layout);
+  return `a list of ${format(layout[0])}${layout[0]?.length === 2 ? ' pairs' : ''}`;
 }
 
 function collect(call: DeclaredCall, side: Side, json: Json, wanted: Part): KeyValue[] {
@@ -64,6 +91,12 @@ export const expectedValueOf = (call: DeclaredCall): Json | undefined => collect
 export const listReads = (operation: DeclaredCall & Pick<Operation, 'outcome' | 'result'>): KeyValue[] =>
   operation.outcome === 'ok' ? collect(operation, 'answer', operation.result, 'value') : [];
 
+/** Whether the call's answer names keys. A transaction only repeats those of its argument. */
+export const answersWithKeys = (call: DeclaredCall): boolean => namesKey(layoutOf(call, 'answer'));
+
+const namesKey = (layout: DataLayout): boolean =>
+  typeof layout === 'object' ? Object.values(layout ?? {}).some(namesKey) : layout === 'key';
+
 /** The keys in a call's argument, such as those of a transaction's steps. */
 export const listArgumentKeys = (call: DeclaredCall): string[] =>
   collectArguments(call, 'key').map(([, key]) => String(key));
@@ -78,39 +111,70 @@ export function keysOf(call: DeclaredCall): readonly (string | null)[] {
   return argument === 'steps' || (key === null && further.length > 0) ? further : [key, ...further];
 }
 
-/** The keys from `from` on, without `to`. */
+/** The keys from `from` on, without `to`. If `to` is null, the range goes on to the last key. */
 export interface KeyRange {
   readonly from: string;
-  readonly to: string;
+  readonly to: string | null;
 }
 
-/** Null unless the call reads a range of keys. */
-export function rangeOf(call: DeclaredCall): KeyRange | null {
+/** The end of the call's range, as it was recorded. Undefined if the call has no range. */
+export function recordedEndOf(call: DeclaredCall): Json | undefined {
   const { argument } = operationTraitsOf(call);
-  if (argument === undefined || typeof call.key !== 'string') return null;
-  const to = argument === 'end' ? call.value : collectArguments(call, 'end')[0]?.[1];
-  return typeof to === 'string' ? { from: call.key, to } : null;
+  if (argument === undefined || argument === 'steps') return undefined;
+  return argument === 'end' && !Array.isArray(call.value)
+    ? (call.value ?? null)
+    : collectArguments(call, 'end')[0]?.[1];
 }
 
-/** Orders keys by their bytes in UTF-8, that is, by code points. JavaScript's own order differs beyond U+FFFF. */
-export function compareKeys(a: string, b: string): number {
-  let at = 0;
-  while (at < a.length && a.charCodeAt(at) === b.charCodeAt(at)) at++;
-  return (a.codePointAt(at) ?? -1) - (b.codePointAt(at) ?? -1);
+/** Null unless the call reads a range of keys. Without a key, the range begins at the first one. */
+export function rangeOf(call: DeclaredCall): KeyRange | null {
+  const end = recordedEndOf(call);
+  if (end !== null && !fits('key', end)) return null;
+  return { from: call.key ?? '', to: end === null ? null : String(end) };
 }
 
-export const isInRange = (key: string, { from, to }: KeyRange): boolean =>
-  compareKeys(key, from) >= 0 && compareKeys(key, to) < 0;
+/** A call whose argument is only the end of its range may also have `[end, limit]`. Null if it has no limit. */
+export function recordedLimitOf(call: DeclaredCall): Json {
+  return operationTraitsOf(call).argument === 'end' && Array.isArray(call.value) ? (call.value[1] ?? null) : null;
+}
+
+/** The most keys that the call asks for; null for all. Many stores take 0 or -1 for no limit. */
+export function limitOf(call: DeclaredCall): number | null {
+  const limit = recordedLimitOf(call);
+  return typeof limit === 'number' && limit > 0 ? limit : null;
+}
+
+type AnsweredCall = DeclaredCall & { readonly result?: Json };
+
+/** For a call with a range, its end and the keys in its answer. Unlike the call's own key, they keep their type. */
+export function listTypedKeys(call: AnsweredCall): Json[] {
+  const end = recordedEndOf(call);
+  if (end === undefined) return [];
+  const listed = collect(call, 'answer', call.result ?? null, 'key').map(([, key]) => key);
+  return end === null ? listed : [end, ...listed];
+}
+
+/** Keys are ordered as numbers if the ranges have numbers for keys. */
+export function findKeyOrder(calls: readonly AnsweredCall[]): KeyOrder {
+  for (const call of calls) {
+    const key = recordedEndOf(call) ?? listTypedKeys(call)[0];
+    if (key !== undefined) return isNumericKey(key) ? compareNumbers : compareTexts;
+  }
+  return compareTexts;
+}
+
+export const isInRange = (key: string, { from, to }: KeyRange, compare: KeyOrder): boolean =>
+  compare(key, from) >= 0 && (to === null || compare(key, to) < 0);
 
 /** Whether the call names the key, or reads a range that holds it. */
 export function touchesKey(call: DeclaredCall, key: string | null): boolean {
   const range = rangeOf(call);
-  return range !== null && key !== null ? isInRange(key, range) : keysOf(call).includes(key);
+  return range !== null && key !== null ? isInRange(key, range, findKeyOrder([call])) : keysOf(call).includes(key);
 }
 
-/** Whether this is the call's own key, or one of its range. */
+/** Whether this is the call's own key, or another that it reads or writes outside a transaction. */
 export const isAboutKey = (call: DeclaredCall, key: string): boolean =>
-  call.key === key || (rangeOf(call) !== null && touchesKey(call, key));
+  call.key === key || (!isTransaction(call) && touchesKey(call, key));
 
 export interface Replacements {
   key?(key: string): string;

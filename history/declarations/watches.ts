@@ -3,12 +3,12 @@
  * revision than `after`. Its answer is what has arrived on the client's stream since the previous call.
  */
 
-import { isRecord, type Json } from '../operation.ts';
+import { fieldOf, type Json } from '../operation.ts';
 import type { DeclaredCall } from './declaration.ts';
 import { actsOn } from './questions.ts';
 
 /** A change. The value of a delete is null. */
-export type FeedEvent = readonly [revision: number, key: string, value: Json];
+export type FeedEvent = readonly [revision: number, key: string | number, value: Json];
 /** The store's promise that all events up to this revision have been sent. */
 export type ProgressNotification = readonly [revision: number];
 export type FeedItem = FeedEvent | ProgressNotification;
@@ -22,7 +22,10 @@ export const isRevision = (json: Json | undefined): json is number => Number.isS
 
 function isFeedItem(item: Json): boolean {
   if (!Array.isArray(item) || !isRevision(item[0])) return false;
-  return item.length === 1 || (item.length === 3 && item[0] > 0 && typeof item[1] === 'string');
+  return (
+    item.length === 1 ||
+    (item.length === 3 && item[0] > 0 && (typeof item[1] === 'string' || typeof item[1] === 'number'))
+  );
 }
 
 /** Some languages write an empty list as null. */
@@ -30,12 +33,16 @@ export const isWatchAnswer = (result: Json): boolean =>
   Array.isArray(result) ? result.every(isFeedItem) : result === null || compactedRevisionOf(result) !== null;
 
 /** For a refusal, the revision up to which the store has discarded its events. Null for any other answer. */
-export const compactedRevisionOf = (result: Json): number | null =>
-  isRecord(result) && isRevision(result.compacted) ? result.compacted : null;
+export function compactedRevisionOf(result: Json): number | null {
+  const revision = fieldOf(result, 'compacted');
+  return isRevision(revision) ? revision : null;
+}
 
-/** The revision of a write that answered `{ revision }`. A bare number may be anything, such as a count of rows. */
-export const writtenRevisionOf = (result: Json): number | null =>
-  isRecord(result) && isRevision(result.revision) && result.revision > 0 ? result.revision : null;
+/** The revision of a change that answered `{ revision }`. A bare number may be anything, such as a count of rows. */
+export function writtenRevisionOf(result: Json): number | null {
+  const revision = fieldOf(result, 'revision');
+  return isRevision(revision) && revision > 0 ? revision : null;
+}
 
 /** Takes a well-formed answer. */
 export const feedItemsOf = (result: Json): readonly FeedItem[] => (Array.isArray(result) ? result : []);

@@ -69,6 +69,11 @@ export class ReadAudit {
     for (const { name } of plan.unknown) if (name !== '' && !this.isMarked(name)) this.#ignoredFields.add(name);
   }
 
+  /** For a field that had no meaning at first. */
+  noteAdopted(name: string): void {
+    this.#ignoredFields.delete(name);
+  }
+
   #listIgnoredFields(): string[] {
     return [...this.#ignoredFields].filter((name) => name !== this.pairedBy);
   }

@@ -154,6 +154,17 @@ export class HistoryReader implements RecordSink {
     return dialect && this.#audit.summarize(dialect);
   }
 
+  #adoptFields(builder: HistoryBuilder): void {
+    const fields = this.#unread.fields.filter(
+      ({ name }) => !this.#audit.isMarked(name) && name !== this.#audit.pairedBy,
+    );
+    this.#rules.adoptFields?.(fields, builder);
+    for (const { name } of fields.filter(({ isAdopted }) => isAdopted)) {
+      this.#unread.forget(name);
+      this.#audit.noteAdopted(name);
+    }
+  }
+
   /** Null if the file has no record. */
   end(): RawHistory | null {
     const { document } = this;
@@ -164,6 +175,7 @@ export class HistoryReader implements RecordSink {
     this.#startBuilding();
     const builder = this.#builder;
     const audit = this.#audit;
+    if (builder !== null) this.#adoptFields(builder);
     const parseSummary = this.parseSummary;
     const { missing } = this.#names;
     if (builder === null || parseSummary === null) {

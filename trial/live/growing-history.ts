@@ -37,7 +37,8 @@ function findPart(operation: Operation): string | null {
   const { key } = operation;
   const range = rangeOf(operation);
   const group = key && groupOfKey(key);
-  return range === null || (group !== key && range.to !== group && groupOfKey(range.to) === group) ? group : null;
+  if (range === null) return group;
+  return group !== key && range.to !== null && range.to !== group && groupOfKey(range.to) === group ? group : null;
 }
 
 export class GrowingHistory {

@@ -9,7 +9,14 @@ import { GRANT_FORM } from '../../checker/models/lease/lease.ts';
 import { isToken } from '../../checker/models/lease/tokens.ts';
 import type { ModelTraits } from '../../checker/models/traits.ts';
 import { isOffset, isPollResult } from '../../checker/models/whole/log.ts';
-import { expectedValueOf, listWrites, touchesKey } from '../../history/declarations/keys-and-values.ts';
+import { listEntries, readsManyKeys } from '../../history/declarations/key-reads.ts';
+import {
+  describeAnswerLayout,
+  expectedValueOf,
+  listWrites,
+  rangeOf,
+  touchesKey,
+} from '../../history/declarations/keys-and-values.ts';
 import {
   actsOn,
   isAcquire,
@@ -22,7 +29,6 @@ import {
   reportsFoundValue,
   storesValue,
 } from '../../history/declarations/questions.ts';
-import { ENTRIES_FORM, isEntryList, isRangeRead } from '../../history/declarations/range-reads.ts';
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import type { AnsweredCall } from './probe.ts';
@@ -113,7 +119,7 @@ export class ReadBackCheck {
     if (isTransaction(invocation)) return this.#checkTransaction(exchange);
     if (reportsFoundValue(invocation) || isPoll(invocation))
       return outcome === 'ok' ? this.#checkRead(invocation.key, result, exchange) : null;
-    if (isRangeRead(invocation)) return outcome === 'ok' ? this.#checkRange(exchange) : null;
+    if (readsManyKeys(invocation)) return outcome === 'ok' ? this.#checkEntries(exchange) : null;
     if (isReadOnlyOperation(invocation)) return null;
     if (expectedValueOf(invocation) === null && result === false && !this.#written.has(invocation.key))
       return 'true, because null stands for a key that was never written';
@@ -143,14 +149,18 @@ export class ReadBackCheck {
     return null;
   }
 
-  #checkRange(exchange: AnsweredCall): string | null {
-    const { result } = exchange.answer;
-    if (!isEntryList(result)) return ENTRIES_FORM;
-    const values = new Map(result);
-    this.hasSeenRightForm ||= result.some(([, value]) => typeof value === 'number');
-    const written = [...this.#written.keys()].filter((key) => touchesKey(exchange.invocation, key));
+  #checkEntries(exchange: AnsweredCall): string | null {
+    const { invocation, answer } = exchange;
+    const entries = listEntries({ ...invocation, outcome: 'ok', result: answer.result });
+    const form = describeAnswerLayout(invocation);
+    if (entries === null) return form;
+    const values = new Map(entries);
+    this.hasSeenRightForm ||= entries.some(([, value]) => typeof value === 'number');
+    const written = [...this.#written.keys()].filter((key) => touchesKey(invocation, key));
     for (const key of new Set([...values.keys(), ...written])) {
-      if (!this.#written.has(key)) return `${ENTRIES_FORM}, with only keys that were written`;
+      // The answer may repeat a key that the call names, with null for its value.
+      const isNamed = rangeOf(invocation) === null && touchesKey(invocation, key);
+      if (!isNamed && !this.#written.has(key)) return `${form}, with only keys that were written`;
       const expected = this.#checkRead(key, values.get(String(key)) ?? null, exchange);
       if (expected !== null) return `for ${key} the value ${expected}`;
     }

@@ -8,8 +8,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { formatClientCall } from '../../checker/explain/client-call.ts';
+import { readsManyKeys } from '../../history/declarations/key-reads.ts';
 import { isAcquire, isDelete, isRelease, microOpsOf } from '../../history/declarations/questions.ts';
-import { isRangeRead } from '../../history/declarations/range-reads.ts';
 import { type Invocation, isRecord, type Json } from '../../history/operation.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { isKeptKey, isRenewedKey } from '../kept-leases.ts';
@@ -159,7 +159,7 @@ export class ScriptRules {
       return this.#splitIntoParts(invocationOf(generated)).some((part) => isDeepStrictEqual(part, call)) ? used : null;
     };
     const drawsMax =
-      traits.hasOwnRules || isRecord(call.value) || isRangeRead(call) ? DRAWS_MAX.rare : DRAWS_MAX.common;
+      traits.hasOwnRules || isRecord(call.value) || readsManyKeys(call) ? DRAWS_MAX.rare : DRAWS_MAX.common;
     for (let sample = 0; sample < drawsMax; sample++) {
       // Some workloads make a value unique with the client's count. The others must not use up a count.
       const used = generateOnce(sample, false) ?? generateOnce(sample, true);

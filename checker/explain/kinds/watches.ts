@@ -53,14 +53,14 @@ export const WATCH_KINDS = {
   'revision-conflict': defineKind({
     title: 'Two changes at one revision',
     meaning:
-      'A revision names one change for good. Either nodes disagree about the order, or a change was lost and its revision given out again.',
+      'A revision names one change or transaction for good. Either nodes disagree about the order, or a change was lost and its revision given out again.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, { change, revision, rival }) =>
       `${read.call} has ${change} at revision ${revision}, where ${other.name} has ${rival}`,
   }),
   'reordered-changes': defineKind({
     title: 'Revisions out of order',
-    meaning: 'A write that begins after another change has taken effect must get a higher revision.',
+    meaning: 'A change that begins after another change has taken effect must get a higher revision.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, { change, revision, otherRevision, isShownByWrite }) =>
       isShownByWrite

@@ -3,13 +3,13 @@
  * that nobody has placed still has bounds, because revisions rise with real time.
  */
 
-import { isInRange, type KeyRange } from '../../../history/declarations/keys-and-values.ts';
-import { type FeedEvent, feedItemsOf, isFeedEvent, writtenRevisionOf } from '../../../history/declarations/watches.ts';
+import { type FeedEvent, feedItemsOf, isFeedEvent } from '../../../history/declarations/watches.ts';
 import { countLeading, groupByKey, pushToGroup } from '../../../history/lists.ts';
 import { endTimeOf, isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { toMapKey } from '../../explain/detection.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
 import type { Finding } from '../user/user-model.ts';
+import { areOneTransaction, type Change, revisionOf } from './changes.ts';
 import { buildWatchFinding, describeChange } from './findings.ts';
 
 export interface FeedEntry {
@@ -17,7 +17,7 @@ export interface FeedEntry {
   readonly key: string;
   readonly value: Json;
   /** Null for a delete, because deletes of one key cannot be told apart. */
-  readonly write: Operation | null;
+  readonly write: Change | null;
   /** The write, or the first to begin of the deletes that may have caused the event. */
   cause: Operation | null;
   /** The operation that was the first to end with this revision in its answer. */
@@ -26,12 +26,14 @@ export interface FeedEntry {
 }
 
 export interface Feed {
-  /** By rising revision. */
+  /** By rising revision. Only the changes of one transaction share one. */
   readonly entries: readonly FeedEntry[];
-  /** The acknowledged writes that have no entry. */
-  readonly unplacedWrites: readonly Operation[];
+  /** The acknowledged writes that have no entry, also those of the initial values. */
+  readonly unplacedWrites: readonly Change[];
   /** The deletes that may have taken effect. */
-  readonly deletes: readonly Operation[];
+  readonly deletes: readonly Change[];
+  /** Whether this delete of the entry's key fits its revision, and the other changes that have it. */
+  mayCause(call: Change, entry: FeedEntry): boolean;
   /** For each rank, the entry from there on that was the first known to have taken effect. */
   readonly firstKnownFrom: readonly FeedEntry[];
   /** For each rank, a time by which some entry from there on had taken effect. */
@@ -65,15 +67,15 @@ export type PlacedWrites = Map<Operation, FeedEntry>;
 
 /** Returns the first contradiction if the answers do not fit one feed. */
 export function reconstructFeed(
-  range: KeyRange,
-  changes: readonly Operation[],
+  isInRange: (key: string) => boolean,
+  changes: readonly Change[],
   watches: readonly Operation[],
   placedWrites: PlacedWrites,
 ): Feed | Finding {
   const writes = changes.filter(({ f }) => f === 'write');
-  const builder = new FeedBuilder(range, writes, placedWrites);
+  const builder = new FeedBuilder(isInRange, writes, placedWrites);
   for (const write of writes) {
-    const revision = write.outcome === 'ok' ? writtenRevisionOf(write.result) : null;
+    const revision = revisionOf(write);
     const conflict = revision === null ? null : builder.add(write, [revision, write.key as string, write.value]);
     if (conflict !== null) return conflict;
   }
@@ -82,16 +84,52 @@ export function reconstructFeed(
       const conflict = isFeedEvent(item) ? builder.add(watch, item) : null;
       if (conflict !== null) return conflict;
     }
-  const entries = [...builder.byRevision.values()].sort((a, b) => a.revision - b.revision);
+  const entries = [...builder.byRevision.values()].flat().sort((a, b) => a.revision - b.revision);
   const deletes = changes.filter(({ f, outcome }) => f === 'delete' && outcome !== 'fail');
+  const deletesByKey = groupByKey(deletes);
+  const mayCause = (call: Change, { revision }: FeedEntry): boolean => {
+    const shared = builder.byRevision.get(revision) ?? [];
+    return (
+      (revisionOf(call) ?? revision) === revision && (shared.length === 1 || explainsAll(call, shared, deletesByKey))
+    );
+  };
+  for (const [first, ...others] of [...builder.byRevision.values()].filter(({ length }) => length > 1)) {
+    const deletion = [first, ...others].find((entry) => entry?.write === null);
+    if (deletion && !deletesByKey.get(deletion.key)?.some((call) => mayCause(call, deletion)))
+      return buildConflict(deletion === first ? (others[0] as FeedEntry) : deletion, first as FeedEntry);
+  }
   return {
     entries,
     unplacedWrites: writes.filter((write) => write.outcome === 'ok' && !builder.byWrite.has(write)),
     deletes,
+    mayCause,
     firstKnownFrom: findEarliestFromEach(entries, knownSince),
     firstDoneFrom: findEarliestFromEach(listDoneTimes(entries, deletes), (doneAt) => doneAt),
-    lastBeginUpTo: assignCauses(entries, deletes),
+    lastBeginUpTo: assignCauses(entries, deletes, mayCause),
   };
+}
+
+export type ShownChange = Pick<FeedEntry, 'revision' | 'key' | 'value' | 'shownBy'>;
+
+export function buildConflict(change: ShownChange, rival: ShownChange, premises: readonly Operation[] = []): Finding {
+  const facts = { revision: rival.revision, rival: describeChange(rival) };
+  return buildWatchFinding(
+    'revision-conflict',
+    { read: change.shownBy, other: rival.shownBy },
+    change,
+    facts,
+    premises,
+  );
+}
+
+/** Whether the delete's transaction has a step for each of the entries. */
+function explainsAll(
+  call: Change,
+  shared: readonly FeedEntry[],
+  deletesByKey: ReadonlyMap<string | null, readonly Change[]>,
+): boolean {
+  const isSibling = (other: Change): boolean => areOneTransaction(other, call);
+  return shared.every(({ key, write }) => (write === null ? deletesByKey.get(key)?.some(isSibling) : isSibling(write)));
 }
 
 /** For each position, the earliest item from there on. */
@@ -121,29 +159,30 @@ function listDoneTimes(entries: readonly FeedEntry[], deletes: readonly Operatio
 }
 
 /** Sets the cause of each delete event. Returns `lastBeginUpTo`. */
-function assignCauses(entries: readonly FeedEntry[], deletes: readonly Operation[]): number[] {
+function assignCauses(entries: readonly FeedEntry[], deletes: readonly Change[], mayCause: Feed['mayCause']): number[] {
   const latestFirst = groupByKey(deletes.toSorted((a, b) => b.invokedAt - a.invokedAt));
   let lastBegin = -Infinity;
   return entries.map((entry) => {
     const candidates = entry.write === null ? (latestFirst.get(entry.key) ?? []) : [];
     while (candidates.length > 0 && latestEffectOf(candidates.at(-1) as Operation) < lastBegin) candidates.pop();
-    entry.cause = entry.write ?? candidates.at(-1) ?? null;
+    entry.cause =
+      entry.write ?? candidates.findLast((call) => mayCause(call, entry) && latestEffectOf(call) >= lastBegin) ?? null;
     lastBegin = Math.max(lastBegin, entry.cause?.invokedAt ?? -Infinity);
     return lastBegin;
   });
 }
 
 class FeedBuilder {
-  readonly byRevision = new Map<number, FeedEntry>();
+  readonly byRevision = new Map<number, FeedEntry[]>();
   readonly byWrite = new Map<Operation, FeedEntry>();
-  readonly #range: KeyRange;
+  readonly #isInRange: (key: string) => boolean;
   readonly #writesByKey = new Map<string | null, Map<Json, Operation>>();
 
   readonly #placedWrites: PlacedWrites;
 
-  constructor(range: KeyRange, writes: readonly Operation[], placedWrites: PlacedWrites) {
+  constructor(isInRange: (key: string) => boolean, writes: readonly Operation[], placedWrites: PlacedWrites) {
     this.#placedWrites = placedWrites;
-    this.#range = range;
+    this.#isInRange = isInRange;
     for (const write of writes) {
       const byValue = this.#writesByKey.get(write.key) ?? new Map<Json, Operation>();
       this.#writesByKey.set(write.key, byValue);
@@ -155,12 +194,20 @@ class FeedBuilder {
   }
 
   /** Records that the answer of `read` has this event. */
-  add(read: Operation, [revision, key, value]: FeedEvent): Finding | null {
+  add(read: Operation, [revision, recordedKey, value]: FeedEvent): Finding | null {
+    const key = String(recordedKey);
     const write = value === null ? null : this.#writesByKey.get(key)?.get(toMapKey(value));
     const why = this.#whyUnexplained(read, key, write);
     if (why !== null)
       return buildWatchFinding('unexplained-event', { read, other: write ?? read }, { key, value }, { revision, why });
-    let entry = this.byRevision.get(revision);
+    const shared = this.byRevision.get(revision) ?? [];
+    const isRival = (other: FeedEntry): boolean =>
+      other.key === key
+        ? other.write !== write
+        : Boolean(write && other.write && !areOneTransaction(write, other.write));
+    const rival = shared.find(isRival);
+    if (rival !== undefined) return buildConflict({ revision, key, value, shownBy: read }, rival);
+    let entry = shared.find((other) => other.key === key);
     if (entry === undefined) {
       const twin = write && this.#placedWrites.get(write);
       if (twin && twin.revision !== revision) {
@@ -168,12 +215,8 @@ class FeedBuilder {
         return buildWatchFinding('duplicate-event', { read, other: twin.shownBy }, twin, facts);
       }
       entry = { revision, key, value, write: write ?? null, cause: null, shownBy: read, isDelivered: false };
-      this.byRevision.set(revision, entry);
+      pushToGroup(this.byRevision, revision, entry);
       if (write) for (const entries of [this.byWrite, this.#placedWrites]) entries.set(write, entry);
-    }
-    if (entry.key !== key || entry.write !== write) {
-      const facts = { revision, rival: describeChange(entry) };
-      return buildWatchFinding('revision-conflict', { read, other: entry.shownBy }, { key, value }, facts);
     }
     if (endTimeOf(read) < endTimeOf(entry.shownBy)) entry.shownBy = read;
     entry.isDelivered ||= read !== write;
@@ -181,7 +224,7 @@ class FeedBuilder {
   }
 
   #whyUnexplained(read: Operation, key: string, write: Operation | null | undefined): string | null {
-    if (!isInRange(key, this.#range)) return 'that key is outside its range';
+    if (!this.#isInRange(key)) return 'that key is outside its range';
     if (write === undefined) return 'nobody wrote that value to that key';
     if (write?.outcome === 'fail') return 'that write failed';
     return write !== null && isAfter(write, read) ? 'that write began only later' : null;

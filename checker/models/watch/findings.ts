@@ -1,5 +1,6 @@
 /** Builds the findings of the model `watch`. */
 
+import { isWatch } from '../../../history/declarations/watches.ts';
 import { mentionProcess } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
@@ -33,7 +34,7 @@ export function buildWatchFinding(
   const further = [...new Set(premises)].filter((operation) => ![read, other, later].includes(operation));
   const found = classifyAs(kind, Object.fromEntries(Object.entries(roles).map(toIndex)), {
     change: describeChange(change),
-    ...(other.f === 'write' && { isShownByWrite: true }),
+    ...(!isWatch(other) && { isShownByWrite: true }),
     ...facts,
     ...(further.length > 0 && { premises: further.map(({ index }) => index) }),
   });

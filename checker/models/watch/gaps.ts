@@ -1,26 +1,53 @@
 /** Finds the changes that watches should have delivered, and did not. */
 
-import { feedItemsOf, isFeedEvent, positionAfter, startRevisionOf } from '../../../history/declarations/watches.ts';
-import { countLeading, groupByKey } from '../../../history/lists.ts';
-import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
+import {
+  type FeedItem,
+  feedItemsOf,
+  isFeedEvent,
+  positionAfter,
+  startRevisionOf,
+} from '../../../history/declarations/watches.ts';
+import { countLeading } from '../../../history/lists.ts';
+import { isAfter, type Operation } from '../../../history/operation.ts';
+import { isInitialWrite } from '../initial-values.ts';
 import type { Finding } from '../user/user-model.ts';
-import { type Feed, type FeedEntry, findEntryAfter, findEntryBefore, rankAbove, witnessOf } from './feed.ts';
+import { areOneTransaction, type Change, revisionOf } from './changes.ts';
+import { type DueDelete, findSharedRevision, listDueDeletes, listPossibleCauses, spanOfDelete } from './deletes.ts';
+import {
+  buildConflict,
+  type Feed,
+  type FeedEntry,
+  findEntryAfter,
+  findEntryBefore,
+  latestEffectOf,
+  rankAbove,
+  type ShownChange,
+  witnessOf,
+} from './feed.ts';
 import { buildWatchFinding } from './findings.ts';
 
-/** For each watch, the first known entry that it passed over. Its events must have rising revisions. */
+/**
+ * For each watch, the first known entry that it passed over. Its events must have rising revisions. An answer has all
+ * events of a revision or none, because the next call goes on behind that revision.
+ */
 export function findSkippedEvents({ entries }: Feed, watches: readonly Operation[]): Finding[] {
   return watches.flatMap((read) => {
+    const items = feedItemsOf(read.result);
+    const report = (revision: number, item: FeedItem): Finding => {
+      const keys = items.flatMap((other) => (isFeedEvent(other) && other[0] === revision ? String(other[1]) : []));
+      const shared = entries.slice(rankAbove(entries, revision - 1), rankAbove(entries, revision));
+      const due = (shared.find(({ key }) => !keys.includes(key)) ?? shared.at(-1)) as FeedEntry;
+      const kind = isFeedEvent(item) ? 'skipped-event' : 'early-progress';
+      return buildWatchFinding(kind, { read, other: due.shownBy }, due, { revision, next: item[0] });
+    };
     let rank = rankAbove(entries, startRevisionOf(read));
-    for (const item of feedItemsOf(read.result)) {
-      const due = entries[rank];
-      const [next] = item;
-      if (isFeedEvent(item) && due?.revision === next) rank++;
-      else if (due !== undefined && due.revision <= next) {
-        const kind = isFeedEvent(item) ? 'skipped-event' : 'early-progress';
-        return buildWatchFinding(kind, { read, other: due.shownBy }, due, { revision: due.revision, next });
-      }
+    for (const item of items) {
+      const due = entries[rank]?.revision ?? Infinity;
+      if (isFeedEvent(item) && due === item[0]) rank++;
+      else if (due <= item[0]) return report(due, item);
     }
-    return [];
+    const last = items.findLast(isFeedEvent);
+    return last !== undefined && entries[rank]?.revision === last[0] ? report(last[0], last) : [];
   });
 }
 
@@ -69,45 +96,72 @@ class Claims {
 }
 
 /** Finds an acknowledged change that has no event, although watchers received all revisions that it could have. */
-export function findMissingEvent(feed: Feed, watches: readonly Operation[]): Finding | null {
+export function findMissingEvent(feed: Feed, watches: readonly Operation[], checkTime: () => void): Finding | null {
   const claims = new Claims(watches);
-  /** The event must lie between `lower` and `upper`. `before` shows that `lower` came before the change. */
-  const check = (change: Operation, lower?: FeedEntry, upper?: FeedEntry, before = lower): Finding | null => {
+  for (const write of feed.unplacedWrites.filter((unplaced) => !isInitialWrite(unplaced))) {
+    const lower = findEntryBefore(feed, write);
+    const upper = findEntryAfter(feed, write);
     const cover = upper === undefined ? [] : claims.findCover(lower?.revision ?? 0, upper.revision);
-    const read = cover.at(-1);
-    if (upper === undefined || read === undefined) return null;
-    const roles = { read, other: change, later: upper.cause as Operation };
-    const premises = [...cover, upper.shownBy, ...listWitnesses(lower), ...listWitnesses(before)];
-    const { key, f, value } = change;
-    const event = { key, value: f === 'write' ? value : null };
-    return buildWatchFinding('missing-event', roles, event, { revision: upper.revision }, premises);
-  };
-  for (const write of feed.unplacedWrites) {
-    const finding = check(write, findEntryBefore(feed, write), findEntryAfter(feed, write));
+    if (upper !== undefined && cover.length > 0) return buildMissingEvent(write, upper, cover, listWitnesses(lower));
+  }
+  const dueDeletes = [...listDueDeletes(feed)];
+  for (const due of dueDeletes) {
+    checkTime();
+    const finding = findMissingDelete(feed, claims, due);
     if (finding !== null) return finding;
   }
-  // A delete of a missing key has no event. But the key's last value must have been deleted by the time that it ended.
-  const entriesByKey = groupByKey(feed.entries);
-  for (const call of feed.deletes.filter(({ outcome }) => outcome === 'ok')) {
-    const upper = findEntryAfter(feed, call);
-    const ofKey = entriesByKey.get(call.key) ?? [];
-    const below = upper === undefined ? 0 : rankAbove(ofKey, upper.revision - 1);
-    const before = findEntryBefore(feed, call);
-    const lower = findUndeletedWrite(ofKey, below, before?.revision ?? 0);
-    const finding = lower === undefined ? null : check(call, lower, upper, before);
-    if (finding !== null) return finding;
+  return findSharedRevision(feed, dueDeletes);
+}
+
+function buildMissingEvent(
+  change: Change,
+  upper: FeedEntry,
+  cover: readonly Operation[],
+  premises: readonly Operation[],
+): Finding {
+  const roles = { read: cover.at(-1) as Operation, other: change, later: upper.cause as Operation };
+  const event = { key: change.key, value: change.f === 'write' ? change.value : null };
+  return buildWatchFinding('missing-event', roles, event, { revision: upper.revision }, [
+    ...cover,
+    upper.shownBy,
+    ...premises,
+  ]);
+}
+
+function findMissingDelete(feed: Feed, claims: Claims, due: DueDelete): Finding | null {
+  const { call, write, lower, to } = due;
+  if (to === Infinity) return null;
+  const premises = [write, ...listWitnesses(lower), ...listWitnesses(findEntryBefore(feed, call))];
+  for (const { cause, ...span } of listPossibleCauses(feed, due)) {
+    const rival = findRival(feed, cause);
+    const cover = rival === undefined ? claims.findCover(span.from, span.to) : [rival.shownBy];
+    if (cover.length === 0) return null;
+    premises.push(...cover, ...listWitnesses(findEntryBefore(feed, cause)));
   }
-  return null;
+  const event = { key: String(call.key), value: null };
+  const rival = findRival(feed, call);
+  if (rival !== undefined) return buildConflict({ ...event, revision: to, shownBy: call }, rival, premises);
+  const cover = claims.findCover(Math.max(spanOfDelete(feed, call).from, due.from), to);
+  const read = cover.at(-1);
+  if (read === undefined) return null;
+  if (revisionOf(call) === null)
+    return buildMissingEvent(call, findEntryAfter(feed, call) as FeedEntry, cover, premises);
+  const item = feedItemsOf(read.result).find(([revision]) => revision >= to) as FeedItem;
+  const kind = isFeedEvent(item) ? 'skipped-event' : 'early-progress';
+  return buildWatchFinding(kind, { read, other: call }, event, { revision: to, next: item[0] }, premises);
+}
+
+/** Another change that has the revision which this delete returned, so that the delete can have no event. */
+function findRival({ entries, deletes }: Feed, call: Change): ShownChange | undefined {
+  const revision = revisionOf(call);
+  if (revision === null) return undefined;
+  const entry = entries[rankAbove(entries, revision - 1)];
+  if (entry?.revision === revision && entry.cause && !areOneTransaction(entry.cause, call)) return entry;
+  const earlier = deletes.find((other) => isAfter(call, other) && revisionOf(other) === revision);
+  return earlier && { revision, key: String(earlier.key), value: null, shownBy: earlier };
 }
 
 const listWitnesses = (entry: FeedEntry | undefined): Operation[] => (entry ? [witnessOf(entry), entry.shownBy] : []);
-
-/** Among a key's first `count` entries, the last one up to `revision`, if neither it nor a later one is a delete. */
-function findUndeletedWrite(ofKey: readonly FeedEntry[], count: number, revision: number): FeedEntry | undefined {
-  for (let rank = count - 1; ofKey[rank]?.write; rank--)
-    if ((ofKey[rank] as FeedEntry).revision <= revision) return ofKey[rank];
-  return undefined;
-}
 
 /** Finds a client whose last watch, after all changes, got no event although one must lie ahead of it. */
 export function findStalledWatch(feed: Feed, watches: readonly Operation[], quiescentAt: number): Finding | null {
@@ -118,7 +172,9 @@ export function findStalledWatch(feed: Feed, watches: readonly Operation[], quie
     const position = positionAfter(read, result);
     const ahead = feed.entries.slice(rankAbove(feed.entries, position));
     const entry = ahead.find((candidate) => isAfter(read, witnessOf(candidate)));
-    const unplaced = feed.unplacedWrites.find((write) => (findEntryBefore(feed, write)?.revision ?? 0) >= position);
+    const unplaced = feed.unplacedWrites.find(
+      (write) => !isInitialWrite(write) && (findEntryBefore(feed, write)?.revision ?? 0) >= position,
+    );
     const change = entry ?? unplaced;
     if (change === undefined) continue;
     const other = entry === undefined ? (unplaced as Operation) : witnessOf(entry);
@@ -127,9 +183,17 @@ export function findStalledWatch(feed: Feed, watches: readonly Operation[], quie
   return null;
 }
 
-/** Whether each acknowledged write was delivered, or must lie below an event that was. */
-export function hasDeliveredLastWrite({ entries, unplacedWrites, lastBeginUpTo }: Feed): boolean {
+/** An acknowledged change that no watch delivered, and that need not lie below an event that one did. */
+export function findUndeliveredChange(feed: Feed): Change | undefined {
+  const { entries, unplacedWrites, lastBeginUpTo } = feed;
   const rank = entries.findLastIndex(({ isDelivered }) => isDelivered);
-  const beganAt = lastBeginUpTo[rank] ?? -Infinity;
-  return rank === entries.length - 1 && unplacedWrites.every((write) => endTimeOf(write) < beganAt);
+  const isBelow = (change: Change): boolean =>
+    latestEffectOf(change) < (lastBeginUpTo[rank] ?? -Infinity) ||
+    (revisionOf(change) ?? Infinity) <= (entries[rank]?.revision ?? 0);
+  const write =
+    entries[rank + 1]?.write ?? unplacedWrites.find((change) => !isInitialWrite(change) && !isBelow(change));
+  if (write !== undefined) return write;
+  const dueDeletes = [...listDueDeletes(feed)];
+  const settled = new Set(dueDeletes.filter(({ call }) => isBelow(call)).map((due) => due.write));
+  return dueDeletes.find((due) => !settled.has(due.write))?.call;
 }

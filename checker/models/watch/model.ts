@@ -7,34 +7,50 @@
  * may be late, and a compacted revision may be refused. A range's revisions may have gaps.
  */
 
-import { compareKeys, type KeyRange, rangeOf } from '../../../history/declarations/keys-and-values.ts';
+import { KnownKeys } from '../../../history/declarations/key-reads.ts';
+import { isInRange, type KeyRange, rangeOf } from '../../../history/declarations/keys-and-values.ts';
 import {
   isRevision,
+  isWatch,
   isWatchAnswer,
   WATCH_ANSWER_FORM,
   writtenRevisionOf,
 } from '../../../history/declarations/watches.ts';
-import { countLeading, groupBy, groupByKey, keepFirstByKey } from '../../../history/lists.ts';
-import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import { formatNames, groupBy, groupByKey, keepFirstByKey } from '../../../history/lists.ts';
+import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
+import { because, buildVerdictReasons, reasonsOf } from '../../../history/reasons/reason.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
+import type { Verdict } from '../../verdict.ts';
 import { createOperationError, createUnknownFunctionError, shortJson } from '../history-model.ts';
-import { ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
+import { isInitialWrite } from '../initial-values.ts';
+import { ARGUMENT_AND_ANSWER, type JudgedParts } from '../judged-parts.ts';
+import { PREFIX_INSTEAD_OF_NO_END, requireClearRanges } from '../ranges.ts';
 import type { Finding } from '../user/user-model.ts';
-import { buildVerdictFromFindings, type KeyCheckResult, type WholeModel } from '../whole/whole-model.ts';
-import { type PlacedWrites, reconstructFeed } from './feed.ts';
-import { findMissingEvent, findSkippedEvents, findStalledWatch, hasDeliveredLastWrite } from './gaps.ts';
-import { findReorderedChange, findReorderedEvent, findUnexplainedDelete } from './order.ts';
+import {
+  buildVerdictFromFindings,
+  checkParts,
+  type KeyCheckOptions,
+  type KeyCheckResult,
+  type WholeModel,
+} from '../whole/whole-model.ts';
+import { type Change, joinSimultaneousChanges, listChanges, revisionOf } from './changes.ts';
+import { type Feed, type PlacedWrites, reconstructFeed } from './feed.ts';
+import { describeChange } from './findings.ts';
+import { findMissingEvent, findSkippedEvents, findStalledWatch, findUndeliveredChange } from './gaps.ts';
+import { findReorderedChange, findReorderedDelete, findReorderedEvent, findUnexplainedDelete } from './order.ts';
 
-const ROLES = { write: 'puts', delete: 'other', watch: 'asks' } as const;
+const ROLES = { write: 'puts', delete: 'other', txn: 'other', watch: 'asks' } as const;
 const FUNCTIONS = Object.keys(ROLES);
-const NEVER_DELIVERED =
-  'no watch reached the last acknowledged write: end the history by watching each range to its end';
+const CHANGE: JudgedParts = { argument: true, answer: ({ result }) => writtenRevisionOf(result) !== null };
+const UNORDERED_DELETES = 'whether the revisions that deletes returned fit the changes that returned none';
+const TRANSACTION_NOTE =
+  'only the changes of one transaction may share a revision: record it as one txn, or give its changes the same start and end';
 
 export const watchModel: WholeModel = {
   name: 'watch',
   summary: 'a change feed: events are ordered, unique and without gaps, and agree with the writes and among watchers',
   conventions:
-    'write v (unique per key) → optionally {revision}, delete; watch [to, after] on the first key of a range → [[revision, key, v or null], …] or {compacted}',
+    'write v (unique per key), delete, or txn [["write", key, v], ["delete", key]] → optionally {revision}; watch [to or null, after] on the first key of a range → [[revision, key, v or null], …] or {compacted}',
   traits: {
     holds: 'other',
     readBack: null,
@@ -45,65 +61,89 @@ export const watchModel: WholeModel = {
     needsLeader: true,
   },
   functions: ROLES,
-  reads: {
-    write: { argument: true, answer: ({ result }) => writtenRevisionOf(result) !== null },
-    delete: ARGUMENT,
-    watch: ARGUMENT_AND_ANSWER,
-  },
+  reads: { write: CHANGE, delete: CHANGE, txn: CHANGE, watch: ARGUMENT_AND_ANSWER },
   expectedForm: ({ f, result }) => (f !== 'watch' || isWatchAnswer(result) ? null : WATCH_ANSWER_FORM),
-  recognises: (operations) =>
-    operations.some(({ f }) => f === 'watch') && operations.every(({ f }) => FUNCTIONS.includes(f)),
-  judge(operations, options) {
-    const startedMs = performance.now();
-    operations.forEach(requireWellFormedCall);
-    const changes = operations.filter(({ f }) => f !== 'watch');
-    const quiescentAt = changes.reduce((last, change) => Math.max(last, endTimeOf(change)), -Infinity);
-    const changesByKey = groupByKey(changes);
-    const keys = ([...changesByKey.keys()] as string[]).sort(compareKeys);
-    const unwatched = new Set(changes.filter(isAcknowledgedWrite).map(({ key }) => key));
-    const watchesByRange = groupBy(
-      operations.filter(({ f }) => f === 'watch'),
-      ({ key, value }) => `${key}\0${(value as readonly string[])[0]}`,
-    );
-    const placedWrites: PlacedWrites = new Map();
-    const results = [...watchesByRange.values()].map((watches) => {
-      const range = rangeOf(watches[0] as Operation) as KeyRange;
-      const rankOf = (bound: string): number => countLeading(keys, (key) => compareKeys(key, bound) < 0);
-      const inRange = keys.slice(rankOf(range.from), rankOf(range.to));
-      for (const key of inRange) unwatched.delete(key);
-      const rangeChanges = inRange.flatMap((key) => changesByKey.get(key) ?? []);
-      return checkRange(range, rangeChanges, watches, { quiescentAt, placedWrites }, options);
-    });
-    if (unwatched.size > 0) results.push(NEVER_DELIVERED);
-    // A trial has waited only if a watcher did not catch up, which need not be provable.
-    if (options.waitedMs !== undefined) results.push('a watcher did not catch up within the recovery time');
-    return buildVerdictFromFindings('watch', operations, results, startedMs, options);
-  },
+  reviseAnswers: (operations, { everyAnswer }) => (everyAnswer ? joinSimultaneousChanges(operations) : null),
+  alternatives: [PREFIX_INSTEAD_OF_NO_END],
+  judge: judgeFeeds,
 };
 
-const isAcknowledgedWrite = ({ f, outcome }: Operation): boolean => f === 'write' && outcome === 'ok';
+function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Verdict {
+  const startedMs = performance.now();
+  const changes = listChanges(operations);
+  const watches = operations.filter(isWatch);
+  const calls = [...changes, ...watches];
+  calls.forEach(requireWellFormedCall);
+  requireClearRanges(calls);
+  const keys = new KnownKeys(calls);
+  const quiescentAt = changes.reduce((last, change) => Math.max(last, endTimeOf(change)), -Infinity);
+  const changesByKey = groupByKey(changes);
+  const unwatched = new Set(changes.filter(isRecordedWrite).map(({ key }) => String(key)));
+  const placedWrites: PlacedWrites = new Map();
+  const checkWatchesOfRange = (ofRange: readonly Operation[], rangeOptions: KeyCheckOptions): KeyCheckResult => {
+    const range = rangeOf(ofRange[0] as Operation) as KeyRange;
+    const inRange = keys.listRequested(ofRange[0] as Operation);
+    for (const key of inRange) unwatched.delete(key);
+    const rangeChanges = inRange.flatMap((key) => changesByKey.get(key) ?? []);
+    const answered = ofRange.filter(({ outcome }) => outcome === 'ok');
+    const feed = reconstructFeed((key) => isInRange(key, range, keys.compare), rangeChanges, answered, placedWrites);
+    if (!('entries' in feed)) return [feed];
+    const findings = findAnomalies(feed, ofRange, quiescentAt, rangeOptions);
+    return findings.length > 0 ? findings : whyNotPassed(feed, rangeChanges);
+  };
+  const byRange = groupBy(watches, (watch) => JSON.stringify(rangeOf(watch)));
+  const results = checkParts(byRange.values(), checkWatchesOfRange, options, startedMs);
+  const unwatchedText = `the changes to ${formatNames([...unwatched])}, which no watched range holds`;
+  if (unwatched.size > 0 && (options.cutShort || watches.length === 0)) results.push(`nothing shows ${unwatchedText}`);
+  // A trial has waited only if a watcher did not catch up, which need not be provable.
+  if (options.waitedMs !== undefined) results.push('a watcher did not catch up within the recovery time');
+  const verdict = buildVerdictFromFindings('watch', operations, results, startedMs, options);
+  const unjudged = [
+    ...(unwatched.size > 0 ? [unwatchedText] : []),
+    ...(lacksSomeRevisions(changes) ? [UNORDERED_DELETES] : []),
+  ];
+  const notes =
+    verdict.outcome === 'pass'
+      ? unjudged.map((what) => because('partly-judged', { what }))
+      : options.everyAnswer && mayBeTransaction(verdict, operations)
+        ? [TRANSACTION_NOTE]
+        : [];
+  return notes.length === 0 ? verdict : { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), ...notes]) };
+}
+
+/** Whether a delete returned a revision, and another acknowledged change did not. */
+const lacksSomeRevisions = (changes: readonly Change[]): boolean =>
+  changes.some((change) => change.f === 'delete' && revisionOf(change) !== null) &&
+  changes.some((change) => change.outcome === 'ok' && revisionOf(change) === null && !isInitialWrite(change));
+
+/** Whether two changes have one revision, and nothing shows that one of them followed the other. */
+function mayBeTransaction({ anomalies }: Verdict, operations: readonly Operation[]): boolean {
+  const conflict = anomalies.find(({ shape }) => shape === 'revision-conflict');
+  const changes = operations.filter((call) => conflict?.core.includes(call.index) && !isWatch(call));
+  return conflict !== undefined && !changes.some((a) => changes.some((b) => isAfter(a, b)));
+}
+
+const isRecordedWrite = (change: Change): boolean =>
+  change.f === 'write' && change.outcome === 'ok' && !isInitialWrite(change);
 
 function requireWellFormedCall(operation: Operation): void {
   const { f, key, value } = operation;
   if (!FUNCTIONS.includes(f)) throw createUnknownFunctionError(operation, 'watch', FUNCTIONS);
-  if (key === null) throw createOperationError(operation, 'has no key', 'a key');
+  if (key === null && f !== 'watch') throw createOperationError(operation, 'has no key', 'a key');
   if (f === 'write' && value === null)
     throw createOperationError(operation, 'has no value', 'a value, because null stands for a delete');
-  if (f === 'watch' && !(Array.isArray(value) && typeof value[0] === 'string' && isRevision(value[1])))
-    throw createOperationError(operation, `has the value ${shortJson(value)}`, '[end of the range, revision]');
+  if (f === 'watch' && !(Array.isArray(value) && rangeOf(operation) !== null && isRevision(value[1])))
+    throw createOperationError(operation, `has the value ${shortJson(value)}`, '[end of the range or null, revision]');
 }
 
 /** Returns the first anomaly of each kind. */
-function checkRange(
-  range: KeyRange,
-  changes: readonly Operation[],
+function findAnomalies(
+  feed: Feed,
   watches: readonly Operation[],
-  { quiescentAt, placedWrites }: { readonly quiescentAt: number; readonly placedWrites: PlacedWrites },
-  { waitedMs }: JudgeOptions,
-): KeyCheckResult {
+  quiescentAt: number,
+  { waitedMs, checkTime }: KeyCheckOptions,
+): Finding[] {
   const answered = watches.filter(({ outcome }) => outcome === 'ok');
-  const feed = reconstructFeed(range, changes, answered, placedWrites);
-  if (!('entries' in feed)) return [feed];
   const reordered = new Map(answered.flatMap((watch) => findReorderedEvent(watch) ?? []).map(byCulprit));
   const skipped = findSkippedEvents(
     feed,
@@ -118,12 +158,20 @@ function checkRange(
     ...early,
     findReorderedChange(feed),
     findUnexplainedDelete(feed),
-    findMissingEvent(feed, answered),
+    findReorderedDelete(feed),
+    findMissingEvent(feed, answered, checkTime),
     waitedMs === undefined ? null : findStalledWatch(feed, watches, quiescentAt),
   ].filter((finding) => finding !== null);
-  if (findings.length > 0) return keepFirstByKey(findings, ({ found }) => found?.kind);
-  if (!changes.some(isAcknowledgedWrite)) return { vacuous: 'no write was acknowledged' };
-  return hasDeliveredLastWrite(feed) ? [] : NEVER_DELIVERED;
+  return keepFirstByKey(findings, ({ found }) => found?.kind);
+}
+
+function whyNotPassed(feed: Feed, changes: readonly Change[]): KeyCheckResult {
+  const hasDeletedInitialValue = changes.some(isInitialWrite) && feed.deletes.some(({ outcome }) => outcome === 'ok');
+  if (!changes.some(isRecordedWrite) && !hasDeletedInitialValue) return { vacuous: 'no write was acknowledged' };
+  const change = findUndeliveredChange(feed);
+  if (change === undefined) return [];
+  const event = { key: change.key, value: change.f === 'write' ? change.value : null };
+  return `no watch reached ${describeChange(event)}, which was acknowledged: end the history by watching each range to its end`;
 }
 
 const byCulprit = (finding: Finding) => [finding.operations.at(-1) as Operation, finding] as const;

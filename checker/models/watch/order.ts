@@ -2,20 +2,26 @@
 
 import { feedItemsOf, isFeedEvent, startRevisionOf } from '../../../history/declarations/watches.ts';
 import { groupByKey } from '../../../history/lists.ts';
-import type { Operation } from '../../../history/operation.ts';
+import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
 import type { Finding } from '../user/user-model.ts';
-import { type Feed, type FeedEntry, knownSince, latestEffectOf, witnessOf } from './feed.ts';
-import { buildWatchFinding } from './findings.ts';
+import { type Change, revisionOf } from './changes.ts';
+import { type Feed, type FeedEntry, findEntryAfter, knownSince, latestEffectOf, rankAbove, witnessOf } from './feed.ts';
+import { buildWatchFinding, type FeedChange } from './findings.ts';
 
 /** An event that a progress notification of the same answer overtook is left to `findSkippedEvents`. */
 export function findReorderedEvent(watch: Operation): Finding | null {
   let position = startRevisionOf(watch);
+  /** The keys that this answer has had at that position. */
+  const keys = new Set<string>();
   for (const item of feedItemsOf(watch.result)) {
     if (!isFeedEvent(item)) continue;
-    const [revision, key, value] = item;
-    if (revision <= position)
+    const [revision, , value] = item;
+    const key = String(item[1]);
+    if (revision > position) keys.clear();
+    else if (revision < position || keys.size === 0 || keys.has(key))
       return buildWatchFinding('reordered-event', { read: watch }, { key, value }, { revision, position });
     position = revision;
+    keys.add(key);
   }
   return null;
 }
@@ -32,10 +38,48 @@ export function findReorderedChange({ entries, firstKnownFrom }: Feed): Finding 
 }
 
 /**
- * Each delete event needs a delete of its own that ran at the right time. The time windows of a key's events move only
- * forwards, so it is safe to give each event the fitting delete that ends first.
+ * A delete that found no key returns the store's revision of that moment. So it may repeat an earlier change's
+ * revision, but its revision is never lower, and every later change has a higher one.
  */
-export function findUnexplainedDelete({ entries, deletes, firstKnownFrom, lastBeginUpTo }: Feed): Finding | null {
+export function findReorderedDelete(feed: Feed): Finding | null {
+  const numbered = feed.deletes.filter((call) => revisionOf(call) !== null);
+  const report = (
+    read: Change,
+    revision: number,
+    other: Operation,
+    change: FeedChange,
+    otherRevision: number,
+    premises: Operation[] = [],
+  ) => buildWatchFinding('reordered-changes', { read, other }, change, { revision, otherRevision }, premises);
+  let firstEnded: Change | undefined;
+  for (const call of numbered.sort(
+    (a, b) => Number(revisionOf(b)) - Number(revisionOf(a)) || b.invokedAt - a.invokedAt,
+  )) {
+    const revision = revisionOf(call) as number;
+    const higher = feed.firstKnownFrom[rankAbove(feed.entries, revision)];
+    if (higher !== undefined && knownSince(higher) < call.invokedAt)
+      return report(call, revision, witnessOf(higher), higher, higher.revision, [higher.shownBy]);
+    if (firstEnded !== undefined && isAfter(call, firstEnded))
+      return report(call, revision, firstEnded, firstEnded, revisionOf(firstEnded) as number);
+    const later = findEntryAfter(feed, call);
+    if (later?.cause && later.revision <= revision)
+      return report(later.cause, later.revision, call, call, revision, [later.shownBy]);
+    if (firstEnded === undefined || endTimeOf(call) < endTimeOf(firstEnded)) firstEnded = call;
+  }
+  return null;
+}
+
+/**
+ * Each delete event needs a delete of its own that ran at the right time. The time windows of a key's events move only
+ * forwards, so it is safe to give each event the fitting delete that ends first, or one that fits no other.
+ */
+export function findUnexplainedDelete({
+  entries,
+  deletes,
+  firstKnownFrom,
+  lastBeginUpTo,
+  mayCause,
+}: Feed): Finding | null {
   const notBegun = groupByKey(deletes.toSorted((a, b) => b.invokedAt - a.invokedAt));
   const begun = new Map<string, Operation[]>();
   const previous = new Map<string, FeedEntry>();
@@ -47,15 +91,18 @@ export function findUnexplainedDelete({ entries, deletes, firstKnownFrom, lastBe
     const waiting = notBegun.get(key) ?? [];
     const candidates = begun.get(key) ?? [];
     while ((waiting.at(-1)?.invokedAt ?? Infinity) <= knownSince(higher)) candidates.push(waiting.pop() as Operation);
-    const fitting = candidates.filter((call) => latestEffectOf(call) >= earliest);
+    const running = candidates.filter((call) => latestEffectOf(call) >= earliest);
+    const fitting = running.filter((call) => mayCause(call, entry));
     if (fitting.length === 0) {
       const lower = entries.find((other) => other.cause?.invokedAt === earliest);
       const premises = [higher, lower, previous.get(key)].flatMap((other) => other?.shownBy ?? []);
       const why = 'no delete of that key can have caused it at that point';
       return buildWatchFinding('unexplained-event', { read: shownBy }, entry, { revision, why }, premises);
     }
-    const chosen = fitting.reduce((first, call) => (latestEffectOf(call) < latestEffectOf(first) ? call : first));
-    begun.set(key, fitting.toSpliced(fitting.indexOf(chosen), 1));
+    const chosen =
+      fitting.find((call) => revisionOf(call) !== null) ??
+      fitting.reduce((first, call) => (latestEffectOf(call) < latestEffectOf(first) ? call : first));
+    begun.set(key, running.toSpliced(running.indexOf(chosen), 1));
     previous.set(key, entry);
   }
   return null;

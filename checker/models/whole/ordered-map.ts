@@ -1,28 +1,30 @@
 /**
- * Keys that are written, deleted and scanned by range. Three checks follow one another:
- * 1. Each answer by itself: its keys are within the range, and ascend.
+ * Keys that are written, deleted and scanned by range. Three checks follow one another, the cheapest first:
+ * 1. Each answer by itself: its keys are within the range and the limit, and ascend.
  * 2. Each key as a linearizable register. A scan reads every key of its range, each at some moment of its own.
  * 3. If the store promises snapshots, each scan as one transaction.
  */
 
-import { compareKeys, isInRange, type KeyRange, rangeOf } from '../../../history/declarations/keys-and-values.ts';
+import type { KeyOrder } from '../../../history/declarations/key-order.ts';
+import { KnownKeys, listEntries } from '../../../history/declarations/key-reads.ts';
 import {
-  ENTRIES_FORM,
-  indexKeys,
-  isEntryList,
-  type RangeEntry,
-  splitRangeReads,
-} from '../../../history/declarations/range-reads.ts';
+  describeAnswerLayout,
+  fitsAnswerLayout,
+  isInRange,
+  type KeyRange,
+  limitOf,
+  rangeOf,
+} from '../../../history/declarations/keys-and-values.ts';
 import { groupByKey } from '../../../history/lists.ts';
 import { isAfter, type Operation } from '../../../history/operation.ts';
 import { type OperationRoles, REGISTER } from '../../../history/operation-names.ts';
+import { judgeEachKey } from '../../each-key.ts';
 import { classifyAs, withPremises } from '../../explain/detection.ts';
-import { kindOf } from '../../explain/kinds.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
-import { countHistory } from '../../statistics.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
 import { createOperationError, createUnknownFunctionError } from '../history-model.ts';
 import { ANSWER, ARGUMENT, ARGUMENT_AND_ANSWER } from '../judged-parts.ts';
+import { PREFIX_INSTEAD_OF_NO_END, requireClearRanges, UNRECORDED_LIMIT } from '../ranges.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import type { Finding } from '../user/user-model.ts';
 import { findTornRange } from './torn-ranges.ts';
@@ -35,20 +37,20 @@ const PREMISES_MAX = 6;
 
 /** A scan counts as a read of each key that its range ever held, so wide scans would make the work quadratic. */
 const READS_MAX = { always: 1_000_000, perOperation: 8 };
-const BRIEF_STEPS_PER_OPERATION = 50;
 const TOO_MANY_READS = 'the scans cover too many keys: judge a shorter history, or scan smaller ranges';
 
 const isAnsweredScan = ({ f, outcome }: Operation): boolean => f === 'scan' && outcome === 'ok';
-const entriesOf = ({ result }: Operation) => result as readonly RangeEntry[];
 
 export const orderedMapModel: WholeModel = {
   name: 'ordered-map',
   summary: 'registers that can be scanned by range; a scan may read each key at another moment',
-  conventions: 'with a key: write v, delete, read → v; scan with the first key and the end → [[key, v], …]',
+  conventions:
+    'with a key: write v, delete, read → v; scan with the first key and the end (null: none) or [end, limit] → [[key, v], …]',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value', snapshotVariant: 'ordered-map-snapshot' },
   functions: ROLES,
   reads: { read: ANSWER, write: ARGUMENT, scan: ARGUMENT_AND_ANSWER },
-  expectedForm: ({ f, result }) => (f !== 'scan' || isEntryList(result) ? null : ENTRIES_FORM),
+  expectedForm: (call) => (fitsAnswerLayout(call, call.result) ? null : describeAnswerLayout(call)),
+  alternatives: [PREFIX_INSTEAD_OF_NO_END, UNRECORDED_LIMIT],
   judge: (operations, options, judgeAs) => judgeOrderedMap(operations, options, judgeAs, false),
 };
 
@@ -69,77 +71,44 @@ function judgeOrderedMap(
   const startedMs = performance.now();
   const model = String(options.model);
   for (const operation of operations) validate(operation, model);
-  const findings = findWrongListings(operations);
-  if (findings.length > 0) return buildVerdictFromFindings(model, operations, [findings], startedMs, options);
-  if (hasTooManyReads(operations))
-    return buildVerdictFromFindings(model, operations, [TOO_MANY_READS], startedMs, options);
-  // One order of all operations proves the second check too, and most histories have one that is quick to find.
-  const brief = { onlyPass: true, stepsMax: BRIEF_STEPS_PER_OPERATION * operations.length };
-  const quick = needsSnapshots ? judgeAs('kv', toTransactions(operations), brief) : null;
-  let verdict = quick?.outcome === 'pass' ? quick : judgeEachKey(operations, judgeAs);
-  const { overlappingPairs } = verdict.statistics;
-  if (needsSnapshots && verdict !== quick && verdict.outcome === 'pass') {
-    const torn = findTornRange(operations);
-    if (torn !== null) return buildVerdictFromFindings(model, operations, [[torn]], startedMs, options);
-    const together = judgeAs('kv', toTransactions(operations));
-    const anomalies = together.anomalies.map((anomaly) => toSnapshotAnomaly(anomaly, operations));
-    verdict = { ...together, anomalies, keys: together.keys.filter(({ valid }) => valid === 'unknown') };
-  }
-  const ms = Math.round(performance.now() - startedMs);
+  requireClearRanges(operations);
+  const keys = new KnownKeys(operations);
+  const report = (result: readonly Finding[] | string): Verdict =>
+    buildVerdictFromFindings(model, operations, [result], startedMs, options);
+  const findings = findWrongListings(operations, keys.compare);
+  if (findings.length > 0) return report(findings);
+  if (hasTooManyReads(operations, keys)) return report(TOO_MANY_READS);
+  const byKey = judgeEachKey(operations, judgeAs);
+  if (!needsSnapshots || byKey.outcome === 'violation') return { ...byKey, model };
+  const torn = findTornRange(operations, keys);
+  if (torn !== null) return report([torn]);
+  if (byKey.outcome !== 'pass') return { ...byKey, model };
+  const together = judgeAs('kv', toTransactions(operations, keys));
+  const { concurrencyMax, steps, ms } = together.statistics;
   return {
-    ...verdict,
+    ...together,
     model,
-    statistics: { ...verdict.statistics, ...countHistory(operations), overlappingPairs, ms },
+    anomalies: together.anomalies.map((anomaly) => toSnapshotAnomaly(anomaly, operations)),
+    keys: together.keys.filter(({ valid }) => valid === 'unknown'),
+    statistics: { ...byKey.statistics, concurrencyMax, steps, ms },
   };
 }
 
-function hasTooManyReads(operations: readonly Operation[]): boolean {
-  const listKeys = indexKeys(operations);
+function hasTooManyReads(operations: readonly Operation[], keys: KnownKeys): boolean {
   let readsLeft = READS_MAX.always + READS_MAX.perOperation * operations.length;
-  return operations.some((scan) => {
-    if (isAnsweredScan(scan)) readsLeft -= listKeys(rangeOf(scan) as KeyRange).length;
+  return operations.some((operation) => {
+    if (isAnsweredScan(operation))
+      readsLeft -= (limitOf(operation) === null ? keys.listRequested(operation) : keys.listAnswered(operation)).length;
     return readsLeft < 0;
   });
 }
 
-/** The search needs an index for each operation, so the reads that a scan is split into get new ones. */
-function judgeEachKey(operations: readonly Operation[], judgeAs: JudgeLinearizable): Verdict {
-  const firstNew = operations.reduce((highest, { index }) => Math.max(highest, index), -1) + 1;
-  const scanIndexes: number[] = [];
-  const verdict = judgeAs(
-    'register',
-    splitRangeReads(operations, ({ index }) => firstNew + scanIndexes.push(index) - 1),
-  );
-  const restore = (index: number): number => scanIndexes[index - firstNew] ?? index;
-  return { ...verdict, anomalies: verdict.anomalies.map((anomaly) => renumberAnomaly(anomaly, restore)) };
-}
-
-function renumberAnomaly(anomaly: Anomaly, renumber: (index: number) => number): Anomaly {
-  const { core, culprit, argument, facts } = anomaly;
-  const { premises, startsFrom } = facts;
-  const roles = kindOf(anomaly).roles.map((role) => [role, renumber(facts[role] ?? -1)]);
-  return {
-    ...anomaly,
-    core: core.map(renumber).sort((a, b) => a - b),
-    culprit: culprit === null ? null : renumber(culprit),
-    argument: argument.map((step) => ({ ...step, operations: step.operations.map(renumber) })),
-    facts: {
-      ...facts,
-      ...Object.fromEntries(roles),
-      ...(premises && { premises: premises.map(renumber) }),
-      ...(startsFrom && { startsFrom: { ...startsFrom, operation: renumber(startsFrom.operation) } }),
-    },
-  };
-}
-
 function validate(operation: Operation, model: string): void {
   if (!FUNCTIONS.includes(operation.f)) throw createUnknownFunctionError(operation, model, FUNCTIONS);
-  if (operation.key === null) throw createOperationError(operation, 'has no key', 'one');
-  if (operation.f === 'scan' && rangeOf(operation) === null)
-    throw createOperationError(operation, 'has no end', 'the first key beyond the range, as its value');
+  if (operation.key === null && operation.f !== 'scan') throw createOperationError(operation, 'has no key', 'one');
 }
 
-function findWrongListings(operations: readonly Operation[]): Finding[] {
+function findWrongListings(operations: readonly Operation[], compare: KeyOrder): Finding[] {
   let changesByKey: ReadonlyMap<string | null, readonly Operation[]> | undefined;
   const changesOf = (key: string): readonly Operation[] => {
     changesByKey ??= groupByKey(
@@ -147,20 +116,27 @@ function findWrongListings(operations: readonly Operation[]): Finding[] {
     );
     return changesByKey.get(key) ?? [];
   };
-  return operations.flatMap((scan) => (isAnsweredScan(scan) && findWrongListing(scan, changesOf)) || []);
+  return operations.flatMap((scan) => (isAnsweredScan(scan) && findWrongListing(scan, compare, changesOf)) || []);
 }
 
-function findWrongListing(scan: Operation, changesOf: (key: string) => readonly Operation[]): Finding | null {
+function findWrongListing(
+  scan: Operation,
+  compare: KeyOrder,
+  changesOf: (key: string) => readonly Operation[],
+): Finding | null {
   const range = rangeOf(scan) as KeyRange;
   const roles = { read: scan.index };
+  const entries = listEntries(scan) ?? [];
+  if (entries.length > (limitOf(scan) ?? Infinity))
+    return buildListingFinding(scan, `${entries.length} keys were listed, although the limit was ${limitOf(scan)}`);
   let previous: string | undefined;
-  for (const [listed, value] of entriesOf(scan)) {
+  for (const [listed, value] of entries) {
     const facts = { listed, wholeRange: true };
-    if (!isInRange(listed, range)) {
-      const text = `${listed} is not in the range from ${range.from} up to ${range.to}.`;
+    if (!isInRange(listed, range, compare)) {
+      const text = `${listed} is not in the range from ${range.from} up to ${range.to ?? 'the last key'}.`;
       return { text, operations: [scan], found: classifyAs('key-outside-range', roles, facts) };
     }
-    if (previous !== undefined && compareKeys(listed, previous) <= 0) {
+    if (previous !== undefined && compare(listed, previous) <= 0) {
       const text = `${listed} may not follow ${previous}.`;
       return { text, operations: [scan], found: classifyAs('unsorted-range', roles, { ...facts, previous }) };
     }
@@ -171,6 +147,12 @@ function findWrongListing(scan: Operation, changesOf: (key: string) => readonly 
   return null;
 }
 
+const buildListingFinding = (scan: Operation, summary: string, facts = {}): Finding => ({
+  text: summary,
+  operations: [scan],
+  found: classifyAs('judged', { read: scan.index }, { ...facts, wholeRange: true, summary }),
+});
+
 /**
  * A client that lists keys and then reads them may find one deleted in between. So a key without a value is wrong only
  * if it cannot have existed at any moment of the scan.
@@ -178,14 +160,8 @@ function findWrongListing(scan: Operation, changesOf: (key: string) => readonly 
 function proveAbsence(scan: Operation, listed: string, changes: readonly Operation[]): Finding | null {
   const writes = changes.filter((change) => change.f === 'write' && !isAfter(change, scan));
   const facts = { listed, wholeRange: true };
-  if (writes.length === 0) {
-    const summary = `${listed} was listed, although nobody had written it`;
-    return {
-      text: summary,
-      operations: [scan],
-      found: classifyAs('judged', { read: scan.index }, { ...facts, summary }),
-    };
-  }
+  if (writes.length === 0)
+    return buildListingFinding(scan, `${listed} was listed, although nobody had written it`, facts);
   const deletion = changes.findLast(
     (change) => change.f === 'delete' && change.outcome === 'ok' && isAfter(scan, change),
   );
@@ -199,16 +175,11 @@ function proveAbsence(scan: Operation, listed: string, changes: readonly Operati
 }
 
 /** The history in the terms of the model `kv`. */
-function toTransactions(operations: readonly Operation[]): Operation[] {
-  const listKeys = indexKeys(operations);
+function toTransactions(operations: readonly Operation[], keys: KnownKeys): Operation[] {
   return operations.flatMap((operation) => {
-    const { f } = operation;
-    if (f !== 'scan') return { ...operation, f: f === 'write' ? 'put' : f === 'read' ? 'get' : f };
-    const keys = isAnsweredScan(operation) ? listKeys(rangeOf(operation) as KeyRange) : [];
-    if (keys.length === 0) return [];
-    const values = new Map(entriesOf(operation));
-    const steps = keys.map((key) => ['get', key, values.get(key) ?? null]);
-    return { ...operation, f: 'txn', key: null, value: steps, result: steps };
+    if (operation.f !== 'scan') return operation;
+    const steps = keys.listAnswered(operation).map(([key, value]) => ['get', key, value]);
+    return steps.length === 0 ? [] : { ...operation, f: 'txn', key: null, value: steps, result: steps };
   });
 }
 

@@ -3,9 +3,8 @@
  * replaced before another was written. Most torn reads are of this kind, and a search for an order may not end on them.
  */
 
-import { listReads, rangeOf } from '../../../history/declarations/keys-and-values.ts';
+import type { KnownKeys } from '../../../history/declarations/key-reads.ts';
 import { isDelete, isPlainWrite } from '../../../history/declarations/questions.ts';
-import { indexKeys, isRangeRead } from '../../../history/declarations/range-reads.ts';
 import { countLeading, groupBy, groupByKey } from '../../../history/lists.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { classifyAs, toMapKey, withPremises } from '../../explain/detection.ts';
@@ -38,19 +37,15 @@ function indexLifetimes(changes: readonly Operation[]): (value: Json) => Lifetim
   };
 }
 
-/** Each key must have passed by itself. */
-export function findTornRange(operations: readonly Operation[]): Finding | null {
+/** Check each key by itself first: a stale value also looks torn, and has a better explanation. */
+export function findTornRange(operations: readonly Operation[], keys: KnownKeys): Finding | null {
   const changes = operations.filter((call) => call.outcome !== 'fail' && (isPlainWrite(call) || isDelete(call)));
   const lifetimesByKey = new Map([...groupByKey(changes)].map(([key, ofKey]) => [key, indexLifetimes(ofKey)]));
-  const listKeys = indexKeys(operations);
   for (const read of operations) {
-    const range = read.outcome === 'ok' && isRangeRead(read) ? rangeOf(read) : null;
-    if (range === null) continue;
-    const values = new Map(listReads(read));
     let newest: Operation | undefined;
     let oldest: Lifetime = {};
-    for (const key of listKeys(range)) {
-      const lifetime = lifetimesByKey.get(key)?.(values.get(key) ?? null) ?? {};
+    for (const [key, value] of keys.listAnswered(read)) {
+      const lifetime = lifetimesByKey.get(key)?.(value) ?? {};
       const { write, replacedBy } = lifetime;
       if (write && write.invokedAt > (newest?.invokedAt ?? -Infinity)) newest = write;
       if (replacedBy && (!oldest.replacedBy || endTimeOf(replacedBy) < endTimeOf(oldest.replacedBy))) oldest = lifetime;

@@ -13,7 +13,7 @@ import { createUnknownFunctionError, type NamedModel } from '../history-model.ts
 import { type Finding, nameOfModel } from '../user/user-model.ts';
 
 export interface WholeModel extends NamedModel {
-  /** Whether "auto" should choose this model. Without it, the model must be asked for by name. */
+  /** Whether "auto" should choose this model, although an earlier one in registry.ts knows the same functions. */
   recognises?(operations: readonly Operation[]): boolean;
   /** Set if one verdict with `everyAnomaly` has an example of each kind of anomaly in the history. */
   readonly listsEveryKind?: true;
@@ -22,7 +22,7 @@ export interface WholeModel extends NamedModel {
 }
 
 /** Checks a rewritten history against the named model of a linearizable object, within the same limits. */
-export type JudgeLinearizable = (model: string, operations: readonly Operation[], changes?: JudgeOptions) => Verdict;
+export type JudgeLinearizable = (model: string, operations: readonly Operation[]) => Verdict;
 
 /**
  * What the check of one key returns:
@@ -52,25 +52,36 @@ export function createPerKeyJudge(
 ): (operations: readonly Operation[], options: JudgeOptions) => Verdict {
   return (operations, options) => {
     const startedMs = performance.now();
-    const { timeMs = DEFAULT_TIME_MS } = options;
     const model = nameOfModel(options.model);
     const unsupported = operations.find(({ f }) => !functions.includes(f));
     if (unsupported !== undefined) throw createUnknownFunctionError(unsupported, model, functions);
-    const checkTime = (): void => {
-      if (performance.now() - startedMs > timeMs) throw new OutOfTime();
-    };
-    const results: KeyCheckResult[] = [];
-    try {
-      for (const keyOperations of groupByKey(operations).values()) {
-        checkTime();
-        results.push(checkKey(keyOperations, { ...options, checkTime }));
-      }
-    } catch (error) {
-      if (!(error instanceof OutOfTime)) throw error;
-      results.push(because('search-undecided', { part: 'the history', why: `out of time after ${timeMs} ms` }));
-    }
+    const results = checkParts(groupByKey(operations).values(), checkKey, options, startedMs);
     return buildVerdictFromFindings(model, operations, results, startedMs, options);
   };
+}
+
+/** Checks one part after another. If the time runs out, the last result says so. */
+export function checkParts<Part>(
+  parts: Iterable<Part>,
+  checkPart: (part: Part, options: KeyCheckOptions) => KeyCheckResult,
+  options: JudgeOptions,
+  startedMs: number,
+): KeyCheckResult[] {
+  const { timeMs = DEFAULT_TIME_MS } = options;
+  const checkTime = (): void => {
+    if (performance.now() - startedMs > timeMs) throw new OutOfTime();
+  };
+  const results: KeyCheckResult[] = [];
+  try {
+    for (const part of parts) {
+      checkTime();
+      results.push(checkPart(part, { ...options, checkTime }));
+    }
+  } catch (error) {
+    if (!(error instanceof OutOfTime)) throw error;
+    results.push(because('search-undecided', { part: 'the history', why: `out of time after ${timeMs} ms` }));
+  }
+  return results;
 }
 
 /** Adds the contradictions among earlier answers to what the final reads show. */

@@ -5,6 +5,7 @@
  * `ConventionDetector` and list it in `applyConventions`.
  */
 
+import { BUILT_IN_OPERATION_NAMES } from '../../declarations/built-in.ts';
 import { isWrite } from '../../formats/builder/contradictions.ts';
 import { isPair } from '../../formats/dialect/shapes.ts';
 import { createErrorAt, type RawHistory } from '../../formats/file-history.ts';
@@ -13,8 +14,8 @@ import { isRecord, type Json, type MutableOperation, type Operation } from '../.
 import { collectFunctionNames, isRead, returnsFoundValue } from '../../operation-names.ts';
 
 interface Convention {
-  /** What the user is told. */
-  readonly note: string;
+  /** What the user is told, unless the history means the same either way. */
+  readonly note?: string;
   /** Whether it only gives functions other names. */
   readonly renames?: true;
   apply(operation: MutableOperation): void;
@@ -128,8 +129,8 @@ const describeRenaming = (names: readonly (readonly [f: string, name: string])[]
 
 /** A register has read and write, and a store with keys get and put. */
 const detectSynonyms: ConventionDetector = (operations, functionNames) => {
-  if (['append', 'txn'].some((f) => functionNames.has(f)) || !(functionNames.has('get') || functionNames.has('put')))
-    return null;
+  if (['append', 'txn'].some((f) => functionNames.has(f))) return null;
+  if (!functionNames.has('get') && !functionNames.has('put')) return null;
   const names =
     functionNames.has('delete') || operations.some(({ key }) => key !== null)
       ? { read: 'get', write: 'put' }
@@ -137,6 +138,32 @@ const detectSynonyms: ConventionDetector = (operations, functionNames) => {
   const needed = Object.entries(names).filter(([f]) => functionNames.has(f));
   return needed.length === 0 ? null : createRenaming(Object.fromEntries(needed));
 };
+
+/**
+ * The fields of an EDN map are keywords. Where only a model says what a function's objects mean, they are no stored
+ * values, and their fields get the names that they have in JSON.
+ */
+const detectKeywordFields: ConventionDetector = (operations, functionNames) => {
+  const undeclared = [...functionNames].filter((f) => !BUILT_IN_OPERATION_NAMES.includes(f));
+  if (undeclared.length === 0) return null;
+  const hasKeywords = ({ f, value, result }: Operation): boolean =>
+    undeclared.includes(f) && [value, result].some((json) => Object.keys(isRecord(json) ? json : {})[0]?.[0] === ':');
+  if (!operations.some(hasKeywords)) return null;
+  return {
+    apply(operation) {
+      if (!undeclared.includes(operation.f)) return;
+      operation.value = stripFieldColons(operation.value);
+      operation.result = stripFieldColons(operation.result);
+    },
+  };
+};
+
+function stripFieldColons(json: Json): Json {
+  if (!isRecord(json)) return Array.isArray(json) ? json.map(stripFieldColons) : json;
+  return Object.fromEntries(
+    Object.entries(json).map(([name, part]) => [name.replace(/^:/, ''), stripFieldColons(part)]),
+  );
+}
 
 /** In a history with one of these, `poll` reads a log. Elsewhere it is a synonym of `dequeue`. */
 const LOG_FUNCTIONS = ['send', 'append', 'assign', 'subscribe', 'txn'];
@@ -164,9 +191,13 @@ export function applyConventions(history: RawHistory, mayBeSet: boolean): string
         detectEnvelopes,
         ...(mayBeSet ? [detectWritesAsSet] : []),
         detectSynonyms,
+        detectKeywordFields,
       ];
   const conventions = detectors.flatMap((detect) => detect(operations, functionNames) ?? []);
-  const notes = [...(renamed.length === 0 ? [] : [describeRenaming(renamed)]), ...conventions.map(({ note }) => note)];
+  const notes = [
+    ...(renamed.length === 0 ? [] : [describeRenaming(renamed)]),
+    ...conventions.flatMap(({ note }) => note ?? []),
+  ];
   for (const { apply, renames } of conventions) if (!renames) operations.forEach(apply);
   for (const { apply, renames } of conventions) if (renames) operations.forEach(apply);
   const write = takesValuesLiterally ? undefined : operations.find(isWrite);

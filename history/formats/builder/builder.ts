@@ -6,6 +6,7 @@
  * An operation's "position" is its index in `operations`, which is in file order.
  */
 
+import { readsManyKeys } from '../../declarations/key-reads.ts';
 import { pushToGroup } from '../../lists.ts';
 import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation } from '../../operation.ts';
@@ -168,7 +169,7 @@ export abstract class HistoryBuilder {
 
   /** Call this for a successful operation whose record has no result. */
   noteMissingResult(f: string): void {
-    if (returnsFoundValue(f)) this.audit.assume(this.missingResultNote, this.fields.line);
+    if (returnsFoundValue(f) || readsManyKeys({ f })) this.audit.assume(this.missingResultNote, this.fields.line);
   }
 
   /** The result that `given` holds, without its key. */

@@ -4,10 +4,10 @@
  * An :ok completion should repeat the invocation's value. Tools resolve a mismatch differently (Knossos treats the
  * completion's value as the one written), so a verdict might apply to a different history than intended. Some clients
  * put the result there instead, which is allowed: the value that a compare-and-set found or wrote, whether it matched,
- * the total after an addition, or a write's revision in a change feed.
+ * the total after an addition, or a write's revision.
  */
 
-import { isWatch, writtenRevisionOf } from '../../declarations/watches.ts';
+import { writtenRevisionOf } from '../../declarations/watches.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
 import { isEventDialect } from '../dialect/dialect.ts';
@@ -33,9 +33,8 @@ export function compareResults({ operations, completionLines, dialect }: History
     operations.every((operation) => !isWrite(operation) || hasValueOnlyInCompletion(operation));
   const writesToFix = areValuesInCompletions ? operations.filter(isWrite) : [];
   for (const write of writesToFix) [write.value, write.result] = [write.result, null];
-  const hasWatches = operations.some(isWatch);
   operations.forEach((operation, at) => {
-    if (hasWatches && writtenRevisionOf(operation.result) !== null) return;
+    if (writtenRevisionOf(operation.result) !== null && writtenRevisionOf(operation.value) === null) return;
     if ((operation.f === 'write' || operation.f === 'cas') && operation.outcome === 'ok' && operation.result !== null)
       requireConsistentResult(
         operation,

@@ -91,6 +91,10 @@ export class UnreadFieldCollector {
     return [...this.#fields.values()].filter((field) => field !== null);
   }
 
+  forget(name: string): void {
+    this.#fields.set(name, null);
+  }
+
   /**
    * Assigns the unread fields of a record to an operation's invocation, its completion, or both.
    * @param isThorough whether to look into objects and messages too

@@ -6,6 +6,7 @@
 import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
 import { isBuiltInModel } from '../../../checker/models/registry.ts';
 import { findOperation } from '../../../diagnosis/record.ts';
+import { listEntries } from '../../../history/declarations/key-reads.ts';
 import { rangeOf } from '../../../history/declarations/keys-and-values.ts';
 import {
   actsOn,
@@ -14,7 +15,6 @@ import {
   isPlainWrite,
   isTransaction,
 } from '../../../history/declarations/questions.ts';
-import { isEntryList, isRangeRead } from '../../../history/declarations/range-reads.ts';
 import { isWatch } from '../../../history/declarations/watches.ts';
 import {
   endTimeOf,
@@ -127,7 +127,8 @@ function describeAnswer({ anomaly, data }: SentenceContext, operation: Operation
     return operation.index === anomaly.culprit && typeof keyRead === 'string'
       ? `read ${keyRead} = ${valueRead}`
       : 'seen a newer value';
-  if (isRangeRead(operation) && isEntryList(result)) return `returned ${formatEntries(result)}`;
+  const entries = listEntries(operation);
+  if (entries !== null) return `returned ${formatEntries(entries)}`;
   if (isWatch(operation)) return `delivered ${formatWatchAnswer(result)}`;
   const shown = isCompareAndSet(operation) ? valueShownByRefusal(operation) : undefined;
   if (shown !== undefined) return `was refused and returned ${formatValue(shown)}`;

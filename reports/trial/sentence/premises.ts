@@ -7,8 +7,8 @@
 import type { MissingWrite } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
+import { readsManyKeys } from '../../../history/declarations/key-reads.ts';
 import { actsOn, isPlainRead, isReadOnlyOperation, isTransaction } from '../../../history/declarations/questions.ts';
-import { isRangeRead } from '../../../history/declarations/range-reads.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
 import type { TimeScale } from '../../times.ts';
@@ -76,7 +76,11 @@ const hasEndedBefore = (operation: Operation, other: Operation): boolean =>
 function describeWithOutcome({ operation, call, answered }: Phrases): string {
   const { outcome, result } = operation;
   if (outcome === 'info') return `${call} may have taken effect`;
-  if (isPlainRead(operation) || isRangeRead(operation) || (actsOn(operation, 'set') && isReadOnlyOperation(operation)))
+  if (
+    isPlainRead(operation) ||
+    readsManyKeys(operation) ||
+    (actsOn(operation, 'set') && isReadOnlyOperation(operation))
+  )
     return answered();
   if (isObservedMismatch(operation) || result === false) return `${call} was refused`;
   return isTransaction(operation) || result === null || result === true ? `${call} succeeded` : answered();

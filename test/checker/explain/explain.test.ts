@@ -5,7 +5,7 @@ import { findRegisterAnomalies } from '../../../checker/explain/registers.ts';
 import { findSetAnomalies } from '../../../checker/explain/sets.ts';
 import { findTextAnomalies } from '../../../checker/explain/texts.ts';
 import { judge } from '../../../checker/judge.ts';
-import { isConstraining, resolveLinearizableModel } from '../../../checker/models/registry.ts';
+import { findLinearizableModel, isConstraining } from '../../../checker/models/registry.ts';
 import { buildTimeline } from '../../../checker/porcupine-ts/src/timeline.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { seriesLength } from '../../series-length.ts';
@@ -15,7 +15,7 @@ import { drawnOperation, hasOrder, runOnRegister } from '../random-histories.ts'
 const HISTORIES_PER_KIND = seriesLength({ suite: 80, nightly: 200 });
 
 function partOf(operations: readonly Operation[], name: string): RejectedPartition {
-  const model = resolveLinearizableModel(name, operations);
+  const model = findLinearizableModel(name);
   const calls = operations
     .filter((one) => isConstraining(one, model))
     .map((one): CheckedCall => {

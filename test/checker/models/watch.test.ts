@@ -10,7 +10,7 @@ import { seriesLength } from '../../series-length.ts';
 type Item = readonly [revision: number, key?: string, value?: Json];
 type Draw = (below: number) => number;
 
-const RUNS = seriesLength({ suite: 1500, nightly: 10_000 });
+const RUNS = seriesLength({ suite: 3000, nightly: 10_000 });
 /** Between two revisions that a history names, there is room for all of its changes. */
 const STEP = 100;
 
@@ -18,41 +18,79 @@ const itemsOf = ({ result }: Operation): readonly Item[] => (Array.isArray(resul
 const afterOf = ({ value }: Operation): number => Number((value as Json[])[1]);
 const endOf = ({ outcome, completedAt }: Operation): number => (outcome === 'ok' ? Number(completedAt) : Infinity);
 
-/** Whether each watch is the feed from its start on, with progress only up to what it has delivered. */
-function explainsWatch(feed: readonly (readonly [number, Operation])[], watch: Operation): boolean {
+type Placed = readonly [revision: number, change: Operation];
+
+/** Whether each watch is the feed from its start on, in whole revisions, with progress only up to what it delivered. */
+function explainsWatch(feed: readonly Placed[], watch: Operation): boolean {
   const due = feed.filter(([revision]) => revision > afterOf(watch));
-  return itemsOf(watch).every(([revision, key, value]) => {
+  let position = 0;
+  const fits = itemsOf(watch).every(([revision, key, value]) => {
     if (key === undefined) return (due[0]?.[0] ?? Infinity) > revision;
-    const [expected, change] = due.shift() ?? [];
-    return expected === revision && change?.key === key && change.value === value && change.invokedAt <= endOf(watch);
+    position = revision;
+    const at = due.findIndex(([expected, change]) => expected === due[0]?.[0] && change.key === key);
+    const [expected, change] = at < 0 ? [] : (due.splice(at, 1)[0] ?? []);
+    return expected === revision && change?.value === value && Number(change?.invokedAt) <= endOf(watch);
   });
+  return fits && due[0]?.[0] !== position;
 }
 
-/** Tries every order of the changes, each at a revision that the history names, or just above the previous one. */
-function hasExplainingFeed(history: readonly Operation[]): boolean {
+/** The watch as far as it goes below a revision, as if it had then reported its progress. */
+function cutBelow(watch: Operation, limit: number): Operation {
+  const end = itemsOf(watch).findIndex(([revision]) => revision >= limit);
+  return end < 0 ? watch : { ...watch, result: [...itemsOf(watch).slice(0, end), [limit - 1]] as Json };
+}
+
+const stepsOf = (call: Operation): Operation[] =>
+  call.f === 'txn'
+    ? (call.value as [string, string, Json?][]).map(([f, key, value = null]) => ({ ...call, f, key, value }))
+    : [call];
+
+/**
+ * Tries every order of the changes, each at a revision that the history names, or just above the previous one.
+ * @param lastRevision no event may lie above it
+ */
+function hasExplainingFeed(history: readonly Operation[], lastRevision = Infinity): boolean {
   const watches = history.filter(({ f, outcome }) => f === 'watch' && outcome === 'ok');
-  const changes = history.filter(({ f, outcome }) => f !== 'watch' && outcome !== 'fail');
+  const changes = history.filter(({ f, outcome }) => f !== 'watch' && outcome !== 'fail').flatMap(stepsOf);
   const returned = ({ outcome, result }: Operation) => (outcome === 'ok' ? Object(result).revision : undefined);
   const shown = watches.flatMap((watch) => itemsOf(watch).map(([revision]) => revision));
-  const named = [...new Set<number>([...shown, ...changes.flatMap((change) => returned(change) ?? [])])];
-  const hasEndedBefore = ([revision, change]: readonly [number, Operation], time: number): boolean =>
+  const named = [...new Set<number>([...shown, ...changes.flatMap((change) => returned(change) || [])])];
+  const hasEndedBefore = ([revision, change]: Placed, time: number): boolean =>
     endOf(change) < time ||
     watches.some((watch) => endOf(watch) < time && itemsOf(watch).some(([at, key]) => at === revision && key));
-  const search = (feed: [number, Operation][], left: readonly Operation[], present: readonly Json[]): boolean => {
+  /** `floor` is the store's revision, with the change that set it. */
+  const search = (
+    feed: Placed[],
+    left: readonly Operation[],
+    present: readonly Json[],
+    floor?: Partial<Placed>,
+  ): boolean => {
     if (left.every(({ outcome }) => outcome !== 'ok') && watches.every((watch) => explainsWatch(feed, watch)))
       return true;
-    const last = feed.at(-1)?.[0] ?? 0;
+    const [last = 0, latest] = floor ?? [];
+    // Later changes cannot mend what the watches say of lower revisions.
+    const settled = feed.filter(([revision]) => revision < last);
+    if (!watches.every((watch) => explainsWatch(settled, cutBelow(watch, last)))) return false;
     return left.some((change) => {
       const rest = left.filter((other) => other !== change);
       if (rest.some((other) => endOf(other) < change.invokedAt)) return false;
       const lastBegin = Math.max(...changes.filter((other) => !left.includes(other)).map(({ invokedAt }) => invokedAt));
       const others = present.filter((key) => key !== change.key);
-      // The delete of a missing key may have no event.
-      if (change.f === 'delete' && !present.includes(change.key) && search(feed, rest, present)) return true;
-      const revisions = returned(change) ? [returned(change)] : [last + 1, ...named.flatMap((at) => [at, at + 1])];
+      // The delete of a missing key may have no event. It then returns the store's revision.
+      const found = returned(change) || last;
+      if (change.f === 'delete' && !present.includes(change.key) && found >= last)
+        if (
+          search(feed, rest, present, found > last ? [found, change] : latest?.index === change.index ? floor : [last])
+        )
+          return true;
+      const revisions = returned(change)
+        ? [returned(change)]
+        : [last, last + 1, ...named.flatMap((at) => [at, at + 1])];
       return [...new Set<number>(revisions)].some((revision) => {
-        if (revision <= last || hasEndedBefore([revision, change], lastBegin)) return false;
-        return search([...feed, [revision, change]], rest, change.f === 'write' ? [...others, change.key] : others);
+        const isInOrder = revision > last || (revision === last && latest?.index === change.index);
+        if (!isInOrder || revision > lastRevision || hasEndedBefore([revision, change], lastBegin)) return false;
+        const placed: Placed = [revision, change];
+        return search([...feed, placed], rest, change.f === 'write' ? [...others, change.key] : others, placed);
       });
     });
   };
@@ -75,30 +113,41 @@ function garble(items: readonly Item[], draw: Draw): readonly Item[] {
   return ways[draw(ways.length)] as readonly Item[];
 }
 
+interface Store {
+  readonly hasDeletes: boolean;
+  readonly hasTransactions?: boolean;
+  readonly isFlawed: boolean;
+}
+
 /** Overlapping calls on a store that may be late, compact, time out and, if it is flawed, do anything. */
-function drawHistory(seed: number, { hasDeletes, isFlawed }: { hasDeletes: boolean; isFlawed: boolean }): Operation[] {
+function drawHistory(seed: number, { hasDeletes, hasTransactions, isFlawed }: Store): Operation[] {
   const draw: Draw = createRandom(seed);
   const errs = (): boolean => isFlawed && draw(7) === 0;
-  const returnsRevisions = draw(3) === 0;
+  const returningRevisions = [[], [], ['write', 'txn'], ['write', 'delete', 'txn']][draw(4)] as string[];
   const events: Item[] = [];
-  const length = 4 + draw(4);
+  const lastRevision = (): number => events.at(-1)?.[0] ?? 0;
+  const length = 4 + draw(hasTransactions ? 3 : 4);
   const calls = Array.from({ length }, (_, step) => {
     const outcome: Operation['outcome'] = (['info', 'info', 'fail'] as const)[draw(12)] ?? 'ok';
     const times = { invokedAt: 10 * step - draw(12) + (errs() ? 25 : 0), completedAt: 10 * step + draw(12) };
     const common = { ...times, completedAt: Math.max(...Object.values(times)), outcome, process: step };
     if (step < 2 || (step < length - 1 && draw(5) < 2)) {
-      const key = draw(2) === 0 ? 'a' : 'b';
-      const value = hasDeletes && draw(3) === 0 ? null : step + 1;
-      const revision = STEP * (events.length + 1);
-      const isNoOp = value === null && (events.findLast((event) => event[1] === key)?.[2] ?? null) === null;
+      const keys = hasTransactions && draw(3) === 0 ? ['a', 'b'] : [draw(2) === 0 ? 'a' : 'b'];
+      const steps = keys.map((key) => [key, hasDeletes && draw(5) < 2 ? null : step + 1] as const);
+      const next = lastRevision() + (errs() && events.length > 0 && draw(2) === 0 ? 0 : STEP);
+      const exists = (key: string): boolean => (events.findLast((event) => event[1] === key)?.[2] ?? null) !== null;
+      const changed = steps.filter(([key, value]) => value !== null || exists(key));
+      const revision = changed.length > 0 ? next : lastRevision();
       const takesEffect = outcome === 'info' ? draw(2) === 0 : (outcome === 'ok') !== errs();
-      if (takesEffect && !isNoOp) events.push([revision, key, value]);
-      const result = returnsRevisions && value !== null ? { revision } : null;
-      return { ...common, f: value === null ? 'delete' : 'write', key, value, result };
+      if (takesEffect) events.push(...changed.map(([key, value]): Item => [revision, key, value]));
+      const named = steps.map(([key, value]) => [value === null ? 'delete' : 'write', key, value] as const);
+      const [f, key, value] = keys.length > 1 ? (['txn', null, named] as const) : (named[0] as (typeof named)[number]);
+      return { ...common, f, key, value, result: returningRevisions.includes(f) ? { revision } : null };
     }
-    const after = draw(2) === 0 ? 0 : STEP * draw(events.length + 2);
-    const arrived = events.slice(0, events.length - draw(3) * draw(2));
-    const progress: Item[] = draw(4) === 0 ? [[STEP * arrived.length]] : [];
+    const after = draw(2) === 0 ? 0 : STEP * draw(lastRevision() / STEP + 2);
+    const arrivedUpTo = Math.max(0, lastRevision() - STEP * draw(3) * draw(2));
+    const arrived = events.filter(([revision]) => revision <= arrivedUpTo);
+    const progress: Item[] = draw(4) === 0 ? [[arrivedUpTo + (errs() ? STEP : 0)]] : [];
     const items = [...arrived.filter(([revision]) => revision > after), ...progress];
     const result =
       draw(12) === 0 ? { compacted: after + STEP } : items.length > 0 && errs() ? garble(items, draw) : items;
@@ -115,17 +164,26 @@ function drawHistory(seed: number, { hasDeletes, isFlawed }: { hasDeletes: boole
     }));
 }
 
-async function compare(options: { hasDeletes: boolean; isFlawed: boolean }) {
-  const counts = { violations: 0, missed: 0, kinds: new Set<string>() };
+async function compare(store: Store) {
+  const counts = { violations: 0, passes: 0, kinds: new Set<string>() };
   const property = fc.asyncProperty(fc.noBias(fc.nat()), async (seed) => {
-    const history = drawHistory(seed, options);
-    const { outcome, anomalies } = await judge(history, { model: 'watch' });
-    const isLegal = hasExplainingFeed(history);
+    const history = drawHistory(seed, store);
+    const { outcome, anomalies, reasons } = await judge(history, { model: 'watch' });
     const text = history.map((operation) => JSON.stringify(operation)).join('\n');
-    expect(isLegal ? ['pass', 'unknown', 'vacuous'] : ['violation', 'pass', 'unknown', 'vacuous'], text).toContain(
-      outcome,
-    );
-    if (!isLegal) counts[outcome === 'violation' ? 'violations' : 'missed']++;
+    // The checker does not place other changes by the revision of a delete, and a pass says so.
+    const changes = history.flatMap(stepsOf).filter(({ f, outcome }) => f !== 'watch' && outcome === 'ok');
+    const isMixed =
+      changes.some(({ f, result }) => f === 'delete' && Object(result).revision) &&
+      changes.some(({ result }) => !Object(result).revision);
+    if (isMixed && outcome === 'pass') expect(reasons).toEqual([expect.stringContaining('not judged')]);
+    const rejected = isMixed ? [outcome] : ['violation'];
+    const allowed = hasExplainingFeed(history) ? ['pass', 'unknown', 'vacuous'] : rejected;
+    expect(allowed, text).toContain(outcome);
+    const delivered = history.flatMap(itemsOf).flatMap(([revision, key]) => (key === undefined ? [] : revision));
+    // A pass says that no event is still due.
+    if (outcome === 'pass' && !isMixed) expect(hasExplainingFeed(history, Math.max(0, ...delivered)), text).toBe(true);
+    if (outcome === 'pass') counts.passes++;
+    if (outcome === 'violation') counts.violations++;
     for (const { shape } of anomalies) counts.kinds.add(shape);
   });
   await fc.assert(property, { numRuns: RUNS, endOnFailure: true });
@@ -133,13 +191,19 @@ async function compare(options: { hasDeletes: boolean; isFlawed: boolean }) {
 }
 
 it('accuses no correct feed, however late, compacted or unanswered', async () => {
-  expect(await compare({ hasDeletes: true, isFlawed: false })).toMatchObject({ violations: 0, missed: 0 });
+  const { violations, passes } = await compare({ hasDeletes: true, hasTransactions: true, isFlawed: false });
+  expect(violations).toBe(0);
+  expect(passes).toBeGreaterThan(RUNS / 5);
 });
 
-it.each([false, true])('rejects exactly the histories that no feed explains (deletes: %s)', async (hasDeletes) => {
-  const { violations, missed, kinds } = await compare({ hasDeletes, isFlawed: true });
+it.each([
+  { hasDeletes: false, hasTransactions: false },
+  { hasDeletes: true, hasTransactions: false },
+  { hasDeletes: true, hasTransactions: true },
+])('rejects exactly the histories that no feed explains: %o', async (store) => {
+  const { violations, kinds } = await compare({ ...store, isFlawed: true });
   expect(violations).toBeGreaterThan(RUNS / 20);
-  expect({ missed, kinds: kinds.size }).toEqual({ missed: 0, kinds: 8 });
+  expect(kinds.size).toBe(8);
 });
 
 it('finds no room for a write before the event of an earlier delete', async () => {
