@@ -26,6 +26,7 @@ import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
 import { isWithinOutput, writeAtomically } from '../../trial/write-file.ts';
+import { addSourcesToCore } from './core-sources.ts';
 
 /** Operation counts of the whole history and of its core. */
 export interface OperationCounts {
@@ -57,8 +58,8 @@ function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operatio
     const small = extractSmallHistory(example, operations, verdict);
     if (small !== null) return [...small];
   }
-  const core = new Set(anomaly.core);
-  return operations.filter(({ index }) => core.has(index)).map((operation, index) => ({ ...operation, index }));
+  const core = addSourcesToCore(anomaly, operations, verdict.judging?.initial === undefined);
+  return core.map((operation, index) => ({ ...operation, index }));
 }
 
 /**
