@@ -20,7 +20,8 @@ export function loadCached(file) {
     writeFileSync(`${cache}.${process.pid}`, script.createCachedData());
     renameSync(`${cache}.${process.pid}`, cache);
   };
-  return { exports: module.exports, saveCache: () => script.cachedDataRejected !== false && ignoreErrors(writeCache) };
+  const hasCache = script.cachedDataRejected === false;
+  return { exports: module.exports, hasCache, saveCache: () => hasCache || ignoreErrors(writeCache) };
 }
 
 /** There may be no cache yet, and the folder may be read-only. */

@@ -71,8 +71,8 @@ async function runMain() {
 async function tryFastCheck() {
   if (process.argv[2] !== 'check') return null;
   const { loadCached } = await import('./cached-script.mjs');
-  const { exports, saveCache } = loadCached(`${directory}/fast-start.cjs`);
-  const exitCode = await exports.runFastCheck(process.argv.slice(3));
+  const { exports, hasCache, saveCache } = loadCached(`${directory}/fast-start.cjs`);
+  const exitCode = await exports.runFastCheck(process.argv.slice(3), hasCache);
   if (exitCode === EXIT_PASS || exitCode === EXIT_VIOLATION) saveCache();
   return exitCode;
 }

@@ -12,7 +12,8 @@ import { exitCodeOf, worstOf } from '../../history/outcome.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { describeFullHeap, readHeapLimitBytes } from '../../runtime/heap.ts';
-import { type JudgeFlags, needsProject } from '../flags/checker.ts';
+import { isFileName } from '../../trial/spec/file-name.ts';
+import type { JudgeFlags } from '../flags/checker.ts';
 import { print, printJson, printProblem } from '../output/print.ts';
 import { buildCheckedFileJson } from './json.ts';
 
@@ -30,6 +31,7 @@ const PROGRESS_DESCRIPTOR = 3;
 /** Generous bounds on the heap that a byte of input needs, and on how far gzip packs a history. */
 const HEAP_PER_BYTE = 100;
 const GZIP_RATIO = 50;
+const SHORT_HISTORY_BYTES = 50_000;
 const FORWARDED_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const CRASH_DUMP = /\n?<--- Last few GCs|FATAL ERROR: |\n*#\n# Fatal /;
 const OUT_OF_MEMORY = /out of memory|\bOOM\b|invalid (?:table )?size/i;
@@ -41,21 +43,29 @@ export function reportProgress(progress: Progress): void {
   if (isWatched) writeSync(PROGRESS_DESCRIPTOR, `${progress}\n`);
 }
 
-export function needsWatching(paths: readonly string[], flags: WatchFlags): boolean {
+export function needsWatching(paths: readonly string[], flags: WatchFlags, loadsProject: boolean): boolean {
   const isDebugged = [...process.execArgv, process.env.NODE_OPTIONS].some((flag) => flag?.includes('--inspect'));
   if (isWatched || isDebugged) return false;
   // A child would not inherit the descriptor that a shell opens for `<(command)`.
   if (paths.some((path) => /^\/(?:dev|proc\/self)\/fd\//.test(path))) return false;
-  // A project may name a model, whose states may have any size. Beside loading the project, a child costs little.
-  if (needsProject(flags)) return true;
+  // A project may name a user's model, and beside loading the project a child costs little.
+  if (loadsProject) return true;
+  const inputBytes = listInputSizes(paths).reduce(
+    (total, size) => (flags.join ? total + size : Math.max(total, size)),
+    0,
+  );
+  const limitBytes = Math.min(readHeapLimitBytes(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  // The states of a user's model may have any size. In a short history, its steps notice a full heap themselves.
+  if (isFileName(flags.model ?? '') && inputBytes > SHORT_HISTORY_BYTES) return true;
+  return inputBytes > 0 && HEAP_PER_BYTE * inputBytes + flags.memory * 1e6 > limitBytes;
+}
+
+/** An estimate for each file, unpacked. Empty for a wrong path, which the check itself reports. */
+export function listInputSizes(paths: readonly string[]): number[] {
   try {
-    const sizes = listHistoryFiles(paths).map(estimateBytes);
-    const inputBytes = sizes.reduce((total, size) => (flags.join ? total + size : Math.max(total, size)), 0);
-    const limitBytes = Math.min(readHeapLimitBytes(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
-    return HEAP_PER_BYTE * inputBytes + flags.memory * 1e6 > limitBytes;
+    return listHistoryFiles(paths).map(estimateBytes);
   } catch {
-    // The check itself reports a wrong path.
-    return false;
+    return [];
   }
 }
 

@@ -71,17 +71,21 @@ export function guardUserModel(
   };
 }
 
-const HEAP_CHECK = { everySteps: 8, everyMs: 20 };
+const HEAP_CHECK = { everySteps: 8, everyMs: 2 };
 
 /** The search cannot tell how large a state is, so its limit on memory may come too late. */
 function createStepHeapGuard(): () => void {
   const guardHeap = createHeapGuard();
-  let steps = 0;
+  let stepsLeft = 0;
   let dueMs = 0;
+  // Once it has thrown, it looks at every step, because the checks of a model go on after an error.
   return () => {
-    if (steps++ % HEAP_CHECK.everySteps !== 0 || performance.now() < dueMs) return;
-    guardHeap();
-    dueMs = performance.now() + HEAP_CHECK.everyMs;
+    if (stepsLeft-- > 0) return;
+    if (performance.now() >= dueMs) {
+      guardHeap();
+      dueMs = performance.now() + HEAP_CHECK.everyMs;
+    }
+    stepsLeft = HEAP_CHECK.everySteps;
   };
 }
 

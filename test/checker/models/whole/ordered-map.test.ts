@@ -8,8 +8,8 @@ const KEYS = ['k1-a', 'k1-b', 'k1-c'];
 const BOUNDS = [...KEYS, 'k1-z'];
 type State = { readonly [key: string]: Json };
 
-const entriesIn = (state: State, from: string, to: string): [string, Json][] =>
-  KEYS.filter((key) => key >= from && key < to && (state[key] ?? null) !== null).map((key) => [
+const entriesIn = (state: State, from: string, to: string | null): [string, Json][] =>
+  KEYS.filter((key) => key >= from && key < (to ?? '~') && (state[key] ?? null) !== null).map((key) => [
     key,
     state[key] ?? null,
   ]);
@@ -18,40 +18,58 @@ const callArbitrary = fc.record({
   f: fc.constantFrom('write', 'write', 'delete', 'scan', 'scan'),
   position: fc.constantFrom(0, 0, 1, 2),
   length: fc.constantFrom(3, 3, 2, 1),
+  hasEnd: fc.constantFrom(true, true, false),
+  limit: fc.constantFrom(null, null, 1, 2),
   before: fc.nat(25),
   after: fc.nat(25),
   fate: fc.constantFrom('ok', 'ok', 'ok', 'ok', 'timed out', 'timed out and dropped', 'refused'),
   /** For a scan: by how many changes its view of each key lags. */
   lags: fc.array(fc.constantFrom(0, 0, 0, 1, 2), { minLength: 3, maxLength: 3 }),
-  garble: fc.constantFrom(...Array.from({ length: 20 }, () => null), 'reversed', 'with end', 'doubled'),
+  garble: fc.constantFrom(...Array.from({ length: 20 }, () => null), 'reversed', 'with end', 'doubled', 'cut'),
 });
 
 /** The calls take effect in their order, and overlap their neighbours. */
-const histories = fc.array(callArbitrary, { minLength: 1, maxLength: 8, size: 'max' }).map((calls) => {
-  const states: State[] = [{}];
-  const operations = calls.map(({ f, position, length, before, after, fate, lags, garble }, at) => {
-    const key = KEYS[position] as string;
-    const to = BOUNDS[Math.min(position + length, KEYS.length)] as string;
-    const value = f === 'scan' ? to : f === 'write' ? at + 1 : null;
-    if (f !== 'scan' && (fate === 'ok' || fate === 'timed out')) states.push({ ...states.at(-1), [key]: value });
-    const view = Object.fromEntries(
-      KEYS.map((name, slot) => [name, states.at(-1 - (lags[slot] ?? 0))?.[name] ?? null]),
-    );
-    const entries = entriesIn(view, key, garble === 'with end' ? `${to}~` : to);
-    const listed =
-      garble === 'reversed' ? entries.toReversed() : garble === 'doubled' ? [...entries, ...entries] : entries;
-    const outcome = fate === 'ok' ? 'ok' : fate === 'refused' ? 'fail' : 'info';
-    const times = {
-      invokedAt: 100 + 10 * at - (f === 'scan' ? 3 * before : before % 6),
-      completedAt: 100 + 10 * at + (f === 'scan' || fate !== 'ok' ? after : after % 9),
-    };
-    const result = f === 'scan' && outcome === 'ok' ? listed : null;
-    return { process: at, f, key, value, outcome, result, error: null, node: null, ...times } as const;
+const drawHistories = (initial: State) =>
+  fc.array(callArbitrary, { minLength: 1, maxLength: 8, size: 'max' }).map((calls) => {
+    const states: State[] = [initial];
+    const operations = calls.map(({ f, position, length, hasEnd, limit, before, after, fate, lags, garble }, at) => {
+      const key = KEYS[position] as string;
+      const to = hasEnd ? (BOUNDS[Math.min(position + length, KEYS.length)] as string) : null;
+      const value = f === 'scan' ? (limit === null ? to : [to, limit]) : f === 'write' ? at + 1 : null;
+      if (f !== 'scan' && (fate === 'ok' || fate === 'timed out')) states.push({ ...states.at(-1), [key]: value });
+      const view = Object.fromEntries(
+        KEYS.map((name, slot) => [name, states.at(-1 - (lags[slot] ?? 0))?.[name] ?? null]),
+      );
+      const entries = entriesIn(view, key, garble === 'with end' ? `${to}~` : to).slice(
+        0,
+        garble === 'cut' ? -1 : (limit ?? undefined),
+      );
+      const listed =
+        garble === 'reversed' ? entries.toReversed() : garble === 'doubled' ? [...entries, ...entries] : entries;
+      const outcome = fate === 'ok' ? 'ok' : fate === 'refused' ? 'fail' : 'info';
+      const times = {
+        invokedAt: 100 + 10 * at - (f === 'scan' ? 3 * before : before % 6),
+        completedAt: 100 + 10 * at + (f === 'scan' || fate !== 'ok' ? after : after % 9),
+      };
+      const result = f === 'scan' && outcome === 'ok' ? listed : null;
+      return { process: at, f, key, value, outcome, result, error: null, node: null, ...times } as const;
+    });
+    return operations
+      .sort((a, b) => a.invokedAt - b.invokedAt)
+      .map((operation, index): Operation => ({ ...operation, index }));
   });
-  return operations
-    .sort((a, b) => a.invokedAt - b.invokedAt)
-    .map((operation, index): Operation => ({ ...operation, index }));
-});
+
+const histories = drawHistories({});
+const startsAndHistories = fc
+  .constantFrom<State>({}, {}, { 'k1-b': 0 })
+  .chain((initial) => fc.tuple(fc.constant(initial), drawHistories(initial)));
+
+/** The entries of the state that the scan speaks for. If its answer is as long as its limit, it ends at its last key. */
+function entriesFor({ key, value, result }: Operation, state: State): [string, Json][] {
+  const [to, limit] = [value].flat() as [string | null, number?];
+  const last = (result as [string, Json][])[(limit ?? Infinity) - 1]?.[0] ?? '~';
+  return entriesIn(state, String(key), to).filter(([name]) => name <= last);
+}
 
 /** Tries every order, looking only at `keys`. */
 function hasOrder(pending: readonly Operation[], state: State, keys: readonly string[]): boolean {
@@ -62,28 +80,26 @@ function hasOrder(pending: readonly Operation[], state: State, keys: readonly st
     const rest = pending.filter((other) => other !== next);
     if (next.f !== 'scan') return hasOrder(rest, { ...state, [String(next.key)]: next.value }, keys);
     const select = (entries: Json) => String((entries as [string, Json][]).filter(([key]) => keys.includes(key)));
-    return (
-      select(next.result) === select(entriesIn(state, String(next.key), String(next.value))) &&
-      hasOrder(rest, state, keys)
-    );
+    return select(next.result) === select(entriesFor(next, state)) && hasOrder(rest, state, keys);
   });
 }
 
-function isValid(history: readonly Operation[], needsSnapshots: boolean): boolean {
+function isValid(history: readonly Operation[], needsSnapshots: boolean, initial: State = {}): boolean {
   const calls = history.filter(({ f, outcome }) => outcome === 'ok' || (outcome === 'info' && f !== 'scan'));
-  const isListedRightly = ({ key, value, result }: Operation): boolean =>
-    String(result) === String(entriesIn(Object.fromEntries(result as [string, Json][]), String(key), String(value)));
+  const isListedRightly = (scan: Operation): boolean =>
+    String(scan.result) === String(entriesFor(scan, Object.fromEntries(scan.result as [string, Json][])));
   if (!calls.filter(({ f }) => f === 'scan').every(isListedRightly)) return false;
-  return needsSnapshots ? hasOrder(calls, {}, KEYS) : KEYS.every((key) => hasOrder(calls, {}, [key]));
+  return needsSnapshots ? hasOrder(calls, initial, KEYS) : KEYS.every((key) => hasOrder(calls, initial, [key]));
 }
 
 it('both models agree with a search through every order, and name only recorded operations', () => {
   const kinds = new Set<string>();
   fc.assert(
-    fc.property(histories, fc.boolean(), (history, needsSnapshots) => {
-      const verdict = judgeOrError(history, { model: needsSnapshots ? 'ordered-map-snapshot' : 'ordered-map' });
+    fc.property(startsAndHistories, fc.boolean(), ([initial, history], needsSnapshots) => {
+      const model = needsSnapshots ? 'ordered-map-snapshot' : 'ordered-map';
+      const verdict = judgeOrError(history, { model, ...(history.some(({ f }) => f === 'scan') && { initial }) });
       if (verdict instanceof Error) throw verdict;
-      expect(verdict.outcome).toBe(isValid(history, needsSnapshots) ? 'pass' : 'violation');
+      expect(verdict.outcome).toBe(isValid(history, needsSnapshots, initial) ? 'pass' : 'violation');
       kinds.add(verdict.anomalies[0]?.shape ?? 'pass');
       const named = verdict.anomalies.flatMap(({ core, culprit }) => [...core, culprit ?? 0]);
       expect(named.filter((index) => history[index] === undefined)).toEqual([]);
