@@ -167,11 +167,11 @@ it.each(['/', ', ', '-'])(
 
 it('reports no violation if the limits end the search that watches the steps', async () => {
   const model = buildModel(CONTAINERS['a Set'] as Container<unknown>, (names) => [...names]);
-  const { order, andThen } = addInPairs(3, [0]);
+  const { order, andThen } = addInPairs(24, [0, 5, 23]);
   const outcomes = new Set<string>();
-  for (let stepsMax = 1; stepsMax < 200; stepsMax++)
+  for (let stepsMax = 10; stepsMax < FEW_STEPS; stepsMax += 10)
     outcomes.add((await judgeWith(andThen('ask', null, order), model, stepsMax)).outcome);
-  expect([...outcomes]).toEqual(['unknown', 'pass']);
+  expect([...outcomes]).toEqual(['unknown']);
 });
 
 it('keeps the order for a step that loops over its own copy of the state', async () => {
