@@ -4,7 +4,7 @@
  */
 
 import type { DeclaredCall } from '../history/declarations/declaration.ts';
-import { readsManyKeys, splitIntoKeyReads } from '../history/declarations/key-reads.ts';
+import { type KnownKeys, readsManyKeys, splitIntoKeyReads } from '../history/declarations/key-reads.ts';
 import { isDelete, isPlainRead, isPlainWrite } from '../history/declarations/questions.ts';
 import type { Operation } from '../history/operation.ts';
 import { collectFunctionNames } from '../history/operation-names.ts';
@@ -23,12 +23,12 @@ export function needsKeyCheck({ traits, functions }: HistoryModel, operations: r
 }
 
 /** The search needs an index for each operation, so the reads that an operation is split into get new ones. */
-export function judgeEachKey(operations: readonly Operation[], judgeAs: JudgeLinearizable): Verdict {
+export function judgeEachKey(operations: readonly Operation[], judgeAs: JudgeLinearizable, keys?: KnownKeys): Verdict {
   const firstNew = operations.reduce((highest, { index }) => Math.max(highest, index), -1) + 1;
   const wholeIndexes: number[] = [];
   const verdict = judgeAs(
     'register',
-    splitIntoKeyReads(operations, ({ index }) => firstNew + wholeIndexes.push(index) - 1),
+    splitIntoKeyReads(operations, ({ index }) => firstNew + wholeIndexes.push(index) - 1, keys),
   );
   const restore = (index: number): number => wholeIndexes[index - firstNew] ?? index;
   const { overlappingPairs } = verdict.statistics;

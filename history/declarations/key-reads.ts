@@ -35,6 +35,7 @@ export class KnownKeys {
   readonly compare: KeyOrder;
   /** In ascending order. */
   readonly all: readonly string[];
+  readonly #answered = new Map<Operation, readonly KeyEntry[]>();
 
   constructor(operations: readonly Operation[]) {
     const known = new Set<string | null>();
@@ -55,6 +56,8 @@ export class KnownKeys {
 
   /** One entry for each key that the answer speaks for. An answer that reached its limit says nothing of later keys. */
   listAnswered(operation: Operation): readonly KeyEntry[] {
+    const known = this.#answered.get(operation);
+    if (known !== undefined) return known;
     const entries = listEntries(operation);
     if (entries === null) return [];
     const last = entries.length >= (limitOf(operation) ?? Infinity) ? entries.at(-1) : undefined;
@@ -63,7 +66,9 @@ export class KnownKeys {
         ? this.listRequested(operation)
         : this.all.slice(this.#countBefore(operation.key ?? ''), this.#countBefore(last[0]) + 1);
     const values = new Map(entries);
-    return keys.map((key) => [key, values.get(key) ?? null]);
+    const answered = keys.map((key): KeyEntry => [key, values.get(key) ?? null]);
+    this.#answered.set(operation, answered);
+    return answered;
   }
 
   #countBefore(bound: string): number {
@@ -78,9 +83,10 @@ export class KnownKeys {
 export function splitIntoKeyReads(
   operations: readonly Operation[],
   indexOf = (whole: Operation) => whole.index,
+  known?: KnownKeys,
 ): readonly Operation[] {
   if (!operations.some(readsManyKeys)) return operations;
-  const keys = new KnownKeys(operations);
+  const keys = known ?? new KnownKeys(operations);
   const split: Operation[] = [];
   for (const operation of operations) {
     if (!readsManyKeys(operation)) split.push(operation);

@@ -69,12 +69,26 @@ export function describeAnswerLayout(call: DeclaredCall): string {
   return `a list of ${format(layout[0])}${layout[0]?.length === 2 ? ' pairs' : ''}`;
 }
 
+/** Like `visit`, but it builds no copy. Most layouts are lists of tuples, and an answer may have thousands. */
+function gather(layout: DataLayout, json: Json, key: string | null, side: Side, wanted: Part, found: KeyValue[]): void {
+  if (layout === wanted) found.push([key, json]);
+  else if (Array.isArray(layout)) {
+    if (!Array.isArray(json)) return;
+    const isList = layout.length === 1;
+    const named = isList ? -1 : layout.indexOf('key');
+    const owner = named < 0 || named >= json.length ? key : String(json[named]);
+    for (let at = 0; at < json.length; at++)
+      gather(layout[isList ? 0 : at] ?? null, json[at], owner, side, wanted, found);
+  } else if (layout === 'steps' || isRecord(layout))
+    visit(layout, json, key, side, (part, item, owner) => {
+      if (part === wanted) found.push([owner, item]);
+      return item;
+    });
+}
+
 function collect(call: DeclaredCall, side: Side, json: Json, wanted: Part): KeyValue[] {
   const found: KeyValue[] = [];
-  visit(layoutOf(call, side), json, call.key ?? null, side, (part, item, key) => {
-    if (part === wanted) found.push([key, item]);
-    return item;
-  });
+  gather(layoutOf(call, side), json, call.key ?? null, side, wanted, found);
   return found;
 }
 

@@ -54,6 +54,7 @@ function listSteps(transaction: Operation): Change[] {
  */
 export function joinSimultaneousChanges(operations: readonly Operation[]): InterpretedAnswers | null {
   const calls = operations.filter(({ f }) => f === 'write' || f === 'delete');
+  if (new Set(calls.map(({ invokedAt }) => invokedAt)).size === calls.length) return null;
   const groups = groupBy(calls, ({ invokedAt, completedAt, outcome }) => `${invokedAt} ${completedAt} ${outcome}`);
   if (groups.size === calls.length) return null;
   const firstOfGroup = new Map([...groups.values()].flatMap((group) => group.map((call) => [call, group[0]?.index])));

@@ -84,7 +84,7 @@ export function reconstructFeed(
       const conflict = isFeedEvent(item) ? builder.add(watch, item) : null;
       if (conflict !== null) return conflict;
     }
-  const entries = [...builder.byRevision.values()].flat().sort((a, b) => a.revision - b.revision);
+  const entries = builder.entries.sort((a, b) => a.revision - b.revision);
   const deletes = changes.filter(({ f, outcome }) => f === 'delete' && outcome !== 'fail');
   const deletesByKey = groupByKey(deletes);
   const mayCause = (call: Change, { revision }: FeedEntry): boolean => {
@@ -172,7 +172,10 @@ function assignCauses(entries: readonly FeedEntry[], deletes: readonly Change[],
   });
 }
 
+const NO_ENTRIES: readonly FeedEntry[] = [];
+
 class FeedBuilder {
+  readonly entries: FeedEntry[] = [];
   readonly byRevision = new Map<number, FeedEntry[]>();
   readonly byWrite = new Map<Operation, FeedEntry>();
   readonly #isInRange: (key: string) => boolean;
@@ -200,14 +203,13 @@ class FeedBuilder {
     const why = this.#whyUnexplained(read, key, write);
     if (why !== null)
       return buildWatchFinding('unexplained-event', { read, other: write ?? read }, { key, value }, { revision, why });
-    const shared = this.byRevision.get(revision) ?? [];
-    const isRival = (other: FeedEntry): boolean =>
-      other.key === key
-        ? other.write !== write
-        : Boolean(write && other.write && !areOneTransaction(write, other.write));
-    const rival = shared.find(isRival);
-    if (rival !== undefined) return buildConflict({ revision, key, value, shownBy: read }, rival);
-    let entry = shared.find((other) => other.key === key);
+    let entry: FeedEntry | undefined;
+    for (const other of this.byRevision.get(revision) ?? NO_ENTRIES) {
+      if (other.key === key) entry = other;
+      const isRival =
+        other.key === key ? other.write !== write : write && other.write && !areOneTransaction(write, other.write);
+      if (isRival) return buildConflict({ revision, key, value, shownBy: read }, other);
+    }
     if (entry === undefined) {
       const twin = write && this.#placedWrites.get(write);
       if (twin && twin.revision !== revision) {
@@ -215,6 +217,7 @@ class FeedBuilder {
         return buildWatchFinding('duplicate-event', { read, other: twin.shownBy }, twin, facts);
       }
       entry = { revision, key, value, write: write ?? null, cause: null, shownBy: read, isDelivered: false };
+      this.entries.push(entry);
       pushToGroup(this.byRevision, revision, entry);
       if (write) for (const entries of [this.byWrite, this.#placedWrites]) entries.set(write, entry);
     }

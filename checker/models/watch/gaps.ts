@@ -12,7 +12,7 @@ import { isAfter, type Operation } from '../../../history/operation.ts';
 import { isInitialWrite } from '../initial-values.ts';
 import type { Finding } from '../user/user-model.ts';
 import { areOneTransaction, type Change, revisionOf } from './changes.ts';
-import { type DueDelete, findSharedRevision, listDueDeletes, listPossibleCauses, spanOfDelete } from './deletes.ts';
+import { type DueDelete, findSharedRevision, listPossibleCauses, spanOfDelete } from './deletes.ts';
 import {
   buildConflict,
   type Feed,
@@ -96,7 +96,12 @@ class Claims {
 }
 
 /** Finds an acknowledged change that has no event, although watchers received all revisions that it could have. */
-export function findMissingEvent(feed: Feed, watches: readonly Operation[], checkTime: () => void): Finding | null {
+export function findMissingEvent(
+  feed: Feed,
+  dueDeletes: readonly DueDelete[],
+  watches: readonly Operation[],
+  checkTime: () => void,
+): Finding | null {
   const claims = new Claims(watches);
   for (const write of feed.unplacedWrites.filter((unplaced) => !isInitialWrite(unplaced))) {
     const lower = findEntryBefore(feed, write);
@@ -104,7 +109,6 @@ export function findMissingEvent(feed: Feed, watches: readonly Operation[], chec
     const cover = upper === undefined ? [] : claims.findCover(lower?.revision ?? 0, upper.revision);
     if (upper !== undefined && cover.length > 0) return buildMissingEvent(write, upper, cover, listWitnesses(lower));
   }
-  const dueDeletes = [...listDueDeletes(feed)];
   for (const due of dueDeletes) {
     checkTime();
     const finding = findMissingDelete(feed, claims, due);
@@ -184,7 +188,7 @@ export function findStalledWatch(feed: Feed, watches: readonly Operation[], quie
 }
 
 /** An acknowledged change that no watch delivered, and that need not lie below an event that one did. */
-export function findUndeliveredChange(feed: Feed): Change | undefined {
+export function findUndeliveredChange(feed: Feed, dueDeletes: readonly DueDelete[]): Change | undefined {
   const { entries, unplacedWrites, lastBeginUpTo } = feed;
   const rank = entries.findLastIndex(({ isDelivered }) => isDelivered);
   const isBelow = (change: Change): boolean =>
@@ -193,7 +197,6 @@ export function findUndeliveredChange(feed: Feed): Change | undefined {
   const write =
     entries[rank + 1]?.write ?? unplacedWrites.find((change) => !isInitialWrite(change) && !isBelow(change));
   if (write !== undefined) return write;
-  const dueDeletes = [...listDueDeletes(feed)];
   const settled = new Set(dueDeletes.filter(({ call }) => isBelow(call)).map((due) => due.write));
   return dueDeletes.find((due) => !settled.has(due.write))?.call;
 }

@@ -8,7 +8,7 @@
  */
 
 import { KnownKeys } from '../../../history/declarations/key-reads.ts';
-import { isInRange, type KeyRange, rangeOf } from '../../../history/declarations/keys-and-values.ts';
+import { isInRange, type KeyRange, rangeOf, recordedEndOf } from '../../../history/declarations/keys-and-values.ts';
 import {
   isRevision,
   isWatch,
@@ -34,6 +34,7 @@ import {
   type WholeModel,
 } from '../whole/whole-model.ts';
 import { type Change, joinSimultaneousChanges, listChanges, revisionOf } from './changes.ts';
+import { type DueDelete, listDueDeletes } from './deletes.ts';
 import { type Feed, type PlacedWrites, reconstructFeed } from './feed.ts';
 import { describeChange } from './findings.ts';
 import { findMissingEvent, findSkippedEvents, findStalledWatch, findUndeliveredChange } from './gaps.ts';
@@ -88,10 +89,11 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
     const answered = ofRange.filter(({ outcome }) => outcome === 'ok');
     const feed = reconstructFeed((key) => isInRange(key, range, keys.compare), rangeChanges, answered, placedWrites);
     if (!('entries' in feed)) return [feed];
-    const findings = findAnomalies(feed, ofRange, quiescentAt, rangeOptions);
-    return findings.length > 0 ? findings : whyNotPassed(feed, rangeChanges);
+    const dueDeletes = [...listDueDeletes(feed)];
+    const findings = findAnomalies(feed, dueDeletes, ofRange, quiescentAt, rangeOptions);
+    return findings.length > 0 ? findings : whyNotPassed(feed, dueDeletes, rangeChanges);
   };
-  const byRange = groupBy(watches, (watch) => JSON.stringify(rangeOf(watch)));
+  const byRange = groupBy(watches, (watch) => `${watch.key ?? ''}\0${recordedEndOf(watch) ?? ''}`);
   const results = checkParts(byRange.values(), checkWatchesOfRange, options, startedMs);
   const unwatchedText = `the changes to ${formatNames([...unwatched])}, which no watched range holds`;
   if (unwatched.size > 0 && (options.cutShort || watches.length === 0)) results.push(`nothing shows ${unwatchedText}`);
@@ -139,6 +141,7 @@ function requireWellFormedCall(operation: Operation): void {
 /** Returns the first anomaly of each kind. */
 function findAnomalies(
   feed: Feed,
+  dueDeletes: readonly DueDelete[],
   watches: readonly Operation[],
   quiescentAt: number,
   { waitedMs, checkTime }: KeyCheckOptions,
@@ -159,16 +162,16 @@ function findAnomalies(
     findReorderedChange(feed),
     findUnexplainedDelete(feed),
     findReorderedDelete(feed),
-    findMissingEvent(feed, answered, checkTime),
+    findMissingEvent(feed, dueDeletes, answered, checkTime),
     waitedMs === undefined ? null : findStalledWatch(feed, watches, quiescentAt),
   ].filter((finding) => finding !== null);
   return keepFirstByKey(findings, ({ found }) => found?.kind);
 }
 
-function whyNotPassed(feed: Feed, changes: readonly Change[]): KeyCheckResult {
+function whyNotPassed(feed: Feed, dueDeletes: readonly DueDelete[], changes: readonly Change[]): KeyCheckResult {
   const hasDeletedInitialValue = changes.some(isInitialWrite) && feed.deletes.some(({ outcome }) => outcome === 'ok');
   if (!changes.some(isRecordedWrite) && !hasDeletedInitialValue) return { vacuous: 'no write was acknowledged' };
-  const change = findUndeliveredChange(feed);
+  const change = findUndeliveredChange(feed, dueDeletes);
   if (change === undefined) return [];
   const event = { key: change.key, value: change.f === 'write' ? change.value : null };
   return `no watch reached ${describeChange(event)}, which was acknowledged: end the history by watching each range to its end`;

@@ -12,16 +12,15 @@ import { buildWatchFinding, type FeedChange } from './findings.ts';
 export function findReorderedEvent(watch: Operation): Finding | null {
   let position = startRevisionOf(watch);
   /** The keys that this answer has had at that position. */
-  const keys = new Set<string>();
+  let keys: string[] = [];
   for (const item of feedItemsOf(watch.result)) {
     if (!isFeedEvent(item)) continue;
     const [revision, , value] = item;
     const key = String(item[1]);
-    if (revision > position) keys.clear();
-    else if (revision < position || keys.size === 0 || keys.has(key))
-      return buildWatchFinding('reordered-event', { read: watch }, { key, value }, { revision, position });
+    if (revision > position) keys = [key];
+    else if (revision === position && keys.length > 0 && !keys.includes(key)) keys.push(key);
+    else return buildWatchFinding('reordered-event', { read: watch }, { key, value }, { revision, position });
     position = revision;
-    keys.add(key);
   }
   return null;
 }

@@ -78,7 +78,7 @@ function judgeOrderedMap(
   const findings = findWrongListings(operations, keys.compare);
   if (findings.length > 0) return report(findings);
   if (hasTooManyReads(operations, keys)) return report(TOO_MANY_READS);
-  const byKey = judgeEachKey(operations, judgeAs);
+  const byKey = judgeEachKey(operations, judgeAs, keys);
   if (!needsSnapshots || byKey.outcome === 'violation') return { ...byKey, model };
   const torn = findTornRange(operations, keys);
   if (torn !== null) return report([torn]);
@@ -97,8 +97,7 @@ function judgeOrderedMap(
 function hasTooManyReads(operations: readonly Operation[], keys: KnownKeys): boolean {
   let readsLeft = READS_MAX.always + READS_MAX.perOperation * operations.length;
   return operations.some((operation) => {
-    if (isAnsweredScan(operation))
-      readsLeft -= (limitOf(operation) === null ? keys.listRequested(operation) : keys.listAnswered(operation)).length;
+    readsLeft -= keys.listAnswered(operation).length;
     return readsLeft < 0;
   });
 }
