@@ -67,8 +67,8 @@ export function collectFunctionNames(operations: readonly { readonly f: string }
   const firstNames: string[] = [];
   for (let at = 0; at < operations.length; at++) {
     const { f } = operations[at] as { readonly f: string };
-    if (f === firstNames[0] || f === firstNames[1] || f === firstNames[2]) continue;
-    if (!used.has(f) && firstNames.length < 3) firstNames.push(f);
+    if (f === firstNames[0] || f === firstNames[1] || f === firstNames[2] || f === firstNames[3]) continue;
+    if (!used.has(f) && firstNames.length < 4) firstNames.push(f);
     used.add(f);
   }
   return used;

@@ -1,6 +1,6 @@
 /** The declarations of the built-in operations. */
 
-import type { DeclaredCall, OperationDeclarations, OperationTraits } from './declaration.ts';
+import type { DataLayout, DeclaredCall, OperationDeclarations, OperationTraits } from './declaration.ts';
 
 export const PUT_IF_VERSION = 'put-if-version';
 export const COMMIT = 'commit_offsets';
@@ -8,6 +8,7 @@ export const LIST_COMMITTED = 'list_committed_offsets';
 
 type TraitsByName = { readonly [f: string]: OperationTraits };
 
+export const ENTRY_LIST: DataLayout = [['key', 'value']];
 export const REGISTER_READ: OperationTraits = { role: 'reads', target: 'register', answer: 'value', noun: 'read' };
 const WRITE: OperationTraits = { role: 'puts', target: 'register', noun: 'write', neverReturnsFalse: true };
 const LOOK: OperationTraits = { role: 'reads', answer: 'value' };
@@ -63,7 +64,7 @@ export const CONVENTIONAL_OPERATIONS: TraitsByName = {
 /** These hold only under a built-in model. Under a user's own, the names mean nothing until they are declared. */
 const FURTHER_OPERATIONS: TraitsByName = {
   watch: { role: 'asks', target: 'feed', argument: ['end', null], answer: [[null, 'key', 'value']], spreads: true },
-  scan: { role: 'asks', target: 'register', argument: 'end', answer: [['key', 'value']] },
+  scan: { role: 'asks', target: 'register', argument: 'end', answer: ENTRY_LIST },
 };
 
 const BY_NAME = new Map(Object.entries({ ...CONVENTIONAL_OPERATIONS, ...FURTHER_OPERATIONS }));

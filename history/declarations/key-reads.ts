@@ -6,7 +6,7 @@
 import type { Json } from '../json.ts';
 import { countLeading } from '../lists.ts';
 import type { Operation } from '../operation.ts';
-import { operationTraitsOf, REGISTER_READ } from './built-in.ts';
+import { ENTRY_LIST, operationTraitsOf, REGISTER_READ } from './built-in.ts';
 import type { DeclaredCall } from './declaration.ts';
 import type { KeyOrder } from './key-order.ts';
 import { findKeyOrder, fitsAnswerLayout, keysOf, limitOf, listReads, rangeOf } from './keys-and-values.ts';
@@ -20,9 +20,16 @@ export function readsManyKeys(call: DeclaredCall): boolean {
 
 /** The keys and values in the answer, in its order. Null unless the operation read many keys and has a valid answer. */
 export function listEntries(operation: Parameters<typeof listReads>[0]): readonly KeyEntry[] | null {
-  const isAnswered = operation.outcome === 'ok' && readsManyKeys(operation);
-  return isAnswered && fitsAnswerLayout(operation, operation.result) ? (listReads(operation) as KeyEntry[]) : null;
+  if (operation.outcome !== 'ok' || !readsManyKeys(operation)) return null;
+  const { result } = operation;
+  // Most answers are such a list already.
+  if (operationTraitsOf(operation).answer === ENTRY_LIST && isEntryList(result)) return result;
+  return fitsAnswerLayout(operation, result) ? (listReads(operation) as KeyEntry[]) : null;
 }
+
+const isEntryList = (json: Json): json is readonly KeyEntry[] =>
+  Array.isArray(json) &&
+  json.every((entry) => Array.isArray(entry) && entry.length === 2 && typeof entry[0] === 'string');
 
 /** The operation as a plain read of one of its keys. It keeps its name and its index. */
 export function narrowToKey(operation: Operation, key: string): Operation & { readonly traits: typeof REGISTER_READ } {
@@ -35,13 +42,13 @@ export class KnownKeys {
   readonly compare: KeyOrder;
   /** In ascending order. */
   readonly all: readonly string[];
-  readonly #answered = new Map<Operation, readonly KeyEntry[]>();
 
   constructor(operations: readonly Operation[]) {
     const known = new Set<string | null>();
     for (const operation of operations) {
-      if (rangeOf(operation) === null) for (const key of keysOf(operation)) known.add(key);
-      if (readsManyKeys(operation)) for (const [key] of listReads(operation)) known.add(key);
+      if (operationTraitsOf(operation).argument === undefined) known.add(operation.key);
+      else if (rangeOf(operation) === null) for (const key of keysOf(operation)) known.add(key);
+      for (const [key] of listEntries(operation) ?? []) known.add(key);
     }
     this.compare = findKeyOrder(operations);
     this.all = [...known].filter((key) => key !== null).sort(this.compare);
@@ -56,8 +63,6 @@ export class KnownKeys {
 
   /** One entry for each key that the answer speaks for. An answer that reached its limit says nothing of later keys. */
   listAnswered(operation: Operation): readonly KeyEntry[] {
-    const known = this.#answered.get(operation);
-    if (known !== undefined) return known;
     const entries = listEntries(operation);
     if (entries === null) return [];
     const last = entries.length >= (limitOf(operation) ?? Infinity) ? entries.at(-1) : undefined;
@@ -66,9 +71,7 @@ export class KnownKeys {
         ? this.listRequested(operation)
         : this.all.slice(this.#countBefore(operation.key ?? ''), this.#countBefore(last[0]) + 1);
     const values = new Map(entries);
-    const answered = keys.map((key): KeyEntry => [key, values.get(key) ?? null]);
-    this.#answered.set(operation, answered);
-    return answered;
+    return keys.map((key) => [key, values.get(key) ?? null]);
   }
 
   #countBefore(bound: string): number {

@@ -12,6 +12,7 @@ export type KeyValue = readonly [key: string | null, value: Json];
 type Part = Exclude<Extract<DataLayout, string>, 'steps'>;
 /** Returns what takes the place of `json`. For a value, `key` is the key that it belongs to. */
 type Visitor = (part: Part, json: Json, key: string | null) => Json;
+type OnFound = (key: string | null, json: Json) => void;
 type Side = 'argument' | 'answer';
 
 function layoutOf(call: DeclaredCall, side: Side): DataLayout {
@@ -70,25 +71,27 @@ export function describeAnswerLayout(call: DeclaredCall): string {
 }
 
 /** Like `visit`, but it builds no copy. Most layouts are lists of tuples, and an answer may have thousands. */
-function gather(layout: DataLayout, json: Json, key: string | null, side: Side, wanted: Part, found: KeyValue[]): void {
-  if (layout === wanted) found.push([key, json]);
+function gather(layout: DataLayout, json: Json, key: string | null, side: Side, wanted: Part, onFound: OnFound): void {
+  if (layout === wanted) onFound(key, json);
   else if (Array.isArray(layout)) {
     if (!Array.isArray(json)) return;
     const isList = layout.length === 1;
     const named = isList ? -1 : layout.indexOf('key');
     const owner = named < 0 || named >= json.length ? key : String(json[named]);
-    for (let at = 0; at < json.length; at++)
-      gather(layout[isList ? 0 : at] ?? null, json[at], owner, side, wanted, found);
+    for (let at = 0; at < json.length; at++) {
+      const part = layout[isList ? 0 : at] ?? null;
+      if (part !== null) gather(part, json[at], owner, side, wanted, onFound);
+    }
   } else if (layout === 'steps' || isRecord(layout))
     visit(layout, json, key, side, (part, item, owner) => {
-      if (part === wanted) found.push([owner, item]);
+      if (part === wanted) onFound(owner, item);
       return item;
     });
 }
 
 function collect(call: DeclaredCall, side: Side, json: Json, wanted: Part): KeyValue[] {
   const found: KeyValue[] = [];
-  gather(layoutOf(call, side), json, call.key ?? null, side, wanted, found);
+  gather(layoutOf(call, side), json, call.key ?? null, side, wanted, (key, item) => found.push([key, item]));
   return found;
 }
 
@@ -164,8 +167,9 @@ type AnsweredCall = DeclaredCall & { readonly result?: Json };
 export function listTypedKeys(call: AnsweredCall): Json[] {
   const end = recordedEndOf(call);
   if (end === undefined) return [];
-  const listed = collect(call, 'answer', call.result ?? null, 'key').map(([, key]) => key);
-  return end === null ? listed : [end, ...listed];
+  const keys: Json[] = end === null ? [] : [end];
+  gather(layoutOf(call, 'answer'), call.result ?? null, null, 'answer', 'key', (_, key) => keys.push(key));
+  return keys;
 }
 
 /** Keys are ordered as numbers if the ranges have numbers for keys. */

@@ -9,7 +9,6 @@ import type { KeyOrder } from '../../../history/declarations/key-order.ts';
 import { KnownKeys, listEntries } from '../../../history/declarations/key-reads.ts';
 import {
   describeAnswerLayout,
-  fitsAnswerLayout,
   isInRange,
   type KeyRange,
   limitOf,
@@ -49,7 +48,7 @@ export const orderedMapModel: WholeModel = {
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value', snapshotVariant: 'ordered-map-snapshot' },
   functions: ROLES,
   reads: { read: ANSWER, write: ARGUMENT, scan: ARGUMENT_AND_ANSWER },
-  expectedForm: (call) => (fitsAnswerLayout(call, call.result) ? null : describeAnswerLayout(call)),
+  expectedForm: (call) => (call.f !== 'scan' || listEntries(call) !== null ? null : describeAnswerLayout(call)),
   alternatives: [PREFIX_INSTEAD_OF_NO_END, UNRECORDED_LIMIT],
   judge: (operations, options, judgeAs) => judgeOrderedMap(operations, options, judgeAs, false),
 };
@@ -97,7 +96,8 @@ function judgeOrderedMap(
 function hasTooManyReads(operations: readonly Operation[], keys: KnownKeys): boolean {
   let readsLeft = READS_MAX.always + READS_MAX.perOperation * operations.length;
   return operations.some((operation) => {
-    readsLeft -= keys.listAnswered(operation).length;
+    if (isAnsweredScan(operation))
+      readsLeft -= (limitOf(operation) === null ? keys.listRequested(operation) : keys.listAnswered(operation)).length;
     return readsLeft < 0;
   });
 }

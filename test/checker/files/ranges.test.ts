@@ -35,7 +35,9 @@ async function describeCheck(calls: readonly Call[], options: FileCheckOptions =
 }
 
 const ABC = [write('a', 1), write('b', 2), write('c', 3)];
-const [A, B, C] = ABC.map(({ key, value }) => [key, value]) as [Json, Json, Json];
+const A = ['a', 1];
+const B = ['b', 2];
+const C = ['c', 3];
 const AB = [write('a', 1, at(1)), write('b', 2, at(2))];
 const EVENTS = [
   [1, 'a', 1],
