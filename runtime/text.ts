@@ -36,37 +36,6 @@ export function truncate(text: string, max: number = VALUE_CHARACTERS_MAX): stri
   return shown.length <= max ? shown : `${[...shown].slice(0, max - 1).join('')}…`;
 }
 
-/** How many characters stand before a difference. */
-const CONTEXT_CHARACTERS = 12;
-
-/**
- * Shortens each text to about `max` characters. It keeps the places where it first differs from each of the others, so
- * different texts stay different.
- */
-export function excerptDifferences(texts: readonly string[], max: number): string[] {
-  const width = Math.max(2 * CONTEXT_CHARACTERS, Math.floor(max / Math.max(1, texts.length - 1)));
-  return texts.map((text) => {
-    const others = texts.filter((other) => other !== text);
-    if (text.length <= max || others.length === 0) return truncate(text, max);
-    let excerpt = '';
-    let end = 0;
-    for (const place of others.map((other) => commonPrefixLength(text, other)).sort((a, b) => a - b)) {
-      const from = Math.max(end, place - CONTEXT_CHARACTERS);
-      const to = Math.max(end, place - CONTEXT_CHARACTERS + width);
-      excerpt += `${from > end ? '…' : ''}${text.slice(from, to)}`;
-      end = to;
-    }
-    // A cut may have parted a surrogate pair.
-    return truncate(`${excerpt.replace(/\p{Surrogate}/gu, '')}${end < text.length ? '…' : ''}`, Infinity);
-  });
-}
-
-export function commonPrefixLength(a: string, b: string): number {
-  let length = 0;
-  while (length < a.length && a[length] === b[length]) length++;
-  return length;
-}
-
 /** Joins items into an English list, e.g. "a, b and c". */
 export function joinWithAnd(items: readonly string[]): string {
   if (items.length <= 1) return items.join('');

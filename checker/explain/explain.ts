@@ -13,13 +13,13 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
-import { excerptDifferences } from '../../runtime/text.ts';
 import type { HistoryModel } from '../models/history-model.ts';
 import type { Rejection } from '../porcupine-ts/src/explain/violation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Impasse, Violation } from '../porcupine-ts/src/outcome.ts';
 import type { Anomaly } from '../verdict.ts';
 import { type CheckedCall, type ClassifiedAnomaly, formatBriefly, type RejectedPartition } from './detection.ts';
+import { excerptDifferences } from './differences.ts';
 import { ANOMALY_KINDS } from './kinds.ts';
 import { type CheckedModel, findSmallCore, searchBriefly, tryEveryOrder } from './proof.ts';
 import type { Swap } from './registers.ts';

@@ -56,7 +56,7 @@ function listInitialValues(model: NamedModel, operations: readonly Operation[], 
 const findStoringFunction = (model: NamedModel): string | undefined =>
   listFunctions(model).find((f) => storesValue({ f }) || isSetWrite({ f }));
 
-/** Whether a model that judges whole histories gets `--initial` as writes. Counters and transactions read the option. */
+/** Whether the model gets `--initial` as writes. Those of counters and transactions read the option themselves. */
 export function takesInitialWrites(model: WholeModel): boolean {
   const f = findStoringFunction(model);
   return f !== undefined && (isPlainWrite({ f }) || isCollection(model.traits));

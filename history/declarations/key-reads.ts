@@ -8,7 +8,7 @@ import { countLeading } from '../lists.ts';
 import type { Operation } from '../operation.ts';
 import { ENTRY_LIST, operationTraitsOf, REGISTER_READ } from './built-in.ts';
 import type { DeclaredCall } from './declaration.ts';
-import type { KeyOrder } from './key-order.ts';
+import type { KeyComparator } from './key-order.ts';
 import { findKeyOrder, fitsAnswerLayout, keysOf, limitOf, listReads, rangeOf } from './keys-and-values.ts';
 
 export type KeyEntry = readonly [key: string, value: Json];
@@ -39,7 +39,7 @@ export function narrowToKey(operation: Operation, key: string): Operation & { re
 
 /** The keys that a history writes, reads or returns. */
 export class KnownKeys {
-  readonly compare: KeyOrder;
+  readonly compare: KeyComparator;
   /** In ascending order. */
   readonly all: readonly string[];
 

@@ -4,7 +4,7 @@ import type { Json } from '../json.ts';
 import { isRecord, type Operation } from '../operation.ts';
 import { operationTraitsOf } from './built-in.ts';
 import type { DataLayout, DeclaredCall } from './declaration.ts';
-import { compareNumbers, compareTexts, isNumericKey, type KeyOrder } from './key-order.ts';
+import { compareNumbers, compareTexts, isNumericKey, type KeyComparator } from './key-order.ts';
 import { isReadOnlyOperation, isReadStep, isTransaction } from './questions.ts';
 
 export type KeyValue = readonly [key: string | null, value: Json];
@@ -173,7 +173,7 @@ export function listTypedKeys(call: AnsweredCall): Json[] {
 }
 
 /** Keys are ordered as numbers if the ranges have numbers for keys. */
-export function findKeyOrder(calls: readonly AnsweredCall[]): KeyOrder {
+export function findKeyOrder(calls: readonly AnsweredCall[]): KeyComparator {
   for (const call of calls) {
     const key = recordedEndOf(call) ?? listTypedKeys(call)[0];
     if (key !== undefined) return isNumericKey(key) ? compareNumbers : compareTexts;
@@ -181,7 +181,7 @@ export function findKeyOrder(calls: readonly AnsweredCall[]): KeyOrder {
   return compareTexts;
 }
 
-export const isInRange = (key: string, { from, to }: KeyRange, compare: KeyOrder): boolean =>
+export const isInRange = (key: string, { from, to }: KeyRange, compare: KeyComparator): boolean =>
   compare(key, from) >= 0 && (to === null || compare(key, to) < 0);
 
 /** Whether the call names the key, or reads a range that holds it. */

@@ -5,7 +5,7 @@
  * 3. If the store promises snapshots, each scan as one transaction.
  */
 
-import type { KeyOrder } from '../../../history/declarations/key-order.ts';
+import type { KeyComparator } from '../../../history/declarations/key-order.ts';
 import { KnownKeys, listEntries } from '../../../history/declarations/key-reads.ts';
 import {
   describeAnswerLayout,
@@ -107,7 +107,7 @@ function validate(operation: Operation, model: string): void {
   if (operation.key === null && operation.f !== 'scan') throw createOperationError(operation, 'has no key', 'one');
 }
 
-function findWrongListings(operations: readonly Operation[], compare: KeyOrder): Finding[] {
+function findWrongListings(operations: readonly Operation[], compare: KeyComparator): Finding[] {
   let changesByKey: ReadonlyMap<string | null, readonly Operation[]> | undefined;
   const changesOf = (key: string): readonly Operation[] => {
     changesByKey ??= groupByKey(
@@ -120,7 +120,7 @@ function findWrongListings(operations: readonly Operation[], compare: KeyOrder):
 
 function findWrongListing(
   scan: Operation,
-  compare: KeyOrder,
+  compare: KeyComparator,
   changesOf: (key: string) => readonly Operation[],
 ): Finding | null {
   const range = rangeOf(scan) as KeyRange;

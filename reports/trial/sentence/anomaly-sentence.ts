@@ -7,6 +7,7 @@
 
 import { describeRecoveryWait } from '../../../checker/absence.ts';
 import { describeExample, describeLostAppend, isCauseUnseen } from '../../../checker/explain/describe-isolation.ts';
+import { excerptDifferences } from '../../../checker/explain/differences.ts';
 import type { AnomalyKind, OperationPhrases } from '../../../checker/explain/kinds/kind.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/kinds/system.ts';
 import { ANOMALY_KINDS, kindOf } from '../../../checker/explain/kinds.ts';
@@ -18,7 +19,7 @@ import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { isPlainRead } from '../../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { excerptDifferences, formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
+import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration, formatGap, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import {
   describeKey,
@@ -266,7 +267,7 @@ function describeImpasse(context: SentenceContext, scale: TimeScale, detail: Det
   const formatAnswer = detail === 'full' ? formatWholeAnswer : formatValue;
   const answer = outcome !== 'ok' ? 'was refused' : hasResult ? `returned ${formatAnswer(result)}` : 'was acknowledged';
   const excerpts = excerptDifferences(facts.possibleStates.slice(0, STATES_MAX), STATE_CHARACTERS_MAX);
-  const states = detail === 'full' ? excerpts : excerpts.slice(0, 1);
+  const states = excerpts.slice(0, detail === 'full' ? STATES_MAX : 1).map((state) => truncate(state, Infinity));
   const { call } = buildPhrases(context, scale, operation, detail);
   return `${call} ${answer}, the first answer that no order explains; possible states there include ${states.join(' and ')}`;
 }

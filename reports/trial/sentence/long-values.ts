@@ -3,10 +3,11 @@
  * instead.
  */
 
+import { commonPrefixLength } from '../../../checker/explain/differences.ts';
 import { isCompareAndSet, isTransaction } from '../../../history/declarations/questions.ts';
 import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
-import { commonPrefixLength, truncate } from '../../../runtime/text.ts';
+import { truncate } from '../../../runtime/text.ts';
 import { ELLIPSIS, isSmallRecord } from '../../wording.ts';
 
 /** A common prefix up to this length is kept, since the difference still fits in every label. */
