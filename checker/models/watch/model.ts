@@ -94,7 +94,10 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
     return findings.length > 0 ? findings : whyNotPassed(feed, dueDeletes, rangeChanges);
   };
   const byRange = groupBy(watches, (watch) => `${watch.key ?? ''}\0${recordedEndOf(watch) ?? ''}`);
-  const results = checkParts(byRange.values(), checkWatchesOfRange, options, startedMs);
+  const ofRanges = checkParts(byRange.values(), checkWatchesOfRange, options, startedMs);
+  // One undelivered change is enough to name.
+  const undelivered = ofRanges.find((result) => typeof result === 'string');
+  const results = ofRanges.filter((result) => typeof result !== 'string' || result === undelivered);
   const unwatchedText = `the changes to ${formatNames([...unwatched])}, which no watched range holds`;
   if (unwatched.size > 0 && (options.cutShort || watches.length === 0)) results.push(`nothing shows ${unwatchedText}`);
   // A trial has waited only if a watcher did not catch up, which need not be provable.
