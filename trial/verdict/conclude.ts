@@ -17,7 +17,7 @@ import {
 } from '../../checker/vacuous.ts';
 import type { Anomaly, AnomalyShape, Coverage, PreflightMismatch, RaftClue, Verdict } from '../../checker/verdict.ts';
 import { attachTraits } from '../../history/declarations/built-in.ts';
-import { isRangeRead, splitRangeReads } from '../../history/declarations/range-reads.ts';
+import { readsManyKeys, splitIntoKeyReads } from '../../history/declarations/key-reads.ts';
 import { createGap } from '../../history/gaps/gap.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { describeNeverConnected, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
@@ -330,8 +330,8 @@ function findUntested({ spec, operations, judged, faults, drive, coverage }: Tri
   if (spec.byHand) return findVacuousHistoryReasons(main.some(wasAnswered) ? counted : main);
   const needsRecount = counted.length < operations.length || drive?.timedOut !== undefined;
   const recount = needsRecount ? countHistory(counted) : undefined;
-  const overlaps = counted.some(isRangeRead) && {
-    overlappingPairs: countHistory(splitRangeReads(counted)).overlappingPairs,
+  const overlaps = counted.some(readsManyKeys) && {
+    overlappingPairs: countHistory(splitIntoKeyReads(counted)).overlappingPairs,
   };
   const statistics = { ...judged.statistics, ...recount, ...overlaps };
   const nodes = clientNodesOf(spec).length;

@@ -1,1 +1,0 @@
-export { readsManyKeys as isRangeRead, splitIntoKeyReads as splitRangeReads } from './key-reads.ts';
