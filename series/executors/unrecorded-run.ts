@@ -8,7 +8,7 @@ import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listAllFingerprints } from '../nightly/failures/examine.ts';
 import { buildRunData } from '../run-data.ts';
-import { freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';
+import { freezeFinalFaults, freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 import { examineDisplaced } from './displaced.ts';
 import { addNativeDigests } from './native-digests.ts';
@@ -52,6 +52,7 @@ export async function simulateUnrecorded(
     ...(withExecution && {
       execution: {
         faultParams: Object.fromEntries(simulated.faults.map(({ index, params }) => [index, params])),
+        finalFaults: freezeFinalFaults(spec, simulated),
         performed,
         shownAfterNs,
         elections,

@@ -154,7 +154,10 @@ export const specSchema = z.strictObject({
     .strictObject({
       /** All nodes are killed and restarted before these reads, if there were bulk keys or faults besides delays. */
       restart: z.boolean().optional(),
-      /** If only one node answers them, it is killed until another does, and they are repeated. */
+      /**
+       * If only one node answers them, it is killed until another does, and they are repeated. With `majorityServes`,
+       * this and the restart need no earlier fault.
+       */
       failover: z.boolean().optional(),
     })
     .optional(),

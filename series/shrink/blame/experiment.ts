@@ -70,7 +70,9 @@ export async function findNeededFaults(
     if (needs.length === 0) return { reduced, blame: { needs, runs } };
     const cause = causeOfBlame({ needs });
     if (cause === reduced.trial.cause?.cause && isKnownCause?.(reduced.trial.cause)) return { reduced };
-    const canRemoveEach = !hasFinalFaults(failing) && proposeWithoutEach(failing).every(parseSpecOrNull);
+    // Final faults can only be removed together, but a quick trial has at most one.
+    const areSeparable = failing.form === 'quick' || !hasFinalFaults(failing);
+    const canRemoveEach = areSeparable && proposeWithoutEach(failing).every(parseSpecOrNull);
     const effort = canRemoveEach ? await findTellingVariations(reduced, createTest()) : null;
     if (effort === null) return { reduced, isCutShort: signal.aborted };
     unclearRuns = 0;

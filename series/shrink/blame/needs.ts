@@ -9,19 +9,19 @@ import { endOf } from '../schedules.ts';
 import type { FrozenFault } from '../servers/freeze.ts';
 import { SINGLED_OUT_MAX } from '../steps/kinds-of-fault.ts';
 import { listBackgroundFaults } from '../steps/settings.ts';
-import type { FailingRun } from '../steps/step.ts';
+import { type FailingRun, listAllFaults } from '../steps/step.ts';
 
 const SAME_TIME_NS = MS;
 
 /** `blamed` is the trial whose verdict gets the list: the reduced one itself, or the one that it came from. */
 export function listNeeds(reduced: FailingRun, blamed: FailingRun): Blame['needs'] {
   const background = listBackgroundFaults(reduced.spec).map((group) => ({ kind: `background:${group}` }));
-  const faults = reduced.faults.map(({ fault }) => fault);
+  const faults = listAllFaults(reduced).map(({ fault }) => fault);
   if (faults.length > SINGLED_OUT_MAX)
     return [...[...new Set(faults.map(qualifiedFaultName))].map((kind) => ({ kind })), ...background];
   const needs = faults.map((fault) => {
     const site = siteOf(fault);
-    const index = findOrigin(fault, blamed.faults)?.index;
+    const index = findOrigin(fault, listAllFaults(blamed))?.index;
     return { kind: qualifiedFaultName(fault), ...(site && { site }), ...(index !== undefined && { index }) };
   });
   return [...needs, ...background];

@@ -98,6 +98,10 @@ export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | 
   };
 }
 
+/** The kills after the final reads. A run that is not frozen has no other record of them. */
+export const freezeFinalFaults = (spec: CompleteSpec, { faults, drive }: SimulatedTrial): FrozenFault[] =>
+  faults.flatMap((record) => (drive && record.facts.isFinal && freezeFault(record, spec, drive)) || []);
+
 function freezeCall(
   operation: Operation,
   drawnAs: FrozenCall['drawnAs'],

@@ -24,7 +24,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { causeOfKind, compareCauses } from '../../identity/cause.ts';
 import { endOf, moveStart, withSchedule } from '../schedules.ts';
 import { selectProofCalls } from '../servers/build-script.ts';
-import type { FailingRun } from './step.ts';
+import { type FailingRun, listAllFaults } from './step.ts';
 
 /** With more faults than this, an experiment names only their kinds. */
 export const SINGLED_OUT_MAX = 3;
@@ -32,8 +32,8 @@ export const SINGLED_OUT_MAX = 3;
 const TAIL_MS = 500;
 
 /** Some faults of a trial come after its final reads, and are not in its schedule. */
-export const hasFinalFaults = ({ spec, faults }: FailingRun): boolean =>
-  faults.some(({ index }) => index >= spec.schedule.length);
+export const hasFinalFaults = (failing: FailingRun): boolean =>
+  listAllFaults(failing).some(({ index }) => index >= failing.spec.schedule.length);
 
 export function proposeNoFaults(failing: FailingRun): CompleteSpec[] {
   const { spec } = failing;
@@ -45,22 +45,26 @@ export function proposeNoFaults(failing: FailingRun): CompleteSpec[] {
 export function proposeNoFinalFaults(failing: FailingRun): CompleteSpec[] {
   if (!hasFinalFaults(failing)) return [];
   const spec = withoutFinalFaults(failing.spec);
+  // The final failover of a quick trial stays: in the schedule, the simulator's own faults would excuse its outage.
+  if (failing.form === 'quick') return [spec];
   const final = failing.faults.filter(({ index }) => index >= spec.schedule.length).map(({ fault }) => fault);
   const timeMs = Math.max(spec.timeMs, ...final.map((fault) => Math.ceil(endOf(fault) / MS)));
   return [spec, withSchedule({ ...spec, timeMs }, [...spec.schedule, ...final])];
 }
 
-/** Removes each fault of a few, or each kind of many. The harshest goes first. */
-export function proposeWithoutEach({ spec }: FailingRun): CompleteSpec[] {
+/** Removes each fault of a few, or each kind of many. The harshest goes first, and the final faults go last. */
+export function proposeWithoutEach(failing: FailingRun): CompleteSpec[] {
+  const { spec } = failing;
   const { schedule } = spec;
   const sorted = schedule.toSorted((a, b) => compareCauses(causeOfKind(b.kind), causeOfKind(a.kind)));
-  return [...groupBy(sorted, (fault) => (schedule.length > SINGLED_OUT_MAX ? fault.kind : fault)).values()].map(
-    (removed) =>
-      withSchedule(
-        spec,
-        schedule.filter((fault) => !removed.includes(fault)),
-      ),
+  const groups = [...groupBy(sorted, (fault) => (schedule.length > SINGLED_OUT_MAX ? fault.kind : fault)).values()];
+  const smaller = groups.map((removed) =>
+    withSchedule(
+      spec,
+      schedule.filter((fault) => !removed.includes(fault)),
+    ),
   );
+  return hasFinalFaults(failing) ? [...smaller, withoutFinalFaults(spec)] : smaller;
 }
 
 const failsDisks: FaultPredicate = (fault) => faultTraits(fault).files === 'failing';

@@ -5,7 +5,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import type { ExecutionDetails, TrialSummary } from '../../summary.ts';
 import { endOf } from '../schedules.ts';
-import { type FrozenProof, type FrozenRun, shrinksToScript } from '../servers/freeze.ts';
+import { type FrozenFault, type FrozenProof, type FrozenRun, shrinksToScript } from '../servers/freeze.ts';
 
 /**
  * - `quick`: simulated hosted nodes or Maelstrom programs. Thousands of runs are affordable, and draws are keyed by
@@ -62,6 +62,12 @@ export function describeFailingRun({ spec, trial }: FailingTrial): FailingRun {
   const faults = spec.schedule.map((fault, index) => ({ fault, index, struckNs: fault.at }));
   const sites = [...(reached?.seen?.routine ?? []), ...(reached?.seen?.other ?? [])];
   return { calls: [], faults, proofs: [proof], ...frozen, spec, form: formOf(spec), proof, execution, sites };
+}
+
+/** Adds the kills after the final reads. `faults` has them only if the run was frozen. */
+export function listAllFaults({ faults, execution }: FailingRun): FrozenFault[] {
+  const finalFaults = execution?.finalFaults ?? [];
+  return [...faults, ...finalFaults.filter(({ index }) => !faults.some((other) => other.index === index))];
 }
 
 function formOf(spec: CompleteSpec): TrialForm {
