@@ -198,7 +198,7 @@ function assessEvidence(evidence: TrialEvidence): Assessment {
   const { spec, operations, failures, drive, coverage } = evidence;
   const judged = downgradeViolation(evidence);
   const hasEnded = drive !== null && hasRunToEnd(spec, drive);
-  const { anomaly, doubt } = hasEnded && !spec.idle ? assessRecovery(spec, drive) : {};
+  const { anomaly, doubt } = hasEnded && !spec.idle ? assessRecovery(spec, drive, evidence.faults) : {};
   // The few calls of a script, or of a trial that stopped early, are no sample of the store's availability.
   const availability = spec.script || drive?.stoppedEarly ? undefined : systemOf(spec).guarantees?.availability;
   const found = [

@@ -11,8 +11,11 @@ import {
   observesState,
   updatesState,
 } from '../../history/declarations/questions.ts';
+import { groupBy } from '../../history/lists.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { SECOND } from '../../history/time-units.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { freezesNodes, stopsNodes } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd } from '../../runtime/text.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
@@ -42,14 +45,14 @@ const UNDO_CALLS = {
  * The store is accused only once the faults are known to be over. A node may also refuse damaged files. That the others
  * then cannot serve is the store's fault only if they are known to hold the data too.
  */
-export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
+export function assessRecovery(spec: CompleteSpec, drive: DriveResult, faults: readonly FaultRecord[]): PhaseFindings {
   const failed = drive.finalReads?.unreadable ?? drive.outage?.exchange;
   if (failed && (failed.answer.isMistake || failed.answer.isTypeError)) {
     const { invocation, answer } = failed;
     const place = answer.place ?? 'the client';
     return { doubt: because('client-threw', { name: invocation.f, failure: describeFailedCall(failed), place }) };
   }
-  const findings = assessOutage(spec, drive);
+  const findings = assessOutage(spec, drive, faults);
   const { anomaly } = findings;
   const { unhealedHook, damaged = [], servingNodeCounts = new Map<string, number>() } = drive;
   if (anomaly === undefined) return findings;
@@ -69,7 +72,7 @@ export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFin
   return { anomaly: { ...anomaly, facts: { ...anomaly.facts, summary } } };
 }
 
-function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
+function assessOutage(spec: CompleteSpec, drive: DriveResult, faults: readonly FaultRecord[]): PhaseFindings {
   const unreadable = drive.finalReads?.unreadable ?? null;
   if (unreadable !== null) return assessUnreadableData(spec, drive, unreadable);
   const { written = 0, unchecked = written, failure } = drive.shaped?.bulk ?? {};
@@ -91,7 +94,7 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
     return {
       doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
     };
-  if (majority !== undefined) return { anomaly: buildMajorityAnomaly(spec, drive, majority, exchange) };
+  if (majority !== undefined) return { anomaly: buildMajorityAnomaly(spec, drive, faults, majority, exchange) };
   // Reads are probed first, so they work. No preflight can tell how many bytes a store has room for.
   const isRefusedChange = !isReadOnlyOperation(exchange.invocation) && !exchange.answer.isTimeout;
   if (isRefusedChange && (spec.shapes ?? drive.shaped?.limits) !== undefined && shapesOf(spec) !== undefined)
@@ -121,21 +124,27 @@ function describeFailedCall({ invocation, answer }: AnsweredCall): string {
 function buildMajorityAnomaly(
   { recoveryMs }: CompleteSpec,
   { outage, mainEndedAt, nodeDiagnostics = [] }: DriveResult,
+  faults: readonly FaultRecord[],
   { nodes, away, until }: NonNullable<RecoveryOutage['majority']>,
   exchange: AnsweredCall,
 ): Anomaly {
   const since = outage?.since ?? mainEndedAt;
   const healthy = joinWithAnd(nodes);
   const without = away.length === 0 ? '' : `without ${joinWithAnd(away)}, `;
-  const summary = `${without}no ${exchange.invocation.f} succeeded through ${healthy} (${escapeToOneLine(exchange.answer.error ?? '')})`;
+  const summary = `${without}no ${exchange.invocation.f} succeeded through ${healthy}`;
+  const inForce = faults.filter(({ startedAt, endedAt }) => startedAt < until && (endedAt ?? Infinity) >= until);
+  const lastTry = exchange.answer.isTimeout
+    ? `${escapeToOneLine(formatClientCall(exchange.invocation))} through ${exchange.answer.node} timed out`
+    : describeFailedCall(exchange);
+  // The page stresses the last sentence. The flag --recovery-time is not named, because some hunts refuse it.
   const sentences = [
-    `${healthy} could have served for ${((until - since) / SECOND).toFixed(1)} s: a majority was up, connected and undisturbed.`,
-    ...(away.length === 0
-      ? []
-      : [`${joinWithAnd(away)} ${away.length === 1 ? 'was' : 'were'} down, paused or wholly cut off.`]),
-    `A majority must serve within ${recoveryMs / 1000} s (--recovery-time). If the store does not promise that, set majorityServes: false.`,
-    `At the last try, with a new client, ${describeFailedCall(exchange)}. A client must use the node that it is given.`,
+    `A majority must serve within the recovery time, ${recoveryMs / 1000} s. If the store does not promise that, set majorityServes: false.`,
+    ...[...groupBy(away, (node) => describeAbsence(node, inForce))].map(
+      ([state, absent]) => `${joinWithAnd(absent)} ${absent.length === 1 ? 'was' : 'were'} ${state}.`,
+    ),
+    `At the last try, with a new client, ${lastTry}.`,
     ...nodeDiagnostics,
+    `${healthy} could have served for ${((until - since) / SECOND).toFixed(1)} s, but did not: a majority was up, connected and undisturbed.`,
   ];
   return {
     violation: 'liveness',
@@ -148,6 +157,15 @@ function buildMajorityAnomaly(
     argument: sentences.map((text) => ({ text, operations: [] })),
     facts: { summary, nodes, invariant: 'majority serves', sinceNs: since, withinNs: until - since },
   };
+}
+
+/** Why a node was not among the healthy majority. */
+function describeAbsence(node: string, inForce: readonly FaultRecord[]): string {
+  const stop = inForce.find((fault) => stopsNodes(fault) && fault.targets.includes(node));
+  if (stop?.facts.isFinal) return 'killed after the final reads, to test a failover';
+  if (stop !== undefined) return freezesNodes(stop) ? 'paused' : 'down';
+  const isCutOff = inForce.some(({ evidence }) => evidence.blockedLinks?.some((link) => link.startsWith(`${node}>`)));
+  return isCutOff ? 'cut off from the majority' : 'down';
 }
 
 function buildLivenessAnomaly(

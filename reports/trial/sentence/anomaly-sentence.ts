@@ -194,6 +194,7 @@ function describeSystemAnomaly({ anomaly, data, blame }: SentenceContext, detail
     const since = detail === 'full' ? `healing had ended at ${formatTime(healedAt)}` : phase;
     return `${lead} within ${formatDuration(waitedNs)} after ${since}`;
   }
+  if (withinNs !== undefined && anomaly.shape === 'no-failover') return `${lead} for ${formatDuration(withinNs)}`;
   if (withinNs !== undefined) return `${lead} within ${formatDuration(withinNs)} after ${formatTime(sinceNs)}`;
   return detail === 'short' ? lead : `${lead}, at ${formatTime(sinceNs)}`;
 }

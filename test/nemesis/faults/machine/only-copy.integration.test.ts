@@ -81,7 +81,7 @@ describe('after a flip of the only node that has the data', () => {
         servingNodeCounts: new Map([['read', serving]]),
         damaged,
       };
-      return assessRecovery(spec, drive as DriveResult).anomaly !== undefined;
+      return assessRecovery(spec, drive as DriveResult, []).anomaly !== undefined;
     };
     expect(isAccused(true, 1)).toBe(false);
     expect(isAccused(false, 1)).toBe(true);

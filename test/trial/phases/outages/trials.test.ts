@@ -1,7 +1,10 @@
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { MS } from '../../../../history/time-units.ts';
+import { simulateUnrecorded } from '../../../../series/executors/unrecorded-run.ts';
 import { buildScenarioSpec } from '../../../../series/hunt/scenario-spec.ts';
+import { findNeededFaults } from '../../../../series/shrink/blame/experiment.ts';
+import { judgeRerun } from '../../../../series/shrink/simulated-test.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
 import { addFile, ownSpec } from '../../../own-definitions.ts';
 
@@ -55,7 +58,31 @@ it('the violation says who could have served, and for how long', async () => {
   const [{ facts, argument }] = verdict.anomalies as [(typeof verdict.anomalies)[number]];
   expect(facts.nodes).toEqual(['n2', 'n3']);
   expect(facts.withinNs).toBeGreaterThan(3000 * MS);
-  expect(argument[0]?.text).toMatch(/^n2 and n3 could have served for 3\.\d s/);
+  expect(argument.at(-1)?.text).toMatch(/^n2 and n3 could have served for 3\.\d s/);
+});
+
+it.each([
+  ['n1 was down.', fault('kill', ONE, 6000)],
+  ['n1 was paused.', fault('pause', ONE, 6000)],
+  ['n1 was cut off from the majority.', fault('partition', { shape: 'one', mode: 'drop' }, 6000)],
+])('the violation says: %s', async (sentence, away) => {
+  const { verdict } = await simulate('never-fails-over', { timeMs: 7000, schedule: [away] });
+  expect(verdict.anomalies[0]?.argument.map(({ text }) => text)).toContain(sentence);
+});
+
+it('reruns blame the final kill for a missing failover, and not an earlier fault', async () => {
+  const schedule = [fault('pause', { ...ONE, order: ['n3'] }, 100)];
+  const fields = { timeMs: 1500, clientsAfterMs: 500, recoveryMs: 3000, schedule, examineReplicas: { failover: true } };
+  const spec = ownSpec({ ...BASE, ...fields, options: { flaw: 'never-fails-over' } });
+  const run = (candidate: typeof spec) => simulateUnrecorded(candidate, { withExecution: true });
+  const trial = await run(spec);
+  const { blame } = await findNeededFaults(
+    { spec, trial },
+    // This store forgets its data whenever a node first starts, so the trial must stay long enough.
+    async (candidate) => (candidate.timeMs < spec.timeMs ? 'absent' : judgeRerun(await run(candidate), trial)),
+    { signal: new AbortController().signal },
+  );
+  expect(blame?.needs).toEqual([{ kind: 'kill', index: 1 }]);
 });
 
 it.each([
