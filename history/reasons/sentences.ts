@@ -240,7 +240,7 @@ export const SENTENCES = {
     'without any fault, a second acquire by the owner of a lease got no answer, although the store refuses others. ' +
     'Let it renew the lease or return false',
   'crashed-while-closing': ({ node, how }: StringFields<'node' | 'how'>) =>
-    `${node} ${how}, although no client saw any harm. If that is acceptable, add clean-stop to "unsupportedFaults"`,
+    `${node} ${how}, although no client saw any harm. If that is acceptable, set unsupportedFaults: { "clean-stop": "your reason" }`,
   'change-unfinished': ({ problem, failure }: StringFields<'problem' | 'failure'>) =>
     `after the faults, ${failure}. But ${problem}, so check "admin" and how a member starts when it joins`,
   'nodes-outside': ({ nodes, named }: StringFields<'nodes' | 'named'>) =>
