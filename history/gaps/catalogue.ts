@@ -32,12 +32,14 @@ export const GAPS = {
     'exclusion was not checked, only the tokens',
     'state how long a hold lasts, with holdMs or --hold-time',
   ],
-  'no-failover': (knows: 'nothing' | 'leader' | 'failover time') => [
+  'no-failover': (knows: 'nothing' | 'only promise' | 'promise' | 'leader' | 'failover time') => [
     'no failover was seen',
     {
-      nothing: 'if your store has one, set status and failoverMs',
-      leader: 'if your store has one, set failoverMs',
-      'failover time': 'test longer with kill or partition, or raise failoverMs',
+      nothing: 'if the store has a leader, report it in status, and test with kill or partition',
+      'only promise': 'report the leader in status, and hunt with kill among the faults',
+      promise: 'hunt with kill among the faults, which keeps the leader down until the others serve',
+      leader: 'test with kill or partition; to require a failover, set majorityServes: true',
+      'failover time': 'test with kill or partition, or raise failoverMs; to require one, set majorityServes: true',
     }[knows],
   ],
   'newly-silent': (nodes: Names, date: string) => [
@@ -122,7 +124,7 @@ export const GAPS = {
   'no-pair-overlapped': () => ['no two operations on one key overlapped', 'use more clients on fewer keys'],
   'no-delete': (why: string) => [`no key was deleted (${why})`, "check the client's delete, or test longer"],
   'no-renewal': (why: string) => [`no lease was renewed, because ${why}`, 'change that to test renewals'],
-  'shape-refused': (what: string) => [what, 'if the store should take more, raise its limit'],
+  'shape-refused': (what: string) => [what, 'if that is not intended, make the store and its client take such data'],
   'operations-skipped': (names: Names) => [
     `the client has no method for the workload's ${names.join(', ')}`,
     'add it if the store has one',
@@ -131,8 +133,8 @@ export const GAPS = {
     `no client was served through ${joinWithAnd(nodes)} while the workload ran`,
     'if not only the leader should serve, read the logs',
   ],
-  'light-load': (ok: number, planned: number) => [
-    `the load was light, with ${formatCount(ok)} of ${formatCount(planned)} planned operations done`,
+  'light-load': (sent: number, planned: number) => [
+    `the load was light, with ${formatCount(sent)} of ${formatCount(planned)} planned operations sent`,
     'lower --rate, or add --clients',
   ],
 

@@ -8,7 +8,7 @@ import { createGap, decodeGaps, type Gap } from '../../history/gaps/gap.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
 import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 
-/** It is a gap if less than this share of the requested operations ran, or less than this share of those succeeded. */
+/** It is a gap if less than this share of the requested operations was sent. */
 const SHARE_MIN = 0.5;
 
 export function describeCoverage(
@@ -52,7 +52,7 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
     sparedRoles = [],
     unconnected = [],
     impossible = [],
-    load: { asked = 0, ran = 0, ok = 0 } = {},
+    load: { asked = 0, ran = 0 } = {},
   } = coverage;
   // Omit gaps that don't apply to this data model. For example, restarts don't matter if its keys store nothing.
   const traits = modelTraits(model);
@@ -62,7 +62,7 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
     sparedRoles.length > 0 && createGap('roles-spared', sparedRoles),
     unconnected.length > 0 && coverage.peersConnected === true && createGap('nodes-unconnected', unconnected),
     coverage.writesSpread === false && createGap('writes-unspread'),
-    (ran < SHARE_MIN * asked || ok < SHARE_MIN * ran) && createGap('light-load', ok, Math.max(asked, ran)),
+    ran < SHARE_MIN * asked && createGap('light-load', ran, asked),
     hasState && coverage.peersConnected === false && createGap('peers-unconnected'),
     nodeCount > 1 && findFailoverGap(coverage, traits.needsLeader),
     skippedOperations.length > 0 && createGap('operations-skipped', skippedOperations),
@@ -79,9 +79,12 @@ export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: s
   ];
 }
 
-function findFailoverGap({ leaderChanges, failoverMs, independentNodes }: Coverage, needsLeader: boolean): Gap | false {
+function findFailoverGap(coverage: Coverage, needsLeader: boolean): Gap | false {
+  const { leaderChanges, failoverMs, independentNodes, majorityServes } = coverage;
   if (failoverMs === 0 || leaderChanges) return false;
-  if (leaderChanges === null) return needsLeader && !independentNodes && createGap('no-failover', 'nothing');
+  if (leaderChanges === null)
+    return needsLeader && !independentNodes && createGap('no-failover', majorityServes ? 'only promise' : 'nothing');
+  if (majorityServes) return createGap('no-failover', 'promise');
   return createGap('no-failover', failoverMs === undefined ? 'leader' : 'failover time');
 }
 

@@ -70,12 +70,10 @@ it('nodes that never replicate keep a weak promise, and the gaps say so', async 
   );
 });
 
-it('most operations failing is a gap', () => {
+it('operations that were sent and failed are no gap', () => {
   const coverage = { leaderChanges: 1, restarts: 1, okDuringFaults: 1, keysRead: 1, unsyncedDropped: true };
   const load = { asked: 0, ran: 264, ok: 59 };
-  expect(listCoverageGaps({ ...coverage, peersConnected: true, load }, 3, 'set')).toMatchObject([
-    { text: 'the load was light, with 59 of 264 planned operations done' },
-  ]);
+  expect(listCoverageGaps({ ...coverage, peersConnected: true, load }, 3, 'set')).toEqual([]);
 });
 
 it('echo has no leader, state or final read to miss', async () => {

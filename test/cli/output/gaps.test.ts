@@ -15,7 +15,7 @@ const gaps = [
 it('a pass shows its three most important gaps, each with what to do', () => {
   expect(formatResult({ headline: 'PASS', gaps }, {}).split('\n')).toEqual([
     'PASS',
-    '  gaps    No failover was seen. If your store has one, set failoverMs.',
+    '  gaps    No failover was seen. Test with kill or partition; to require a failover, set majorityServes: true.',
     '          No node restarted. Add the fault kill.',
     '          Unsynced data was not dropped. Add the fault power.',
     '          (2 more with --verbose)',
