@@ -95,6 +95,10 @@ export class Tally {
   readonly pairs = new Map<string, number>();
   /** The faults that had no effect in some trial. */
   readonly ineffectiveFaults = new Set<string>();
+  /** Which of long keys, long values and bulk keys were in a pass or a violation. */
+  readonly triedShapes = new Set<string>();
+  /** In a pass, the preflight ruled some of them out. That pass has a gap for it. */
+  hasRefusedShapes = false;
   /** In a hunt on processes: the outcomes of each standard scenario's trials. */
   readonly standardOutcomes = new Map<string, readonly TrialOutcome[]>();
   /** In a hunt on processes: the time before its first seed, and what a trial needs to start, recover and be judged. */
@@ -113,6 +117,8 @@ export class Tally {
   readonly #spoiled: TrialSummary[] = [];
   readonly #setAside: SetAsideViolations;
   readonly #effective = new Set<string>();
+  /** For each fault that was injected in vain, the first sentence that says so. */
+  readonly #idleSentences = new Map<string, string>();
   readonly #countsByShape = new Map<string, number>();
   readonly #options: TallyOptions;
   readonly #startedAt = performance.now();
@@ -224,10 +230,15 @@ export class Tally {
     }
     // `tested` begins with the workload.
     this.#hasTestedFault ||= outcome === 'pass' && trial.tested.length > 1;
-    if (outcome === 'pass' || outcome === 'violation')
+    if (outcome === 'pass' || outcome === 'violation') {
       for (const name of trial.pairs ?? []) increment(this.pairs, name);
-    for (const { code, data } of reasons) {
+      for (const name of trial.triedShapes ?? []) this.triedShapes.add(name);
+    }
+    this.hasRefusedShapes ||= outcome === 'pass' && trial.refusedShapes !== undefined;
+    for (const { code, data, text } of reasons) {
       const name = String(data.name);
+      if (code === 'fault-without-effect' && !this.#idleSentences.has(name))
+        this.#idleSentences.set(name, text.slice(0, 300));
       if (INEFFECTIVE_FAULT_REASONS.includes(code) && !trial.originallyIneffective?.includes(name))
         this.ineffectiveFaults.add(name);
     }
@@ -270,6 +281,11 @@ export class Tally {
     const ineffective = [...this.ineffectiveFaults].filter((name) => !isConfined(name) && !this.#effective.has(name));
     const neverEffective = needed.flatMap((does) => ineffective.filter(does));
     return [...new Set([...this.requested, ...neverEffective])].filter((name) => !this.tested.has(name));
+  }
+
+  /** The faults that were injected, and took effect in no trial at all, each with what happened in one trial. */
+  get idleFaults(): Map<string, string> {
+    return new Map([...this.#idleSentences].filter(([name]) => !this.#effective.has(name)));
   }
 
   get lacksFault(): boolean {

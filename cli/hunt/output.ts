@@ -6,7 +6,6 @@
 import { groupBy } from '../../history/lists.ts';
 import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../history/reasons/peers.ts';
-import { listSharedGaps } from '../../reports/shared-gaps.ts';
 import { appendTestedSystem, describeTestedSystem } from '../../reports/tested-system.ts';
 import { formatDuration } from '../../reports/times.ts';
 import { describeNeeds } from '../../reports/trial/sentence/blame.ts';
@@ -18,7 +17,7 @@ import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { FindGroup } from '../../series/hunt/finds/groups.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/hunt/finds/kept-find.ts';
-import { listHuntGaps } from '../../series/hunt/gaps.ts';
+import { listGapsOfPasses, listHuntGaps } from '../../series/hunt/gaps.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
@@ -139,6 +138,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
   const hasRunToEnd = (finds.length === 0 || flags.keepGoing) && !tally.gaveUp;
   const hasCoverage = hasRunToEnd && tally.outcomes.pass > 0;
   const sites = computeSiteCoverage(main, tally);
+  const limitNames = { time: '--time', seeds: flags.seeds === undefined ? undefined : '--seeds' };
   return formatResult(
     {
       headline: appendTestedSystem(`${outcomeOf(result).toUpperCase()}  ${totals}.`, describeTestedSystem(main.target)),
@@ -151,9 +151,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
         ['note', tally.peersConnected !== false && tally.independentNodes && INDEPENDENT_NODES],
         ['hint', suggestRemedy(result, flags)],
       ],
-      gaps: hasCoverage
-        ? [...listHuntGaps(result, tally), ...listSharedGaps({ ...tally.gaps.shared, uncalledMethods: [] })]
-        : [],
+      gaps: hasCoverage ? [...listHuntGaps(result, tally, limitNames), ...listGapsOfPasses(result, tally)] : [],
       details: [
         ...(hasRunToEnd ? explainHuntGaps(main, tally) : []),
         ...listSeedDetails(result, flags),

@@ -50,10 +50,15 @@ export const GAPS = {
     `the workload ${name} was left out, because the client's method does not fit it`,
     `\`ordeal run --workload ${name}\` shows why`,
   ],
+  'closing-untested': (what: string) => [what, 'make the node exit on SIGTERM, even while clients are connected'],
+  'fault-without-effect': (name: string, what: string) => [
+    what,
+    `try it alone with \`ordeal run --faults ${name}\`, or leave it out if it cannot apply`,
+  ],
   untested: (names: Names) => [`untested: ${names.join(', ')}`, HUNT_LONGER],
-  'scenarios-missed': (names: Names, budgetSeconds: number) => [
+  'scenarios-missed': (names: Names, budgetSeconds: number, limits: Names) => [
     `no time for the standard scenarios ${names.join(', ')}`,
-    `they need a hunt of ${budgetSeconds} s, without a limit on its seeds or their length`,
+    `give the hunt a budget of ${budgetSeconds} s${limits.length === 0 ? '' : `, and drop ${joinWithAnd(limits)}`}`,
   ],
   'faults-unused': (names: Names) => [`faults that took effect in no trial: ${names.join(', ')}`, RAISE_BUDGET],
   'items-omitted': (what: string) => [`left out: ${what}`, RAISE_BUDGET],
@@ -63,6 +68,10 @@ export const GAPS = {
   'no-checkpoint': () => [
     'no checkpoint was tested, because the store only appended to its files',
     'lower its thresholds, or make admin.compact start one',
+  ],
+  'shapes-untried': (kinds: Names, limit: string | null) => [
+    `${joinWithAnd(kinds)} were not tested`,
+    limit === null ? HUNT_LONGER : `drop ${limit}, which leaves no room for them`,
   ],
   'nothing-read': () => ['nothing was read at the end', 'give the workload final operations'],
   'invariants-unchecked': (names: Names, areOff: boolean) => [
@@ -92,10 +101,6 @@ export const GAPS = {
     'try the hook by hand',
   ],
   'files-spared': (files: string) => [`power cuts spared ${files}`, "keep all data in the node's directory"],
-  'closing-untested': (node: string, note: string) => [
-    `a stop was not clean: ${node} ${note}`,
-    'if it waits for its clients, make SIGTERM end it sooner',
-  ],
   'site-missed': (site: string, hasOthers: boolean) => [
     `no node came to the crash site "${site}"${hasOthers ? ', among others' : ''}`,
     'hunt to find the current sites',

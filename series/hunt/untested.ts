@@ -50,16 +50,15 @@ export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
     untestedMethods: tally.gaps.untestedMethods.filter((name) => offered.has(name)),
     gaps: [
       ...(tally.simulatorRefusal === undefined ? [] : [`the hunt left the simulator early: ${tally.simulatorRefusal}`]),
-      ...explainUntestedStops(hunt, tally),
+      ...explainUntestedStops(tally),
       ...textsOf(listSharedGaps({ ...tally.gaps.shared, uncalledMethods: [] })),
     ],
   };
 }
 
 /** A store that never closes may still pass. A longer hunt would not help, so the pass says what happened. */
-function explainUntestedStops(hunt: Hunt, { tested, vacuous }: Tally): string[] {
-  const untested = listPlannedFaults(hunt).filter((name) => stopsCleanly(name) && !tested.has(name));
-  return untested.flatMap((name) => vacuous.get(`fault-without-effect ${name}`)?.text ?? []);
+function explainUntestedStops({ idleFaults }: Tally): string[] {
+  return [...idleFaults].flatMap(([name, sentence]) => (stopsCleanly(name) ? sentence : []));
 }
 
 type LeftOutEntry = readonly [name: string, why: string];

@@ -126,6 +126,7 @@ const summarySchema = z.object({
   silentNodes: z.array(nameSchema).optional(),
   uncalledMethods: z.array(nameSchema).optional(),
   purpose: z.enum(['seed', 'rerun']).exactOptional(),
+  triedShapes: z.array(nameSchema).optional(),
   refusedShapes: z.string().optional(),
   areShapesRefused: z.boolean().optional(),
   shapeNote: z.string().optional(),

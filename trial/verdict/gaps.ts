@@ -109,7 +109,7 @@ function describeMissedSites({ schedule, crashCounts }: CompleteSpec, faults: re
 /** The first node that was killed because it did not close in time. */
 function describeUncleanStops(faults: readonly FaultRecord[]): Gap[] {
   const late = faults.flatMap(({ evidence }) => evidence.closings ?? []).find(({ outcome }) => outcome === 'late');
-  return late ? [createGap('closing-untested', String(late.node), String(late.note))] : [];
+  return late ? [createGap('closing-untested', `a stop was not clean: ${late.node} ${late.note}`)] : [];
 }
 
 /** A node that the system's hard-coded member list omits must have answered, to show that it joined the cluster. */

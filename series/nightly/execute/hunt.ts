@@ -129,7 +129,9 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     problemTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
   const { trials: seeds, operations, virtualNs } = tally;
   // The run lists the faults and methods that none of its items tested.
-  const omissions = listHuntGaps(parts, tally).filter(({ code }) => code !== 'untested' && code !== 'methods-uncalled');
+  const omissions = listHuntGaps(parts, tally, { time: 'hunt.time' }).filter(
+    ({ code }) => !['untested', 'fault-without-effect', 'methods-uncalled'].includes(code),
+  );
   const huntResult = {
     ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, problemTrial)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),
