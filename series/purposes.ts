@@ -82,6 +82,8 @@ export function classifyResult({
 }: TrialSummary): ResultClass {
   if (outcome === 'pass' || outcome === 'vacuous') return 'clean';
   if (outcome === 'violation') return oracle?.violation === 'liveness' ? 'outage' : 'violation';
+  // The program may serve only outside the simulator, which is what a calibration is to find out.
+  if (purpose === 'probe' && reasons.some(({ code }) => code === 'change-never-served')) return 'unfit';
   if (purpose === 'planning') {
     const mismatch = reasons.find(({ code }) => code === 'preflight-failed');
     if (mismatch !== undefined) return mismatch.data.method === 'foreign' ? 'unfit' : 'spoiled';

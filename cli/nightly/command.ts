@@ -137,7 +137,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       runner,
       signal: abortAfter(configured.budget, signal),
       date: simulatedDate,
-      earlier: readEarlierRuns(flags.store),
+      readEarlierRuns: () => readEarlierRuns(flags.store),
     }),
     isInterrupted: signal.aborted,
   }));

@@ -213,7 +213,7 @@ export const SENTENCES = {
     'the recorded answers also contradict each other, but the test itself may have caused that: run it again',
   interrupted: () => 'the trial was interrupted before its end',
   'outage-unconfirmed': ({ seconds }: NumberFields<'seconds'>) =>
-    `the clients' calls failed for over ${seconds} s while the store had to serve, but probes with a longer timeout and a new key ` +
+    `the clients' calls failed for over ${seconds} s while the store had to serve. Probes with a longer timeout and a new key ` +
     'then succeeded. If the store may be that slow, raise --recovery-time',
   'change-never-served': ({ name }: StringFields<'name'>) =>
     `before any fault, no ${name} succeeded within the recovery time`,

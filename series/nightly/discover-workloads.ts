@@ -29,7 +29,7 @@ interface DiscoveryOptions {
   readonly signal: AbortSignal;
   /** The date that simulated servers see. */
   readonly date: string;
-  readonly earlier: readonly NightlyRun[];
+  readonly readEarlierRuns: () => readonly NightlyRun[];
 }
 
 /** A hash, because an option may hold a secret. */
@@ -57,7 +57,7 @@ export function chooseCanaryWorkload(
 
 export async function discoverWorkloads(
   config: Config,
-  { runner, signal, date, earlier }: DiscoveryOptions,
+  { runner, signal, date, readEarlierRuns }: DiscoveryOptions,
 ): Promise<WorkloadDiscovery[]> {
   const discoveries: WorkloadDiscovery[] = [];
   for (const matrix of config.matrices) {
@@ -73,7 +73,7 @@ export async function discoverWorkloads(
     const target = { ...specFieldsOf(tested), nodes: matrix.nodes?.[0], faults: [], ...(isDeterministic && { date }) };
     const tally = new Tally();
     const storeKey = storeKeyOf(target);
-    const testedEarlier = earlier
+    const testedEarlier = readEarlierRuns()
       .flatMap(({ items }) => items)
       .filter((item) => item.storeKey === storeKey && item.cell?.startsWith(`${matrix.name}/`))
       .flatMap((item) => item.tested ?? []);

@@ -288,7 +288,7 @@ export const SIMULATED_PROGRAMS: FoundCases = {
       description: 'maelstrom',
       flaws: ['refuses-everything'],
     },
-    outcome: 'vacuous',
+    outcome: 'unknown',
     says: /entry could not be checked/,
   },
   'a baseline that does not repeat': {

@@ -16,10 +16,10 @@ it('a hunt keeps a violation that only its planning saw', async () => {
 });
 
 it('a hunt names its system, and the workloads and client methods that it did not test', async () => {
-  const { out } = await ordealInProcess(lapsingProject('none'), ...HUNT, '--workload', 'register');
+  const { out } = await ordealInProcess(lapsingProject('none'), ...HUNT, '--workload', 'register', '--verbose');
   expect(out).toMatch(/^.* Tested: \.\/store\.mjs\.\n/);
-  expect(out).toMatch(/untested client methods: .*inc, submit;/);
-  expect(out).toContain('left out: counter, jobs');
+  expect(out).toMatch(/Never called: .*inc, submit\./);
+  expect(out).toContain('Left out: counter, jobs');
 });
 
 it('a repro of a spec fails if only its baseline does', async () => {

@@ -92,7 +92,7 @@ it('nights are listed and filtered, and link with their trials both ways', async
   );
   for (const path of ['/', '/nights', `/trials/${shrunk}`, `/trials/${original}`])
     expect(await page(path)).toContain('href="/nights/2026-11-19"');
-  expect(await page('/')).toContain('No canary ran');
+  expect(await page('/')).toContain('No canary tested the checker');
   expect((await service.ask('/nights/2026-11-18')).status).toBe(404);
 });
 

@@ -128,7 +128,7 @@ it.each(['drops-rows', 'revives', 'hides-row'])('a flaw among many keys has a sh
 
 it('a trial whose bulk keys were not all read does not pass', async () => {
   const { verdict } = await simulate({ quirk: 'slow-after-restart' }, 1000, { ratePerSecond: 8 });
-  expect(verdict).toMatchObject({ outcome: 'vacuous', codedReasons: [{ code: 'bulk-unchecked' }] });
+  expect(verdict).toMatchObject({ outcome: 'unknown', codedReasons: [{ code: 'bulk-unchecked' }] });
 });
 
 it.each([

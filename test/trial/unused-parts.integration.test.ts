@@ -43,7 +43,7 @@ async function verdictOf(names: readonly string[]) {
 it('a pass names the operations without a method, and the methods without an operation', async () => {
   const { outcome, coverage, model } = await verdictOf(['read', 'write', 'cas']);
   expect(outcome).toBe('pass');
-  expect(coverage && listCoverageGaps(coverage, 1, model)).toEqual(
+  expect(coverage && listCoverageGaps(coverage, 1, model).map(({ text }) => text)).toEqual(
     expect.arrayContaining(["the client has no method for the workload's cas", 'never called: compareAndSet']),
   );
 });

@@ -140,6 +140,7 @@ export interface DriveResult {
    * Unless probes failed too, the later phases ran as usual.
    */
   readonly stoppedEarly?: 'contradiction' | 'outage';
+  readonly isOutageConfirmed?: boolean;
   /** The probes of that outage were served, and the clients' calls had only been refused, as their workload allows. */
   readonly wereRefusalsLawful?: boolean;
   readonly shaped?: ShapeFindings;
@@ -327,6 +328,7 @@ export class Driver {
       this.#result.wereRefusalsLawful = this.#lastOutage?.hasOnlyRefusals === true;
     this.#lastOutage = null;
     if (outage === null || faultChanges !== this.outageClock.faultChanges) return;
+    this.#result.isOutageConfirmed = true;
     this.#recordOutage(outage);
     if (this.#result.outage !== undefined) yield* this.#examine(outage.nodes);
   }

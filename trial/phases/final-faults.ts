@@ -17,7 +17,7 @@ import { currentLeader, type FaultTarget } from '../../nemesis/targets/targets.t
 import { draws, pick } from '../../seed/draw.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
-import { isWorthFinalFaults } from '../spec/final-faults.ts';
+import { isWorthFinalFaults, testsPromisedFailover } from '../spec/final-faults.ts';
 import { faultsOf, whyNotOnSystem } from '../spec/system-faults.ts';
 import { trialTraits } from '../spec/traits.ts';
 import type { TrialContext } from './clients.ts';
@@ -109,7 +109,7 @@ export class FinalFaults {
   /** Without rounds, only this failover can show that a majority serves, writes too. */
   #provesMajority(): boolean {
     const { spec } = this.#trial;
-    return systemOf(spec).guarantees?.majorityServes === true && !trialTraits(spec).recoversSlowly;
+    return testsPromisedFailover(spec) && !trialTraits(spec).recoversSlowly;
   }
 
   *#killDuring(params: FaultTarget, downtime: Downtime): Coroutine<RecoveryOutage | null> {

@@ -14,7 +14,7 @@ import { shortJson } from '../../checker/models/history-model.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { PreflightMismatch } from '../../checker/verdict.ts';
 import { expectedValueOf } from '../../history/declarations/keys-and-values.ts';
-import { isCompareAndSet, isDelete } from '../../history/declarations/questions.ts';
+import { isCompareAndSet, isDelete, isTransaction } from '../../history/declarations/questions.ts';
 import type { Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
@@ -38,6 +38,7 @@ import { EXPECTED_FOR_UNWRITTEN, ReadBackCheck } from './read-back.ts';
 import { findObstacleInSpec, type RenewalObstacle, tryRenewal } from './renewals/try-renewal.ts';
 import { isRefusedDelete, tryDelete } from './try-delete.ts';
 import { tryExample } from './try-example.ts';
+import { readsBackAnyStep } from './try-other-steps.ts';
 import { tryWatch } from './try-watch.ts';
 
 export type PreflightResult =
@@ -168,7 +169,13 @@ function* tryOperations(
     }
     if (isLast) {
       if (attempts.findFailingOperation() === null) yield* readBackExample(trial, nodes, attempts);
-      return attempts.definiteError ?? attempts.findUnresolved();
+      const failure = attempts.definiteError ?? attempts.findUnresolved();
+      const { missed } = attempts.readBack;
+      if (failure === null || failure.isMethodForeign || !missed || !isTransaction(missed.invocation)) return failure;
+      return {
+        ...failure,
+        isMethodForeign: attempts.findFailingOperation() === null && (yield* readsBackAnyStep(trial)),
+      };
     }
     yield* retries.pause(round, deadline, attempts.findFailingOperation()?.clientMismatch ?? null);
   }

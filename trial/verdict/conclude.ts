@@ -277,7 +277,7 @@ function whyNeverServed({ drive, gaps }: Assessment): Reasons | undefined {
 
 /** A workload's own rules, or a lock that is never released, may make a store refuse every call on the keys in use. */
 function whyOutageUnconfirmed({ spec, drive }: Assessment): Reasons | false {
-  if (drive?.stoppedEarly !== 'outage' || drive.wereRefusalsLawful) return false;
+  if (drive?.stoppedEarly !== 'outage' || drive.isOutageConfirmed || drive.wereRefusalsLawful) return false;
   return [because('outage-unconfirmed', { seconds: spec.recoveryMs / 1000 })];
 }
 

@@ -8,24 +8,22 @@ const HUNT = 'hunt --seeds 4 --time 1s --threads 1 --faults none';
 
 function createShortShell() {
   const ordeal = inProcessShellIn(projectWith({}));
-  return async (line: string, exitCode: number): Promise<string> => {
+  return async (line: string, exitCode: number, linesMax = 6): Promise<string> => {
     const startedAt = Date.now();
     const text = await ordeal(line, exitCode);
     const progressLines = Math.floor((Date.now() - startedAt) / 30_000);
-    expect(text.trimEnd().split('\n').length, text).toBeLessThanOrEqual(6 + progressLines);
+    expect(text.trimEnd().split('\n').length, text).toBeLessThanOrEqual(linesMax + progressLines);
     expect(text).not.toMatch(/linearizability|.{400}/);
     return text;
   };
 }
 
-it('a pass says in six lines what was not tested, and what to run next', async () => {
+it('a pass says in eight lines what was not tested, and what to run next', async () => {
   const ordeal = createShortShell();
-  expect(await ordeal(RUN, 0)).toMatch(
-    /^PASS .*\n {2}gaps .*no node restarted.*\n {2}report .*\n {2}next .* hunt (?!.*--faults)/,
+  expect(await ordeal(RUN, 0, 8)).toMatch(
+    /^PASS .*\n {2}gaps +No failover was seen.*\n +No node restarted.*\n(?: {10}.*\n){2} {2}report .*\n {2}next .* hunt (?!.*--faults)/,
   );
-  expect(await ordeal(HUNT, 0)).toMatch(
-    /^PASS .*\n {2}gaps .*left out: faults not in --faults.*\n {2}next .*--continue\n/,
-  );
+  expect(await ordeal(HUNT, 0, 8)).toMatch(/^PASS .*\n {2}gaps .*\n(?: {10}.*\n){0,3} {2}next .*--continue\n/);
 });
 
 it('a failure takes six lines, and keeps its name from the hunt to the regression', async () => {

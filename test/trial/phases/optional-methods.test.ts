@@ -52,6 +52,22 @@ it.each<[string, Method, boolean]>([
   expect({ outcome: verdict.outcome, isForeign: method === 'foreign' }).toEqual({ outcome: 'broken', isForeign });
 });
 
+it.each([
+  ['list-append', 'w', true],
+  ['rw-register', 'append', true],
+  ['list-append', 'nothing', false],
+  ['rw-register', 'nothing', false],
+])('for %s, whether a txn that keeps only %s is foreign: %s', async (workload, kept, isForeign) => {
+  const txn: Method = (rows, steps) =>
+    (steps as unknown as [string, string, Json][]).map(([f, key, value]) => {
+      if (f === kept) rows.set(key, f === 'w' ? value : [value]);
+      return [f, key, f === 'r' ? (rows.get(key) ?? null) : value];
+    });
+  const verdict = await run({ txn }, { workload });
+  const { method } = reasonSchema.parse(verdict.codedReasons?.[0]).data;
+  expect({ outcome: verdict.outcome, isForeign: method === 'foreign' }).toEqual({ outcome: 'broken', isForeign });
+});
+
 it('a scan that includes its end is a violation, although nobody named the workload', async () => {
   const scan: Method = (rows, from, to) => listRange(rows, from, `${to}!`);
   expect((await run({ scan }, { ...GUESSED_SCAN, timeMs: 100, ratePerSecond: 1 })).outcome).toBe('violation');

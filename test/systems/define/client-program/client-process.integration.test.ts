@@ -59,7 +59,11 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
   });
   const gaps = verdict.coverage === undefined ? [] : listCoverageGaps(verdict.coverage, 1, verdict.model);
   const data = loadTrialData(store, id);
-  return { told: [describeTrialVerdict(data), ...gaps].join(' '), data, left: findProcessesByEnv(`NOTE=${note}`) };
+  return {
+    told: [describeTrialVerdict(data), ...gaps.map(({ text }) => text)].join(' '),
+    data,
+    left: findProcessesByEnv(`NOTE=${note}`),
+  };
 }
 
 const QUICK = { recoveryMs: 1500 };
@@ -67,7 +71,7 @@ const QUICK = { recoveryMs: 1500 };
 describe.skipIf(lacks('python3'))('a client program', () => {
   it.concurrent.each<[string, RegExp, object?]>([
     ['exits', /^Broken.*client program \(python3 \.\/client\.py\) keeps exiting \(exit code 3/, QUICK],
-    ['exits once', /^Pass.*was restarted 1 time/, { timeMs: 3000 }],
+    ['exits once', /^Unknown.*client program exited once, and was restarted/, { timeMs: 3000 }],
     ['hangs', /^Broken.*left requests unanswered/, QUICK],
     ['logs', /^Pass/],
     ['answers twice', /^Broken.*a second reply to one request: \{"id": \d+, "ok"/],
