@@ -55,7 +55,8 @@ export function needsWatching(paths: readonly string[], flags: WatchFlags, loads
     0,
   );
   const limitBytes = Math.min(readHeapLimitBytes(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
-  // The states of a user's model may have any size. In a short history, its steps notice a full heap themselves.
+  // The states of a user's model may have any size. In a short history, the heap is only checked between steps, so a
+  // single step that fills it still ends in V8's crash. Catching that would cost every such check a second process.
   if (isFileName(flags.model ?? '') && inputBytes > SHORT_HISTORY_BYTES) return true;
   return inputBytes > 0 && HEAP_PER_BYTE * inputBytes + flags.memory * 1e6 > limitBytes;
 }
