@@ -9,6 +9,7 @@ import { isReadOnly } from '../../../history/operation-names.ts';
 import { guardModel, inspectValue } from '../../porcupine-ts/src/guard-model.ts';
 import type { Model as CheckedModel, GivenModel } from '../../porcupine-ts/src/model.ts';
 import { ModelError } from '../history-model.ts';
+import { findHiddenListing } from './hidden-listings.ts';
 import { collectHints } from './hints.ts';
 import { createDefaultStateKeys } from './state-key.ts';
 import type { Finding, Judge, Model } from './user-model.ts';
@@ -60,7 +61,8 @@ export function guardUserModel(
       );
     },
   } as GivenModel<unknown, Invocation, Json>;
-  const usable = guardModel(given, userModel.key === undefined && !comparesByEqual ? unorderedKey : undefined);
+  const orderMerging = { unorderedKey, findHiddenListing: () => findHiddenListing(userModel) };
+  const usable = guardModel(given, userModel.key === undefined && !comparesByEqual ? orderMerging : undefined);
   return {
     ...usable,
     init: wrapErrors(usable.init),

@@ -2,6 +2,8 @@
  * Notices when code lists the entries of a Map, a Set or an object, which is the only way to learn their order. The
  * language offers no hook for that, so the built-in functions are replaced for a while by ones that report their use.
  * A copy, such as `new Map(state)` or `{ ...state }`, only passes the order on, and is no listing.
+ *
+ * It cannot see a `for…in` loop, or a call of a function that was saved earlier. The caller must rule these out.
  */
 
 import { collectionKindOf } from '../value.ts';
@@ -13,13 +15,20 @@ const OBJECT_LISTINGS = ['entries', 'keys', 'values', 'getOwnPropertyNames', 'ge
 
 const { ownKeys } = Reflect;
 
+/** The built-in functions that a watch replaces, apart from the constructors. */
+export const listWatchedFunctions = (): unknown[] => [
+  ...COLLECTION_LISTINGS.flatMap((name) => [Reflect.get(Map.prototype, name), Reflect.get(Set.prototype, name)]),
+  ...OBJECT_LISTINGS.map((name) => Reflect.get(Object, name)),
+  Reflect.ownKeys,
+  JSON.stringify,
+];
+
 export class ListingWatch {
   /** The keys, members and field names of all that was listed and had more than one. */
   readonly names = new Set<unknown>();
-  /** Only while this is set are listings noted. */
-  isOn = false;
   /** False if the built-in functions are frozen. */
   isComplete = true;
+  #isOn = false;
   #copied: unknown;
   readonly #restores: (() => void)[] = [];
 
@@ -34,6 +43,16 @@ export class ListingWatch {
       return work();
     } finally {
       for (const restore of this.#restores.splice(0)) restore();
+    }
+  }
+
+  /** Within `during`, only the listings of code that runs through this are noted. */
+  record<Result>(work: () => Result): Result {
+    this.#isOn = true;
+    try {
+      return work();
+    } finally {
+      this.#isOn = false;
     }
   }
 
@@ -63,7 +82,7 @@ export class ListingWatch {
 
   #wrap(owner: object, name: PropertyKey, note: (receiver: unknown, argument: unknown) => void): void {
     const apply = (target: Callable, receiver: unknown, args: unknown[]): unknown => {
-      if (this.isOn) note(receiver, args[0]);
+      if (this.#isOn) note(receiver, args[0]);
       return target.apply(receiver, args);
     };
     this.#replace(owner, name, new Proxy(Reflect.get(owner, name), { apply }));

@@ -90,7 +90,7 @@ export class UnorderedKey extends StateSerializer {
     return { source, text: source === this.#state ? text : this.#abbreviate(text), parts };
   }
 
-  /** Another order cannot be tried inside private fields, so it still counts there. */
+  /** The order of what an object exports from its private fields still counts. */
   protected override serializeExport(json: unknown): string {
     return `(${this.#ordered.serialize(json)})`;
   }

@@ -1,5 +1,6 @@
 /** Models whose states are maps, on histories with too many overlapping inserts to try each order of the fields. */
 
+import { runInNewContext } from 'node:vm';
 import { describe, expect, it, vi } from 'vitest';
 import { judge } from '../../../../checker/judge.ts';
 import type { Model } from '../../../../checker/models/user/user-model.ts';
@@ -50,14 +51,6 @@ const OBJECT = {
 const container = <State>(parts: Container<State>) => parts as Container<unknown>;
 const CONTAINERS: Record<string, Container<unknown>> = {
   'an object': container({ ...OBJECT, list: (state) => Object.keys(state) }),
-  'an object in a for…in loop': container({
-    ...OBJECT,
-    list(state) {
-      const names: string[] = [];
-      for (const name in state) names.push(name);
-      return names;
-    },
-  }),
   'an object that is read as JSON': container({
     ...OBJECT,
     list: (state) => JSON.stringify(state).match(/[a-z]\d*/g) ?? [],
@@ -85,6 +78,66 @@ const CONTAINERS: Record<string, Container<unknown>> = {
     add: ({ names }, name) => new Registry({ ...names, [name]: true }),
     has: ({ names }, name) => name in names,
     list: ({ names }) => Object.keys(names),
+  }),
+};
+
+function listByLoop(object: object): string[] {
+  const names: string[] = [];
+  for (const name in object) names.push(name);
+  return names;
+}
+
+class Lister {
+  list(state: object): string[] {
+    return listByLoop({ ...state });
+  }
+}
+
+class PrivateLister {
+  readonly #list: (state: object) => string[];
+  constructor(list: (state: object) => string[]) {
+    this.#list = list;
+  }
+  list(state: object): string[] {
+    return this.#list(state);
+  }
+}
+
+const { keys } = Object;
+const { stringify } = JSON;
+const { values: listMembers } = Set.prototype;
+const listMapKeys = Function.prototype.call.bind(Map.prototype.keys);
+const lister = new Lister();
+const privateLister = new PrivateLister(keys);
+const listersByName = new Map([['keys', keys]]);
+
+/** These are listed without a call that could be watched. */
+const UNWATCHABLE_CONTAINERS: Record<string, Container<unknown>> = {
+  'an object in a for…in loop': container({ ...OBJECT, list: listByLoop }),
+  'an object whose copy is in a for…in loop': container({ ...OBJECT, list: (state) => listByLoop({ ...state }) }),
+  'an object that a method loops over': container({ ...OBJECT, list: (state) => lister.list(state) }),
+  'an object under a saved Object.keys': container({ ...OBJECT, list: (state) => keys(state) }),
+  'an object under a function in a private field': container({ ...OBJECT, list: (state) => privateLister.list(state) }),
+  'an object under a function in a Map': container({ ...OBJECT, list: (state) => listersByName.get('keys')!(state) }),
+  'an object under a saved JSON.stringify': container({
+    ...OBJECT,
+    list: (state) => stringify(state).match(/[a-z]\d*/g) ?? [],
+  }),
+  'an object that Node lists': container({
+    ...OBJECT,
+    list: (state) => [...new URLSearchParams({ ...state }).keys()],
+  }),
+  'an object that another realm lists': container({
+    ...OBJECT,
+    list: runInNewContext('(state) => Object.keys(state)'),
+  }),
+  'a Set under a saved method': container({
+    ...(CONTAINERS['a Set'] as Container<Set<string>>),
+    list: (set) => [...listMembers.call(set)],
+  }),
+  'a Map under a bound method': container({
+    ...(CONTAINERS['a Map whose copy is listed'] as Container<Map<string, number>>),
+    list: (map) => [...listMapKeys(new Map(map))],
   }),
 };
 
@@ -120,7 +173,9 @@ describe.each(Object.entries(CONTAINERS))('a state that is %s', (_, parts) => {
     expect(await judgeWith(andThen('add', 'a1', true), model, FEW_STEPS)).toMatchObject({ outcome: 'violation' });
     expect(await judgeWith(andThen('ask', null, order.toSorted()), model)).toMatchObject({ outcome: 'pass' });
   });
+});
 
+describe.each(Object.entries({ ...CONTAINERS, ...UNWATCHABLE_CONTAINERS }))('a listed state that is %s', (_, parts) => {
   it('is not accused if the model reads any one position among many', async () => {
     const model = buildModel(parts, (names, position) => names[position as number] ?? null);
     for (let swapped = 0; swapped < 99; swapped += 7) {
@@ -197,6 +252,44 @@ it('keeps the order for a step that loops over its own copy of the state', async
     ]);
     expect({ kept, outcome: (await judgeWith(history, cache as Model)).outcome }).toEqual({ kept, outcome: 'pass' });
   }
+});
+
+it('follows a step into the other methods of its model', async () => {
+  const model = {
+    init: () => ({}),
+    list: (state: object) => keys(state),
+    step(state: object, { f, value }: { f: string; value: Json }, result: Json | undefined) {
+      if (f === 'add') return { ...state, [value as string]: true };
+      return result === undefined || result === this.list(state)[2] ? state : undefined;
+    },
+  };
+  for (const third of ['a1', 'b1'])
+    expect(await judgeWith(addInPairs(4).andThen('third', null, third), model as Model)).toMatchObject({
+      outcome: 'pass',
+    });
+});
+
+it('still merges for a model that saves built-in functions that list nothing', async () => {
+  const { hasOwn } = Object;
+  const has = (state: object, name: string) => {
+    for (const one of [name]) if (one in state) return hasOwn(state, one);
+    return false;
+  };
+  const model = buildModel(container({ ...OBJECT, has, list: () => [] }), sorted);
+  const history = addInPairs(24).andThen('add', 'a1', true);
+  expect(await judgeWith(history, model, FEW_STEPS)).toMatchObject({ outcome: 'violation' });
+});
+
+it.each([
+  [
+    'new Set(s).add(v)',
+    container({ ...(CONTAINERS['a Set'] as Container<Set<string>>), add: (set, name) => new Set([...set, name]) }),
+  ],
+  ['uses a for…in loop', container({ ...OBJECT, list: listByLoop })],
+])('says "%s" if keeping the order leaves a history undecided', async (advice, parts) => {
+  const history = addInPairs(24).andThen('add', 'a1', true);
+  const verdict = await judge(history, { model: { name: 'mine', own: buildModel(parts, sorted) }, timeMs: 1500 });
+  expect(verdict).toMatchObject({ outcome: 'unknown', reasons: [expect.stringContaining(advice)] });
 });
 
 it('leaves the built-in functions as they were', async () => {
