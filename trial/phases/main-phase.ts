@@ -36,7 +36,10 @@ const OVERLOAD_PAUSE_NS = 50 * MS;
  */
 const OPERATIONS_PER_TURN_MAX = 32;
 const OVERTIME_STEP_NS = 100 * MS;
-/** After slow failovers, a trial goes on for at most this long to finish the faults that it must have. An outage gets its whole recovery time. */
+/**
+ * After slow failovers, a trial goes on for at most this long to finish the faults that it must have. An outage gets
+ * its whole recovery time.
+ */
 const CATCH_UP_MAX_NS = 60_000 * MS;
 const LEADER_POLL_NS = 50 * MS;
 /** Operations of each client in the burst after a fault begins or heals, or the leader changes. */

@@ -2,7 +2,6 @@
 
 import { traitsOf, type WorldKind, type WorldTraits } from '../../world/traits.ts';
 import { namedSystem, type SpecNames } from './definitions.ts';
-import type { CompleteSpec } from './schema.ts';
 
 export interface TrialTraits extends WorldTraits {
   /** The nodes are servers in the simulator. Waiting is nearly free there, but starts and operations are expensive. */
@@ -36,5 +35,6 @@ export function trialTraits(spec: SpecNames & { readonly world: WorldKind }): Tr
 }
 
 /** Whether the simulator's own faults are in force from the first event until the end of the main phase. */
-export const hasBackgroundFaults = (spec: CompleteSpec): boolean =>
-  !trialTraits(spec).startsFaultFree && spec.simulation !== null;
+export const hasBackgroundFaults = (
+  spec: SpecNames & { readonly world: WorldKind; readonly simulation: unknown },
+): boolean => !trialTraits(spec).startsFaultFree && spec.simulation !== null;
