@@ -1,7 +1,7 @@
 /** Turns the arguments of a recorded call into the operation's key and value. */
 
 import { isUtf8 } from 'node:buffer';
-import { isLimitName, isRangeOptionName } from '../history/conventions/range-fields.ts';
+import { isBoundName, isLimitName, isRangeOptionName } from '../history/conventions/range-fields.ts';
 import { operationTraitsOf } from '../history/declarations/built-in.ts';
 import { actsOn, declaresRole, isCompareAndSet } from '../history/declarations/questions.ts';
 import { encodeBigInt } from '../history/large-integers.ts';
@@ -94,10 +94,13 @@ export function buildCallValue(f: string, args: readonly RecordedArgument[], isU
 /** The limit of a range, as in `scan(from, to, 10)` or `scan(from, to, { limit: 10 })`. Null if there is none. */
 function findLimit(f: string, argument: Json): Json {
   const options = Object.entries(isRecord(argument) ? argument : {});
-  const unknown = options.find(([name, value]) => isRangeOptionName(name) && value);
+  const limit = options.find(([name]) => isLimitName(name));
+  const unknown = options.find(
+    ([name, value]) => value && name !== limit?.[0] && (isRangeOptionName(name) || isBoundName(name)),
+  );
   if (unknown !== undefined)
     throw new TypeError(`${f} was called with the option "${unknown[0]}", which the model does not know`);
-  return typeof argument === 'number' ? argument : (options.find(([name]) => isLimitName(name))?.[1] ?? null);
+  return typeof argument === 'number' ? argument : (limit?.[1] ?? null);
 }
 
 /** How many arguments after the key the built-in models expect for `f`. */

@@ -5,19 +5,26 @@
 
 import { operationTraitsOf } from '../declarations/built-in.ts';
 import { recordedEndOf } from '../declarations/keys-and-values.ts';
+import { isWatch } from '../declarations/watches.ts';
 import type { HistoryBuilder } from '../formats/builder/builder.ts';
 import { addColumnsAdvice } from '../formats/dialect/columns.ts';
+import { FIELD, guessField } from '../formats/dialect/field-names.ts';
 import { findPositions, hasContent } from '../formats/doubts/doubt.ts';
 import { splitIntoWords, type UnreadField } from '../formats/doubts/unread-fields.ts';
 import { HistoryError } from '../formats/format.ts';
 import type { Json, MutableOperation, Operation } from '../operation.ts';
 
-const LIMIT_NAME = /(?:^| )(?:limit|max(?: results| keys| count| items| rows)?|page size)$/;
+/** The whole name counts, apart from an object of arguments around it: `retry_limit` limits something else. */
+const LIMIT_NAME =
+  /^(?:(?:input|args|arguments|params|options|opts) )*(?:limit|max ?(?:results|keys|count|items|rows)|page ?size)$/;
+/** Such a field may hold a limit, the last key, or something unrelated. */
+const BOUND_NAME = /(?:^| )(?:limit|max(?: results| keys| count| items| rows)?|page size)$/;
 const COUNT_NAME = /(?:^| )(?:count|size|n|num|take|top|first)$/;
 const OPTION_WORD = /^(?:reversed?|desc|descending|backwards?|prefix|inclusive|exclusive|offset|skip|more|truncated)$/;
 
 export const isLimitName = (name: string): boolean => LIMIT_NAME.test(splitIntoWords(name).join(' '));
 export const isRangeOptionName = (name: string): boolean => splitIntoWords(name).some((word) => OPTION_WORD.test(word));
+export const isBoundName = (name: string): boolean => BOUND_NAME.test(splitIntoWords(name).join(' '));
 
 /** Changes the operations in place, and marks the field of the limit as adopted. Throws HistoryError. */
 export function adoptRangeFields(fields: readonly UnreadField[], builder: HistoryBuilder): void {
@@ -26,8 +33,11 @@ export function adoptRangeFields(fields: readonly UnreadField[], builder: Histor
   const calls = findPositions(operations, hasRange);
   for (const field of fields) {
     const valueAt = (at: number): Json => field.atInvocation[at] ?? field.atCompletion[at] ?? null;
+    const isLimit = isLimitName(field.name);
+    const isOnOtherCalls = operations.some((operation, at) => hasContent(valueAt(at)) && !hasRange(operation));
     if (
-      isLimitName(field.name) &&
+      isLimit &&
+      !isOnOtherCalls &&
       calls.every((at) => valueAt(at) === null || canTakeLimit(operations[at] as Operation))
     ) {
       for (const at of calls) addLimit(operations[at] as MutableOperation, valueAt(at));
@@ -35,16 +45,22 @@ export function adoptRangeFields(fields: readonly UnreadField[], builder: Histor
       continue;
     }
     // A field that other calls fill too, such as an id, is not about ranges.
-    if (operations.some((operation, at) => hasContent(valueAt(at)) && !hasRange(operation))) continue;
+    if ((isOnOtherCalls && !isLimit) || guessField(field.name)?.slot === FIELD.process) continue;
     const at = calls.find((call) => mayChangeMeaning(field.name, valueAt(call), operations[call] as Operation));
     if (at === undefined) continue;
+    const call = operations[at] as Operation;
     const error = new HistoryError(
-      `the field "${field.name}" may change what this ${operations[at]?.f} means, and was not read; expected its first key as the key, its end as the value, and at most a field "limit" besides`,
+      `the field "${field.name}" may change what this ${call.f} means, and was not read; expected its first key as the key, ${describeOtherArguments(call)}`,
       builder.invocationLines.at(at),
     );
     throw addColumnsAdvice(error, '; if the field means nothing, pass', [['ignore', field.name]]);
   }
 }
+
+const describeOtherArguments = (call: Operation): string =>
+  isWatch(call)
+    ? '[end, revision] as the value, and no other argument'
+    : 'its end as the value, and at most one field "limit", which no other kind of call has';
 
 const hasRange = (call: Pick<Operation, 'f' | 'value'>): boolean => recordedEndOf(call) !== undefined;
 
@@ -57,7 +73,7 @@ function addLimit(call: MutableOperation, limit: Json): void {
 
 function mayChangeMeaning(name: string, value: Json, call: Operation): boolean {
   if (!hasContent(value)) return false;
-  if (isRangeOptionName(name) || isLimitName(name)) return true;
+  if (isRangeOptionName(name) || isLimitName(name) || isBoundName(name)) return true;
   // The field may hold the bound or the answer that the call lacks.
   if (call.key === null || recordedEndOf(call) === null) return true;
   if (typeof value === 'object') return call.outcome === 'ok' && call.result === null;

@@ -58,6 +58,12 @@ it.each<[string, Call[], RegExp, FileCheckOptions?]>([
   ['a count of the answer', [...ABC, scan('a', 'z', [A, B, C], { count: 3 })], /^pass/],
   ['a limit in a field', [...ABC, scan('a', 'z', [A, B], { limit: 2 })], /^pass $/],
   ['a limit among the arguments', [...ABC, { op: 'scan', args: { key: 'a', value: 'z', limit: 1 }, result: [A] }], /^pass $/],
+  ['a limit of something else', [...ABC, scan('a', 'z', [A], { rate_limit: 1 })], /^broken.*"rate_limit" may change/],
+  ['the same on every call', [...ABC, scan('a', 'z', [A])].map((call) => ({ ...call, retry_limit: 1 })), /^violation/],
+  ['a limit that writes have too', [write('a', 1, { limit: 1 }), scan('a', 'z', [A], { limit: 1 })], /^broken.*no other kind of call/],
+  ['a maximum', [write(1, 1), write(30, 2), scan(1, null, [[1, 1]], { max: 20 })], /^broken.*"max" may change/],
+  ['a limit on a watch', [...AB, { ...watch(['z', 0], EVENTS), limit: 2 }], /^broken.*\[end, revision\] as the value, and no other/],
+  ['a client field that is switched off', [...AB, watch([null, 0], EVENTS)].map((call) => ({ ...call, client: Number(call.op === 'watch') })), /^(?!.*may change)/, { columns: 'process=none' }],
   ['a limit that is not recorded', [...ABC, scan('a', 'z', [A, B])], /^violation.*if they had one, it passes/],
   ['0 for no limit', [...ABC, scan('a', ['z', 0], [A, B, C])], /^pass/],
   ['0 for no keys or all', [...ABC, scan('a', ['z', 0], [])], /^broken.*may mean no keys or all/],
@@ -158,4 +164,10 @@ it('the library takes put, get and a limit, without the name of a model', async 
   store.scan(9, 12, 2);
   store.scan(9, null, { limit: 1 });
   expect(await check(store)).toMatchObject({ outcome: 'pass', model: 'ordered-map' });
+});
+
+it('the library refuses an option that may be a limit', async () => {
+  const store = record({ scan: (_from: string, _to: string, _options: object) => [] });
+  store.scan('a', 'z', { retryLimit: 1 });
+  await expect(async () => check(store)).rejects.toThrow(/the option "retryLimit"/);
 });
