@@ -14,7 +14,7 @@ import {
   recordedEndOf,
   recordedLimitOf,
 } from '../../history/declarations/keys-and-values.ts';
-import type { Operation } from '../../history/operation.ts';
+import type { Json, Operation } from '../../history/operation.ts';
 import { type AlternativeInterpretation, createOperationError, shortJson } from './history-model.ts';
 
 const END_FORM = 'the first key beyond the range, or null if the range goes on to the last key';
@@ -60,6 +60,19 @@ function requireClearForm(call: Operation): void {
   const hasFurtherArguments = readsManyKeys(call) && Array.isArray(call.value) && call.value.length > 2;
   if (range === null || hasFurtherArguments || (limit !== null && !Number.isSafeInteger(limit)))
     throw createOperationError(call, `has the value ${shortJson(call.value)}`, `${END_FORM}; or [end, limit]`);
+  if (mayHoldBothBounds(call))
+    throw createOperationError(
+      call,
+      `has no key and the value ${shortJson(call.value)}, which may be [first key, end] or [end, limit]`,
+      'its first key as the key',
+    );
+}
+
+/** A limit is a number, so it cannot be the end of a range that begins with a text. */
+function mayHoldBothBounds(call: Operation): boolean {
+  const end = recordedEndOf(call) ?? null;
+  if (call.key !== null || !readsManyKeys(call) || !Array.isArray(call.value) || end === null) return false;
+  return isNumericKey(end) || recordedLimitOf(call) === null;
 }
 
 function requireOneKeyOrder(calls: readonly Operation[], operations: readonly Operation[]): void {
@@ -85,14 +98,41 @@ function requireOneKeyOrder(calls: readonly Operation[], operations: readonly Op
     throw createOperationError(open, 'does not show whether its keys are ordered as texts or as numbers', 'an end');
 }
 
+const withEnd = (call: Operation, end: Json): Operation => ({
+  ...call,
+  value: Array.isArray(call.value) ? call.value.with(0, end) : end,
+});
+
+/** Some stores include the end in the range. */
+export const INCLUSIVE_END: AlternativeInterpretation = {
+  options: {},
+  rewrite: (operations) =>
+    operations.map((call) => {
+      const end = recordedEndOf(call);
+      if (typeof end === 'number') return withEnd(call, end + 1);
+      return typeof end === 'string' && !isNumericKey(end) ? withEnd(call, `${end}\0`) : call;
+    }),
+  note: 'a violation only if a range excludes its end; if it includes it, it passes: record the first key beyond the range as its end',
+};
+
+/** Some stores, such as LevelDB, call the end of a range its limit. With numbers for keys, the two look alike. */
+export const LIMIT_AS_END: AlternativeInterpretation = {
+  options: {},
+  rewrite: (operations) =>
+    operations.map((call) => {
+      const limit = recordedLimitOf(call);
+      return limit !== null && recordedEndOf(call) === null ? { ...call, value: limit } : call;
+    }),
+  note: 'a violation only if the limit of a scan counts keys; if it is the end of the range, it passes: record it as the value',
+};
+
 /** A call with a key and no end may have asked for the keys that begin with it. */
 export const PREFIX_INSTEAD_OF_NO_END: AlternativeInterpretation = {
   options: {},
   rewrite: (operations) =>
     operations.map((call) => {
       if (call.key === null || recordedEndOf(call) !== null) return call;
-      const end = `${call.key}\u{10ffff}`;
-      return { ...call, value: Array.isArray(call.value) ? call.value.with(0, end) : end };
+      return withEnd(call, `${call.key}\u{10ffff}`);
     }),
   note: 'a violation only if a range without an end goes on to the last key; if its key is a prefix, it passes: record the first key beyond that prefix as its end',
 };
@@ -106,5 +146,5 @@ export const UNRECORDED_LIMIT: AlternativeInterpretation = {
     const mayBeCut = (call: Operation): boolean => countKeys(call) === limit && !Array.isArray(call.value);
     return operations.map((call) => (mayBeCut(call) ? { ...call, value: [call.value, limit] } : call));
   },
-  note: 'a violation only if the longest scans had no limit; if they had one, it passes: record it in a field "limit"',
+  note: 'a violation only if no scan was cut off by a limit; with a limit it passes: record it in a field "limit"',
 };
