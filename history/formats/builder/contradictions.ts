@@ -7,7 +7,7 @@
  * the total after an addition, or a write's revision.
  */
 
-import { writtenRevisionOf } from '../../declarations/watches.ts';
+import { isWatch, writtenRevisionOf } from '../../declarations/watches.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
 import { isEventDialect } from '../dialect/dialect.ts';
@@ -21,6 +21,16 @@ export const isWrite = ({ f }: Operation): boolean => f === 'write' || f === 'pu
 const hasValueOnlyInCompletion = ({ value, result, outcome }: Operation): boolean =>
   value === null && outcome !== 'info' && (result !== null || outcome === 'fail');
 
+/** A field beside the revision that is false, as in `succeeded: false`, may say that nothing was written. */
+const findFalseField = (result: Json): string | undefined =>
+  writtenRevisionOf(result) === null ? undefined : Object.entries(result ?? {}).find(([, part]) => part === false)?.[0];
+
+/** Only the model of watches expects an object with further fields. Its writers may have files of their own. */
+function answersWithRevision({ value, result }: Operation, hasWatches: boolean): boolean {
+  if (writtenRevisionOf(result) === null || writtenRevisionOf(value) !== null) return false;
+  return hasWatches ? findFalseField(result) === undefined : Object.keys(result ?? {}).length === 1;
+}
+
 /**
  * Checks each write and cas. Transactions and Ordeal's exported events were checked while they were read. Returns notes
  * for the user.
@@ -33,8 +43,9 @@ export function compareResults({ operations, completionLines, dialect }: History
     operations.every((operation) => !isWrite(operation) || hasValueOnlyInCompletion(operation));
   const writesToFix = areValuesInCompletions ? operations.filter(isWrite) : [];
   for (const write of writesToFix) [write.value, write.result] = [write.result, null];
+  const hasWatches = operations.some(isWatch);
   operations.forEach((operation, at) => {
-    if (writtenRevisionOf(operation.result) !== null && writtenRevisionOf(operation.value) === null) return;
+    if (operation.f === 'write' && answersWithRevision(operation, hasWatches)) return;
     if ((operation.f === 'write' || operation.f === 'cas') && operation.outcome === 'ok' && operation.result !== null)
       requireConsistentResult(
         operation,
@@ -61,6 +72,12 @@ export function requireConsistentResult(
   // A boolean says whether the operation was applied. An ok write cannot say false.
   const isSuccessFlag = hasWholeOperations && typeof result === 'boolean' && (f !== 'write' || result);
   if (result === null || isSuccessFlag) return;
+  const falseField = findFalseField(result);
+  if (falseField !== undefined && !sameJson(value, result))
+    throw new HistoryError(
+      `a ${excerpt(f)} that is ok has the result ${shortJson(result)}, whose ${excerpt(falseField)} may say that it was not applied; expected the outcome "fail", or only the revision`,
+      line,
+    );
   if (f === 'txn' ? !stepsContradict(value, result) : !contradicts(f, value, result)) return;
   const alternatives = hasWholeOperations ? `null${f === 'write' ? ', true' : ''}, or ` : '';
   const expected =

@@ -85,6 +85,10 @@ it.each<[string, Call[], RegExp, FileCheckOptions?]>([
   ['a transaction', [{ op: 'txn', value: [['put', 'a', 1], ['put', 'b', 2]], ...at(1) }, watch(['z', 0], [[1, 'b', 2], [1, 'a', 1]])], /^pass $/],
   ['a transaction as two calls', [write('a', 1), write('b', 2, { start: 0, end: 5 }), watch(['z', 0], [[1, 'a', 1], [1, 'b', 2]])], /^pass $/],
   ['calls that merely overlap', [write('a', 1), write('b', 2, { start: 1, end: 5 }), watch(['z', 0], [[1, 'a', 1], [1, 'b', 2]])], /^violation revision-conflict.*one txn/],
+  ['a revision of a write that was not applied', [write('a', 1, { result: { revision: 1, applied: false } })], /^broken.*"applied" may say/],
+  ['the same beside a watch', [write('a', 1, { result: { revision: 1, applied: false } }), watch(['z', 0], [])], /^broken.*"applied" may say/],
+  ['the same for a transaction', [{ op: 'txn', value: [['put', 'a', 1]], result: { revision: 1, succeeded: false } }, watch(['z', 0], [])], /^broken.*"succeeded" may say/],
+  ['a revision among unknown fields', [write('a', 1, { result: { revision: 1, rows: 0 } })], /^broken.*that value again/],
   ['a transaction that reads', [{ op: 'txn', value: [['get', 'a']] }, watch(['z', 0], [])], /^broken.*\["delete", key\]/],
 ])('%s', async (_, calls, expected, options) => {
   expect(await describeCheck(calls, options)).toMatch(expected);
