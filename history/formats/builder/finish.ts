@@ -3,6 +3,7 @@
  * orders the operations, and throws HistoryError if a client has two operations open at once.
  */
 
+import { recordedEndOf } from '../../declarations/keys-and-values.ts';
 import { formatFileTime } from '../../notation.ts';
 import type { MutableOperation, Operation } from '../../operation.ts';
 import { addClientAdvice, addColumnsAdvice } from '../dialect/columns.ts';
@@ -97,7 +98,9 @@ function createLocationLookup({ operations, invocationLines }: HistoryBuilder): 
 }
 
 function noteKeylessOperations({ operations, completionLines, audit }: HistoryBuilder): void {
-  const isKeyless = ({ f, key, outcome }: Operation): boolean => key === null && f !== 'txn' && outcome !== 'fail';
+  // A range without a key begins at the store's first key.
+  const isKeyless = (call: Operation): boolean =>
+    call.key === null && call.f !== 'txn' && call.outcome !== 'fail' && recordedEndOf(call) === undefined;
   if (!operations.some(({ f, key }) => key !== null && f !== 'txn')) return;
   const what = 'operations with no key, unlike others, taken to act on one separate object';
   for (const [at, operation] of operations.entries())

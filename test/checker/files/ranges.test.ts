@@ -180,3 +180,8 @@ it('the library refuses an option that may be a limit', async () => {
   store.scan('a', 'z', { retryLimit: 1 });
   await expect(async () => check(store)).rejects.toThrow(/the option "retryLimit"/);
 });
+
+it('a scan without a key is not said to act on a separate object', async () => {
+  const { notes } = await checkFile(writeFile([...ABC, scan(null, null, [A, B, C])]));
+  expect(notes.join()).not.toContain('separate object');
+});
