@@ -9,7 +9,7 @@ import { buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts'
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { isNotNilRead } from '../linearizability.ts';
-import { guessInitialValues } from '../models/guess-initial.ts';
+import { guessInitialValues, type InitialGuess } from '../models/guess-initial.ts';
 import { findBuiltInModel } from '../models/registry.ts';
 import type { Verdict } from '../verdict.ts';
 import { findInitialHint } from './initial-hint.ts';
@@ -29,7 +29,7 @@ export async function tryAlternativeInterpretations(
   operations: readonly Operation[],
   verdict: Verdict,
   options: JudgeOptions,
-  isInitialSettled: boolean,
+  isExcerpt: boolean,
   placeOf: (index: number) => string | null,
 ): Promise<Verdict> {
   const model = findBuiltInModel(verdict.model);
@@ -50,9 +50,9 @@ export async function tryAlternativeInterpretations(
     ...buildVerdictReasons([note, ...reasonsOf(verdict)]),
   });
 
-  const guesses = isInitialSettled
-    ? []
-    : guessInitialValues(operations, model, verdict, options, Math.min(deadlineMs, performance.now() + attemptMs));
+  const guess = (): InitialGuess[] =>
+    guessInitialValues(operations, model, verdict, options, Math.min(deadlineMs, performance.now() + attemptMs));
+  const guesses = isExcerpt ? [] : options.initial === undefined ? guess() : guessCorrections(verdict, guess);
   // Passing --initial also turns off a format's default for reads of nil, so do the same here.
   const nilReads = options.nilReads === 'any' ? 'any' : 'value';
   const initialGuess = await findInitialHint(guesses, (flags) => judgeWith({ ...flags, nilReads }), placeOf);
@@ -72,4 +72,16 @@ export async function tryAlternativeInterpretations(
     if ((overrides.nilReads === undefined || hasNilRead) && (await passes(overrides, history))) return addNote(note);
   }
   return initialGuess === null ? verdict : addNote(initialGuess.note);
+}
+
+/**
+ * The user's `--initial` may have a mistake, such as a misspelt key. That shows as a read of a value that nobody wrote,
+ * so only the guesses for such keys are worth telling.
+ */
+function guessCorrections({ anomalies }: Verdict, guess: () => InitialGuess[]): InitialGuess[] {
+  const keys = new Set(anomalies.filter(({ shape }) => shape === 'never-written').map(({ key }) => key));
+  if (keys.size === 0) return [];
+  return guess()
+    .map((guessed) => ({ ...guessed, values: guessed.values.filter(([key]) => keys.has(key)) }))
+    .filter(({ values }) => values.length > 0);
 }

@@ -18,6 +18,7 @@ import { tryAlternativeInterpretations } from './alternative-interpretations.ts'
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
 import { judgeExcerpt } from './excerpts.ts';
 import { applyExportedJudging } from './exported-judging.ts';
+import { matchKeywordKeys } from './keyword-keys.ts';
 import { unifyLargeNumbers } from './large-floats.ts';
 import { listPassCaveats, listUnjudgedParts } from './pass-caveats.ts';
 import { retractSessionGuarantees } from './unnamed-clients.ts';
@@ -33,7 +34,7 @@ export async function checkHistory(
   const { format, notation, reading: parseSummary } = history;
   const fileFields = { ops: history.operations.length, format, ...(parseSummary && { reading: parseSummary }) };
   // A history that Ordeal exported records, as `judging`, the options with which it was judged.
-  const options = await applyExportedJudging(requested, history.judging ?? null);
+  const options = await applyExportedJudging(matchKeywordKeys(requested, history.operations), history.judging ?? null);
   if (options instanceof Error)
     return buildBrokenResult(file, `${file}: ${options.message}`, performance.now() - startedMs);
   // Only the first verdict audits the record. Later ones judge the operations that it has rewritten.
@@ -81,10 +82,9 @@ export async function checkHistory(
     isExcerpt && plainVerdict.outcome === 'violation'
       ? await judgeExcerpt(wellFormed, plainVerdict, judgeOptions)
       : plainVerdict;
-  const isInitialSettled = isExcerpt || options.initial !== undefined;
   const afterAlternatives =
     afterExcerpt.outcome === 'violation'
-      ? await tryAlternativeInterpretations(wellFormed, afterExcerpt, judgeOptions, isInitialSettled, placeOf)
+      ? await tryAlternativeInterpretations(wellFormed, afterExcerpt, judgeOptions, isExcerpt === true, placeOf)
       : afterExcerpt;
   // With a field such as `found`, an update's answer may have come from either.
   const resultField = parseSummary?.fields.found === undefined ? parseSummary?.fields.result?.[0] : undefined;

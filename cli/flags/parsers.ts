@@ -57,6 +57,8 @@ export function parseJsonFlag(text: string): { readonly value: Json } {
   const value = parseLooseJson(text);
   if (value === undefined)
     throw new InvalidArgumentError(`"${text}" is not JSON; write for example 0, "text" or null.`);
+  if (value === text && /\.(?:json|edn)$/i.test(text))
+    throw new InvalidArgumentError(`"${text}" looks like a file; give the JSON itself, as in "$(cat ${text})".`);
   return { value };
 }
 

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import type { FileCheckOptions } from '../../../checker/files/checked-file.ts';
 import { judgeOrError } from '../../../checker/judge.ts';
+import { parseJsonFlag } from '../../../cli/flags/parsers.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { check } from '../../../library/check.ts';
 import { record } from '../../../library/record.ts';
@@ -76,6 +77,10 @@ it.each<[string, Call[], RegExp, FileCheckOptions?]>([
   ['numbers in an unknown order', [write(10, 1), scan(9, null, [])], /^broken.*as texts or as numbers/],
   ['loaded data that no scan finds', [write('c', 3), scan('a', 'z', [C])], /^violation/, { initial: { b: 0 } }],
   ['loaded data without --initial', [scan('a', 'z', [A, B])], /^violation.*--initial '\{"a":1,"b":2\}'/],
+  ['a misspelt key in --initial', [scan('a', 'z', [A, B])], /^violation.*only if b did not hold 2 .*'\{"a":1,"b":2\}'/, { initial: { a: 1, d: 2 } }],
+  ['pairs in --initial', [scan('a', 'z', [A, B])], /^violation.*--initial '\{"a":1,"b":2\}'/, { initial: [A, B] }],
+  ['loaded keywords', [scan(':a', ':z', [[':m', 3]])], /^pass/, { initial: { m: 3 } }],
+  ['a loaded keyword that no scan finds', [scan(':a', ':z', [])], /^violation/, { initial: { m: 3 } }],
   ['a watch with an empty end', [...AB, watch(['', 0], EVENTS)], /^broken.*stores read in different ways/],
   ['a watch without an end', [...AB, watch([null, 0], EVENTS)], /^pass/],
   ['a key that nobody watches', [...AB, watch(['b', 0], EVENTS.slice(0, 1))], /^pass not judged: the changes to b,/],
@@ -184,4 +189,9 @@ it('the library refuses an option that may be a limit', async () => {
 it('a scan without a key is not said to act on a separate object', async () => {
   const { notes } = await checkFile(writeFile([...ABC, scan(null, null, [A, B, C])]));
   expect(notes.join()).not.toContain('separate object');
+});
+
+it('--initial refuses the name of a file, unless it is quoted as a text', () => {
+  expect(() => parseJsonFlag('init.json')).toThrow(/looks like a file/);
+  expect(parseJsonFlag('"init.json"')).toEqual({ value: 'init.json' });
 });
