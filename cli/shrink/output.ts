@@ -3,6 +3,7 @@
  * the simulator or on processes, or else in the history.
  */
 
+import type { Json } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
@@ -31,6 +32,7 @@ export interface ShrinkFlags extends ProjectFlags, OutputFlags {
   readonly core?: string;
   readonly columns?: string;
   readonly map?: string;
+  readonly initial?: { readonly value: Json };
 }
 
 export function buildSmallestResult(

@@ -44,6 +44,8 @@ export interface ShrunkFile extends OperationCounts {
   readonly model: string;
   /** The checker settings under which the core is a violation. */
   readonly judging: Judging;
+  /** What the verdict on the whole history depends on, such as an initial value that would explain it. */
+  readonly notes: readonly string[];
 }
 
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
@@ -118,6 +120,7 @@ export async function shrinkHistoryFile(
     file: target,
     model: verdict.model,
     judging: coreVerdict.judging,
+    notes: verdict.reasons ?? [],
     before: operations.length,
     after: core.length,
   };

@@ -195,3 +195,11 @@ it('--initial refuses the name of a file, unless it is quoted as a text', () => 
   expect(() => parseJsonFlag('init.json')).toThrow(/looks like a file/);
   expect(parseJsonFlag('"init.json"')).toEqual({ value: 'init.json' });
 });
+
+it('shrinking names the initial value that a core assumes, and with it keeps the violation that remains', async () => {
+  const file = writeFile([write('b', 2), write('b', 5), scan('a', 'z', [A, B])]);
+  const core = join(scratchDirectory(), 'core.ndjson');
+  expect((await shrinkHistoryFile(file, core)).notes.join()).toContain('--initial');
+  const { judging } = await shrinkHistoryFile(file, core, { initial: { a: 1 } });
+  expect((await checkFile(core, judging)).verdict?.anomalies).toMatchObject([{ shape: 'stale-read' }]);
+});
