@@ -8,7 +8,7 @@ import { checkRun } from '../../checker/files/check-run.ts';
 import type { CheckedFile, FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { buildBrokenResult } from '../../checker/files/checked-file.ts';
 import { createRereadableHistory } from '../../checker/files/sources.ts';
-import { rewriteAssumedAnswers } from '../../checker/judge.ts';
+import { judgeOrError, rewriteAssumedAnswers } from '../../checker/judge.ts';
 import { rewriteAsAddAndGet } from '../../checker/models/totals.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';
@@ -27,6 +27,7 @@ import { writeReport } from '../../trial/trial-report.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
 import { isWithinOutput, writeAtomically } from '../../trial/write-file.ts';
 import { addSourcesToCore } from './core-sources.ts';
+import { narrowWatchesToGap } from './narrow-watches.ts';
 
 /** Operation counts of the whole history and of its core. */
 export interface OperationCounts {
@@ -60,8 +61,15 @@ function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operatio
     const small = extractSmallHistory(example, operations, verdict);
     if (small !== null) return [...small];
   }
-  const core = addSourcesToCore(anomaly, operations, verdict.judging?.initial === undefined);
-  return core.map((operation, index) => ({ ...operation, index }));
+  const initial = verdict.judging?.initial;
+  const selectCore = (history: readonly Operation[]): Operation[] =>
+    addSourcesToCore(anomaly, history, initial === undefined).map((operation, index) => ({ ...operation, index }));
+  const narrowed = narrowWatchesToGap(anomaly, operations);
+  if (narrowed === null) return selectCore(operations);
+  // The proof may need events outside the gap.
+  const core = selectCore(narrowed);
+  const judged = judgeOrError(core, { model: verdict.model, ...(initial !== undefined && { initial }) });
+  return !(judged instanceof Error) && judged.anomalies[0]?.shape === anomaly.shape ? core : selectCore(operations);
 }
 
 /**

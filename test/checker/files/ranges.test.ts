@@ -156,7 +156,7 @@ it('the model of snapshots finds a stale scan within the same time as the weaker
 // biome-ignore format: one case a line
 it.each<[string, Call[], number]>([
   ['stale-read', [write('c', 0), remove('c'), write('a', 0), ...ABC.slice(0, 2), write('zz', 1), scan('a', 'z', [['a', 0], B])], 4],
-  ['skipped-event', [...AB, remove('b'), write('c', 3, at(4)), write('zz', 1), watch(['z', 0], [[2, 'b', 2], [3, 'b', null], [4, 'c', 3]])], 5],
+  ['skipped-event', [...AB, remove('b'), write('c', 3, at(4)), write('zz', 1), watch(['z', 0], [[2, 'b', 2], [3, 'b', null], [4, 'c', 3]])], 3],
   ['unsorted-range', [...ABC, scan('a', 'z', [B, A, C])], 4],
 ])('the core of a %s keeps the writes that its answers show', async (shape, calls, after) => {
   const core = join(scratchDirectory(), 'core.ndjson');
