@@ -79,7 +79,8 @@ export async function tryAlternativeInterpretations(
  * so only the guesses for such keys are worth telling.
  */
 function guessCorrections({ anomalies }: Verdict, guess: () => InitialGuess[]): InitialGuess[] {
-  const keys = new Set(anomalies.filter(({ shape }) => shape === 'never-written').map(({ key }) => key));
+  const unwritten = anomalies.filter(({ shape }) => shape === 'never-written' || shape === 'unexplained-event');
+  const keys = new Set(unwritten.map(({ key }) => key));
   if (keys.size === 0) return [];
   return guess()
     .map((guessed) => ({ ...guessed, values: guessed.values.filter(([key]) => keys.has(key)) }))

@@ -87,6 +87,7 @@ it.each<[string, Call[], RegExp, FileCheckOptions?]>([
   ['a delete that never arrives', [...AB, remove('b'), watch(['z', 0], EVENTS)], /^unknown.*the delete of b/],
   ['the same for a loaded key', [...AB, remove('c'), watch(['z', 0], EVENTS)], /^unknown.*the delete of c/, { initial: { c: 0 } }],
   ['an event of loaded data', [write('b', 2), watch(['z', 0], EVENTS)], /^violation.*--initial/],
+  ['the same with a misspelt key', [write('b', 2), watch(['z', 0], EVENTS)], /^violation.*--initial/, { initial: { c: 1 } }],
   ['a transaction', [{ op: 'txn', value: [['put', 'a', 1], ['put', 'b', 2]], ...at(1) }, watch(['z', 0], [[1, 'b', 2], [1, 'a', 1]])], /^pass $/],
   ['a transaction as two calls', [write('a', 1), write('b', 2, { start: 0, end: 5 }), watch(['z', 0], [[1, 'a', 1], [1, 'b', 2]])], /^pass $/],
   ['calls that merely overlap', [write('a', 1), write('b', 2, { start: 1, end: 5 }), watch(['z', 0], [[1, 'a', 1], [1, 'b', 2]])], /^violation revision-conflict.*one txn/],
