@@ -50,6 +50,7 @@ const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--map <file>': 'a function from each record of a history to an operation',
   '--dry-run': 'prints what would be done, and does nothing',
   '--hold-time <duration>': 'how long a lease lasts',
+  '--initial <json>': 'what the store held before a history began',
   '--json': 'prints JSON instead of text',
   '--verbose': 'prints all details, and more progress',
   '--quiet': 'prints no progress',
