@@ -44,10 +44,11 @@ function findEmbeddedBinFolder(): string | null {
 /**
  * Runs initdb if needed, and then the server. `$0` is the data folder, and the remaining arguments are the two programs
  * and the server's settings. It trusts the whole subnet, because in a private network clients have addresses of their
- * own.
+ * own. A crash can leave the lock file empty, which the server refuses; Debian's start script removes it too.
  */
 const START_SCRIPT = `[ -e "$0/PG_VERSION" ] ||
   { "$1" -D "$0" -U ordeal -A trust -N --locale=C -E UTF8 && echo 'host all all samenet trust' >>"$0/pg_hba.conf"; }
+  [ ! -e "$0/postmaster.pid" ] || { read -r pid <"$0/postmaster.pid"; [ -n "$pid" ] || rm "$0/postmaster.pid"; }
   shift; exec "$@" -D "$0"`;
 /** The id of the user "nobody". */
 const NOBODY = 65_534;
