@@ -2,7 +2,7 @@
 
 import { stepNameOf } from '../../../history/declarations/questions.ts';
 import { isWatch, writtenRevisionOf } from '../../../history/declarations/watches.ts';
-import { groupBy } from '../../../history/lists.ts';
+import { groupBy, groupByKey } from '../../../history/lists.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import { createOperationError, type InterpretedAnswers, shortJson } from '../history-model.ts';
@@ -10,7 +10,7 @@ import { isInitialWrite } from '../initial-values.ts';
 
 /** A write or a delete. A step of a transaction has the transaction's index, times and result. */
 export interface Change extends Operation {
-  /** The same for the changes of one transaction, if they were recorded as separate calls. */
+  /** Set only for the changes of one transaction that were recorded as separate calls, and the same for them. */
   readonly transaction?: number;
 }
 
@@ -48,6 +48,10 @@ function listSteps(transaction: Operation): Change[] {
   return steps;
 }
 
+export const JOINED_NOTE = 'changes with the same start and end were taken as one transaction';
+
+export const isJoined = (change: Change): boolean => change.transaction !== undefined && !isInitialWrite(change);
+
 /**
  * A test that knows only writes and deletes records a transaction as several of them, with the same start and end.
  * Null if the history has none.
@@ -56,11 +60,25 @@ export function joinSimultaneousChanges(operations: readonly Operation[]): Inter
   const calls = operations.filter(({ f }) => f === 'write' || f === 'delete');
   if (new Set(calls.map(({ invokedAt }) => invokedAt)).size === calls.length) return null;
   const groups = groupBy(calls, ({ invokedAt, completedAt, outcome }) => `${invokedAt} ${completedAt} ${outcome}`);
-  if (groups.size === calls.length) return null;
-  const firstOfGroup = new Map([...groups.values()].flatMap((group) => group.map((call) => [call, group[0]?.index])));
+  const transactions = [...groups.values()].flatMap(splitIntoTransactions);
+  if (transactions.length === 0) return null;
+  const firstOf = new Map(transactions.flatMap((steps) => steps.map((call) => [call, steps[0]?.index])));
   return {
-    operations: operations.map((call): Change => ({ ...call, transaction: firstOfGroup.get(call) ?? call.index })),
-    assumed: [reasonFor('changes with the same start and end were taken as one transaction')],
+    operations: operations.map((call): Change => {
+      const transaction = firstOf.get(call);
+      return transaction === undefined ? call : { ...call, transaction };
+    }),
+    assumed: [reasonFor(JOINED_NOTE)],
     unclear: new Set(),
   };
+}
+
+/** A coarse clock also gives separate calls the same times. A transaction has each key once, and one revision at most. */
+function splitIntoTransactions(simultaneous: readonly Operation[]): Operation[][] {
+  if (simultaneous.length < 2) return [];
+  const revisions = new Set(simultaneous.flatMap((call) => revisionOf(call) ?? []));
+  const candidates = revisions.size > 1 ? [...groupBy(simultaneous, revisionOf).values()] : [simultaneous];
+  return candidates
+    .map((calls) => [...groupByKey(calls).values()].filter(({ length }) => length === 1).flat())
+    .filter(({ length }) => length > 1);
 }

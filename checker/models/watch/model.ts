@@ -33,7 +33,7 @@ import {
   type KeyCheckResult,
   type WholeModel,
 } from '../whole/whole-model.ts';
-import { type Change, joinSimultaneousChanges, listChanges, revisionOf } from './changes.ts';
+import { type Change, isJoined, JOINED_NOTE, joinSimultaneousChanges, listChanges, revisionOf } from './changes.ts';
 import { type DueDelete, listDueDeletes } from './deletes.ts';
 import { type Feed, type PlacedWrites, reconstructFeed } from './feed.ts';
 import { describeChange } from './findings.ts';
@@ -81,6 +81,7 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
   const changesByKey = groupByKey(changes);
   const unwatched = new Set(changes.filter(isRecordedWrite).map(({ key }) => String(key)));
   const placedWrites: PlacedWrites = new Map();
+  let reliesOnJoin = false;
   const checkWatchesOfRange = (ofRange: readonly Operation[], rangeOptions: KeyCheckOptions): KeyCheckResult => {
     const range = rangeOf(ofRange[0] as Operation) as KeyRange;
     const inRange = keys.listRequested(ofRange[0] as Operation);
@@ -89,6 +90,7 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
     const answered = ofRange.filter(({ outcome }) => outcome === 'ok');
     const feed = reconstructFeed((key) => isInRange(key, range, keys.compare), rangeChanges, answered, placedWrites);
     if (!('entries' in feed)) return [feed];
+    reliesOnJoin ||= hasJoinedRevision(feed);
     const dueDeletes = [...listDueDeletes(feed)];
     const findings = findAnomalies(feed, dueDeletes, ofRange, quiescentAt, rangeOptions);
     return findings.length > 0 ? findings : whyNotPassed(feed, dueDeletes, rangeChanges);
@@ -109,12 +111,16 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
   ];
   const notes =
     verdict.outcome === 'pass'
-      ? unjudged.map((what) => because('partly-judged', { what }))
+      ? [...unjudged.map((what) => because('partly-judged', { what })), ...(reliesOnJoin ? [JOINED_NOTE] : [])]
       : options.everyAnswer && mayBeTransaction(verdict, operations)
         ? [TRANSACTION_NOTE]
         : [];
   return notes.length === 0 ? verdict : { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), ...notes]) };
 }
+
+/** Whether separate calls share a revision, which is right only if they were one transaction. */
+const hasJoinedRevision = ({ entries }: Feed): boolean =>
+  entries.some(({ revision, cause }, rank) => revision === entries[rank + 1]?.revision && cause && isJoined(cause));
 
 /** Whether a delete returned a revision, and another acknowledged change did not. */
 const lacksSomeRevisions = (changes: readonly Change[]): boolean =>

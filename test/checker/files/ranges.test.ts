@@ -89,7 +89,7 @@ it.each<[string, Call[], RegExp, FileCheckOptions?]>([
   ['an event of loaded data', [write('b', 2), watch(['z', 0], EVENTS)], /^violation.*--initial/],
   ['the same with a misspelt key', [write('b', 2), watch(['z', 0], EVENTS)], /^violation.*--initial/, { initial: { c: 1 } }],
   ['a transaction', [{ op: 'txn', value: [['put', 'a', 1], ['put', 'b', 2]], ...at(1) }, watch(['z', 0], [[1, 'b', 2], [1, 'a', 1]])], /^pass $/],
-  ['a transaction as two calls', [write('a', 1), write('b', 2, { start: 0, end: 5 }), watch(['z', 0], [[1, 'a', 1], [1, 'b', 2]])], /^pass $/],
+  ['a transaction as two calls', [write('a', 1), write('b', 2, { start: 0, end: 5 }), watch(['z', 0], [[1, 'a', 1], [1, 'b', 2]])], /^pass .*taken as one transaction$/],
   ['calls that merely overlap', [write('a', 1), write('b', 2, { start: 1, end: 5 }), watch(['z', 0], [[1, 'a', 1], [1, 'b', 2]])], /^violation revision-conflict.*one txn/],
   ['a revision of a write that was not applied', [write('a', 1, { result: { revision: 1, applied: false } })], /^broken.*"applied" may say/],
   ['the same beside a watch', [write('a', 1, { result: { revision: 1, applied: false } }), watch(['z', 0], [])], /^broken.*"applied" may say/],
