@@ -10,6 +10,7 @@ import { toMapKey } from '../../explain/detection.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
 import type { Finding } from '../user/user-model.ts';
 import { areOneTransaction, type Change, revisionOf } from './changes.ts';
+import type { DeliveredEvent } from './events.ts';
 import { buildWatchFinding, describeChange } from './findings.ts';
 
 export interface FeedEntry {
@@ -22,6 +23,7 @@ export interface FeedEntry {
   cause: Operation | null;
   /** The operation that was the first to end with this revision in its answer. */
   shownBy: Operation;
+  /** Whether a watch of this range delivered it. */
   isDelivered: boolean;
 }
 
@@ -62,18 +64,18 @@ export const findEntryAfter = ({ entries, lastBeginUpTo }: Feed, change: Operati
 export const rankAbove = (entries: readonly FeedEntry[], revision: number): number =>
   countLeading(entries, (entry) => entry.revision <= revision);
 
-/** The latest entry of each write, in any range. Ranges that overlap must agree on its revision. */
-export type PlacedWrites = Map<Operation, FeedEntry>;
-
-/** Returns the first contradiction if the answers do not fit one feed. */
+/**
+ * Returns the first contradiction if the answers do not fit one feed.
+ * @param deliveredAnywhere the events of the range's keys, also from the watches of other ranges
+ */
 export function reconstructFeed(
   isInRange: (key: string) => boolean,
   changes: readonly Change[],
   watches: readonly Operation[],
-  placedWrites: PlacedWrites,
+  deliveredAnywhere: readonly DeliveredEvent[] = [],
 ): Feed | Finding {
   const writes = changes.filter(({ f }) => f === 'write');
-  const builder = new FeedBuilder(isInRange, writes, placedWrites);
+  const builder = new FeedBuilder(isInRange, writes);
   for (const write of writes) {
     const revision = revisionOf(write);
     const conflict = revision === null ? null : builder.add(write, [revision, write.key as string, write.value]);
@@ -81,9 +83,13 @@ export function reconstructFeed(
   }
   for (const watch of watches)
     for (const item of feedItemsOf(watch.result)) {
-      const conflict = isFeedEvent(item) ? builder.add(watch, item) : null;
+      const conflict = isFeedEvent(item) ? builder.add(watch, item, true) : null;
       if (conflict !== null) return conflict;
     }
+  for (const { watch, event } of deliveredAnywhere) {
+    const conflict = builder.add(watch, event);
+    if (conflict !== null) return conflict;
+  }
   const entries = builder.entries.sort((a, b) => a.revision - b.revision);
   const deletes = changes.filter(({ f, outcome }) => f === 'delete' && outcome !== 'fail');
   const deletesByKey = groupByKey(deletes);
@@ -181,10 +187,7 @@ class FeedBuilder {
   readonly #isInRange: (key: string) => boolean;
   readonly #writesByKey = new Map<string | null, Map<Json, Operation>>();
 
-  readonly #placedWrites: PlacedWrites;
-
-  constructor(isInRange: (key: string) => boolean, writes: readonly Operation[], placedWrites: PlacedWrites) {
-    this.#placedWrites = placedWrites;
+  constructor(isInRange: (key: string) => boolean, writes: readonly Operation[]) {
     this.#isInRange = isInRange;
     for (const write of writes) {
       const byValue = this.#writesByKey.get(write.key) ?? new Map<Json, Operation>();
@@ -197,7 +200,7 @@ class FeedBuilder {
   }
 
   /** Records that the answer of `read` has this event. */
-  add(read: Operation, [revision, recordedKey, value]: FeedEvent): Finding | null {
+  add(read: Operation, [revision, recordedKey, value]: FeedEvent, isDelivered = false): Finding | null {
     const key = String(recordedKey);
     const write = value === null ? null : this.#writesByKey.get(key)?.get(toMapKey(value));
     const why = this.#whyUnexplained(read, key, write);
@@ -211,7 +214,7 @@ class FeedBuilder {
       if (isRival) return buildConflict({ revision, key, value, shownBy: read }, other);
     }
     if (entry === undefined) {
-      const twin = write && this.#placedWrites.get(write);
+      const twin = write && this.byWrite.get(write);
       if (twin && twin.revision !== revision) {
         const facts = { revision, otherRevision: twin.revision };
         return buildWatchFinding('duplicate-event', { read, other: twin.shownBy }, twin, facts);
@@ -219,10 +222,10 @@ class FeedBuilder {
       entry = { revision, key, value, write: write ?? null, cause: null, shownBy: read, isDelivered: false };
       this.entries.push(entry);
       pushToGroup(this.byRevision, revision, entry);
-      if (write) for (const entries of [this.byWrite, this.#placedWrites]) entries.set(write, entry);
+      if (write) this.byWrite.set(write, entry);
     }
     if (endTimeOf(read) < endTimeOf(entry.shownBy)) entry.shownBy = read;
-    entry.isDelivered ||= read !== write;
+    entry.isDelivered ||= isDelivered;
     return null;
   }
 

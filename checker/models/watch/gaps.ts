@@ -187,7 +187,7 @@ export function findStalledWatch(feed: Feed, watches: readonly Operation[], quie
   return null;
 }
 
-/** An acknowledged change that no watch delivered, and that need not lie below an event that one did. */
+/** A change that took effect, that no watch of the range delivered, and that need not lie below an event that one did. */
 export function findUndeliveredChange(feed: Feed, dueDeletes: readonly DueDelete[]): Change | undefined {
   const { entries, unplacedWrites, lastBeginUpTo } = feed;
   const rank = entries.findLastIndex(({ isDelivered }) => isDelivered);
@@ -195,7 +195,7 @@ export function findUndeliveredChange(feed: Feed, dueDeletes: readonly DueDelete
     latestEffectOf(change) < (lastBeginUpTo[rank] ?? -Infinity) ||
     (revisionOf(change) ?? Infinity) <= (entries[rank]?.revision ?? 0);
   const write =
-    entries[rank + 1]?.write ?? unplacedWrites.find((change) => !isInitialWrite(change) && !isBelow(change));
+    entries[rank + 1]?.cause ?? unplacedWrites.find((change) => !isInitialWrite(change) && !isBelow(change));
   if (write !== undefined) return write;
   const settled = new Set(dueDeletes.filter(({ call }) => isBelow(call)).map((due) => due.write));
   return dueDeletes.find((due) => !settled.has(due.write))?.call;

@@ -35,7 +35,8 @@ import {
 } from '../whole/whole-model.ts';
 import { type Change, isJoined, JOINED_NOTE, joinSimultaneousChanges, listChanges, revisionOf } from './changes.ts';
 import { type DueDelete, listDueDeletes } from './deletes.ts';
-import { type Feed, type PlacedWrites, reconstructFeed } from './feed.ts';
+import { indexEvents } from './events.ts';
+import { type Feed, reconstructFeed } from './feed.ts';
 import { describeChange } from './findings.ts';
 import { findMissingEvent, findSkippedEvents, findStalledWatch, findUndeliveredChange } from './gaps.ts';
 import { findReorderedChange, findReorderedDelete, findReorderedEvent, findUnexplainedDelete } from './order.ts';
@@ -80,23 +81,24 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
   const quiescentAt = changes.reduce((last, change) => Math.max(last, endTimeOf(change)), -Infinity);
   const changesByKey = groupByKey(changes);
   const unwatched = new Set(changes.filter(isRecordedWrite).map(({ key }) => String(key)));
-  const placedWrites: PlacedWrites = new Map();
+  const byRange = groupBy(watches, (watch) => `${watch.key ?? ''}\0${recordedEndOf(watch) ?? ''}`);
+  const eventsByKey = indexEvents(byRange.size > 1 ? watches.filter(isAnswered) : [], keys.compare);
   let reliesOnJoin = false;
   const checkWatchesOfRange = (ofRange: readonly Operation[], rangeOptions: KeyCheckOptions): KeyCheckResult => {
     const range = rangeOf(ofRange[0] as Operation) as KeyRange;
     const inRange = keys.listRequested(ofRange[0] as Operation);
     for (const key of inRange) unwatched.delete(key);
     const rangeChanges = inRange.flatMap((key) => changesByKey.get(key) ?? []);
-    const answered = ofRange.filter(({ outcome }) => outcome === 'ok');
-    const feed = reconstructFeed((key) => isInRange(key, range, keys.compare), rangeChanges, answered, placedWrites);
+    const events = inRange.flatMap((key) => [...(eventsByKey.get(key)?.values() ?? [])]);
+    const holdsKey = (key: string): boolean => isInRange(key, range, keys.compare);
+    const feed = reconstructFeed(holdsKey, rangeChanges, ofRange.filter(isAnswered), events);
     if (!('entries' in feed)) return [feed];
     reliesOnJoin ||= hasJoinedRevision(feed);
     const dueDeletes = [...listDueDeletes(feed)];
     const findings = findAnomalies(feed, dueDeletes, ofRange, quiescentAt, rangeOptions);
     return findings.length > 0 ? findings : whyNotPassed(feed, dueDeletes, rangeChanges);
   };
-  const byRange = groupBy(watches, (watch) => `${watch.key ?? ''}\0${recordedEndOf(watch) ?? ''}`);
-  const ofRanges = checkParts(byRange.values(), checkWatchesOfRange, options, startedMs);
+  const ofRanges = dropRepeatedFindings(checkParts(byRange.values(), checkWatchesOfRange, options, startedMs));
   // One undelivered change is enough to name.
   const undelivered = ofRanges.find((result) => typeof result === 'string');
   const results = ofRanges.filter((result) => typeof result !== 'string' || result === undelivered);
@@ -116,6 +118,18 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
         ? [TRANSACTION_NOTE]
         : [];
   return notes.length === 0 ? verdict : { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), ...notes]) };
+}
+
+const isAnswered = ({ outcome }: Operation): boolean => outcome === 'ok';
+
+/** Ranges that overlap find the same contradiction among the events that they share. */
+function dropRepeatedFindings(results: readonly KeyCheckResult[]): KeyCheckResult[] {
+  const seen = new Set<string>();
+  const isNew = ({ found, operations }: Finding): boolean => {
+    const identity = `${found?.kind} ${operations.map(({ index }) => index).sort()}`;
+    return !seen.has(identity) && Boolean(seen.add(identity));
+  };
+  return results.map((result) => (Array.isArray(result) ? result.filter(isNew) : result));
 }
 
 /** Whether separate calls share a revision, which is right only if they were one transaction. */
@@ -155,7 +169,7 @@ function findAnomalies(
   quiescentAt: number,
   { waitedMs, checkTime }: KeyCheckOptions,
 ): Finding[] {
-  const answered = watches.filter(({ outcome }) => outcome === 'ok');
+  const answered = watches.filter(isAnswered);
   const reordered = new Map(answered.flatMap((watch) => findReorderedEvent(watch) ?? []).map(byCulprit));
   const skipped = findSkippedEvents(
     feed,
@@ -183,7 +197,8 @@ function whyNotPassed(feed: Feed, dueDeletes: readonly DueDelete[], changes: rea
   const change = findUndeliveredChange(feed, dueDeletes);
   if (change === undefined) return [];
   const event = { key: change.key, value: change.f === 'write' ? change.value : null };
-  return `no watch reached ${describeChange(event)}, which was acknowledged: end the history by watching each range to its end`;
+  const proof = change.outcome === 'ok' ? 'was acknowledged' : 'a watch of another range delivered';
+  return `no watch reached ${describeChange(event)}, which ${proof}: end the history by watching each range to its end`;
 }
 
 const byCulprit = (finding: Finding) => [finding.operations.at(-1) as Operation, finding] as const;
