@@ -40,6 +40,7 @@ import { type Feed, reconstructFeed } from './feed.ts';
 import { describeChange } from './findings.ts';
 import { findMissingEvent, findSkippedEvents, findStalledWatch, findUndeliveredChange } from './gaps.ts';
 import { findReorderedChange, findReorderedDelete, findReorderedEvent, findUnexplainedDelete } from './order.ts';
+import { whyPartlyDelivered } from './timed-out.ts';
 
 const ROLES = { write: 'puts', delete: 'other', txn: 'other', watch: 'asks' } as const;
 const FUNCTIONS = Object.keys(ROLES);
@@ -74,20 +75,21 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
   const startedMs = performance.now();
   const changes = listChanges(operations);
   const watches = operations.filter(isWatch);
+  const answered = watches.filter(isAnswered);
   const calls = [...changes, ...watches];
   calls.forEach(requireWellFormedCall);
   requireClearRanges(calls);
   const keys = new KnownKeys(calls);
   const quiescentAt = changes.reduce((last, change) => Math.max(last, endTimeOf(change)), -Infinity);
   const changesByKey = groupByKey(changes);
-  const unwatched = new Set(changes.filter(isRecordedWrite).map(({ key }) => String(key)));
+  const watchedKeys = new Set<string | null>();
   const byRange = groupBy(watches, (watch) => `${watch.key ?? ''}\0${recordedEndOf(watch) ?? ''}`);
-  const eventsByKey = indexEvents(byRange.size > 1 ? watches.filter(isAnswered) : [], keys.compare);
+  const eventsByKey = indexEvents(byRange.size > 1 ? answered : [], keys.compare);
   let reliesOnJoin = false;
   const checkWatchesOfRange = (ofRange: readonly Operation[], rangeOptions: KeyCheckOptions): KeyCheckResult => {
     const range = rangeOf(ofRange[0] as Operation) as KeyRange;
     const inRange = keys.listRequested(ofRange[0] as Operation);
-    for (const key of inRange) unwatched.delete(key);
+    for (const key of inRange) watchedKeys.add(key);
     const rangeChanges = inRange.flatMap((key) => changesByKey.get(key) ?? []);
     const events = inRange.flatMap((key) => [...(eventsByKey.get(key)?.values() ?? [])]);
     const holdsKey = (key: string): boolean => isInRange(key, range, keys.compare);
@@ -102,6 +104,12 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
   // One undelivered change is enough to name.
   const undelivered = ofRanges.find((result) => typeof result === 'string');
   const results = ofRanges.filter((result) => typeof result !== 'string' || result === undelivered);
+  const watched = changes.filter(({ key }) => watchedKeys.has(key));
+  const partlyDelivered = results.every(hasNoObjection) ? whyPartlyDelivered(watched, answered) : null;
+  if (partlyDelivered !== null) results.push(partlyDelivered);
+  const unwatched = new Set(
+    changes.filter((change) => isRecordedWrite(change) && !watchedKeys.has(change.key)).map(({ key }) => String(key)),
+  );
   const unwatchedText = `the changes to ${formatNames([...unwatched])}, which no watched range holds`;
   if (unwatched.size > 0 && (options.cutShort || watches.length === 0)) results.push(`nothing shows ${unwatchedText}`);
   // A trial has waited only if a watcher did not catch up, which need not be provable.
@@ -121,6 +129,9 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
 }
 
 const isAnswered = ({ outcome }: Operation): boolean => outcome === 'ok';
+
+const hasNoObjection = (result: KeyCheckResult): boolean =>
+  Array.isArray(result) ? result.length === 0 : typeof result === 'object' && 'vacuous' in result;
 
 /** Ranges that overlap find the same contradiction among the events that they share. */
 function dropRepeatedFindings(results: readonly KeyCheckResult[]): KeyCheckResult[] {
