@@ -3,8 +3,9 @@
  * so an event is due: its own, or that of another delete in between.
  */
 
+import { feedItemsOf, isFeedEvent } from '../../../history/declarations/watches.ts';
 import { countLeading, groupBy, groupByKey } from '../../../history/lists.ts';
-import { endTimeOf, isAfter } from '../../../history/operation.ts';
+import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
 import type { Finding } from '../user/user-model.ts';
 import { areOneTransaction, type Change, revisionOf } from './changes.ts';
 import {
@@ -104,4 +105,24 @@ export function findSharedRevision(feed: Feed, dueDeletes: readonly DueDelete[])
     return buildConflict(describe(second), describe(first), [first.write, second.write]);
   }
   return null;
+}
+
+/**
+ * The deletes of keys that nobody had written, with a revision that no event and no write has. Either a change outside
+ * the history had that revision, or the key was loaded before the test and the delete's event is missing.
+ */
+export function listDoubtfulDeletes(changes: readonly Change[], watches: readonly Operation[]): Change[] {
+  const numbered = changes.filter((change) => change.f === 'delete' && revisionOf(change) !== null);
+  if (numbered.length === 0) return [];
+  const writes = changes.filter(({ f, outcome }) => f === 'write' && outcome === 'ok');
+  const explained = new Set(writes.map(revisionOf));
+  for (const { result } of watches)
+    for (const item of feedItemsOf(result)) if (isFeedEvent(item)) explained.add(item[0]);
+  const firstWrites = new Map(
+    writes.toSorted((a, b) => endTimeOf(b) - endTimeOf(a)).map((write) => [write.key, write]),
+  );
+  return numbered.filter((call) => {
+    const write = firstWrites.get(call.key);
+    return !explained.has(revisionOf(call)) && (write === undefined || !isAfter(call, write));
+  });
 }

@@ -19,6 +19,7 @@ import {
 import { formatNames, groupBy, groupByKey, keepFirstByKey } from '../../../history/lists.ts';
 import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
 import { because, buildVerdictReasons, reasonsOf } from '../../../history/reasons/reason.ts';
+import { pluralize } from '../../../runtime/text.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import type { Verdict } from '../../verdict.ts';
 import { createOperationError, createUnknownFunctionError, shortJson } from '../history-model.ts';
@@ -34,7 +35,7 @@ import {
   type WholeModel,
 } from '../whole/whole-model.ts';
 import { type Change, isJoined, JOINED_NOTE, joinSimultaneousChanges, listChanges, revisionOf } from './changes.ts';
-import { type DueDelete, listDueDeletes } from './deletes.ts';
+import { type DueDelete, listDoubtfulDeletes, listDueDeletes } from './deletes.ts';
 import { indexEvents } from './events.ts';
 import { type Feed, reconstructFeed } from './feed.ts';
 import { describeChange } from './findings.ts';
@@ -119,12 +120,17 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
     ...(unwatched.size > 0 ? [unwatchedText] : []),
     ...(lacksSomeRevisions(changes) ? [UNORDERED_DELETES] : []),
   ];
-  const notes =
-    verdict.outcome === 'pass'
-      ? [...unjudged.map((what) => because('partly-judged', { what })), ...(reliesOnJoin ? [JOINED_NOTE] : [])]
-      : options.everyAnswer && mayBeTransaction(verdict, operations)
-        ? [TRANSACTION_NOTE]
-        : [];
+  const listPassNotes = () => {
+    // A trial has keys of its own, so none was loaded.
+    const doubtful = options.everyAnswer ? listDoubtfulDeletes(changes, answered) : [];
+    return [
+      ...unjudged.map((what) => because('partly-judged', { what })),
+      ...(reliesOnJoin ? [JOINED_NOTE] : []),
+      ...describeDoubtfulDeletes(doubtful.filter(({ key }) => watchedKeys.has(key))),
+    ];
+  };
+  const needsTransactionNote = options.everyAnswer && mayBeTransaction(verdict, operations);
+  const notes = verdict.outcome === 'pass' ? listPassNotes() : needsTransactionNote ? [TRANSACTION_NOTE] : [];
   return notes.length === 0 ? verdict : { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), ...notes]) };
 }
 
@@ -141,6 +147,14 @@ function dropRepeatedFindings(results: readonly KeyCheckResult[]): KeyCheckResul
     return !seen.has(identity) && Boolean(seen.add(identity));
   };
   return results.map((result) => (Array.isArray(result) ? result.filter(isNew) : result));
+}
+
+function describeDoubtfulDeletes(deletes: readonly Change[]): string[] {
+  if (deletes.length === 0) return [];
+  const keys = formatNames([...new Set(deletes.map(({ key }) => String(key)))]);
+  return [
+    `this assumes that ${pluralize(deletes.length, 'delete')} (of ${keys}) found nothing and needed no event; if keys were loaded before the test, name them with --initial`,
+  ];
 }
 
 /** Whether separate calls share a revision, which is right only if they were one transaction. */
