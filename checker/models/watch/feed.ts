@@ -8,6 +8,7 @@ import { countLeading, groupByKey, pushToGroup } from '../../../history/lists.ts
 import { endTimeOf, isAfter, type Json, type Operation } from '../../../history/operation.ts';
 import { toMapKey } from '../../explain/detection.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
+import { isInitialWrite } from '../initial-values.ts';
 import type { Finding } from '../user/user-model.ts';
 import { areOneTransaction, type Change, revisionOf } from './changes.ts';
 import type { DeliveredEvent } from './events.ts';
@@ -178,6 +179,18 @@ function assignCauses(entries: readonly FeedEntry[], deletes: readonly Change[],
   });
 }
 
+function createRepeatedValueError(write: Operation, earlier: Operation): Error {
+  const problem = `repeats ${shortJson(write.value)}`;
+  const expected = 'values that are unique per key';
+  return isInitialWrite(earlier)
+    ? createOperationError(
+        write,
+        `${problem}, which --initial gives to ${write.key}`,
+        `${expected}: give --initial a value that nobody writes`,
+      )
+    : createOperationError(write, problem, expected);
+}
+
 const NO_ENTRIES: readonly FeedEntry[] = [];
 
 class FeedBuilder {
@@ -194,8 +207,7 @@ class FeedBuilder {
       this.#writesByKey.set(write.key, byValue);
       const earlier = byValue.get(toMapKey(write.value));
       if (earlier === undefined || earlier.outcome === 'fail') byValue.set(toMapKey(write.value), write);
-      else if (write.outcome !== 'fail')
-        throw createOperationError(write, `repeats ${shortJson(write.value)}`, 'values that are unique per key');
+      else if (write.outcome !== 'fail') throw createRepeatedValueError(write, earlier);
     }
   }
 
