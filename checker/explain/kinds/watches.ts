@@ -3,11 +3,15 @@
 import type { AnomalyFacts } from '../../../history/schemas/anomaly-facts.ts';
 import { defineKind, type OperationPhrases } from './kind.ts';
 
+/** A transaction has no key, and its name does not say which of its steps is meant. */
+const nameChange = (call: OperationPhrases, { change }: AnomalyFacts): string =>
+  call.object === null ? `${change} in ${call.name}` : call.name;
+
 /** The change that a watch left out. `other` is its write, or another watch that delivered it. */
-const describeSkipped = (other: OperationPhrases, { change, revision, isShownByWrite }: AnomalyFacts): string =>
-  isShownByWrite
-    ? `${other.name}, which has revision ${revision}`
-    : `${change}, which ${other.name} delivered at revision ${revision}`;
+const describeSkipped = (other: OperationPhrases, facts: AnomalyFacts): string =>
+  facts.isShownByWrite
+    ? `${nameChange(other, facts)}, which has revision ${facts.revision}`
+    : `${facts.change}, which ${other.name} delivered at revision ${facts.revision}`;
 
 export const WATCH_KINDS = {
   'skipped-event': defineKind({
@@ -16,7 +20,7 @@ export const WATCH_KINDS = {
       'A watch must deliver every change after its start revision, or be refused as compacted. This one went on without a change that the store has shown elsewhere.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, facts) =>
-      `${read.call} went on to revision ${facts.next} without ${describeSkipped(other, facts)}`,
+      `${read.call} ${facts.next === facts.revision ? 'delivered' : 'went on to'} revision ${facts.next} without ${describeSkipped(other, facts)}`,
   }),
   'early-progress': defineKind({
     title: 'Early progress notification',
@@ -31,8 +35,8 @@ export const WATCH_KINDS = {
     meaning:
       'Every acknowledged write, and every delete of an existing key, must reach the watchers. They received the changes around this one, but no event for it.',
     roles: ['read', 'other', 'later'],
-    sentence: ({ read, other, later }, { revision }) =>
-      `${other.name} got no event, although it was acknowledged before ${later.name} began, and ${read.call} reached that change at revision ${revision}`,
+    sentence: ({ read, other, later }, facts) =>
+      `${nameChange(other, facts)} got no event, although it was acknowledged before ${later.name} began, and ${read.call} reached that change at revision ${facts.revision}`,
   }),
   'reordered-event': defineKind({
     title: 'Event repeated or out of order',
