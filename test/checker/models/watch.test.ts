@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createRandom } from '../../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../../checker/judge.ts';
+import type { JudgeOptions } from '../../../checker/judge-options.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { seriesLength } from '../../series-length.ts';
 
@@ -22,7 +23,7 @@ type Placed = readonly [revision: number, change: Operation];
 
 /** Whether each watch is the feed from its start on, in whole revisions, with progress only up to what it delivered. */
 function explainsWatch(feed: readonly Placed[], watch: Operation): boolean {
-  const due = feed.filter(([revision]) => revision > afterOf(watch));
+  const due = feed.filter(([revision, { key }]) => revision > afterOf(watch) && String(key) >= String(watch.key));
   let position = 0;
   const fits = itemsOf(watch).every(([revision, key, value]) => {
     if (key === undefined) return (due[0]?.[0] ?? Infinity) > revision;
@@ -65,8 +66,8 @@ function hasExplainingFeed(history: readonly Operation[], lastRevision = Infinit
     present: readonly Json[],
     floor?: Partial<Placed>,
   ): boolean => {
-    if (left.every(({ outcome }) => outcome !== 'ok') && watches.every((watch) => explainsWatch(feed, watch)))
-      return true;
+    const isDue = ({ outcome, index }: Operation) => outcome === 'ok' || feed.some(([, step]) => step.index === index);
+    if (!left.some(isDue) && watches.every((watch) => explainsWatch(feed, watch))) return true;
     const [last = 0, latest] = floor ?? [];
     // Later changes cannot mend what the watches say of lower revisions.
     const settled = feed.filter(([revision]) => revision < last);
@@ -116,11 +117,13 @@ function garble(items: readonly Item[], draw: Draw): readonly Item[] {
 interface Store {
   readonly hasDeletes: boolean;
   readonly hasTransactions?: boolean;
+  /** Some watches leave out the first key. */
+  readonly hasTwoRanges?: boolean;
   readonly isFlawed: boolean;
 }
 
 /** Overlapping calls on a store that may be late, compact, time out and, if it is flawed, do anything. */
-function drawHistory(seed: number, { hasDeletes, hasTransactions, isFlawed }: Store): Operation[] {
+function drawHistory(seed: number, { hasDeletes, hasTransactions, hasTwoRanges, isFlawed }: Store): Operation[] {
   const draw: Draw = createRandom(seed);
   const errs = (): boolean => isFlawed && draw(7) === 0;
   const returningRevisions = [[], [], ['write', 'txn'], ['write', 'delete', 'txn']][draw(4)] as string[];
@@ -139,19 +142,21 @@ function drawHistory(seed: number, { hasDeletes, hasTransactions, isFlawed }: St
       const changed = steps.filter(([key, value]) => value !== null || exists(key));
       const revision = changed.length > 0 ? next : lastRevision();
       const takesEffect = outcome === 'info' ? draw(2) === 0 : (outcome === 'ok') !== errs();
-      if (takesEffect) events.push(...changed.map(([key, value]): Item => [revision, key, value]));
+      const logged = outcome === 'info' && isFlawed && draw(2) === 0 ? changed.slice(0, 1) : changed;
+      if (takesEffect) events.push(...logged.map(([key, value]): Item => [revision, key, value]));
       const named = steps.map(([key, value]) => [value === null ? 'delete' : 'write', key, value] as const);
       const [f, key, value] = keys.length > 1 ? (['txn', null, named] as const) : (named[0] as (typeof named)[number]);
       return { ...common, f, key, value, result: returningRevisions.includes(f) ? { revision } : null };
     }
     const after = draw(2) === 0 ? 0 : STEP * draw(lastRevision() / STEP + 2);
     const arrivedUpTo = Math.max(0, lastRevision() - STEP * draw(3) * draw(2));
-    const arrived = events.filter(([revision]) => revision <= arrivedUpTo);
+    const from = hasTwoRanges && draw(2) === 0 ? 'b' : 'a';
+    const arrived = events.filter(([revision, key]) => revision <= arrivedUpTo && String(key) >= from);
     const progress: Item[] = draw(4) === 0 ? [[arrivedUpTo + (errs() ? STEP : 0)]] : [];
     const items = [...arrived.filter(([revision]) => revision > after), ...progress];
     const result =
       draw(12) === 0 ? { compacted: after + STEP } : items.length > 0 && errs() ? garble(items, draw) : items;
-    return { ...common, f: 'watch', key: 'a', value: ['z', after], result: result as Json };
+    return { ...common, f: 'watch', key: from, value: ['z', after], result: result as Json };
   });
   return calls
     .sort((a, b) => a.invokedAt - b.invokedAt)
@@ -175,13 +180,14 @@ async function compare(store: Store) {
     const isMixed =
       changes.some(({ f, result }) => f === 'delete' && Object(result).revision) &&
       changes.some(({ result }) => !Object(result).revision);
-    if (isMixed && outcome === 'pass') expect(reasons).toEqual([expect.stringContaining('not judged')]);
+    if (isMixed && outcome === 'pass') expect(reasons).toContainEqual(expect.stringContaining('not judged'));
     const rejected = isMixed ? [outcome] : ['violation'];
     const allowed = hasExplainingFeed(history) ? ['pass', 'unknown', 'vacuous'] : rejected;
     expect(allowed, text).toContain(outcome);
     const delivered = history.flatMap(itemsOf).flatMap(([revision, key]) => (key === undefined ? [] : revision));
     // A pass says that no event is still due.
-    if (outcome === 'pass' && !isMixed) expect(hasExplainingFeed(history, Math.max(0, ...delivered)), text).toBe(true);
+    if (outcome === 'pass' && !isMixed && !store.hasTwoRanges)
+      expect(hasExplainingFeed(history, Math.max(0, ...delivered)), text).toBe(true);
     if (outcome === 'pass') counts.passes++;
     if (outcome === 'violation') counts.violations++;
     for (const { shape } of anomalies) counts.kinds.add(shape);
@@ -190,11 +196,19 @@ async function compare(store: Store) {
   return counts;
 }
 
-it('accuses no correct feed, however late, compacted or unanswered', async () => {
-  const { violations, passes } = await compare({ hasDeletes: true, hasTransactions: true, isFlawed: false });
-  expect(violations).toBe(0);
-  expect(passes).toBeGreaterThan(RUNS / 5);
-});
+it.each([false, true])(
+  'accuses no correct feed, however late, compacted or unanswered (two ranges: %s)',
+  async (hasTwoRanges) => {
+    const { violations, passes } = await compare({
+      hasDeletes: true,
+      hasTransactions: true,
+      hasTwoRanges,
+      isFlawed: false,
+    });
+    expect(violations).toBe(0);
+    expect(passes).toBeGreaterThan(RUNS / 5);
+  },
+);
 
 it.each([
   { hasDeletes: false, hasTransactions: false },
@@ -235,4 +249,48 @@ it.each([
     return { ...call, ...times, index, process: index, outcome: 'ok', error: null, node: null };
   });
   expect((await judge(history, { model: 'watch' })).anomalies[0]?.shape).toBe(shape);
+});
+
+type Call = Partial<Operation>;
+
+const at = (revision: number): Call => ({ result: { revision } });
+const write = (key: string, value: Json, more?: Call): Call => ({ f: 'write', key, value, ...more });
+const remove = (key: string, more?: Call): Call => ({ f: 'delete', key, ...more });
+const timedOut = (...value: Json[]): Call => ({ f: 'txn', value, outcome: 'info', completedAt: null });
+const watch = (from: string, to: string, ...result: Json[]): Call => ({
+  f: 'watch',
+  key: from,
+  value: [to, 0],
+  result,
+});
+const FIRST: Call = { invokedAt: 0, completedAt: 5 };
+const A1 = write('a', 1, at(1));
+const LOADED_DELETE = [A1, remove('m', at(2)), write('b', 1, at(3)), watch('a', 'z', [1, 'a', 1], [3, 'b', 1])];
+
+// biome-ignore format: one case a line
+it.each<[string, Call[], RegExp, JudgeOptions?]>([
+  ['changes of one key at one time are no transaction', [write('a', 1), remove('a', FIRST), watch('a', 'z', [1, 'a', 1])], /^pass $/],
+  ['a dropped delete at the time of a write', [A1, remove('a', { ...FIRST, ...at(2) }), watch('a', 'z', [1, 'a', 1], [5])], /^violation early-progress/],
+  ['one time and two revisions are no transaction', [A1, write('b', 1, { ...FIRST, ...at(2) }), watch('a', 'z', [1, 'a', 1])], /^unknown no watch reached[^;]*$/],
+  ['a pass names the join that it needs', [A1, write('b', 1, FIRST), watch('a', 'z', [1, 'a', 1], [1, 'b', 1])], /^pass .*one transaction/],
+  ['a timed-out transaction without one write', [A1, timedOut(['write', 'b', 1], ['write', 'c', 1]), watch('a', 'z', [1, 'a', 1], [2, 'b', 1])], /^unknown .*without the write of 1 to c/],
+  ['the same without its delete', [A1, timedOut(['write', 'b', 1], ['delete', 'a']), watch('a', 'z', [1, 'a', 1], [2, 'b', 1])], /^unknown .*without the delete of a/],
+  ['the same with only its delete', [A1, timedOut(['write', 'b', 1], ['delete', 'a']), watch('a', 'z', [1, 'a', 1], [2, 'a', null])], /^unknown .*without the write of 1 to b/],
+  ['the same across ranges', [A1, timedOut(['write', 'b', 1], ['write', 'n', 1]), watch('a', 'm', [1, 'a', 1], [2, 'b', 1]), watch('m', 'z')], /^unknown .*without the write of 1 to n/],
+  ['its delete of a missing key needs no event', [A1, timedOut(['write', 'b', 1], ['delete', 'c']), watch('a', 'z', [1, 'a', 1], [2, 'b', 1])], /^pass $/],
+  ['another delete explains the event', [A1, timedOut(['write', 'b', 1], ['delete', 'a']), remove('a'), watch('a', 'z', [1, 'a', 1], [2, 'a', null])], /^pass $/],
+  ['ranges disagree about a delete', [A1, remove('a'), watch('a', 'z', [1, 'a', 1], [2, 'a', null]), watch('a', 'c', [1, 'a', 1], [3, 'a', null])], /^violation/],
+  ['a range lacks a delete that another has', [A1, remove('a'), watch('a', 'z', [1, 'a', 1], [2, 'a', null]), watch('a', 'c', [1, 'a', 1])], /^unknown .*the delete of a/],
+  ['a delete with a revision of its own', LOADED_DELETE, /^pass .*1 delete \(of m\).*--initial/],
+  ['the same in a trial', LOADED_DELETE, /^pass $/, { everyAnswer: false }],
+  ['the same for a loaded key', LOADED_DELETE, /^violation skipped-event/, { initial: { m: 7 } }],
+  ['a delete that returns the current revision', [A1, remove('m', at(1)), watch('a', 'z', [1, 'a', 1])], /^pass $/],
+  ['a write of the loaded value', [A1, watch('a', 'z', [1, 'a', 1])], /^broken .*--initial gives to a/, { initial: 1 }],
+])('%s', async (_, calls, expected, options) => {
+  const history = calls.map((call, index): Operation => {
+    const common = { f: '', key: null, value: null, outcome: 'ok', result: null, error: null, node: null } as const;
+    return { ...common, index, process: index, invokedAt: 10 * index, completedAt: 10 * index + 5, ...call };
+  });
+  const { outcome, anomalies, reasons } = await judge(history, { model: 'watch', everyAnswer: true, ...options });
+  expect(`${outcome} ${[...anomalies.map(({ shape }) => shape), ...reasons].join('; ')}`).toMatch(expected);
 });
