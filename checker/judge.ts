@@ -124,7 +124,10 @@ function judgeWholeHistory(model: WholeModel, operations: readonly Operation[], 
   const { initial = null, ...otherOptions } = options;
   if (initial !== null && takesInitialWrites(model)) {
     const initialWrites = listInitialWrites(model, operations, initial).filter(({ value }) => value !== null);
-    const verdict = removeInitialWrites(judgeWholeHistory(model, [...initialWrites, ...operations], otherOptions));
+    const verdict = removeInitialWrites(
+      judgeWholeHistory(model, [...initialWrites, ...operations], otherOptions),
+      initialWrites,
+    );
     const { overlappingPairs } = verdict.statistics;
     return { ...verdict, statistics: { ...verdict.statistics, ...countHistory(operations), overlappingPairs } };
   }

@@ -48,6 +48,7 @@ export function judgeLinearizable(
       ? searchAndCertify(subhistory, counts, model, options, initialValue, startedMs)
       : removeInitialWrites(
           searchAndCertify([...initialWrites, ...subhistory], counts, model, options, initialValue, startedMs),
+          initialWrites,
         );
   const judgeAll = (): Verdict => judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
   if (typeof options.model !== 'object') return judgeAll();

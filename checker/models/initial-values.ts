@@ -7,11 +7,15 @@
 import { KnownKeys } from '../../history/declarations/key-reads.ts';
 import { rangeOf } from '../../history/declarations/keys-and-values.ts';
 import { isPlainWrite, isSetWrite, storesValue } from '../../history/declarations/questions.ts';
+import { groupByKey } from '../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../history/operation.ts';
+import type { AnomalyFacts, AnomalyRole } from '../../history/schemas/anomaly-facts.ts';
+import { joinWithAnd } from '../../runtime/text.ts';
+import { ANOMALY_KINDS, kindOf } from '../explain/kinds.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
 import { listFunctions } from './function-names.ts';
-import { type HistoryModel, type NamedModel, stripColon } from './history-model.ts';
+import { type HistoryModel, type NamedModel, shortJson, stripColon } from './history-model.ts';
 import { isCollection } from './traits.ts';
 import type { WholeModel } from './whole/whole-model.ts';
 
@@ -94,17 +98,47 @@ function buildInitialWrites(values: InitialValues, model: NamedModel, operations
   }));
 }
 
-/** Removes the synthetic initial writes from a verdict, because they are not in the recorded history. */
-export function removeInitialWrites(verdict: Verdict): Verdict {
+/**
+ * Removes the synthetic initial writes from a verdict, because they are not in the recorded history. An anomaly that
+ * relies on some gets their values as its `startsFrom`, with a negative index.
+ */
+export function removeInitialWrites(verdict: Verdict, initialWrites: readonly Operation[]): Verdict {
   const keepRecorded = (anomaly: Anomaly): Anomaly => {
     const core = anomaly.core.filter((index) => index >= 0);
     if (core.length === anomaly.core.length) return anomaly;
     const culprit = anomaly.culprit !== null && anomaly.culprit >= 0 ? anomaly.culprit : null;
-    // The explanation may mention a synthetic write, so report the anomaly as unclassified.
-    const facts = anomaly.facts.wholeRange ? { wholeRange: true } : {};
-    return { ...anomaly, shape: 'no-order', core, culprit, argument: [], facts };
+    const indexes = new Set(anomaly.core);
+    const needed = initialWrites.filter(({ index }) => indexes.has(index));
+    const startsFrom = { operation: -1, state: describeInitialValues(needed) };
+    const kept = keepRecordedFacts(anomaly);
+    const facts = { ...(kept ?? (anomaly.facts.wholeRange && { wholeRange: true })), startsFrom };
+    // The steps of the argument may mention a synthetic write.
+    return { ...anomaly, shape: kept === null ? 'no-order' : anomaly.shape, core, culprit, argument: [], facts };
   };
   return { ...verdict, anomalies: verdict.anomalies.map(keepRecorded) };
+}
+
+/** Null if the kind's sentence may need to name an initial write, which is then more than a premise. */
+function keepRecordedFacts(anomaly: Anomaly): AnomalyFacts | null {
+  const { roles } = kindOf(anomaly);
+  const { premises = [], ...facts } = anomaly.facts;
+  const isInitial = (role: AnomalyRole): boolean => (facts[role] ?? 0) < 0;
+  const hasFreeText = facts.steps !== undefined || facts.circle !== undefined || anomaly.shape === 'judged';
+  if (roles.length === 0 || roles.some(isInitial) || hasFreeText) return null;
+  for (const kind of Object.values(ANOMALY_KINDS))
+    for (const role of kind.roles) if (isInitial(role)) delete facts[role];
+  const recorded = premises.filter((index) => index >= 0);
+  return { ...facts, ...(recorded.length > 0 && { premises: recorded }) };
+}
+
+const NAMED_VALUES_MAX = 5;
+
+/** "m held 7 and n held 8" */
+function describeInitialValues(writes: readonly Operation[]): string {
+  const clauses = [...groupByKey(writes.slice(0, NAMED_VALUES_MAX))].map(
+    ([key, ofKey]) => `${key ?? 'the store'} held ${ofKey.map(({ value }) => shortJson(value)).join(', ')}`,
+  );
+  return `${joinWithAnd(clauses)}${writes.length > NAMED_VALUES_MAX ? ', among others' : ''}`;
 }
 
 /** A step of a transaction, with its key as a string. */

@@ -97,6 +97,7 @@ export function describeAnomaly(data: TrialData, anomaly: Anomaly, detail: Detai
   const scale = chooseAnomalyScale(data, anomaly);
   const { lead: claim, proof: lead = claim } = buildStatement(context, scale, detail);
   const notes = [
+    describeInitialValues(anomaly),
     ...describeSpread(context),
     describeRecoveryWait(anomaly) ?? '',
     context.fate === 'unread' ? MAY_BE_LOST_NOTE : '',
@@ -128,6 +129,10 @@ function describeSpread({ fate, heldBy, losses: { lost } }: SentenceContext): st
       : `Apart from it, ${describeLossCount({ write, count: lost.size, isExact: false }).toLowerCase()}`,
   ];
 }
+
+/** A core that relies on `--initial` starts from a write with a negative index: see `removeInitialWrites`. */
+const describeInitialValues = ({ facts: { startsFrom } }: Anomaly): string =>
+  startsFrom !== undefined && startsFrom.operation < 0 ? `Before the test, ${startsFrom.state} (--initial).` : '';
 
 const MAY_BE_LOST_NOTE = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
 

@@ -41,7 +41,7 @@ const kinds = new Set<string>();
 async function explainBlock(block: string): Promise<string> {
   const [title = '', ...lines] = block.split('\n').filter((line) => !/^( |=|$)/.test(line));
   const [, model = '', holdMs, promise, initial] =
-    /^([\w-]+)(?: held (\d+) ms)?(?: as ([\w-]+))?(?: from (.*?))?:/.exec(title) ?? [];
+    /^([\w-]+)(?: held (\d+) ms)?(?: as ([\w-]+))?(?: from (.*?))?: /.exec(title) ?? [];
   const key = model === 'kv' || model === 'cas-register' ? 'k' : null;
   const operations = lines
     .map((line) => operationOf(line, key))
