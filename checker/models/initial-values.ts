@@ -10,7 +10,6 @@ import { isPlainWrite, isSetWrite, storesValue } from '../../history/declaration
 import { groupByKey } from '../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../history/operation.ts';
 import type { AnomalyFacts, AnomalyRole } from '../../history/schemas/anomaly-facts.ts';
-import { joinWithAnd } from '../../runtime/text.ts';
 import { ANOMALY_KINDS, kindOf } from '../explain/kinds.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
@@ -138,7 +137,7 @@ function describeInitialValues(writes: readonly Operation[]): string {
   const clauses = [...groupByKey(writes.slice(0, NAMED_VALUES_MAX))].map(
     ([key, ofKey]) => `${key ?? 'the store'} held ${ofKey.map(({ value }) => shortJson(value)).join(', ')}`,
   );
-  return `${joinWithAnd(clauses)}${writes.length > NAMED_VALUES_MAX ? ', among others' : ''}`;
+  return `${clauses.join(' and ')}${writes.length > NAMED_VALUES_MAX ? ', among others' : ''}`;
 }
 
 /** A step of a transaction, with its key as a string. */

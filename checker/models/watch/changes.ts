@@ -10,7 +10,7 @@ import { isInitialWrite } from '../initial-values.ts';
 
 /** A write or a delete. A step of a transaction has the transaction's index, times and result. */
 export interface Change extends Operation {
-  /** Set only for the changes of one transaction that were recorded as separate calls, and the same for them. */
+  /** Shared by the changes of one transaction that were recorded as separate calls. Others have none. */
   readonly transaction?: number;
 }
 
@@ -73,7 +73,7 @@ export function joinSimultaneousChanges(operations: readonly Operation[]): Inter
   };
 }
 
-/** A coarse clock also gives separate calls the same times. A transaction has each key once, and one revision at most. */
+/** A coarse clock also gives separate calls the same times. A transaction has each key once, and one revision. */
 function splitIntoTransactions(simultaneous: readonly Operation[]): Operation[][] {
   if (simultaneous.length < 2) return [];
   const revisions = new Set(simultaneous.flatMap((call) => revisionOf(call) ?? []));

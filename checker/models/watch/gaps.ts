@@ -187,7 +187,7 @@ export function findStalledWatch(feed: Feed, watches: readonly Operation[], quie
   return null;
 }
 
-/** A change that took effect, that no watch of the range delivered, and that need not lie below an event that one did. */
+/** A known change that no watch of the range delivered, and that need not lie below an event that one did. */
 export function findUndeliveredChange(feed: Feed, dueDeletes: readonly DueDelete[]): Change | undefined {
   const { entries, unplacedWrites, lastBeginUpTo } = feed;
   const rank = entries.findLastIndex(({ isDelivered }) => isDelivered);

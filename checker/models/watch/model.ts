@@ -19,7 +19,6 @@ import {
 import { formatNames, groupBy, groupByKey, keepFirstByKey } from '../../../history/lists.ts';
 import { endTimeOf, isAfter, type Operation } from '../../../history/operation.ts';
 import { because, buildVerdictReasons, reasonsOf } from '../../../history/reasons/reason.ts';
-import { pluralize } from '../../../runtime/text.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import type { Verdict } from '../../verdict.ts';
 import { createOperationError, createUnknownFunctionError, shortJson } from '../history-model.ts';
@@ -151,9 +150,10 @@ function dropRepeatedFindings(results: readonly KeyCheckResult[]): KeyCheckResul
 
 function describeDoubtfulDeletes(deletes: readonly Change[]): string[] {
   if (deletes.length === 0) return [];
+  const count = deletes.length === 1 ? '1 delete' : `${deletes.length} deletes`;
   const keys = formatNames([...new Set(deletes.map(({ key }) => String(key)))]);
   return [
-    `this assumes that ${pluralize(deletes.length, 'delete')} (of ${keys}) found nothing and needed no event; if keys were loaded before the test, name them with --initial`,
+    `this assumes that ${count} (of ${keys}) found nothing and needed no event; if keys were loaded before the test, name them with --initial`,
   ];
 }
 
