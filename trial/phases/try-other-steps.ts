@@ -1,6 +1,6 @@
 /**
- * A client's `txn` may know only appends or only writes, and ignore the other kind of step. Its reads then find nothing,
- * like those of a store that loses everything. Only the kind that works tells the two apart.
+ * A client's `txn` may know only appends or only writes, and ignore the other kind of step. Its reads then find
+ * nothing, like those of a store that loses everything. Only the kind that works tells the two apart.
  */
 
 import type { Invocation } from '../../history/operation.ts';

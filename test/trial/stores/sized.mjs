@@ -1,4 +1,4 @@
-// One node that logs and syncs each change. Its options give it limits, and flaws that need long or many keys or values.
+// One node that logs and syncs each change. Its options give it limits, and flaws that need long or many data.
 import { defineNode } from 'ordeal';
 
 // biome-ignore lint/style/noDefaultExport: a system file has one

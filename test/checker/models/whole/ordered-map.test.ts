@@ -64,7 +64,7 @@ const startsAndHistories = fc
   .constantFrom<State>({}, {}, { 'k1-b': 0 })
   .chain((initial) => fc.tuple(fc.constant(initial), drawHistories(initial)));
 
-/** The entries of the state that the scan speaks for. If its answer is as long as its limit, it ends at its last key. */
+/** The entries that the scan speaks for. If its answer is as long as its limit, it ends at its last key. */
 function entriesFor({ key, value, result }: Operation, state: State): [string, Json][] {
   const [to, limit] = [value].flat() as [string | null, number?];
   const last = (result as [string, Json][])[(limit ?? Infinity) - 1]?.[0] ?? '~';
