@@ -30,9 +30,13 @@ it('a fault that awaits service follows acknowledged writes, and the trial grows
   for (const { startedAt, endedAt } of faults) expect(endedAt! - startedAt).toBeGreaterThanOrEqual(3e8);
 });
 
-it('the wait ends at its limit', async () => {
-  const { faults } = await run({ awaitServiceNs: 2e8 });
+it('the wait ends at its limit, if no client asks for service', async () => {
+  const { faults } = (await simulateTrial(parseSpec({ ...specOf({ awaitServiceNs: 2e8 }), operations: [] }))).recording;
   expect(faults[1]!.startedAt - faults[0]!.startedAt).toBe(3.1e8 + 2e8);
+});
+
+it('otherwise it goes on while the nodes answer nothing', async () => {
+  expect((await run({ awaitServiceNs: 2e8 })).served).toEqual([true, true]);
 });
 
 it('an optional fault is left out when the time is up', async () => {
