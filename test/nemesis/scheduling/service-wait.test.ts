@@ -30,8 +30,9 @@ it('a fault that awaits service follows acknowledged writes, and the trial grows
   for (const { startedAt, endedAt } of faults) expect(endedAt! - startedAt).toBeGreaterThanOrEqual(3e8);
 });
 
-it('the wait ends at its limit, if no client asks for service', async () => {
-  const { faults } = (await simulateTrial(parseSpec({ ...specOf({ awaitServiceNs: 2e8 }), operations: [] }))).recording;
+it('the wait ends at its limit, if the clients no longer ask for service', async () => {
+  const operations = Array.from({ length: 15 }, (_, client) => [client, 0]);
+  const { faults } = (await simulateTrial(parseSpec({ ...specOf({ awaitServiceNs: 2e8 }), operations }))).recording;
   expect(faults[1]!.startedAt - faults[0]!.startedAt).toBe(3.1e8 + 2e8);
 });
 
