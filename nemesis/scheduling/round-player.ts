@@ -40,6 +40,8 @@ type Wait = (done: () => void) => () => void;
 const POLL_INTERVAL_NS = 20 * MS;
 /** A wait for many writes looks this often, and gives up if none has succeeded in between. */
 const WRITING_NS = 1000 * MS;
+/** Such a wait may last minutes, but not if the other nodes cannot serve at all, as when the only writer is away. */
+const FIRST_WRITE_MAX_NS = 30_000 * MS;
 
 export class RoundPlayer {
   readonly #clock: Clock;
@@ -145,7 +147,8 @@ export class RoundPlayer {
     const writesWanted = countWrites() + ((!isHeal && round?.writes) || 0);
     while (this.#hasFault('healing') && clock.now() < deadline) yield this.#sleep(POLL_INTERVAL_NS);
     const since = clock.now();
-    while (!this.#hasServedSince(since) && clock.now() < deadline) yield this.#sleep(POLL_INTERVAL_NS);
+    const firstWriteBy = round?.writes && !isHeal ? Math.min(deadline, since + FIRST_WRITE_MAX_NS) : deadline;
+    while (!this.#hasServedSince(since) && clock.now() < firstWriteBy) yield this.#sleep(POLL_INTERVAL_NS);
     if (!this.#hasServedSince(since)) yield* this.#awaitEndOfOutage();
     while (countWrites() < writesWanted && this.#hasServedSince(clock.now() - WRITING_NS) && clock.now() < deadline) {
       rush(index, WRITING_NS);

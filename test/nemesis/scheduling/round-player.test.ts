@@ -63,6 +63,12 @@ it('a wait goes on for the writes that it asks for', () => {
   expect(cluster.calls).toContain('resume n1');
 });
 
+it('a wait for many writes gives up if not even the first comes', () => {
+  const { cluster } = play([step('pause', [0, 10], { waitAfterBeginNs: 280 * SECOND, writes: 11_000 })]);
+  cluster.advance(31_000);
+  expect(cluster.calls).toEqual(['pause n1', 'resume n1']);
+});
+
 it('the quorum changes only once the returning node has come to its crash site', () => {
   let reach = (): void => {};
   const arm: CrashPoints['arm'] = (_node, _point, _limitNs, done) => {
