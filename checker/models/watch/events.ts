@@ -11,6 +11,15 @@ export interface DeliveredEvent {
   readonly watch: Operation;
 }
 
+/** If any two ranges overlap, so do two that are neighbours by their first keys. */
+export const haveOverlap = (ranges: readonly KeyRange[], compare: KeyComparator): boolean =>
+  ranges
+    .toSorted((a, b) => compare(a.from, b.from))
+    .some(({ to }, at, sorted) => {
+      const next = sorted[at + 1];
+      return next !== undefined && (to === null || compare(next.from, to) < 0);
+    });
+
 /** By key, and then by revision. Leaves out an event that lies outside the range of its watch. */
 export function indexEvents(
   watches: readonly Operation[],

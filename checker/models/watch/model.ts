@@ -35,7 +35,7 @@ import {
 } from '../whole/whole-model.ts';
 import { type Change, isJoined, JOINED_NOTE, joinSimultaneousChanges, listChanges, revisionOf } from './changes.ts';
 import { type DueDelete, listDoubtfulDeletes, listDueDeletes } from './deletes.ts';
-import { indexEvents } from './events.ts';
+import { haveOverlap, indexEvents } from './events.ts';
 import { type Feed, reconstructFeed } from './feed.ts';
 import { describeChange } from './findings.ts';
 import { findMissingEvent, findSkippedEvents, findStalledWatch, findUndeliveredChange } from './gaps.ts';
@@ -84,7 +84,8 @@ function judgeFeeds(operations: readonly Operation[], options: JudgeOptions): Ve
   const changesByKey = groupByKey(changes);
   const watchedKeys = new Set<string | null>();
   const byRange = groupBy(watches, (watch) => `${watch.key ?? ''}\0${recordedEndOf(watch) ?? ''}`);
-  const eventsByKey = indexEvents(byRange.size > 1 ? answered : [], keys.compare);
+  const ranges = [...byRange.values()].map(([watch]) => rangeOf(watch as Operation) as KeyRange);
+  const eventsByKey = indexEvents(haveOverlap(ranges, keys.compare) ? answered : [], keys.compare);
   let reliesOnJoin = false;
   const checkWatchesOfRange = (ofRange: readonly Operation[], rangeOptions: KeyCheckOptions): KeyCheckResult => {
     const range = rangeOf(ofRange[0] as Operation) as KeyRange;
