@@ -8,7 +8,7 @@ import { isRecord } from '../history/operation.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { listedTitle } from '../trial/trial-report.ts';
-import { fingerprintOfTrial } from './nightly/fingerprint.ts';
+import { fingerprintOfTrial } from './identity/fingerprint.ts';
 
 export interface PruneRule {
   /** Counted from a trial's start. */

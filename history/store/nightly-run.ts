@@ -26,7 +26,7 @@ const relativeFile = z
   .max(500)
   .regex(/^(?!\/)(?!.*(^|\/)\.\.(\/|$))[\w./+@-]+$/);
 
-/** Identifies failures with the same cause: see series/nightly/fingerprint.ts. */
+/** Identifies failures with the same cause: see series/identity/fingerprint.ts. */
 export const fingerprintSchema = z
   .strictObject({
     /** Twelve hexadecimal digits of a hash of the fingerprint's components. */

@@ -4,7 +4,7 @@ import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
 import { RelativePaths } from '../../trial/relative-paths.ts';
 import type { SimulatedTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { listAllFingerprints } from '../nightly/failures/examine.ts';
+import { listAllFingerprints } from '../identity/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';
 import { addNativeDigests } from './native-digests.ts';

@@ -14,7 +14,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
-import { listAllFingerprints } from '../nightly/failures/examine.ts';
+import { listAllFingerprints } from '../identity/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { addStacks } from '../stacks/add-stacks.ts';
 import { identifyNativeCrashes } from '../stacks/identify-crashes.ts';

@@ -6,7 +6,7 @@
 import { digestAnswers } from '../../trial/determinism.ts';
 import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { listAllFingerprints } from '../nightly/failures/examine.ts';
+import { listAllFingerprints } from '../identity/examine.ts';
 import { buildRunData } from '../run-data.ts';
 import { freezeFinalFaults, freezeRun, shrinksToScript } from '../shrink/servers/freeze.ts';
 import { summarizeTrial, type TrialSummary } from '../summary.ts';

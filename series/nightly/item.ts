@@ -18,9 +18,9 @@ import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import type { SeedExecutor } from '../hunt/seed-executor.ts';
+import { fingerprintOfReason } from '../identity/fingerprint.ts';
 import type { Runner } from '../runner.ts';
 import type { KnownFailures } from './failures/known-failures.ts';
-import { fingerprintOfReason } from './fingerprint.ts';
 import type { PlanItem } from './plan-item.ts';
 
 /** Where an item's results go. */

@@ -22,7 +22,7 @@ import { buildItemReproCommand } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { requireValidVerdict } from '../../trial/stored.ts';
-import { fingerprintOfReason } from './fingerprint.ts';
+import { fingerprintOfReason } from '../identity/fingerprint.ts';
 import type { OutputPaths } from './item.ts';
 import { INDEX_FROM_REPORT, RESULT_FILE, readResult } from './out-directory.ts';
 

@@ -4,7 +4,7 @@ import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { examineTrial } from '../../series/nightly/failures/examine.ts';
+import { examineTrial } from '../../series/identity/examine.ts';
 
 type Step = readonly [f: string, value: Json, result?: Json, key?: string];
 

@@ -5,7 +5,7 @@ import type { Model } from '../../checker/models/user/user-model.ts';
 import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import { buildRecord } from '../../diagnosis/record.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { examineTrial } from '../../series/nightly/failures/examine.ts';
+import { examineTrial } from '../../series/identity/examine.ts';
 import { KnownFailures } from '../../series/nightly/failures/known-failures.ts';
 import { operation, read, trialWith } from '../reports/records.ts';
 

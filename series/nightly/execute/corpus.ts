@@ -6,7 +6,7 @@
 
 import { because } from '../../../history/reasons/reason.ts';
 import { type CheckedEntry, checkEntry } from '../../corpus/check-entry.ts';
-import { fingerprintOfReason } from '../fingerprint.ts';
+import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { CorpusItem } from '../plan-item.ts';
 import { exportTrialResult } from '../trial-result.ts';

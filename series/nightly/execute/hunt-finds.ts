@@ -23,9 +23,9 @@ import {
 import { formatSeedRerun } from '../../hunt/hunt.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
 import { restartsNodes } from '../../identity/cause.ts';
+import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../../identity/fingerprint.ts';
 import { formatTrialName, isCounted, purposeOf } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../fingerprint.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
 import { exportTrialResult, type ItemNames } from '../trial-result.ts';

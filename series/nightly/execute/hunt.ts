@@ -28,11 +28,11 @@ import {
   NO_FAULT_MESSAGE,
   planHuntParts,
 } from '../../hunt/worlds.ts';
+import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
 import { HUNG_AFTER_MS } from '../budget.ts';
-import { fingerprintOfReason } from '../fingerprint.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
 import { HuntFinds, keepFind, SHRINK_MS } from './hunt-finds.ts';

@@ -6,11 +6,11 @@
 
 import { traitsOf } from '../../../world/traits.ts';
 import { addExperiment, readKeptFind } from '../../hunt/finds/kept-find.ts';
+import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import { isLoss } from '../../identity/identity.ts';
 import { runExperiment } from '../../shrink/blame/run-experiment.ts';
 import type { RecordedTrial } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
-import { fingerprintOfReason } from '../fingerprint.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
 import { exportTrialResult, type ItemNames } from '../trial-result.ts';
 import { withoutAssumedCauses } from './hunt-finds.ts';

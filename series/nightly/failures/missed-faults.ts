@@ -5,7 +5,7 @@
 
 import { because } from '../../../history/reasons/reason.ts';
 import type { NightlyItem } from '../../../history/store/nightly-run.ts';
-import { fingerprintOfReason } from '../fingerprint.ts';
+import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import { buildFurtherResult } from '../item.ts';
 import type { NightlyPlan } from '../plan.ts';
 import { listFaultsBySystem } from '../possible-faults.ts';

@@ -9,9 +9,9 @@ import { describeUnexpectableCrashes, describeWideExpectations } from '../../../
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { learnSecrets } from '../../../runtime/secrets/mask.ts';
 import { crashDigestsOf, isSameIdentity } from '../../../series/identity/crash.ts';
+import { fingerprintOf } from '../../../series/identity/fingerprint.ts';
 import { identifyAnomaly } from '../../../series/identity/identity.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
-import { fingerprintOf } from '../../../series/nightly/fingerprint.ts';
 import { digestNativeStack } from '../../../series/stacks/identify-crashes.ts';
 import { maskVerdict } from '../../../trial/masking/record.ts';
 import { toSanitizerAnomaly } from '../../../trial/verdict/sanitizer-reports.ts';

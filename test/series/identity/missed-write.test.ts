@@ -3,7 +3,7 @@ import { judge } from '../../../checker/judge.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { below, draws } from '../../../seed/draw.ts';
-import { examineTrial } from '../../../series/nightly/failures/examine.ts';
+import { examineTrial } from '../../../series/identity/examine.ts';
 
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed);
 const CALLS = 400;

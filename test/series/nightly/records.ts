@@ -8,7 +8,7 @@ import {
   NOTHING_MEASURED,
 } from '../../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { fingerprintOfReason } from '../../../series/nightly/fingerprint.ts';
+import { fingerprintOfReason } from '../../../series/identity/fingerprint.ts';
 
 export function buildItem(change: Partial<NightlyItem> = {}): NightlyItem {
   return {

@@ -1,6 +1,6 @@
 /**
  * Gives a failure the id and the title under which nightly runs and lists show it. A violation's id hashes its store,
- * its identity and its cause (see ../identity/).
+ * its identity and its cause.
  * Other outcomes hash their system and reason. The title is for readers only.
  */
 
@@ -22,16 +22,9 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
-import {
-  type Cause,
-  type CauseEvidence,
-  causeOfBlame,
-  findCause,
-  isToldApartByCause,
-  proveCause,
-} from '../identity/cause.ts';
-import { crashReasonOf, findIdentityBasis, splitIdentity } from '../identity/crash.ts';
-import { computeFormerId, findEquivalentIds } from '../identity/former.ts';
+import { type Cause, type CauseEvidence, causeOfBlame, findCause, isToldApartByCause, proveCause } from './cause.ts';
+import { crashReasonOf, findIdentityBasis, splitIdentity } from './crash.ts';
+import { computeFormerId, findEquivalentIds } from './former.ts';
 import {
   type IdentifiedAnomaly,
   identifyAnomalies,
@@ -41,7 +34,7 @@ import {
   STALE_OR_LOST,
   STALE_READ,
   standsAlone,
-} from '../identity/identity.ts';
+} from './identity.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 

@@ -9,7 +9,7 @@ import { because, buildVerdictReasons, type Reason, reasonFor } from '../../../h
 import { type Fingerprint, fingerprintSchema, type NightlyRun } from '../../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { fingerprintOf, fingerprintOfReason, fingerprintOfTrial } from '../../../series/nightly/fingerprint.ts';
+import { fingerprintOf, fingerprintOfReason, fingerprintOfTrial } from '../../../series/identity/fingerprint.ts';
 import { readNightlyRun } from '../../../series/nightly/merge.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { scratchDirectory } from '../../history/scratch.ts';

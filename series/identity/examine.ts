@@ -1,18 +1,18 @@
 /** Lists all symptoms of a failed trial, including those that its verdict omits, before it may count as expected. */
 
-import { type Examination, findEveryAnomaly, hasUnjudgedPart } from '../../../checker/every-anomaly.ts';
-import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
-import { actsOn, isPlainRead } from '../../../history/declarations/questions.ts';
-import type { Operation } from '../../../history/operation.ts';
-import { hasReason } from '../../../history/reasons/reason.ts';
-import type { Fingerprint } from '../../../history/store/nightly-run.ts';
-import { summarizeAnomaly } from '../../../reports/trial/sentence/short-verdict.ts';
-import type { TrialData } from '../../../reports/trial/trial-data.ts';
-import { resolveModelOption } from '../../../trial/imported/import-options.ts';
-import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
-import { identifyAnomalies, standsAlone } from '../../identity/identity.ts';
-import { isMissedWrite, normalizeShape } from '../../identity/shape.ts';
-import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from '../fingerprint.ts';
+import { type Examination, findEveryAnomaly, hasUnjudgedPart } from '../../checker/every-anomaly.ts';
+import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { actsOn, isPlainRead } from '../../history/declarations/questions.ts';
+import type { Operation } from '../../history/operation.ts';
+import { hasReason } from '../../history/reasons/reason.ts';
+import type { Fingerprint } from '../../history/store/nightly-run.ts';
+import { summarizeAnomaly } from '../../reports/trial/sentence/short-verdict.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { resolveModelOption } from '../../trial/imported/import-options.ts';
+import type { WithDefinitions } from '../../trial/spec/definitions.ts';
+import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from './fingerprint.ts';
+import { identifyAnomalies, standsAlone } from './identity.ts';
+import { isMissedWrite, normalizeShape } from './shape.ts';
 
 const EXAMINE_MS = 10_000;
 
