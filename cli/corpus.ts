@@ -28,7 +28,7 @@ import { measureEntry } from '../series/corpus/measure-entry.ts';
 import { loadNightlyInputs } from '../series/nightly/load-inputs.ts';
 import { whyRegressionTooLong } from '../series/nightly/plan.ts';
 import type { FailureRate } from '../series/repro/certainty.ts';
-import { resolveInput } from '../series/repro/resolve-input.ts';
+import { resolveInput } from '../series/resolve-input.ts';
 import { InputError } from '../trial/input-error.ts';
 import { loadTarget, normalizeFileNames, openProject, type TestTarget } from '../trial/project/project.ts';
 import { loadTrial } from '../trial/project/recorded.ts';

@@ -9,7 +9,7 @@ import { isBundle, readBundle, verifyBundle } from '../history/bundle/bundle.ts'
 import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { formatMissingBundleHint, listViolationBundles } from '../series/repro/nightly-output.ts';
-import type { ResolvedInput } from '../series/repro/resolve-input.ts';
+import type { ResolvedInput } from '../series/resolve-input.ts';
 import { InputError } from '../trial/input-error.ts';
 import { requireValidVerdict } from '../trial/stored.ts';
 

@@ -61,7 +61,7 @@ export function createWorkerCommand(setExitCode: (exitCode: number) => void): Co
     .action(async (flags: WorkerFlags) => {
       await buildStore(flags);
       // Loaded here, so that the list of commands does not wait for BullMQ.
-      const { runProjectWorker } = await import('../series/queue/assignments.ts');
+      const { runProjectWorker } = await import('../series/project-worker.ts');
       const interrupt = new AbortController();
       const stopListening = onShutdownRequest(() => interrupt.abort());
       const notify = (text: string): void => printStderr(`${escapeToOneLine(text)}\n`);

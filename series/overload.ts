@@ -63,9 +63,9 @@ export function needsRerunAlone(trial: TrialSummary, ranConcurrently: boolean): 
   return (overloaded && trial.overloaded === true) || (concurrent && ranConcurrently);
 }
 
-type RerunResult = 'stopped' | 'clean' | 'failed' | 'late-under-load';
+type RepeatResult = 'stopped' | 'clean' | 'failed' | 'late-under-load';
 
-function classifyRerun(alone: TrialSummary | null): RerunResult {
+function classifyRerun(alone: TrialSummary | null): RepeatResult {
   if (alone === null) return 'stopped';
   if (alone.outcome === 'violation') return alone.doubt === 'late' && alone.overloaded ? 'late-under-load' : 'failed';
   if (alone.outcome === 'broken') return 'failed';
@@ -77,7 +77,7 @@ function classifyRerun(alone: TrialSummary | null): RerunResult {
  * value says why the outcome is unknown.
  */
 const RESOLUTIONS: Record<
-  RerunResult,
+  RepeatResult,
   Record<'notStarted' | 'accused', 'first' | 'second' | keyof typeof UNKNOWN_EXPLANATIONS>
 > = {
   stopped: { notStarted: 'first', accused: 'not-rerun' },

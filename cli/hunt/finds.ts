@@ -1,8 +1,8 @@
 /** Keeps the finds of `ordeal hunt`: it shows the keeper's progress, and shrinks each group's example at the end. */
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import { FindKeeper, type KeeperOptions } from '../../series/hunt/finds/keeper.ts';
-import { canBeKept, type KeptFind, shrinkFind, specOf, storeFind } from '../../series/hunt/finds/kept-find.ts';
+import { FindKeeper, type KeeperOptions } from '../../series/finds/keeper.ts';
+import { canBeKept, type KeptFind, shrinkFind, specOf, storeFind } from '../../series/finds/kept-find.ts';
 import { slowPlanOf } from '../../series/hunt/hunt.ts';
 import { type HuntParts, huntPartOf } from '../../series/hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../series/purposes.ts';

@@ -19,9 +19,9 @@ import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
 import { planNightlyRun, type Shard, selectShard } from '../../series/nightly/plan.ts';
 import { startPublisher } from '../../series/nightly/publisher.ts';
+import type { QueuedNightlyRun } from '../../series/nightly/queue/sender.ts';
 import { deleteOldPasses } from '../../series/nightly/retention.ts';
 import { executeNightlyRun } from '../../series/nightly/run.ts';
-import type { QueuedNightlyRun } from '../../series/queue/nightly/sender.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { chooseDate } from '../../trial/spec/date.ts';
@@ -185,7 +185,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
   let isFinished = false;
   try {
     if (flags.queue !== undefined) {
-      const { queueNightlyRun } = await import('../../series/queue/nightly/sender.ts');
+      const { queueNightlyRun } = await import('../../series/nightly/queue/sender.ts');
       queued = await queueNightlyRun(plan, { url: flags.queue, notify }, (text) =>
         progress.onProgress({ id: 'queue' }, text),
       );

@@ -3,7 +3,7 @@
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
-import type { ShrunkFind } from '../../series/hunt/finds/kept-find.ts';
+import type { ShrunkFind } from '../../series/finds/kept-find.ts';
 import type { KeptTrial } from '../../series/import-bundle.ts';
 import type { EarlyEnd } from '../../series/shrink/search.ts';
 import type { TrialSize } from '../../series/shrink/size.ts';

@@ -7,7 +7,7 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { type BisectVerdict, runBisectStep } from '../../series/repro/bisect.ts';
 import { listViolationBundles } from '../../series/repro/nightly-output.ts';
-import { resolveInput } from '../../series/repro/resolve-input.ts';
+import { resolveInput } from '../../series/resolve-input.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { findLaterBuildCommand, findStaleProgram, isMarkedGood } from '../../trial/project/bisection.ts';

@@ -14,7 +14,7 @@ import { describeFailure } from '../../series/describe-failure.ts';
 import { isSameFailure } from '../../series/identity/identity.ts';
 import { convertSpecToProcesses, searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
 import { readSymptoms } from '../../series/repro/recorded-failure.ts';
-import { rerun } from '../../series/repro/rerun.ts';
+import { repeatTrial } from '../../series/repro/repeat-trial.ts';
 import type { Runner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
@@ -116,7 +116,7 @@ async function reproduceOnProcesses({
   line.show(() => 'running the trial on processes');
   const failure = { oracle, symptoms: readSymptoms(database, trial) };
   const sampleSize = flags.tries ?? PROCESS_TRIES;
-  const { tries, same, trials } = await rerun(convertSpecToProcesses(database, trial), sampleSize, {
+  const { tries, same, trials } = await repeatTrial(convertSpecToProcesses(database, trial), sampleSize, {
     runner,
     signal,
     sampleSize,

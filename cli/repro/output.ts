@@ -13,8 +13,8 @@ import { formatTrialName, purposeOf } from '../../series/purposes.ts';
 import { computeDetectionChance, type FailureRate } from '../../series/repro/certainty.ts';
 import { hasDrifted } from '../../series/repro/mismatch.ts';
 import { whyNotSimulatable } from '../../series/repro/other-world.ts';
+import type { RepeatResult } from '../../series/repro/repeat-trial.ts';
 import type { Reproduction } from '../../series/repro/reproduce.ts';
-import type { RerunResult } from '../../series/repro/rerun.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
@@ -100,10 +100,10 @@ function suggestSimulatorCommand(summary: ReproSummary): string | null {
 }
 
 /** How the faults of each run differed from the record. A broken run has a better explanation. */
-const listFaultDifferences = ({ trials }: RerunResult): (readonly string[])[] =>
+const listFaultDifferences = ({ trials }: RepeatResult): (readonly string[])[] =>
   trials.flatMap(({ outcome, differences }) => (differences && outcome !== 'broken' ? [differences] : []));
 
-const countInconclusive = ({ tally }: RerunResult): number => tally.trials - tally.counted - tally.outcomes.broken;
+const countInconclusive = ({ tally }: RepeatResult): number => tally.trials - tally.counted - tally.outcomes.broken;
 
 const isCleanButUndecided = (recurrence: ReproSummary['recurrence']): boolean =>
   recurrence?.answer === 'undecided' && recurrence.isClean;
@@ -146,7 +146,7 @@ function formatHeadline(summary: ReproSummary): string {
 }
 
 /** The lines on how often the recorded trial failed, with all its faults or `without` one kind. */
-function listRateRows(row: RerunResult, without: string | null, summary: ReproSummary): Row[] {
+function listRateRows(row: RepeatResult, without: string | null, summary: ReproSummary): Row[] {
   const isSingleExactRun = traitsOf(summary.trial).isDeterministic && row.trials.length === 1;
   if (isSingleExactRun && without === null) return [];
   const result = isSingleExactRun
@@ -302,7 +302,7 @@ export function buildReproJson(summary: ReproSummary): object {
   };
 }
 
-function buildRunsJson(row: RerunResult) {
+function buildRunsJson(row: RepeatResult) {
   return {
     without: [],
     tries: row.tries,

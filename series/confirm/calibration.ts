@@ -12,14 +12,17 @@ import { compareAfterWarmUp, findLeftoverFile } from '../../trial/determinism.ts
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { SIMULATOR_DOUBTS } from '../../trial/verdict/revisions.ts';
 import { traitsOf } from '../../world/traits.ts';
-import type { HuntPlanOptions } from '../hunt/processes/plan.ts';
 import { SIMULATOR_REFUSALS } from '../purposes.ts';
 import type { Runner } from '../runner.ts';
 import type { TrialSummary } from '../summary.ts';
+import type { Tally } from '../tally.ts';
 import { crossCheck } from './cross-check.ts';
 import { buildFaultFreeSpec, removeFaults } from './fault-free-spec.ts';
 
-export interface CalibrationOptions extends HuntPlanOptions {
+export interface CalibrationOptions {
+  /** Gets the calibration trials. */
+  readonly tally: Tally;
+  readonly signal?: AbortSignal;
   /** The real time for all simulated trials of the calibration. */
   readonly limitMs: number;
 }

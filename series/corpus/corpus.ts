@@ -26,8 +26,8 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
+import { reachedSchema } from '../observed/reached.ts';
 import { limitsOf } from '../repro/certainty.ts';
-import { reachedSchema } from '../repro/sites/reached.ts';
 import { findMovedSystem } from './moved-system.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';

@@ -10,8 +10,8 @@ import { serveTasks } from '../../runtime/process/serve-tasks.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
-import { planStop } from '../repro/debug/plan-stop.ts';
-import type { DebugNotice, DebugResult, DebugTask } from '../repro/debug/task.ts';
+import { planStop } from '../debug/plan-stop.ts';
+import type { DebugNotice, DebugResult, DebugTask } from '../debug/task.ts';
 import { summarizeTrial } from '../summary.ts';
 
 async function replay(task: DebugTask, emit: (notice: DebugNotice) => void): Promise<DebugResult> {

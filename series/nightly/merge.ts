@@ -3,9 +3,8 @@
  * bundles in one directory. A missing or unfinished shard counts as broken, because it might have found a failure.
  */
 
-import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { z } from 'zod';
 import { readBundle, verifyBundle } from '../../history/bundle/bundle.ts';
 import { because } from '../../history/reasons/reason.ts';
 import {
@@ -13,7 +12,6 @@ import {
   type NightlyItem,
   type NightlyRun,
   NOTHING_MEASURED,
-  nightlyRunSchema,
 } from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
@@ -23,10 +21,10 @@ import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { requireValidVerdict } from '../../trial/stored.ts';
 import { fingerprintOfReason } from '../identity/fingerprint.ts';
+import { RESULT_FILE, readNightlyRun } from '../night-result.ts';
 import type { OutputPaths } from './item.ts';
-import { INDEX_FROM_REPORT, RESULT_FILE, readResult } from './out-directory.ts';
+import { INDEX_FROM_REPORT } from './out-directory.ts';
 
-const RESULT_BYTES_MAX = 200_000_000;
 const PROBLEM_CHARS_MAX = 1000;
 
 export interface ShardResult {
@@ -246,26 +244,4 @@ function buildBrokenItem(id: string, index: number | null, sentence: string): Ni
     wallMs: null,
     measures: NOTHING_MEASURED,
   };
-}
-
-/** Returns the nightly run, null if there is no result, or an error message if the result is damaged. */
-export function readNightlyRun(directory: string): NightlyRun | string | null {
-  if (existsSync(directory) && !statSync(directory).isDirectory())
-    throw new InputError(`${directory} is not a directory: give the --out directories of \`ordeal nightly --shard\``);
-  const file = join(directory, RESULT_FILE);
-  if (existsSync(file) && statSync(file).size > RESULT_BYTES_MAX)
-    return `${file} is larger than ${RESULT_BYTES_MAX} bytes: is it the result of a nightly run?`;
-  const text = readResult(directory);
-  if (text === null) return null;
-  let parsed: unknown;
-  try {
-    parsed = JSON.parse(text);
-  } catch (error) {
-    return `${file} is no JSON: ${error instanceof Error ? error.message : String(error)}`.slice(0, PROBLEM_CHARS_MAX);
-  }
-  const result = z.object({ night: nightlyRunSchema }).safeParse(parsed);
-  if (result.success) return result.data.night;
-  const [issue] = result.error.issues;
-  const problem = `${file} is not the result of a nightly run: ${issue?.path.join('.')}: ${issue?.message}`;
-  return problem.slice(0, PROBLEM_CHARS_MAX);
 }

@@ -18,8 +18,8 @@ import { isStaticPage } from '../../reports/static-page.ts';
 import { tryReadText } from '../../runtime/optional-files.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { createWriteError } from '../../trial/write-file.ts';
+import { RESULT_FILE } from '../night-result.ts';
 
-export const RESULT_FILE = 'result.json';
 export const INDEX_FROM_REPORT = '../index.html';
 /** The files at the top of the directory, and how to tell them from other tools' files of the same name. */
 const TOP_FILES: { readonly [name: string]: (text: string) => boolean } = {
@@ -95,7 +95,7 @@ function listOutput(directory: string): string[] {
   const topFiles = Object.entries(TOP_FILES)
     .filter(([name, isOwn]) => isOwn(tryReadText(join(directory, name)) ?? ''))
     .map(([name]) => name);
-  const result = topFiles.includes(RESULT_FILE) ? (readResult(directory) ?? '') : '';
+  const result = topFiles.includes(RESULT_FILE) ? (tryReadText(join(directory, RESULT_FILE)) ?? '') : '';
   const listed = [...result.matchAll(LISTED_TRIAL)].flatMap(([, shard = '', trial]) => [
     `${shard}bundles/${trial}.ordeal`,
     `${shard}reports/${trial}.html`,
@@ -173,9 +173,4 @@ export function writeNightlyOutput(directory: string, page: NightlyPage): void {
     writeFileSync(join(directory, `${name}.tmp`), text);
     renameSync(join(directory, `${name}.tmp`), join(directory, name));
   }
-}
-
-/** Reads a directory's result file. Returns null if the nightly run never wrote one. */
-export function readResult(directory: string): string | null {
-  return tryReadText(join(directory, RESULT_FILE));
 }

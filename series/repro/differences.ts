@@ -18,7 +18,7 @@ import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
-import type { RerunResult } from './rerun.ts';
+import type { RepeatResult } from './repeat-trial.ts';
 
 export interface EnvironmentDifference {
   readonly of: SoftwareKind | 'variables' | 'simulator' | 'processor';
@@ -166,7 +166,7 @@ export function describeVersionChange({ provenance: recorded }: Pick<TrialRow, '
 /** Programs that no longer serve, as they did in the record, may have met a certificate from after the trial's date. */
 export function suggestNewDate(
   trial: TrialRow & WithDefinitions,
-  { trials }: Pick<RerunResult, 'trials'>,
+  { trials }: Pick<RepeatResult, 'trials'>,
 ): string | null {
   const { date } = parseStoredSpec(trial);
   const hasStoppedWorking = trials.some(

@@ -13,7 +13,7 @@ import { type FailureRate, limitsOf, planTries, sumRates } from './certainty.ts'
 import { buildNeighbourSpec } from './neighbours.ts';
 import type { ProgressListener } from './progress.ts';
 import { type RecordedFailure, saveFailureRate } from './recorded-failure.ts';
-import { type RerunOptions, type RerunResult, rerun } from './rerun.ts';
+import { type RepeatOptions, type RepeatResult, repeatTrial } from './repeat-trial.ts';
 
 /** Measuring ends after this many failures or runs. */
 const LIMITS = {
@@ -23,18 +23,18 @@ const LIMITS = {
 const STAGE = 'measuring the failure rate';
 const NO_RUNS: FailureRate = { same: 0, tries: 0 };
 
-type RateOptions = Pick<RerunOptions, 'runner' | 'signal' | 'budgetMs' | 'atOnce' | 'onTry'>;
+type RateOptions = Pick<RepeatOptions, 'runner' | 'signal' | 'budgetMs' | 'atOnce' | 'onTry'>;
 
 const sampleLimitsOf = ({ spec }: RecordedFailure) => (runsSlowly(spec) ? LIMITS.slow : LIMITS.quick);
 
 /** Goes on after the runs `before`, which the result leaves out. */
-export function measureRate(failure: RecordedFailure, options: RateOptions, before = NO_RUNS): Promise<RerunResult> {
+export function measureRate(failure: RecordedFailure, options: RateOptions, before = NO_RUNS): Promise<RepeatResult> {
   const { spec } = failure;
   const { failures, runs } = sampleLimitsOf(failure);
   const triesIfFixed = failure.rate ? planTries(failure, 'high').tries : runs;
   const firstNeighbour = 1 + before.tries * limitsOf(spec).runsPerTry;
   const specs = traitsOf(spec).isDeterministic ? (n: number) => buildNeighbourSpec(spec, firstNeighbour + n) : spec;
-  return rerun(specs, runs - before.tries, {
+  return repeatTrial(specs, runs - before.tries, {
     ...options,
     failure,
     isEnough: ({ same, tries }) => before.same + same >= failures || (same === 0 && tries >= triesIfFixed),

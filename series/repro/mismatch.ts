@@ -13,7 +13,7 @@ import { isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.
 import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import type { TrialSummary } from '../summary.ts';
 import { describeVersionChange } from './differences.ts';
-import type { RerunResult } from './rerun.ts';
+import type { RepeatResult } from './repeat-trial.ts';
 
 export interface TrialToReproduce extends LoadedTrial {
   readonly oracle: Oracle | null;
@@ -51,7 +51,7 @@ const NONDETERMINISM = {
 };
 
 /** Why the record or the rerun cannot be trusted; null if both can. The first rule that applies decides. */
-export function findMismatch(database: ResultsDatabase, rerun: RerunResult, context: MismatchContext) {
+export function findMismatch(database: ResultsDatabase, rerun: RepeatResult, context: MismatchContext) {
   if (context.sameTrace === null) return null;
   if (!context.sameTrace) return isNondeterministic(rerun, context) ? NONDETERMINISM : null;
   if (mayHaveChanged(context)) return null;
@@ -59,7 +59,7 @@ export function findMismatch(database: ResultsDatabase, rerun: RerunResult, cont
   return text === null ? null : { isNondeterminism: false, text };
 }
 
-function isNondeterministic({ trials }: RerunResult, context: MismatchContext): boolean {
+function isNondeterministic({ trials }: RepeatResult, context: MismatchContext): boolean {
   const { trial, changes, secondRun, interrupted, decisiveRun } = context;
   // No code has changed.
   if (!mayHaveChanged(context) && describeVersionChange(trial) === null) return true;
@@ -73,7 +73,7 @@ function isNondeterministic({ trials }: RerunResult, context: MismatchContext): 
 
 function describeChangedRecord(
   database: ResultsDatabase,
-  { trials }: RerunResult,
+  { trials }: RepeatResult,
   { trial: { id } }: MismatchContext,
 ): string | null {
   const difference = findDifferingOperation(database, id, trials[0]?.stored?.id ?? id);
@@ -84,7 +84,7 @@ function describeChangedRecord(
   );
 }
 
-function describeChangedVerdict({ trials }: RerunResult, { trial, oracle }: MismatchContext): string | null {
+function describeChangedVerdict({ trials }: RepeatResult, { trial, oracle }: MismatchContext): string | null {
   const changed = trials.find((run) => run.oracle !== oracle && !isSameOracle(run.oracle, oracle));
   if (changed === undefined || changed.outcome === 'unknown') return null;
   const before = oracle === null ? 'no failure' : (trial.anomaly ?? 'another failure');

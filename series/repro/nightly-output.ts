@@ -12,7 +12,7 @@ import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { listAncestors } from '../../trial/project/root.ts';
-import { readNightlyRun } from '../nightly/merge.ts';
+import { readNightlyRun } from '../night-result.ts';
 import type { FailureRate } from './certainty.ts';
 
 /**

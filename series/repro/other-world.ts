@@ -17,7 +17,6 @@ import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/
 import { Calibration } from '../confirm/calibration.ts';
 import { isSameFailure } from '../identity/identity.ts';
 import type { Runner } from '../runner.ts';
-import { rankSuspectFaults } from '../shrink/processes/suspects.ts';
 import { restoreLoad } from './neighbours.ts';
 import { readSymptoms } from './recorded-failure.ts';
 import {
@@ -30,6 +29,7 @@ import {
 } from './replay-in-simulator.ts';
 import { buildServerCandidate, whyServersNotSimulatable } from './replay-servers.ts';
 import { buildRerunSpec, withRecordedFaults } from './rerun-spec.ts';
+import { rankSuspectFaults } from './suspects.ts';
 
 /** Why a failure of processes cannot be tried in the simulator, as far as its record tells; null if it can. */
 export function whyNotSimulatable(trial: TrialRow): string | null {
@@ -75,7 +75,7 @@ export async function searchInSimulator(
   }
   const spec = { ...buildRerunSpec(database, trial), date };
   const signal = abortAfter(budgetMs, options.signal);
-  const check = new Calibration(runner, { tally, signal, limitMs: Infinity, timeMs: null });
+  const check = new Calibration(runner, { tally, signal, limitMs: Infinity });
   const problem = await whyServersNotSimulatable(spec, check);
   if (problem !== null) {
     check.finish(true);

@@ -11,13 +11,13 @@ import { describeOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdic
 import type { EvidenceRule } from '../evidence.ts';
 import { buildFingerprintContext, fingerprintOfAnomaly, listMatchingIds } from '../identity/fingerprint.ts';
 import { type FailureSignature, identifyAnomalies, listSymptoms } from '../identity/identity.ts';
+import { type Reached, readReached } from '../observed/reached.ts';
 import { type FailureRate, sumRates } from './certainty.ts';
 import type { TimedScenario } from './neighbours.ts';
 import { findNightlyFailureRate, listOtherFailureIds } from './nightly-output.ts';
-import type { RerunResult } from './rerun.ts';
+import type { RepeatResult } from './repeat-trial.ts';
 import { buildRerunSpec } from './rerun-spec.ts';
 import { isLateCrash } from './sites/late-crash.ts';
-import { type Reached, readReached } from './sites/reached.ts';
 
 export interface RecordedFailure extends FailureSignature, EvidenceRule, TimedScenario {
   /** The check that failed. */
@@ -82,7 +82,7 @@ export function saveFailureRate(
   database: ResultsDatabase,
   trial: TrialRow,
   oracle: Oracle | null,
-  { tries, same, other, trials }: Omit<RerunResult, 'tally'>,
+  { tries, same, other, trials }: Omit<RepeatResult, 'tally'>,
 ): ReproCount | null {
   if (tries === 0) return null;
   // Failures count whatever their faults were. Leaving out only the clean runs that differed would raise the rate.

@@ -26,7 +26,7 @@ import { countOriginalRuns, countRuns, describeCertainty, limitsOf, type TryPlan
 import { buildNeighbourSpec, fitSpecToFailover, measureTimeScale } from './neighbours.ts';
 import { type ProgressListener, reportTries } from './progress.ts';
 import type { RecordedFailure } from './recorded-failure.ts';
-import { type RerunOptions, type RerunResult, rerun, storeDecisiveRun } from './rerun.ts';
+import { type RepeatOptions, type RepeatResult, repeatTrial, storeDecisiveRun } from './repeat-trial.ts';
 import { SiteHunt } from './sites/site-hunt.ts';
 
 const SITE_HUNT = 'a hunt over the present crash sites';
@@ -34,7 +34,7 @@ const SITE_HUNT = 'a hunt over the present crash sites';
 export type RerunStage =
   'the recorded trial' | 'the original trial' | 'a nearby seed' | 'a seed near the original trial' | typeof SITE_HUNT;
 
-export interface RecurrenceOptions extends Omit<RerunOptions, 'failure' | 'onTry'>, TryPlan {
+export interface RecurrenceOptions extends Omit<RepeatOptions, 'failure' | 'onTry'>, TryPlan {
   /** The runs test the very code that failed. */
   readonly isCodeUnchanged?: boolean;
   readonly onProgress?: ProgressListener;
@@ -52,7 +52,7 @@ export interface Recurrence {
   readonly decisiveRun: TrialSummary | undefined;
   readonly stage: RerunStage;
   /** The runs of the recorded trial itself. */
-  readonly recorded: RerunResult;
+  readonly recorded: RepeatResult;
   /** How many of the planned tries were conclusive. Zero if any run failed. */
   readonly cleanTries: number;
   /** Holds all runs. */
@@ -133,8 +133,8 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
 
   const repeats = isDeterministic ? (options.sampleSize ?? 1) : planned.repeats;
   const onTry = reportTries('the recorded trial', repeats, options.onProgress);
-  const recorded = await rerun(scaleOnProcesses(spec), repeats, { ...options, failure, onTry });
-  const stages = new Map<RerunStage, Pick<RerunResult, 'trials'>>([['the recorded trial', recorded]]);
+  const recorded = await repeatTrial(scaleOnProcesses(spec), repeats, { ...options, failure, onTry });
+  const stages = new Map<RerunStage, Pick<RepeatResult, 'trials'>>([['the recorded trial', recorded]]);
   let isOutOfTime = recorded.tally.missing > 0 && performance.now() >= deadline;
 
   // Another failure does not end the search at once, because a later run may still show this one.
@@ -147,12 +147,12 @@ async function runStages(failure: RecordedFailure, options: RecurrenceOptions & 
   /** Returns how many runs were conclusive. */
   const runStage = async (
     stage: RerunStage,
-    specs: Parameters<typeof rerun>[0],
+    specs: Parameters<typeof repeatTrial>[0],
     needed: number,
-    more: Partial<RerunOptions>,
+    more: Partial<RepeatOptions>,
   ) => {
     if (needed <= 0 || isOver()) return 0;
-    const result = await rerun(specs, needed, {
+    const result = await repeatTrial(specs, needed, {
       ...options,
       failure,
       sampleSize: 1,
@@ -228,7 +228,7 @@ async function requireCrashSites(
     if (isOver()) return null;
     stages.set(SITE_HUNT, { trials });
     options.onProgress?.(`${SITE_HUNT}: run ${trials.length + 1}`, SITE_HUNT);
-    const result = await rerun(spec, 1, { ...options, failure, sampleSize: 1, keepsRuns: false });
+    const result = await repeatTrial(spec, 1, { ...options, failure, sampleSize: 1, keepsRuns: false });
     trials.push(...result.trials);
     return isOver() ? null : (result.trials.find(isConclusive) ?? null);
   });

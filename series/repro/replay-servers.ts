@@ -14,7 +14,7 @@ import { type CompleteSpec, SPEC_VERSION } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';
 import { type Calibration, CannotSimulateError } from '../confirm/calibration.ts';
 import { buildFaultFreeSpec } from '../confirm/fault-free-spec.ts';
-import { trimToFaults } from '../shrink/schedules.ts';
+import { trimToFaults } from '../schedules.ts';
 
 /**
  * Candidates take these in rotation: how many faults to keep, whether crashes happen at chosen system calls, and

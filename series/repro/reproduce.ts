@@ -33,7 +33,7 @@ import { findMismatch, hasDrifted, type MismatchContext, mayHaveChanged, type Tr
 import { type ProgressListener, reportTries } from './progress.ts';
 import type { RecordedFailure } from './recorded-failure.ts';
 import { decideRecurrence, type Recurrence, type RerunStage } from './recurrence.ts';
-import { type RerunResult, rerun } from './rerun.ts';
+import { type RepeatResult, repeatTrial } from './repeat-trial.ts';
 import { buildRerunSpec } from './rerun-spec.ts';
 
 const MEASURING_BUDGET_MS = 30_000;
@@ -59,9 +59,9 @@ interface ReproduceOptions {
 export interface Reproduction extends Pick<MismatchContext, 'sameTrace' | 'decisiveRun'> {
   /** Null if the recorded trial did not fail. */
   readonly recurrence: Recurrence | null;
-  readonly recorded: RerunResult;
+  readonly recorded: RepeatResult;
   /** By the kind of fault that was left out. */
-  readonly variants: ReadonlyMap<string, RerunResult>;
+  readonly variants: ReadonlyMap<string, RepeatResult>;
   /** The outcome of all runs, and those among them that failed, whatever they ran for. */
   readonly outcome: TrialOutcome;
   readonly failures: readonly TrialSummary[];
@@ -171,14 +171,14 @@ async function runReruns(database: ResultsDatabase, repeatOf: string, spec: Comp
     failure && (await decideRecurrence(failure, { ...common, ...plan, isCodeUnchanged, onProgress: progress }));
   const recorded =
     recurrence?.recorded ??
-    (await rerun(spec, repeats, { ...common, onTry: reportTries('the recorded trial', repeats, onProgress) }));
+    (await repeatTrial(spec, repeats, { ...common, onTry: reportTries('the recorded trial', repeats, onProgress) }));
 
-  const variants = new Map<string, RerunResult>();
+  const variants = new Map<string, RepeatResult>();
   for (const kind of kindsToOmit)
     if (!signal.aborted)
       variants.set(
         kind,
-        await rerun(omitFaults(spec, kind), repeats, {
+        await repeatTrial(omitFaults(spec, kind), repeats, {
           ...common,
           purpose: 'variant',
           onTry: reportTries(`without ${kind}`, repeats, onProgress),

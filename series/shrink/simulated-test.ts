@@ -9,9 +9,9 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { isOnlyTooSmall } from '../evidence.ts';
 import { type FailureSignature, isSameFailure, opensWithFailure, standsAlone } from '../identity/identity.ts';
+import { shrinksToScript } from '../observed/freeze.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { AcceptanceTest } from './search.ts';
-import { shrinksToScript } from './servers/freeze.ts';
 import type { FailingTrial } from './steps/step.ts';
 import { listVariations } from './variations.ts';
 

@@ -11,7 +11,7 @@ import {
 } from '../../cli/hunt/output.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readCorpus } from '../../series/corpus/corpus.ts';
-import { storeFind, tryStoreFind } from '../../series/hunt/finds/kept-find.ts';
+import { storeFind, tryStoreFind } from '../../series/finds/kept-find.ts';
 import { createHostedHunt } from '../../series/hunt/hunt.ts';
 import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';

@@ -9,7 +9,7 @@ import { buildRunSpec } from '../../cli/run/spec.ts';
 import { loadCorpus } from '../../series/corpus/corpus.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { planNightlyRun } from '../../series/nightly/plan.ts';
-import { resolveInput } from '../../series/repro/resolve-input.ts';
+import { resolveInput } from '../../series/resolve-input.ts';
 import { acceptSpec, resolveRequest } from '../../service/accept-spec.ts';
 import { resolveLayers } from '../../trial/project/layers.ts';
 import { applyProject, applyProjectToAll, specFieldsOf, type TestTarget } from '../../trial/project/project.ts';

@@ -12,7 +12,7 @@ import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { Calibration, type CalibrationOptions, CannotSimulateError } from '../../confirm/calibration.ts';
 import type { Runner } from '../../runner.ts';
-import { OPT_IN_FAULT_REASON, planHunt, planSchema } from '../processes/plan.ts';
+import { type HuntPlanOptions, OPT_IN_FAULT_REASON, planHunt, planSchema } from '../processes/plan.ts';
 import type { HuntTarget } from '../target.ts';
 
 export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true }).extend({
@@ -42,7 +42,7 @@ const MORE_ELECTIONS = 4;
 export async function planProgramHunt(
   target: HuntTarget,
   runner: Runner,
-  options: CalibrationOptions,
+  options: HuntPlanOptions & CalibrationOptions,
 ): Promise<ProgramPlanResult> {
   const { startMs, recoveryMs } = options;
   const processPlan = await planHunt({ ...target, faults: undefined }, runner, options);

@@ -18,7 +18,7 @@ import {
 } from '../../confirm/calibration.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { type ProcessPlan, planHunt } from '../processes/plan.ts';
+import { type HuntPlanOptions, type ProcessPlan, planHunt } from '../processes/plan.ts';
 import type { HuntTarget } from '../target.ts';
 
 /**
@@ -31,7 +31,7 @@ const GOSSIP_TRIAL = { timeMs: 10_000, ratePerSecond: 5 };
 /** The determinism check's default limit for a start on processes suits only small programs. */
 const REAL_START_MS = 30_000;
 
-export interface ServerPlanOptions extends CalibrationOptions {
+export interface ServerPlanOptions extends HuntPlanOptions, CalibrationOptions {
   /** Whether the hunt goes on to processes after a refusal. */
   readonly mayFallBack?: boolean;
 }

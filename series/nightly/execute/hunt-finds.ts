@@ -8,8 +8,8 @@ import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import type { FindGroup } from '../../hunt/finds/groups.ts';
-import { FindKeeper, type KeeperOptions } from '../../hunt/finds/keeper.ts';
+import type { FindGroup } from '../../finds/groups.ts';
+import { FindKeeper, type KeeperOptions } from '../../finds/keeper.ts';
 import {
   canBeKept,
   type KeepOptions,
@@ -19,7 +19,7 @@ import {
   shrinkFind,
   specOf,
   tryStoreFind,
-} from '../../hunt/finds/kept-find.ts';
+} from '../../finds/kept-find.ts';
 import { formatSeedRerun } from '../../hunt/hunt.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
 import { restartsNodes } from '../../identity/cause.ts';

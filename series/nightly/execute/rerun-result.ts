@@ -5,7 +5,7 @@
  */
 
 import { traitsOf } from '../../../world/traits.ts';
-import { addExperiment, readKeptFind } from '../../hunt/finds/kept-find.ts';
+import { addExperiment, readKeptFind } from '../../finds/kept-find.ts';
 import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import { isLoss } from '../../identity/identity.ts';
 import { runExperiment } from '../../shrink/blame/run-experiment.ts';

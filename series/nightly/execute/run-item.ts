@@ -11,7 +11,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
 import { isAlsoVacuous } from '../../../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../../../world/traits.ts';
-import { addExperiment, readKeptFind, shrinkFind } from '../../hunt/finds/kept-find.ts';
+import { addExperiment, readKeptFind, shrinkFind } from '../../finds/kept-find.ts';
 import { fingerprintOfReason, symptomsOf } from '../../identity/fingerprint.ts';
 import { runWithVacuousRetries } from '../../retry-vacuous.ts';
 import { runExperiment } from '../../shrink/blame/run-experiment.ts';

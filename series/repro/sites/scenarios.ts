@@ -13,7 +13,7 @@ import { hasPickedOperations } from '../../../trial/spec/script.ts';
 import { selectTestedFields } from '../../../trial/spec/tested.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
 import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
-import type { SiteCrash } from './reached.ts';
+import type { SiteCrash } from '../../observed/reached.ts';
 
 /** Enough for each template of a hunt to have had its turn. */
 const HUNT_SEEDS = { singleNode: 15, cluster: 40 };

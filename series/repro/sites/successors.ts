@@ -14,7 +14,7 @@ import {
 } from '../../../history/crash-sites.ts';
 import { namesCheckpoint } from '../../../history/crashes/digest.ts';
 import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
-import { ANY_FILE } from './reached.ts';
+import { ANY_FILE } from '../../observed/reached.ts';
 
 /** 'routine' code serves ordinary operations. 'occasional' code takes checkpoints, compacts, or rotates logs. */
 type CodeKind = 'routine' | 'occasional' | 'recovery' | 'closing';

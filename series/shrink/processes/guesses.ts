@@ -8,7 +8,7 @@ import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 import { faultsOf, listRoleFaultNames } from '../../../trial/spec/system-faults.ts';
-import { roundDurationNs, trimToFaults } from '../schedules.ts';
+import { roundDurationNs, trimToFaults } from '../../schedules.ts';
 
 const SINGLES_MAX = 4;
 

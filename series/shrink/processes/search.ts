@@ -10,8 +10,8 @@ import { mayHaveFinalFaults, withoutFinalFaults } from '../../../trial/spec/fina
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { FailureRate } from '../../repro/certainty.ts';
 import { measureRate } from '../../repro/measure-rate.ts';
-import { rerun } from '../../repro/rerun.ts';
-import { withSchedule } from '../schedules.ts';
+import { repeatTrial } from '../../repro/repeat-trial.ts';
+import { withSchedule } from '../../schedules.ts';
 import { buildSearchEnd, type SearchEnd, searchSmallest } from '../search.ts';
 import type { ShrinkOptions } from '../shrink.ts';
 import { listFirstGuesses } from './guesses.ts';
@@ -80,6 +80,6 @@ function measureWithControl(spec: CompleteSpec, { runner, signal, oracle, sympto
   const hasFaults = spec.schedule.length > 0 || mayHaveFinalFaults(spec);
   return Promise.all([
     measureRate(failure, options),
-    hasFaults ? rerun(withSchedule(withoutFinalFaults(spec), []), CONTROL_RUNS, options) : null,
+    hasFaults ? repeatTrial(withSchedule(withoutFinalFaults(spec), []), CONTROL_RUNS, options) : null,
   ]);
 }

@@ -1,5 +1,5 @@
 /**
- * Shrinks a recorded failure on real processes. It ranks the trial's faults (suspects.ts), searches for a smaller trial
+ * Shrinks a recorded failure on real processes. It ranks the trial's faults, searches for a smaller trial
  * that still fails (search.ts), and stores one failing run of that with a description and its failure rate.
  */
 
@@ -16,11 +16,11 @@ import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/ve
 import { importTrialBundle, type KeptTrial } from '../../import-bundle.ts';
 import { readSymptoms } from '../../repro/recorded-failure.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
+import { rankSuspectFaults } from '../../repro/suspects.ts';
 import type { ShrinkOptions } from '../shrink.ts';
 import { isSmaller, sizeOf, sizeOfStored, type TrialSize } from '../size.ts';
 import { describeShrunkScenario } from './describe-scenario.ts';
 import { type ProcessSearchResult, searchSmallerTrial } from './search.ts';
-import { rankSuspectFaults } from './suspects.ts';
 
 export interface ShrunkScenario {
   readonly trial: KeptTrial;

@@ -8,9 +8,9 @@ import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { clientNodesOf } from '../../../trial/spec/spec.ts';
 import { ScriptRules } from '../../../workload/script/rules.ts';
+import type { FrozenCall, FrozenFault, FrozenProof } from '../../observed/freeze.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
-import { moveStart, withSchedule } from '../schedules.ts';
-import type { FrozenCall, FrozenFault, FrozenProof } from './freeze.ts';
+import { moveStart, withSchedule } from '../../schedules.ts';
 
 /** A crash point is moved to a change that was sent at most this long before the crash. */
 const CRASH_POINT_REACH_NS = 150 * MS;

@@ -4,9 +4,9 @@ import { MS } from '../../../history/time-units.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { endOf } from '../schedules.ts';
+import type { FrozenCall } from '../../observed/freeze.ts';
+import { endOf } from '../../schedules.ts';
 import { buildScript } from './build-script.ts';
-import type { FrozenCall } from './freeze.ts';
 
 const BEFORE_FAULT_NS = 500 * MS;
 const AFTER_CALL_NS = 50 * MS;

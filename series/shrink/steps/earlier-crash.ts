@@ -10,8 +10,8 @@ import { followsFault } from '../../../nemesis/faults/at-crash-point.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyNotScriptable } from '../../../workload/script/rules.ts';
+import type { FrozenFault } from '../../observed/freeze.ts';
 import { awaitSiteDuring, buildScript, useFewerClients } from '../servers/build-script.ts';
-import type { FrozenFault } from '../servers/freeze.ts';
 import type { FailingRun } from './step.ts';
 
 /** A script of at most this many calls is left to the other steps. */

@@ -5,7 +5,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { endOf, keepFaults } from '../schedules.ts';
+import { endOf, keepFaults } from '../../schedules.ts';
 import type { FailingRun } from './step.ts';
 
 /** Clients need this time to see the damage, and a fixed store needs it to show that it serves. */

@@ -3,10 +3,10 @@
 import { dropRecordedTargets } from '../../../nemesis/rerun/targeting.ts';
 import { isRoundStep, qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import type { FrozenFault } from '../../observed/freeze.ts';
+import { endOf, keepFaults, trimToFaults, withSchedule } from '../../schedules.ts';
 import { listRetargetedFaults } from '../processes/guesses.ts';
-import { endOf, keepFaults, trimToFaults, withSchedule } from '../schedules.ts';
 import { buildScript } from '../servers/build-script.ts';
-import type { FrozenFault } from '../servers/freeze.ts';
 import { keepRoundSteps } from './fewer-rounds.ts';
 import { type FailingRun, removeChunks } from './step.ts';
 

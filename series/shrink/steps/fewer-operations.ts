@@ -1,8 +1,8 @@
 /** Removes drawn operations, or the calls of a script. */
 
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import type { FrozenCall } from '../../observed/freeze.ts';
 import { buildAimedScript, selectProofCalls, useFewerClients } from '../servers/build-script.ts';
-import type { FrozenCall } from '../servers/freeze.ts';
 import { type FailingRun, removeChunks } from './step.ts';
 
 /** A proof of at most this many calls stays whole, even if the final reads could replace one of them. */

@@ -15,10 +15,10 @@ import { workloadOf } from '../../../trial/spec/definitions.ts';
 import { holdMsOf } from '../../../trial/spec/hold-time.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyNotScriptable } from '../../../workload/script/rules.ts';
+import type { FrozenCall, FrozenFault } from '../../observed/freeze.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
-import { endOf, withSchedule } from '../schedules.ts';
+import { endOf, withSchedule } from '../../schedules.ts';
 import { selectProofCalls } from '../servers/build-script.ts';
-import type { FrozenCall, FrozenFault } from '../servers/freeze.ts';
 import { buildScriptWithoutIdleTime } from '../servers/idle-time.ts';
 import type { FailingRun } from './step.ts';
 

@@ -9,6 +9,7 @@ import { MS } from '../../../history/time-units.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyNotScriptable } from '../../../workload/script/rules.ts';
+import type { FrozenCall, FrozenFault, FrozenProof } from '../../observed/freeze.ts';
 import {
   buildAimedScript,
   buildScript,
@@ -16,7 +17,6 @@ import {
   useFewerClients,
   waitedForTimer,
 } from '../servers/build-script.ts';
-import type { FrozenCall, FrozenFault, FrozenProof } from '../servers/freeze.ts';
 import { withDistinctiveValues } from './distinctive-values.ts';
 import type { FailingRun } from './step.ts';
 

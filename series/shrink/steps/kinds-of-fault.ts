@@ -22,7 +22,7 @@ import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { withoutFinalFaults } from '../../../trial/spec/final-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { causeOfKind, compareCauses } from '../../identity/cause.ts';
-import { endOf, moveStart, withSchedule } from '../schedules.ts';
+import { endOf, moveStart, withSchedule } from '../../schedules.ts';
 import { selectProofCalls } from '../servers/build-script.ts';
 import { type FailingRun, listAllFaults } from './step.ts';
 

@@ -9,7 +9,7 @@ import { crashesOnly, dropsUnsynced, filtersMessages } from '../../../nemesis/lo
 import { hopsOf, paramsOf, planFault, withParams } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { endOf, roundDurationNs, toPlainCrash, trimToFaults, withSchedule } from '../schedules.ts';
+import { endOf, roundDurationNs, toPlainCrash, trimToFaults, withSchedule } from '../../schedules.ts';
 import { replaceKind } from './kinds-of-fault.ts';
 import { resetEach } from './settings.ts';
 import { type FailingRun, removeChunks } from './step.ts';

@@ -3,9 +3,9 @@
 import { MS } from '../../../history/time-units.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { traitsOf } from '../../../world/traits.ts';
+import { type FrozenFault, type FrozenProof, type FrozenRun, shrinksToScript } from '../../observed/freeze.ts';
+import { endOf } from '../../schedules.ts';
 import type { ExecutionDetails, TrialSummary } from '../../summary.ts';
-import { endOf } from '../schedules.ts';
-import { type FrozenFault, type FrozenProof, type FrozenRun, shrinksToScript } from '../servers/freeze.ts';
 
 /**
  * - `quick`: simulated hosted nodes or Maelstrom programs. Thousands of runs are affordable, and draws are keyed by

@@ -6,7 +6,7 @@
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { endOf } from '../schedules.ts';
+import { endOf } from '../../schedules.ts';
 import { buildScriptWithoutIdleTime } from '../servers/idle-time.ts';
 import type { FailingRun } from './step.ts';
 

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ActiveFault, NemesisContext } from '../../../nemesis/fault.ts';
 import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
-import { withSchedule } from '../../../series/shrink/schedules.ts';
+import { withSchedule } from '../../../series/schedules.ts';
 import type { AnySystem } from '../../../systems/define/system.ts';
 import { withElectionSafetyCheck } from '../../../systems/one-leader.ts';
 import type { SystemObserver } from '../../../systems/running-system.ts';

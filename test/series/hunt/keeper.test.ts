@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
+import { FindKeeper } from '../../../series/finds/keeper.ts';
 import { runHunt } from '../../../series/hunt/driver.ts';
-import { FindKeeper } from '../../../series/hunt/finds/keeper.ts';
 import { createHostedHunt } from '../../../series/hunt/hunt.ts';
 import { NotRepeatable } from '../../../series/hunt/worlds.ts';
 import { type Cause, proveCause } from '../../../series/identity/cause.ts';

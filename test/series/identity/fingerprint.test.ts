@@ -10,7 +10,7 @@ import { type Fingerprint, fingerprintSchema, type NightlyRun } from '../../../h
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { fingerprintOf, fingerprintOfReason, fingerprintOfTrial } from '../../../series/identity/fingerprint.ts';
-import { readNightlyRun } from '../../../series/nightly/merge.ts';
+import { readNightlyRun } from '../../../series/night-result.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
-import type { KeptFind } from '../../../series/hunt/finds/kept-find.ts';
+import type { KeptFind } from '../../../series/finds/kept-find.ts';
 import type { Cause } from '../../../series/identity/cause.ts';
 import { withoutAssumedCauses } from '../../../series/nightly/execute/hunt-finds.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';

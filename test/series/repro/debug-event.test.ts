@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { IoRecord, TransferEvent } from '../../../history/io-events.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { chooseDefaultStop } from '../../../series/repro/debug/default-stop.ts';
-import { requireDebuggable } from '../../../series/repro/debug/replay.ts';
-import { findDefaultEvent, isSameAction, requireNodeEvent } from '../../../series/repro/debug/server-event.ts';
+import { chooseDefaultStop } from '../../../series/debug/default-stop.ts';
+import { findDefaultEvent, isSameAction, requireNodeEvent } from '../../../series/debug/server-event.ts';
+import { requireDebuggable } from '../../../series/repro/replay-under-debugger.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { buildSequentialTrial } from '../../reports/small-trial.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { IoEvent } from '../../../history/io-events.ts';
-import { planWithoutFileCalls } from '../../../series/repro/debug/earlier-numbers.ts';
+import { planWithoutFileCalls } from '../../../series/debug/earlier-numbers.ts';
 
 const EVENTS = (['open', 'sync', 'rename', 'remove', 'sync', 'open', 'sync'] as const).map(
   (kind, index): IoEvent => ({ kind, number: index + 1, at: index, node: 'n1', file: 'log', end: null }),

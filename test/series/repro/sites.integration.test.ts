@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { SeenSites } from '../../../history/schemas/seen-sites.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
+import type { Reached } from '../../../series/observed/reached.ts';
 import { decideRecurrence } from '../../../series/repro/recurrence.ts';
-import type { Reached } from '../../../series/repro/sites/reached.ts';
 import { listSeen } from '../../../series/repro/sites/successors.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { expect, it, vi } from 'vitest';
+import { freezeRun } from '../../../series/observed/freeze.ts';
 import { buildScript } from '../../../series/shrink/servers/build-script.ts';
-import { freezeRun } from '../../../series/shrink/servers/freeze.ts';
 import type { Connection } from '../../../systems/running-system.ts';
 import { LeaseHolders } from '../../../trial/phases/lease-holders.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';

@@ -5,7 +5,7 @@ import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../../../cli/main.ts';
 import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
-import { rerun } from '../../../series/repro/rerun.ts';
+import { repeatTrial } from '../../../series/repro/repeat-trial.ts';
 import { runTrial, type TrialResult } from '../../../trial/run.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { parseStoredSpec, parseStoredVerdict } from '../../../trial/stored.ts';
@@ -102,7 +102,7 @@ describe('a record', () => {
     await inStore(changed, async (store) => {
       const trial = store.getTrial('latest');
       const options = { runner, database: () => store, keepsRuns: true, repeatOf: trial.id };
-      const again = await rerun(parseStoredSpec(trial), 1, {
+      const again = await repeatTrial(parseStoredSpec(trial), 1, {
         ...options,
         failure: { oracle: oracleOf(parseStoredVerdict(trial)) },
       });

@@ -13,8 +13,8 @@ import { describePowerLoss } from '../../../../reports/trial/sentence/power-loss
 import { summarizeVerdict } from '../../../../reports/trial/sentence/short-verdict.ts';
 import { describeSituation } from '../../../../reports/trial/sentence/situation.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
+import { chooseDefaultStop } from '../../../../series/debug/default-stop.ts';
 import { symptomsOf } from '../../../../series/identity/fingerprint.ts';
-import { chooseDefaultStop } from '../../../../series/repro/debug/default-stop.ts';
 import { event, fault, operation, read, status, trialWith } from '../../records.ts';
 
 const NODES = ['n1', 'n2', 'n3'];

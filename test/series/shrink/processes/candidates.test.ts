@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { findFaultPeriods } from '../../../../diagnosis/faults/find-periods.ts';
 import type { FaultRecord } from '../../../../history/trial-records.ts';
+import { rankSuspectFaults } from '../../../../series/repro/suspects.ts';
+import { trimToFaults } from '../../../../series/schedules.ts';
 import { describeShrunkScenario } from '../../../../series/shrink/processes/describe-scenario.ts';
-import { rankSuspectFaults } from '../../../../series/shrink/processes/suspects.ts';
-import { trimToFaults } from '../../../../series/shrink/schedules.ts';
 import { proposeEarlierEnds } from '../../../../series/shrink/steps/earlier-end.ts';
 import { proposeFewerClients } from '../../../../series/shrink/steps/settings.ts';
 import { describeFailingRun } from '../../../../series/shrink/steps/step.ts';

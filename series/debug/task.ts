@@ -1,10 +1,10 @@
 /** What `ordeal repro --debug` and the process that replays the trial (executors/debug-main.ts) tell each other. */
 
-import type { IoEvent } from '../../../history/io-events.ts';
-import type { TrialOutcome } from '../../../history/trial-records.ts';
-import type { UserFileRecord } from '../../../trial/spec/definitions.ts';
-import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import type { StoppedProcess } from '../../../world/simulator/debug-stops.ts';
+import type { IoEvent } from '../../history/io-events.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
+import type { UserFileRecord } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import type { StoppedProcess } from '../../world/simulator/debug-stops.ts';
 
 export interface DebugTask {
   readonly spec: CompleteSpec;

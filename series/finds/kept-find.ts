@@ -4,35 +4,35 @@
  * from the bundle (its whole record) that it came with.
  */
 
-import type { Blame } from '../../../checker/verdict.ts';
-import { hasReason } from '../../../history/reasons/reason.ts';
-import { readSpecSettings } from '../../../history/schemas/spec.ts';
-import type { ResultsDatabase } from '../../../history/store/results-database.ts';
-import { discardTrials } from '../../../history/store/results-folder.ts';
-import type { TrialRow } from '../../../history/store/stored-trial.ts';
-import { anomalyTitleOf } from '../../../reports/trial/sentence/anomaly-sentence.ts';
-import { summarizeAnomaly } from '../../../reports/trial/sentence/short-verdict.ts';
-import { describeTrialVerdict } from '../../../reports/trial/sentence/verdict.ts';
-import { findNondeterminism } from '../../../trial/determinism.ts';
-import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
-import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
-import { loadTrialData, writeReport } from '../../../trial/trial-report.ts';
-import { traitsOf } from '../../../world/traits.ts';
-import { reviseStoredTrial } from '../../confirm/revise.ts';
-import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../../describe-failure.ts';
-import { identifyAnomalies, listSymptoms } from '../../identity/identity.ts';
-import { importTrialBundle, type KeptTrial } from '../../import-bundle.ts';
-import type { Runner } from '../../runner.ts';
-import type { Experiment } from '../../shrink/blame/experiment.ts';
-import { shrinkByRerunning } from '../../shrink/processes/shrink.ts';
-import type { SearchEnd } from '../../shrink/search.ts';
-import type { TrialSize } from '../../shrink/size.ts';
-import { shrinkAndStore } from '../../shrink/store-shrunk.ts';
-import type { TrialEvent, TrialSummary } from '../../summary.ts';
-import type { Tally } from '../../tally.ts';
-import { buildSeedSpec } from '../hunt.ts';
-import { type HuntParts, huntPartOf, NotRepeatable } from '../worlds.ts';
+import type { Blame } from '../../checker/verdict.ts';
+import { hasReason } from '../../history/reasons/reason.ts';
+import { readSpecSettings } from '../../history/schemas/spec.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { discardTrials } from '../../history/store/results-folder.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { anomalyTitleOf } from '../../reports/trial/sentence/anomaly-sentence.ts';
+import { summarizeAnomaly } from '../../reports/trial/sentence/short-verdict.ts';
+import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
+import { findNondeterminism } from '../../trial/determinism.ts';
+import type { WithDefinitions } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
+import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { reviseStoredTrial } from '../confirm/revise.ts';
+import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../describe-failure.ts';
+import { buildSeedSpec } from '../hunt/hunt.ts';
+import { type HuntParts, huntPartOf, NotRepeatable } from '../hunt/worlds.ts';
+import { identifyAnomalies, listSymptoms } from '../identity/identity.ts';
+import { importTrialBundle, type KeptTrial } from '../import-bundle.ts';
+import type { Runner } from '../runner.ts';
+import type { Experiment } from '../shrink/blame/experiment.ts';
+import { shrinkByRerunning } from '../shrink/processes/shrink.ts';
+import type { SearchEnd } from '../shrink/search.ts';
+import type { TrialSize } from '../shrink/size.ts';
+import { shrinkAndStore } from '../shrink/store-shrunk.ts';
+import type { TrialEvent, TrialSummary } from '../summary.ts';
+import type { Tally } from '../tally.ts';
 
 export const NOT_REPRODUCED_MESSAGE =
   'it did not reproduce exactly: the program reads something that the simulator does not control';

@@ -10,14 +10,14 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { recordAgain } from '../confirm/record-again.ts';
 import { type EvidenceRule, whyInconclusive, withoutIgnored } from '../evidence.ts';
 import { type FailureSignature, isSameFailure, needsFinalReads, needsNativeStack } from '../identity/identity.ts';
+import { listCrashedSites, type Reached } from '../observed/reached.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { type FailureRate, limitsOf } from './certainty.ts';
-import { listCrashedSites, type Reached } from './sites/reached.ts';
 
-export interface RerunOptions extends Pick<SeriesOptions, 'signal'> {
+export interface RepeatOptions extends Pick<SeriesOptions, 'signal'> {
   /** After this time, no run begins except the first. */
   readonly budgetMs?: number | null;
   readonly runner: Runner;
@@ -45,7 +45,7 @@ export interface RerunOptions extends Pick<SeriesOptions, 'signal'> {
 }
 
 /** Of `tries` conclusive runs, `same` ended as the recorded trial did, and `other` showed only another failure. */
-export interface RerunResult extends FailureRate {
+export interface RepeatResult extends FailureRate {
   readonly other: number;
   /** All runs, conclusive or not. */
   readonly trials: readonly TrialSummary[];
@@ -56,11 +56,11 @@ export interface RerunResult extends FailureRate {
 const HOPELESS_TRIES = 5;
 
 /** `specs` is one spec to repeat, or gives the spec of the n-th run. */
-export async function rerun(
+export async function repeatTrial(
   specs: CompleteSpec | ((n: number) => CompleteSpec),
   needed: number,
-  options: RerunOptions,
-): Promise<RerunResult> {
+  options: RepeatOptions,
+): Promise<RepeatResult> {
   const {
     runner,
     failure,
@@ -139,7 +139,7 @@ export async function rerun(
 export async function storeDecisiveRun(
   run: TrialSummary | undefined,
   allRuns: readonly TrialSummary[],
-  { runner, database, repeatOf, keepsRuns, signal, parent: tally = new Tally() }: Omit<RerunOptions, 'failure'>,
+  { runner, database, repeatOf, keepsRuns, signal, parent: tally = new Tally() }: Omit<RepeatOptions, 'failure'>,
 ): Promise<TrialSummary | undefined> {
   if (database === undefined) return run;
   const otherIds = allRuns.flatMap(({ stored }) => (stored && stored !== run?.stored ? stored.id : []));

@@ -4,10 +4,10 @@
  * other.
  */
 
-import type { Anomaly } from '../../../checker/verdict.ts';
-import type { Operation } from '../../../history/operation.ts';
-import type { FaultRecord } from '../../../history/trial-records.ts';
-import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import type { Anomaly } from '../../checker/verdict.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 
 /** Measured durations are rounded up to a tenth of a second. */
 const DURATION_STEP_NS = 1e8;

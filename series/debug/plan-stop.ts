@@ -1,11 +1,11 @@
 /** Decides where a debugged replay stops, from a rehearsal: a run of today's code without a debugger. */
 
-import { InputError } from '../../../trial/input-error.ts';
-import { maskIoEvents } from '../../../trial/masking/io-events.ts';
-import type { SimulatedTrial } from '../../../trial/simulated.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
-import type { DebugStops } from '../../../world/simulator/debug-stops.ts';
-import { buildRunData } from '../../run-data.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { maskIoEvents } from '../../trial/masking/io-events.ts';
+import type { SimulatedTrial } from '../../trial/simulated.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
+import type { DebugStops } from '../../world/simulator/debug-stops.ts';
+import { buildRunData } from '../run-data.ts';
 import { chooseDefaultStop } from './default-stop.ts';
 import { planWithoutFileCalls } from './earlier-numbers.ts';
 import { createInspectorStop } from './inspector.ts';

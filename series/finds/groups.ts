@@ -3,9 +3,9 @@
  * is likeness, so it only decides what is stored and listed. Excusing a failure takes its id.
  */
 
-import { type CauseEvidence, restartsNodes } from '../../identity/cause.ts';
-import { isLoss, isOfCompareAndSet, isOutOfOrder, STALE_OR_LOST } from '../../identity/identity.ts';
-import type { TrialSummary } from '../../summary.ts';
+import { type CauseEvidence, restartsNodes } from '../identity/cause.ts';
+import { isLoss, isOfCompareAndSet, isOutOfOrder, STALE_OR_LOST } from '../identity/identity.ts';
+import type { TrialSummary } from '../summary.ts';
 import type { KeptFind } from './kept-find.ts';
 
 export interface Symptom {

@@ -1,9 +1,9 @@
 /** Gives a spec another schedule, and moves scheduled faults. */
 
-import { MS } from '../../history/time-units.ts';
-import { withParams } from '../../nemesis/scheduling/params.ts';
-import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { MS } from '../history/time-units.ts';
+import { withParams } from '../nemesis/scheduling/params.ts';
+import { qualifiedFaultName, type ScheduledFault } from '../nemesis/scheduling/schedule.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
 
 /** Clients need some time before the first fault to write, and after the last to see the damage. */
 const LEAD_NS = 500 * MS;

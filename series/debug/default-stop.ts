@@ -1,9 +1,9 @@
 /** Says where a debugged replay stops if the user names no event. */
 
-import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
-import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import { parseFailureDetail } from '../../../history/schemas/failure.ts';
-import type { TrialData } from '../../../reports/trial/trial-data.ts';
+import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
+import { parseFailureDetail } from '../../history/schemas/failure.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
 
 export type DefaultStop =
   /** Where a node sends the answer to this call. */

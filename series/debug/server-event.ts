@@ -1,13 +1,13 @@
 /** Chooses, checks and describes the I/O event at which a debugged replay of servers stops. */
 
-import { diagnose } from '../../../diagnosis/diagnose.ts';
-import { traceCall } from '../../../diagnosis/io/calls.ts';
-import { indexEvents } from '../../../diagnosis/io/event-index.ts';
-import type { TrialRecord } from '../../../diagnosis/record.ts';
-import { CLIENT_NODE, type IoEvent, type IoRecord, type TransferEvent } from '../../../history/io-events.ts';
-import { escapeBytes } from '../../../reports/log/io-text.ts';
-import { formatTime } from '../../../reports/times.ts';
-import { InputError } from '../../../trial/input-error.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
+import { traceCall } from '../../diagnosis/io/calls.ts';
+import { indexEvents } from '../../diagnosis/io/event-index.ts';
+import type { TrialRecord } from '../../diagnosis/record.ts';
+import { CLIENT_NODE, type IoEvent, type IoRecord, type TransferEvent } from '../../history/io-events.ts';
+import { escapeBytes } from '../../reports/log/io-text.ts';
+import { formatTime } from '../../reports/times.ts';
+import { InputError } from '../../trial/input-error.ts';
 import type { DefaultStop } from './default-stop.ts';
 
 const SHOWN_BYTES_MAX = 60;

@@ -1,8 +1,8 @@
 /** Stops a replay of hosted nodes, which run in this process, in Node's inspector. */
 
 import inspector from 'node:inspector';
-import { formatTime } from '../../../reports/times.ts';
-import type { InspectorStop, NodeDelivery } from '../../../world/simulator/debug-stops.ts';
+import { formatTime } from '../../reports/times.ts';
+import type { InspectorStop, NodeDelivery } from '../../world/simulator/debug-stops.ts';
 import type { DefaultStop } from './default-stop.ts';
 import type { DebugNotice } from './task.ts';
 

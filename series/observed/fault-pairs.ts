@@ -3,11 +3,11 @@
  * others". A name comes from the records, because a fault may begin later or hit other nodes than was planned.
  */
 
-import { qualifyFaultKind } from '../../../history/fault-names.ts';
-import type { FaultRecord } from '../../../history/trial-records.ts';
-import { delaysMessages } from '../../../nemesis/lookup.ts';
-import { readRecordedTargets } from '../../../nemesis/records.ts';
-import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { qualifyFaultKind } from '../../history/fault-names.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { delaysMessages } from '../../nemesis/lookup.ts';
+import { readRecordedTargets } from '../../nemesis/records.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 /** `effective` has only the faults that took effect. */
 export function listEffectivePairs(

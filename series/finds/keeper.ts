@@ -4,15 +4,15 @@
  * shows which faults it needs, and so whether it really is a group of its own.
  */
 
-import { traitsOf } from '../../../world/traits.ts';
-import { type CauseEvidence, causeOfBlame, proveCause } from '../../identity/cause.ts';
-import { lacksPrintedStack } from '../../identity/crash.ts';
-import { standsAlone } from '../../identity/identity.ts';
-import { isCounted } from '../../purposes.ts';
-import type { FollowUp } from '../../series.ts';
-import type { Experiment } from '../../shrink/blame/experiment.ts';
-import { type ExperimentOptions, runExperiment } from '../../shrink/blame/run-experiment.ts';
-import type { TrialSummary } from '../../summary.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { type CauseEvidence, causeOfBlame, proveCause } from '../identity/cause.ts';
+import { lacksPrintedStack } from '../identity/crash.ts';
+import { standsAlone } from '../identity/identity.ts';
+import { isCounted } from '../purposes.ts';
+import type { FollowUp } from '../series.ts';
+import type { Experiment } from '../shrink/blame/experiment.ts';
+import { type ExperimentOptions, runExperiment } from '../shrink/blame/run-experiment.ts';
+import type { TrialSummary } from '../summary.ts';
 import { type FindGroup, findGroup, isInSameCode, type Symptom, symptomOf } from './groups.ts';
 import {
   addExperiment,

@@ -15,15 +15,15 @@ import type { Definitions } from '../../../trial/spec/definitions.ts';
 import { requireHostSupport } from '../../../trial/spec/possible-faults.ts';
 import type { WorldKind } from '../../../world/traits.ts';
 import { scenariosSchema } from '../../hunt/hunt.ts';
-import { runPlanItem } from '../../nightly/execute/run-item.ts';
-import type { ItemResult } from '../../nightly/item.ts';
-import { loadNightlyInputs } from '../../nightly/load-inputs.ts';
-import { planNightlyRun } from '../../nightly/plan.ts';
-import type { PlanItem } from '../../nightly/plan-item.ts';
+import { batchJobSchema, runBatch, usesExistingCluster } from '../../queue/hunt.ts';
+import { decodePayload, dropIfTooLarge } from '../../queue/payload.ts';
+import type { Assignment } from '../../queue/worker.ts';
 import { Runner, withRunner } from '../../runner.ts';
-import { batchJobSchema, runBatch, usesExistingCluster } from '../hunt.ts';
-import { decodePayload, dropIfTooLarge } from '../payload.ts';
-import type { Assignment } from '../worker.ts';
+import { runPlanItem } from '../execute/run-item.ts';
+import type { ItemResult } from '../item.ts';
+import { loadNightlyInputs } from '../load-inputs.ts';
+import { planNightlyRun } from '../plan.ts';
+import type { PlanItem } from '../plan-item.ts';
 
 export const nightlyWorkSchema = z.object({
   kind: z.literal('night'),

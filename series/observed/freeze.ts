@@ -3,25 +3,25 @@
  * A drawn operation changes its kind, key and time when earlier ones are removed. A frozen one stays as it is.
  */
 
-import type { Anomaly, SentShapes } from '../../../checker/verdict.ts';
-import { keysOf } from '../../../history/declarations/keys-and-values.ts';
-import { isPoll, isReadOnlyOperation } from '../../../history/declarations/questions.ts';
-import { endTimeOf, type Operation } from '../../../history/operation.ts';
-import type { FaultRecord } from '../../../history/trial-records.ts';
-import { crashPointOf, reachedSiteOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
-import { dropsUnsynced, followsCluster } from '../../../nemesis/lookup.ts';
-import { readRecordedTargets } from '../../../nemesis/records.ts';
-import { planFault } from '../../../nemesis/scheduling/params.ts';
-import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import type { DriveResult } from '../../../trial/phases/driver.ts';
-import type { SimulatedTrial } from '../../../trial/simulated.ts';
-import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { clientNodesOf } from '../../../trial/spec/spec.ts';
-import { trialTraits } from '../../../trial/spec/traits.ts';
-import { selectMainPhase } from '../../../trial/verdict/figures.ts';
-import type { ScriptCall } from '../../../workload/script/script.ts';
-import { identifyAnomalies } from '../../identity/identity.ts';
-import { buildRunData } from '../../run-data.ts';
+import type { Anomaly, SentShapes } from '../../checker/verdict.ts';
+import { keysOf } from '../../history/declarations/keys-and-values.ts';
+import { isPoll, isReadOnlyOperation } from '../../history/declarations/questions.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { crashPointOf, reachedSiteOf, withCrashPoint } from '../../nemesis/crash-point.ts';
+import { dropsUnsynced, followsCluster } from '../../nemesis/lookup.ts';
+import { readRecordedTargets } from '../../nemesis/records.ts';
+import { planFault } from '../../nemesis/scheduling/params.ts';
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import type { DriveResult } from '../../trial/phases/driver.ts';
+import type { SimulatedTrial } from '../../trial/simulated.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { clientNodesOf } from '../../trial/spec/spec.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
+import { selectMainPhase } from '../../trial/verdict/figures.ts';
+import type { ScriptCall } from '../../workload/script/script.ts';
+import { identifyAnomalies } from '../identity/identity.ts';
+import { buildRunData } from '../run-data.ts';
 import { toPlainCrash } from '../schedules.ts';
 
 /** All times count from the start of the main phase. */

@@ -1,13 +1,13 @@
 /** What a trial of simulated servers reached in the store's code. The reruns of a failure must reach that too. */
 
 import { z } from 'zod';
-import type { Verdict } from '../../../checker/verdict.ts';
-import { fileOfSite } from '../../../history/crash-sites.ts';
-import { seenSitesSchema } from '../../../history/schemas/seen-sites.ts';
-import type { FaultRecord } from '../../../history/trial-records.ts';
-import { crashPointOf } from '../../../nemesis/crash-point.ts';
-import { crashesNodes } from '../../../nemesis/lookup.ts';
-import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import type { Verdict } from '../../checker/verdict.ts';
+import { fileOfSite } from '../../history/crash-sites.ts';
+import { seenSitesSchema } from '../../history/schemas/seen-sites.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { crashPointOf } from '../../nemesis/crash-point.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 const crashSchema = z.strictObject({
   /** The fault's name in the schedule. */

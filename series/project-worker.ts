@@ -4,12 +4,12 @@
  */
 
 import { z } from 'zod';
-import type { ProjectFlags } from '../../trial/project/project.ts';
-import { loadTarget, normalizeFileNames, openProject, targetsOf } from '../../trial/project/project.ts';
-import { whyNoSimulator } from '../../world/simulator/programs/site.ts';
-import { acceptHunt, huntWorkSchema } from './hunt.ts';
-import { acceptNightlyRun, nightlyWorkSchema } from './nightly/worker.ts';
-import { runWorker, type WorkerOptions } from './worker.ts';
+import type { ProjectFlags } from '../trial/project/project.ts';
+import { loadTarget, normalizeFileNames, openProject, targetsOf } from '../trial/project/project.ts';
+import { whyNoSimulator } from '../world/simulator/programs/site.ts';
+import { acceptNightlyRun, nightlyWorkSchema } from './nightly/queue/worker.ts';
+import { acceptHunt, huntWorkSchema } from './queue/hunt.ts';
+import { runWorker, type WorkerOptions } from './queue/worker.ts';
 
 const workSchema = z.discriminatedUnion('kind', [huntWorkSchema, nightlyWorkSchema]);
 

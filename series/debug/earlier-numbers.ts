@@ -3,10 +3,10 @@
  * its numbers, so a stop is planned in those, and then translated to the number that the tracer counts.
  */
 
-import { type IoRecord, isFileCall } from '../../../history/io-events.ts';
-import { countLeading } from '../../../history/lists.ts';
-import { InputError } from '../../../trial/input-error.ts';
-import type { DebugStops } from '../../../world/simulator/debug-stops.ts';
+import { type IoRecord, isFileCall } from '../../history/io-events.ts';
+import { countLeading } from '../../history/lists.ts';
+import { InputError } from '../../trial/input-error.ts';
+import type { DebugStops } from '../../world/simulator/debug-stops.ts';
 
 export function planWithoutFileCalls(io: IoRecord, plan: (renumbered: IoRecord) => DebugStops): DebugStops {
   const kept = io.events.filter((event) => !isFileCall(event));

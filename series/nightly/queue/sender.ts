@@ -13,16 +13,16 @@ import type { Definitions, WithDefinitions } from '../../../trial/spec/definitio
 import type { Hunt } from '../../hunt/hunt.ts';
 import type { SeedExecutor } from '../../hunt/seed-executor.ts';
 import { importTrialBundle } from '../../import-bundle.ts';
-import { runPlanItem } from '../../nightly/execute/run-item.ts';
-import { buildFailedResult, type ItemOptions, type ItemResult, type OutputPaths } from '../../nightly/item.ts';
-import type { NightlyPlan } from '../../nightly/plan.ts';
-import { type HuntItem, itemTargetOf, type PlanItem } from '../../nightly/plan-item.ts';
-import type { RemoteItemRunner } from '../../nightly/run.ts';
-import { exportTrialResult } from '../../nightly/trial-result.ts';
+import { createQueueExecutor, scenariosOf, usesExistingCluster } from '../../queue/hunt.ts';
+import { decodePayload } from '../../queue/payload.ts';
+import { Sender, type SenderOptions } from '../../queue/sender.ts';
 import { withRunner } from '../../runner.ts';
-import { createQueueExecutor, scenariosOf, usesExistingCluster } from '../hunt.ts';
-import { decodePayload } from '../payload.ts';
-import { Sender, type SenderOptions } from '../sender.ts';
+import { runPlanItem } from '../execute/run-item.ts';
+import { buildFailedResult, type ItemOptions, type ItemResult, type OutputPaths } from '../item.ts';
+import type { NightlyPlan } from '../plan.ts';
+import { type HuntItem, itemTargetOf, type PlanItem } from '../plan-item.ts';
+import type { RemoteItemRunner } from '../run.ts';
+import { exportTrialResult } from '../trial-result.ts';
 
 const resultSchema = z.object({
   ...nightlyItemSchema.pick({

@@ -1,17 +1,17 @@
 /** Resolves a TRIAL or FILE argument to a stored trial, a bundle, a spec, a corpus entry, or a history. */
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
-import { isBundle } from '../../history/bundle/bundle.ts';
-import { withSlashes } from '../../runtime/slashes.ts';
-import { InputError } from '../../trial/input-error.ts';
-import type { ProjectFlags } from '../../trial/project/project.ts';
-import { loadSpec } from '../../trial/project/recorded.ts';
-import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { entrySchema } from '../corpus/corpus.ts';
-import { formatMissingBundleHint } from './nightly-output.ts';
-import type { RecordedFailure } from './recorded-failure.ts';
+import { isBundle } from '../history/bundle/bundle.ts';
+import { withSlashes } from '../runtime/slashes.ts';
+import { InputError } from '../trial/input-error.ts';
+import type { ProjectFlags } from '../trial/project/project.ts';
+import { loadSpec } from '../trial/project/recorded.ts';
+import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { parseSpec } from '../trial/spec/spec.ts';
+import type { Oracle } from '../trial/verdict/oracle.ts';
+import { entrySchema } from './corpus/corpus.ts';
+import { formatMissingBundleHint } from './repro/nightly-output.ts';
+import type { RecordedFailure } from './repro/recorded-failure.ts';
 
 export type ResolvedInput =
   | { readonly kind: 'trial'; readonly reference: string }
