@@ -43,14 +43,14 @@ const EFFECTS: Record<Purpose, Record<ResultClass, SeriesEffect>> = {
   /** Shows which workloads suit a client. */
   planning: { clean: 'none', violation: 'find', outage: 'find', unfit: 'none', spoiled: 'spoils' },
   /**
-   * A calibration trial, which checks that a simulation is deterministic or measures the election timeout. It may pause
-   * a node, although the user has not asked for that fault. JSON output has this name.
+   * Checks that a simulation is deterministic, or measures the election timeout. It may pause a node, although the user
+   * has not asked for that fault.
    */
-  probe: { clean: 'none', violation: 'find', outage: 'none', unfit: 'none', spoiled: 'spoils' },
+  calibration: { clean: 'none', violation: 'find', outage: 'none', unfit: 'none', spoiled: 'spoils' },
   /** The first run of a spec, with which later ones are compared. */
   baseline: { clean: 'none', violation: 'find', outage: 'find', unfit: 'spoils', spoiled: 'spoils' },
   /** A further run of a doubtful trial, alone or without faults. Its result goes into that trial. */
-  rerun: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },
+  confirmation: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },
   /**
    * A control experiment for a planted bug: it only disables the safeguard that would mask the bug, and so tests
    * another system.
@@ -83,7 +83,7 @@ export function classifyResult({
   if (outcome === 'pass' || outcome === 'vacuous') return 'clean';
   if (outcome === 'violation') return oracle?.violation === 'liveness' ? 'outage' : 'violation';
   // The program may serve only outside the simulator, which is what a calibration is to find out.
-  if (purpose === 'probe' && reasons.some(({ code }) => code === 'change-never-served')) return 'unfit';
+  if (purpose === 'calibration' && reasons.some(({ code }) => code === 'change-never-served')) return 'unfit';
   if (purpose === 'planning') {
     const mismatch = reasons.find(({ code }) => code === 'preflight-failed');
     if (mismatch !== undefined) return mismatch.data.method === 'foreign' ? 'unfit' : 'spoiled';
@@ -95,6 +95,11 @@ export function classifyResult({
 }
 
 export const purposeOf = ({ purpose = 'seed' }: TrialSummary): Purpose => purpose;
+
+/** The name of a purpose in JSON output and in the ids of a nightly run's items, which users' programs read. */
+export const publicNameOf = (purpose: Purpose): string => PUBLIC_NAMES[purpose] ?? purpose;
+
+const PUBLIC_NAMES: { readonly [purpose in Purpose]?: string } = { calibration: 'probe', confirmation: 'rerun' };
 
 export const effectOf = (trial: TrialSummary): SeriesEffect => EFFECTS[purposeOf(trial)][classifyResult(trial)];
 
@@ -108,5 +113,5 @@ export const compareCountedFirst = (a: TrialSummary, b: TrialSummary): number =>
 export function formatTrialName(trial: TrialSummary): string {
   const purpose = purposeOf(trial);
   if (purpose === 'seed') return `seed ${trial.seed}`;
-  return `${purpose === 'probe' ? 'calibration' : purpose} trial`;
+  return `${purpose === 'confirmation' ? 'rerun' : purpose} trial`;
 }

@@ -140,7 +140,7 @@ export class Runner {
     if (isStopped()) return null;
     const { isSelfContained } = traitsOf(spec);
     if (!isSelfContained) onComparing?.();
-    const options = { purpose: 'rerun', tally, signal, examines, failFast: true, report: false } as const;
+    const options = { purpose: 'confirmation', tally, signal, examines, failFast: true, report: false } as const;
     let trial: TrialSummary | null;
     if (!this.#runsInProcess(spec)) trial = await this.#runWithOverloadRetry(spec, options);
     else if (isSelfContained) trial = await simulateUnrecorded(spec, options);
@@ -148,7 +148,7 @@ export class Runner {
       trial = await withScratchDatabase((database) =>
         this.#runWithOverloadRetry(spec, { ...options, store: database }),
       );
-    if (trial !== null) tally.add({ ...trial, purpose: 'rerun' });
+    if (trial !== null) tally.add({ ...trial, purpose: 'confirmation' });
     return isStopped() ? null : trial;
   }
 
@@ -169,7 +169,7 @@ export class Runner {
     const resolved = resolveRerun(first.trial, alone?.trial ?? null, options.store);
     // A second violation replaces the first, which may have been another failure.
     const other = resolved.outcome === 'violation' ? first : alone;
-    if (other !== null) options.tally.add({ ...other.trial, purpose: 'rerun' });
+    if (other !== null) options.tally.add({ ...other.trial, purpose: 'confirmation' });
     return resolved;
   }
 

@@ -57,7 +57,7 @@ const hasAllSymptoms = (find: TrialSummary, { symptoms }: TrialSummary): boolean
 
 /** A wrong answer may have other symptoms in a rerun in the other world, but another crash is another failure. */
 function isAlike(find: TrialSummary, violation: TrialSummary): boolean {
-  const isCrossCheck = find.world !== violation.world && purposeOf(violation) === 'rerun';
+  const isCrossCheck = find.world !== violation.world && purposeOf(violation) === 'confirmation';
   // If both have ids, these have decided: the find is expected, and the violation is not.
   if (!isCrossCheck && find.fingerprints && violation.fingerprints) return false;
   const mayDiffer = isCrossCheck && violation.oracle?.violation !== 'crash';

@@ -18,7 +18,7 @@ import { whyInconclusive } from './evidence.ts';
 import { learnFromTrial, NOTHING_LEARNED } from './hunt/servers/learned.ts';
 import { effectOf, purposeOf } from './purposes.ts';
 import { SetAsideViolations } from './set-aside.ts';
-import type { TrialSummary } from './summary.ts';
+import type { Purpose, TrialSummary } from './summary.ts';
 
 export interface TallyOptions {
   /** The faults and workloads that were asked for by name. Each must take effect in a trial that passes. */
@@ -60,7 +60,7 @@ export class Tally {
   /** The trials that the series consists of. The other numbers are sums over these. */
   trials = 0;
   /** How many trials ran for each purpose. */
-  readonly purposes = new Map<string, number>();
+  readonly purposes = new Map<Purpose, number>();
   /** As in the options. A hunt knows what "all faults" means only after its planning. */
   requested: readonly string[];
   /** Some fault must take effect in a trial that passes. A hunt sets this if its seeds have faults to choose from. */
@@ -133,7 +133,7 @@ export class Tally {
   add(trial: TrialSummary): void {
     this.#options.parent?.add(trial);
     increment(this.purposes, purposeOf(trial));
-    if (trial.reruns) increment(this.purposes, 'rerun', trial.reruns);
+    if (trial.reruns) increment(this.purposes, 'confirmation', trial.reruns);
     const findsBefore = this.finds.size;
     switch (effectOf(trial)) {
       case 'counts':
@@ -316,7 +316,7 @@ export class Tally {
   }
 }
 
-function increment(counts: Map<string, number>, name: string, by = 1): number {
+function increment<Name>(counts: Map<Name, number>, name: Name, by = 1): number {
   const count = (counts.get(name) ?? 0) + by;
   counts.set(name, count);
   return count;

@@ -49,7 +49,7 @@ function runSeeds(target: HuntTarget, seeds: readonly number[]): Promise<Readonl
     const waiting = [...seeds];
     const runWorker = async (): Promise<void> => {
       for (let seed = waiting.pop(); seed !== undefined; seed = waiting.pop()) {
-        const trial = await runner.run(buildSeedSpec(seed, main), { purpose: 'rerun', tally });
+        const trial = await runner.run(buildSeedSpec(seed, main), { purpose: 'confirmation', tally });
         if (trial !== null) trials.set(seed, trial);
       }
     };

@@ -30,7 +30,7 @@ import {
   huntPartOf,
   NO_FAULT_MESSAGE,
 } from '../../series/hunt/worlds.ts';
-import { compareCountedFirst, formatTrialName, isCounted, purposeOf } from '../../series/purposes.ts';
+import { compareCountedFirst, formatTrialName, isCounted, publicNameOf, purposeOf } from '../../series/purposes.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort, Tally } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -388,7 +388,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     ok: tally.ok,
     stopped: tally.stopped,
     outcomes: tally.outcomes,
-    purposes: Object.fromEntries(tally.purposes),
+    purposes: Object.fromEntries([...tally.purposes].map(([purpose, count]) => [publicNameOf(purpose), count])),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     ...findOmissions(main, tally),
     classics: computeStandardCoverage(lastPart, tally),
@@ -441,7 +441,8 @@ function buildGroupJson(group: FindGroup, result: HuntResult): object {
 function buildSeedJson(trial: TrialSummary): object {
   const { seed, outcome, oracle, shape, summary, reasons, operations, virtualNs, traceHash } = trial;
   const fields = { seed, outcome, oracle, shape, summary, reason: reasons[0], operations, virtualNs, traceHash };
-  return { ...fields, worlds: trial.worlds, purpose: purposeOf(trial), batchSeeds: 1, batchVirtualNs: virtualNs };
+  const purpose = publicNameOf(purposeOf(trial));
+  return { ...fields, worlds: trial.worlds, purpose, batchSeeds: 1, batchVirtualNs: virtualNs };
 }
 
 function buildShrunkJson(shrunk: ShrunkFind | null): object | null {

@@ -9,7 +9,7 @@ import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-sy
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
-import { formatTrialName, purposeOf } from '../../series/purposes.ts';
+import { formatTrialName, publicNameOf, purposeOf } from '../../series/purposes.ts';
 import { computeDetectionChance, type FailureRate } from '../../series/repro/certainty.ts';
 import { hasDrifted } from '../../series/repro/mismatch.ts';
 import { whyNotSimulatable } from '../../series/repro/other-world.ts';
@@ -267,7 +267,7 @@ export function buildReproJson(summary: ReproSummary): object {
     system: trial.system,
     outcome: summary.outcome,
     failures: summary.failures.map((failure) => ({
-      purpose: purposeOf(failure),
+      purpose: publicNameOf(purposeOf(failure)),
       outcome: failure.outcome,
       summary: failure.summary,
       trial: failure.stored?.id ?? null,

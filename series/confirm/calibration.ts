@@ -101,14 +101,14 @@ export class Calibration {
 
   /**
    * Adds the trials to the caller's tally. Those that failed only because of the check's short deadlines or the
-   * simulator get the purpose 'rerun', which accuses nobody.
+   * simulator get the purpose 'confirmation', which accuses nobody.
    */
   finish(isRefused: boolean): void {
     for (const trial of this.#trials) {
       const neverRan = trial.outcome === 'broken' && trial.ok === 0;
       const missedDeadline = trial.doubt === 'late';
       const isExcused = traitsOf(trial).hasRealTime ? neverRan || missedDeadline : neverRan && isRefused;
-      this.#options.tally.add(isExcused ? { ...trial, purpose: 'rerun' } : trial);
+      this.#options.tally.add(isExcused ? { ...trial, purpose: 'confirmation' } : trial);
     }
   }
 
@@ -147,7 +147,7 @@ export class Calibration {
     const { signal: outer } = this.#options;
     const signal = AbortSignal.any([this.#ended.signal, ...(outer ? [outer] : [])]);
     const tally = { add: (trial: TrialSummary) => void this.#trials.push(trial) };
-    return this.#runner.run(spec, { purpose: 'probe', tally, signal, limitMs, withExecution: true });
+    return this.#runner.run(spec, { purpose: 'calibration', tally, signal, limitMs, withExecution: true });
   }
 }
 

@@ -27,7 +27,7 @@ interface RecordingOptions {
 }
 
 /** The purposes of trials that can discover a failure. All others look for one that is known already. */
-const DISCOVERY_PURPOSES: readonly Purpose[] = ['seed', 'single', 'probe', 'baseline'];
+const DISCOVERY_PURPOSES: readonly Purpose[] = ['seed', 'single', 'calibration', 'baseline'];
 
 /**
  * Returns the trial with the result of the comparison, which may withdraw its violation. Only violations of real

@@ -68,7 +68,7 @@ export function planSimulatorShare(
     if (isRequired || !isRefused(trial)) return trial;
     tally.simulatorRefusal ??= trial.summary;
     handover.abort();
-    return { ...trial, purpose: 'rerun' };
+    return { ...trial, purpose: 'confirmation' };
   };
   return {
     seedsMax,

@@ -125,7 +125,7 @@ const summarySchema = z.object({
   peersConnected: z.boolean().optional(),
   silentNodes: z.array(nameSchema).optional(),
   uncalledMethods: z.array(nameSchema).optional(),
-  purpose: z.enum(['seed', 'rerun']).exactOptional(),
+  purpose: z.enum(['seed', 'confirmation']).exactOptional(),
   triedShapes: z.array(nameSchema).optional(),
   refusedShapes: z.string().optional(),
   areShapesRefused: z.boolean().optional(),
@@ -255,7 +255,7 @@ export async function runBatch(
   const limits = { from, seedsMax, signal, keepGoing: !stopAtFind, isHopeless: undefined };
   // Only the sender knows whether the failure of a rerun is expected too.
   const add = (trial: TrialSummary): void => {
-    if (hunt.examines && trial.purpose === 'rerun' && trial.outcome === 'violation')
+    if (hunt.examines && trial.purpose === 'confirmation' && trial.outcome === 'violation')
       onTrial({ ...trial, bundle: undefined });
   };
   const tally = new Tally({ parent: { add } });

@@ -59,7 +59,7 @@ export async function measureFailoverMs(spec: CompleteSpec, runner: Runner, { ta
   const runCalibration = async (seed: number, timeMs: number) => {
     const seeded = { ...tested, seed };
     const trial = await runner.run(buildCalibrationSpec(seeded, timeMs), {
-      purpose: 'probe',
+      purpose: 'calibration',
       tally,
       signal,
       withExecution: true,

@@ -95,7 +95,9 @@ export async function reproduceTrial(
     : null;
   // If the trace differs, one more run distinguishes changed code from nondeterminism.
   const secondRun =
-    sameTrace === false && mayHaveChanged(record) ? await runner.run(spec, { purpose: 'probe', tally, signal }) : null;
+    sameTrace === false && mayHaveChanged(record)
+      ? await runner.run(spec, { purpose: 'calibration', tally, signal })
+      : null;
 
   // Only the unchanged reruns can show that a failure is gone, but any run can show one.
   const { outcome } = recurrence ?? recorded.tally;

@@ -24,7 +24,16 @@ const crashes: fc.Arbitrary<Crash> = fc.record({
 });
 
 const runs = fc.record({
-  purpose: fc.constantFrom('seed', 'repeat', 'planning', 'probe', 'baseline', 'rerun', 'recording', 'shrinking'),
+  purpose: fc.constantFrom(
+    'seed',
+    'repeat',
+    'planning',
+    'calibration',
+    'baseline',
+    'confirmation',
+    'recording',
+    'shrinking',
+  ),
   /** It ends after its series. */
   isSurplus: fc.boolean(),
   /** The trial's own crash, and then that of its preflight. */

@@ -15,7 +15,7 @@ it('sums only the trials that count, in its parent too', () => {
     [
       { ...pass, ...work, seed: 9, overloaded: true, peersConnected: true, independentNodes: true },
       { ...wrong, ...work, world: 'simulator', peersConnected: false },
-      { ...pass, ...work, seed: 20, purpose: 'rerun' },
+      { ...pass, ...work, seed: 20, purpose: 'confirmation' },
     ],
     { parent },
   );
@@ -36,7 +36,7 @@ it('sums only the trials that count, in its parent too', () => {
 
 it('counts the runs with which a trial checked determinism', () => {
   const { trials, purposes } = tallyTrials([{ ...pass, purpose: 'seed', reruns: 3 }]);
-  expect({ trials, ...Object.fromEntries(purposes) }).toEqual({ trials: 1, seed: 1, rerun: 3 });
+  expect({ trials, ...Object.fromEntries(purposes) }).toEqual({ trials: 1, seed: 1, confirmation: 3 });
 });
 
 it('keeps five bundles of each kind of failure', () => {
@@ -45,7 +45,7 @@ it('keeps five bundles of each kind of failure', () => {
 });
 
 it('counts a violation once, however often it runs again', () => {
-  const purposes = ['seed', 'probe', 'recording', 'shrinking', 'rerun'] as const;
+  const purposes = ['seed', 'calibration', 'recording', 'shrinking', 'confirmation'] as const;
   const tally = tallyTrials(purposes.map((purpose) => ({ ...wrong, world: 'simulator', traceHash: 'a', purpose })));
   tally.addSurplus(wrong);
   expect(tally.finds.size).toBe(1);
@@ -66,7 +66,7 @@ it('ends with the worst outcome, and an interruption hides no violation', () => 
 });
 
 it('takes an outage for a find in planning, and for a doubt in a probe', () => {
-  expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'probe' }]).outcome).toBe('unknown');
+  expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'calibration' }]).outcome).toBe('unknown');
   expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'planning' }]).outcome).toBe('violation');
 });
 
@@ -115,13 +115,15 @@ it.each([
   });
 });
 
-it.each(['seed', 'planning', 'probe', 'baseline', 'rerun', 'recording', 'shrinking'] as const)(
+it.each(['seed', 'planning', 'calibration', 'baseline', 'confirmation', 'recording', 'shrinking'] as const)(
   'never drops the violation of a %s trial, not even beside an expected one',
   (purpose) => {
     const outage = { ...wrong, oracle: OUTAGE, symptoms: ['outage'], purpose };
     expect(tallyTrials([pass, outage]).outcome).not.toBe('pass');
     const isExcused = ({ oracle }: typeof wrong) => oracle !== OUTAGE;
-    const { finds, brokenOrUnknown } = tallyTrials([wrong, { ...wrong, purpose: 'rerun' }, outage], { isExcused });
+    const { finds, brokenOrUnknown } = tallyTrials([wrong, { ...wrong, purpose: 'confirmation' }, outage], {
+      isExcused,
+    });
     expect(finds.size + brokenOrUnknown.length).toBe(2);
   },
 );
@@ -130,7 +132,7 @@ it('an expected crash does not account for another crash in the other world', ()
   const oracle = { violation: 'crash', invariant: null } as const;
   const expected = { ...wrong, world: 'simulator' as const, oracle, symptoms: ['crash: torn record'] };
   const countDoubts = (symptom: string): number => {
-    const rerun = { ...expected, world: 'processes' as const, purpose: 'rerun' as const, symptoms: [symptom] };
+    const rerun = { ...expected, world: 'processes' as const, purpose: 'confirmation' as const, symptoms: [symptom] };
     return tallyTrials([expected, rerun], { isExcused: ({ world }) => world === 'simulator' }).doubts.length;
   };
   expect(countDoubts('crash: torn record')).toBe(0);

@@ -24,7 +24,7 @@ import { formatSeedRerun } from '../../hunt/hunt.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
 import { restartsNodes } from '../../identity/cause.ts';
 import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../../identity/fingerprint.ts';
-import { formatTrialName, isCounted, purposeOf } from '../../purposes.ts';
+import { formatTrialName, isCounted, publicNameOf, purposeOf } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
@@ -126,7 +126,7 @@ function describeFind(
   // Planning trials all have the same seed, on every shard, so their ids need the hunt's seed and a number.
   const number = [...context.tally.finds.keys()].indexOf(find) + 1;
   const names = {
-    id: isCounted(find) ? `${item.id}/s${seed}` : `${item.id}/s${item.seed}-${purposeOf(find)}-${number}`,
+    id: isCounted(find) ? `${item.id}/s${seed}` : `${item.id}/s${item.seed}-${publicNameOf(purposeOf(find))}-${number}`,
     title: `found by hunting, ${formatTrialName(find)}`,
     again: formatSeedRerun(huntPartOf(context.parts, find), item.seed, seed),
   };

@@ -63,7 +63,7 @@ it('more threads run every seed that one thread runs, unless they find a violati
 it.each([
   ['planning', 'violation', 'violation'],
   ['planning', 'broken', 'broken'],
-  ['probe', 'violation', 'violation'],
+  ['calibration', 'violation', 'violation'],
   ['baseline', 'broken', 'broken'],
   ['recording', 'violation', 'violation'],
   ['control', 'violation', 'vacuous'],
