@@ -8,7 +8,7 @@ import { buildSeedSpec, type Hunt } from '../hunt.ts';
 import type { SeedBatch } from '../seed-executor.ts';
 import type { PlannedHunt } from '../templates/draw-spec.ts';
 import { countSeedsToLearnFrom, type Learned, learnFromTrial } from './learned.ts';
-import { chooseModelSeed } from './scenario.ts';
+import { chooseTemplateSeed } from './scenario.ts';
 
 /** Wraps an executor whose jobs are single seeds, in order. */
 export function withLearning(
@@ -31,8 +31,8 @@ export function withLearning(
     async run(seeds, signals) {
       const position = startedCount++;
       const job = { ...seeds, learned };
-      const modelSeed = chooseModelSeed(seeds.from, hunt, learned);
-      const trials = (await executor.run(job, signals)).map((trial) => ({ ...trial, modelSeed }));
+      const templateSeed = chooseTemplateSeed(seeds.from, hunt, learned);
+      const trials = (await executor.run(job, signals)).map((trial) => ({ ...trial, templateSeed }));
       ended.set(position, trials.findLast(isCounted));
       return trials.map((trial) => addSpec(trial, hunt, job.learned));
     },

@@ -41,8 +41,8 @@ const FIRST_ROUNDS_MAX = 5;
 const REVISIT = { belowTries: 4, ppm: 667_000 };
 
 export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learned): CompleteSpec {
-  const modelSeed = chooseModelSeed(seed, hunt, learned);
-  const turn = chooseTemplate(modelSeed, listTemplates(hunt));
+  const templateSeed = chooseTemplateSeed(seed, hunt, learned);
+  const turn = chooseTemplate(templateSeed, listTemplates(hunt));
   const template = adaptRounds(turn.template, hunt, learned);
   // Only registers take large values.
   const registers = template.valueBytes ? hunt.plan.workloads.filter(isRegister) : [];
@@ -54,7 +54,8 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learne
     ...(template.rounds && learned.trials === 0 && { sizes: hunt.plan.sizes.slice(0, 1) }),
   };
   const spec = drawSpecFromTemplate(seed, { ...turn, template }, { ...hunt, plan });
-  const isPatient = learned.trials >= PATIENCE.afterTrials && chance(draws(modelSeed, 'hunt.patience')(), PATIENCE.ppm);
+  const isPatient =
+    learned.trials >= PATIENCE.afterTrials && chance(draws(templateSeed, 'hunt.patience')(), PATIENCE.ppm);
   const series = template.crashSeries?.({ nodes: spec.nodes, isPatient });
   const valueBytes = registers.length > 0 ? template.valueBytes : undefined;
   return parseSpec({
@@ -100,16 +101,16 @@ function listTemplates(hunt: PlannedHunt): ServerTemplate[] {
  * The seed whose template this one takes, which is usually itself. But often only one template reaches a site. So while
  * sites have had few tries, most series of crashes follow the seed that first reached the one with the fewest.
  */
-export function chooseModelSeed(seed: number, hunt: PlannedHunt, { crashCounts, firstSeeds }: Learned): number {
+export function chooseTemplateSeed(seed: number, hunt: PlannedHunt, { crashCounts, firstSeeds }: Learned): number {
   const draw = draws(seed, 'hunt.revisit');
   const templates = listTemplates(hunt);
   const hasSeries = (anySeed: number): boolean => chooseTemplate(anySeed, templates).template.crashSeries !== undefined;
   const countTries = (site: string): number => countCrashes(crashCounts[site]) + (crashCounts[site]?.missed ?? 0);
   const sites = Object.entries(firstSeeds).filter(([site, first]) => !isRecoverySite(site) && hasSeries(first));
   const fewest = Math.min(...sites.map(([site]) => countTries(site)));
-  const models = sites.filter(([site]) => countTries(site) === fewest).map(([, first]) => first);
+  const candidates = sites.filter(([site]) => countTries(site) === fewest).map(([, first]) => first);
   const revisits = hasSeries(seed) && fewest < REVISIT.belowTries && chance(draw(0), REVISIT.ppm);
-  return revisits ? pick(draw(1), models) : seed;
+  return revisits ? pick(draw(1), candidates) : seed;
 }
 
 function drawCrashFields(spec: CompleteSpec, series: CrashSeries, plan: ProcessPlan, { crashCounts }: Learned) {
