@@ -10,6 +10,7 @@
 
 import type { Reason } from '../history/reasons/reason.ts';
 import type { ReasonCode } from '../history/reasons/sentences.ts';
+import { isCrash } from './identity/compare.ts';
 import type { TrialSummary } from './summary.ts';
 
 /** Whether this reason for a vacuous outcome may be ignored in this trial. */
@@ -68,8 +69,7 @@ export interface EvidenceRule {
 
 /** A crash of the trial's preflight may be the very failure that the reruns look for. */
 const isIgnored = (trial: TrialSummary, failure: EvidenceRule | null): boolean =>
-  failure?.ignored?.matches(trial) === true &&
-  !trial.displaced?.some(({ symptoms }) => symptoms?.some((symptom) => symptom.startsWith('crash')));
+  failure?.ignored?.matches(trial) === true && !trial.displaced?.some(({ symptoms }) => symptoms?.some(isCrash));
 
 export const withoutIgnored = (finds: Iterable<TrialSummary>, failure: EvidenceRule | null): TrialSummary[] =>
   [...finds].filter((trial) => !isIgnored(trial, failure));

@@ -7,7 +7,7 @@ import { because } from '../history/reasons/reason.ts';
 import { truncate } from '../runtime/text.ts';
 import { isSameOracle } from '../trial/verdict/oracle.ts';
 import { traitsOf } from '../world/traits.ts';
-import { isSameFailure } from './identity/identity.ts';
+import { includesIdentity, isSameFailure } from './identity/compare.ts';
 import { purposeOf } from './purposes.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from './summary.ts';
 
@@ -53,7 +53,7 @@ const getsIdFromExperiment = (find: TrialSummary): boolean =>
   traitsOf(find).isDeterministic && find.cause !== undefined;
 
 const hasAllSymptoms = (find: TrialSummary, { symptoms }: TrialSummary): boolean =>
-  symptoms?.every((symptom) => find.symptoms?.includes(symptom)) ?? false;
+  symptoms?.every((symptom) => includesIdentity(find.symptoms ?? [], symptom)) ?? false;
 
 /** A wrong answer may have other symptoms in a rerun in the other world, but another crash is another failure. */
 function isAlike(find: TrialSummary, violation: TrialSummary): boolean {

@@ -252,7 +252,7 @@ export class Tally {
       const cause = this.vacuous.get(`${code} ${data?.name}`) ?? { text: text.slice(0, 300), trials: 0 };
       this.vacuous.set(`${code} ${data?.name}`, { ...cause, trials: cause.trials + 1 });
     } else if (outcome !== 'pass') {
-      const kind = `${trial.symptoms?.[0] ?? trial.shape ?? outcome} ${trial.cause?.cause}`;
+      const kind = JSON.stringify([trial.symptoms?.[0] ?? trial.shape ?? outcome, trial.cause?.cause]);
       const keepsBundle = increment(this.#countsByShape, kind) <= BUNDLES_PER_SHAPE_MAX;
       const kept = keepsBundle ? trial : { ...trial, bundle: undefined };
       if (outcome === 'violation') this.finds.set(kept, this.effort);

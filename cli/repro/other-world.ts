@@ -11,7 +11,7 @@ import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
-import { isSameFailure } from '../../series/identity/identity.ts';
+import { isSameFailure } from '../../series/identity/compare.ts';
 import { convertSpecToProcesses, searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
 import { readSymptoms } from '../../series/repro/recorded-failure.ts';
 import { repeatTrial } from '../../series/repro/repeat-trial.ts';

@@ -19,7 +19,7 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
-import { isSameFailure } from '../identity/identity.ts';
+import { isSameFailure } from '../identity/compare.ts';
 import type { TrialSummary } from '../summary.ts';
 import {
   type CrossCheck,

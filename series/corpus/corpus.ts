@@ -26,6 +26,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeAtomically } from '../../trial/write-file.ts';
+import { formatIdentity, parseIdentity } from '../identity/text.ts';
 import { reachedSchema } from '../observed/reached.ts';
 import { limitsOf } from '../repro/certainty.ts';
 import { findMovedSystem } from './moved-system.ts';
@@ -40,7 +41,7 @@ export const entrySchema = z.strictObject({
   /** The check that detected the failure. */
   oracle: oracleSchema,
   /** The identities of the trial's anomalies, beginning with this failure's. */
-  symptoms: z.array(z.string()).optional(),
+  symptoms: z.array(z.string().transform(parseIdentity)).optional(),
   /** The client methods in the failure's proof. A try counts only if each succeeds. */
   methods: z.array(z.string()).optional(),
   /** For simulated servers: the crash sites of the failing trial, which the tries must reach too. */
@@ -180,6 +181,7 @@ export function chooseEntryFile(directory: string, name: string): string {
 /** Writes a new entry and returns its file. Throws InputError. */
 export function addToCorpus(directory: string, { spec, software, ...entry }: CorpusEntry): string {
   const file = chooseEntryFile(directory, entry.name);
-  writeAtomically(file, `${JSON.stringify({ ...entry, spec, software }, null, 2)}\n`, 'give --corpus another folder');
+  const stored = { ...entry, symptoms: entry.symptoms?.map(formatIdentity), spec, software };
+  writeAtomically(file, `${JSON.stringify(stored, null, 2)}\n`, 'give --corpus another folder');
   return file;
 }

@@ -4,12 +4,13 @@
  */
 
 import { type CauseEvidence, restartsNodes } from '../identity/cause.ts';
-import { isLoss, isOfCompareAndSet, isOutOfOrder, STALE_OR_LOST } from '../identity/identity.ts';
+import { isAlike, isIdentical, isLoss } from '../identity/compare.ts';
+import type { Identity } from '../identity/identity.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { KeptFind } from './kept-find.ts';
 
 export interface Symptom {
-  readonly identity: string;
+  readonly identity: Identity;
   readonly cause: CauseEvidence | undefined;
 }
 
@@ -23,7 +24,7 @@ export interface FindGroup {
 }
 
 export const symptomOf = ({ symptoms, oracle, cause }: TrialSummary): Symptom => ({
-  identity: symptoms?.[0] ?? JSON.stringify(oracle),
+  identity: symptoms?.[0] ?? { check: oracle?.violation ?? '', kind: oracle?.invariant ?? '' },
   cause,
 });
 
@@ -63,11 +64,8 @@ const allows = (evidence: CauseEvidence | undefined, other: CauseEvidence | unde
   other !== undefined && evidence?.possible.includes(other.cause) === true;
 
 /** A crash gets its native stack only when it is stored, so the identity of the first find's summary counts too. */
-function hasIdentity({ symptom, finds: [first], besideSentence }: FindGroup, identity: string): boolean {
+function hasIdentity({ symptom, finds: [first], besideSentence }: FindGroup, identity: Identity): boolean {
   const summarized = first && besideSentence === undefined ? symptomOf(first) : symptom;
-  if (identity === symptom.identity || identity === summarized.identity) return true;
-  if (isLoss(symptom.identity)) return isLoss(identity) || identity === STALE_OR_LOST;
-  // After a restart, a compare-and-set may be the first call that meets an old value.
   const isAfterRestart = symptom.cause !== undefined && restartsNodes(symptom.cause.cause);
-  return [identity, symptom.identity].every((one) => isOutOfOrder(one) || (isAfterRestart && isOfCompareAndSet(one)));
+  return isIdentical(summarized.identity, identity) || isAlike(symptom.identity, identity, isAfterRestart);
 }

@@ -6,8 +6,8 @@
 
 import { traitsOf } from '../../world/traits.ts';
 import { type CauseEvidence, causeOfBlame, proveCause } from '../identity/cause.ts';
-import { lacksPrintedStack } from '../identity/crash.ts';
-import { standsAlone } from '../identity/identity.ts';
+import { isIdentical, lacksPrintedStack, standsAlone } from '../identity/compare.ts';
+import type { Identity } from '../identity/identity.ts';
 import { isCounted } from '../purposes.ts';
 import type { FollowUp } from '../series.ts';
 import type { Experiment } from '../shrink/blame/experiment.ts';
@@ -104,7 +104,9 @@ export class FindKeeper implements FollowUp {
     if (group === undefined || needsExample(group, find)) return true;
     if (this.#listUngrouped(find.symptoms).length > 0) return true;
     if (!traitsOf(find).isDeterministic || !lacksPrintedStack(symptom.identity)) return false;
-    return this.kept.filter((one) => one.find.symptoms?.[0] === symptom.identity).length < SILENT_CRASHES_STORED;
+    return (
+      this.kept.filter((one) => isIdentical(one.find.symptoms?.[0], symptom.identity)).length < SILENT_CRASHES_STORED
+    );
   }
 
   async #store(find: TrialSummary): Promise<KeptFind | Error> {
@@ -168,7 +170,7 @@ export class FindKeeper implements FollowUp {
       });
   }
 
-  #listUngrouped(symptoms: readonly string[] = []): string[] {
+  #listUngrouped(symptoms: readonly Identity[] = []): Identity[] {
     return symptoms
       .slice(1)
       .filter((identity) => standsAlone(identity) && !findGroup(this.groups, { identity, cause: undefined }));

@@ -23,7 +23,9 @@ import { reviseStoredTrial } from '../confirm/revise.ts';
 import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../describe-failure.ts';
 import { buildSeedSpec } from '../hunt/hunt.ts';
 import { type HuntParts, huntPartOf, NotRepeatable } from '../hunt/worlds.ts';
-import { identifyAnomalies, listSymptoms } from '../identity/identity.ts';
+import { isRecurrence } from '../identity/compare.ts';
+import { identifyAnomalies, listSymptoms } from '../identity/identify.ts';
+import type { Identity } from '../identity/identity.ts';
 import { importTrialBundle, type KeptTrial } from '../import-bundle.ts';
 import type { Runner } from '../runner.ts';
 import type { Experiment } from '../shrink/blame/experiment.ts';
@@ -48,7 +50,7 @@ export interface KeptFind {
   /** The same without the needed faults. */
   readonly bareSentence: string;
   /** Those of the record, in which a crash may have its native stack. */
-  readonly symptoms: readonly string[];
+  readonly symptoms: readonly Identity[];
   readonly blame: Blame | undefined;
   /** Shrinking goes on from here. */
   readonly experiment?: Experiment | undefined;
@@ -125,11 +127,11 @@ export function addExperiment(kept: KeptFind, experiment: Experiment | undefined
 }
 
 /** The name and sentence of a symptom that the find's report does not open with. */
-export function describeSymptom({ trial }: KeptFind, identity: string, database: ResultsDatabase): string {
+export function describeSymptom({ trial }: KeptFind, identity: Identity, database: ResultsDatabase): string {
   const data = loadTrialData(database, trial.id);
   // The record may add a native stack to the identity.
-  const anomaly = identifyAnomalies(data).find((one) => one.identity.startsWith(identity))?.anomaly;
-  return anomaly ? `${anomalyTitleOf(data, anomaly)}: ${summarizeAnomaly(data, anomaly).sentence}` : identity;
+  const anomaly = identifyAnomalies(data).find((one) => isRecurrence(one.identity, identity))?.anomaly;
+  return anomaly ? `${anomalyTitleOf(data, anomaly)}: ${summarizeAnomaly(data, anomaly).sentence}` : identity.kind;
 }
 
 /** A simulated seed runs again with full recording, unless a hunt that was killed has stored it already. */

@@ -18,7 +18,8 @@ import { compactsLogs, faultTraits } from '../../nemesis/lookup.ts';
 import type { FaultTraits } from '../../nemesis/traits.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { type IdentifiedAnomaly, isLoss } from './identity.ts';
+import { isIdentical, isLoss } from './compare.ts';
+import type { IdentifiedAnomaly } from './identify.ts';
 
 /**
  * From mild to harsh. Ids hash these names, so they must not change. A "disruption" leaves every node's memory and
@@ -86,7 +87,7 @@ export function findCause(
   identified: readonly IdentifiedAnomaly[],
   identity = identified[0]?.identity,
 ): CauseEvidence | undefined {
-  const alike = identified.filter((one) => one.identity === identity && isToldApartByCause(one.anomaly));
+  const alike = identified.filter((one) => isIdentical(one.identity, identity) && isToldApartByCause(one.anomaly));
   const each = alike.map(({ anomaly }) => readCause(record, anomaly)).sort((a, b) => compareCauses(a.cause, b.cause));
   const [mildest] = each;
   if (mildest === undefined) return undefined;
@@ -95,7 +96,7 @@ export function findCause(
   const { blame } = record.verdict;
   // Wrong answers beside the first mostly come from the same bug. A loss is too grave to assume that.
   const isAlike = blame && !isLoss(identity) && possible.includes(causeOfBlame(blame));
-  const isBlamed = blame && (identity === identified[0]?.identity || isAlike);
+  const isBlamed = blame && (isIdentical(identity, identified[0]?.identity) || isAlike);
   return isBlamed ? proveCause(causeOfBlame(blame)) : { ...mildest, possible };
 }
 

@@ -10,8 +10,9 @@ import { summarizeAnomaly } from '../../reports/trial/sentence/short-verdict.ts'
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { resolveModelOption } from '../../trial/imported/import-options.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
+import { standsAlone } from './compare.ts';
 import { buildFingerprintContext, fingerprintOfAnomaly, fingerprintOfUnexamined, symptomsOf } from './fingerprint.ts';
-import { identifyAnomalies, standsAlone } from './identity.ts';
+import { identifyAnomalies } from './identify.ts';
 import { isMissedWrite, normalizeShape } from './shape.ts';
 
 const EXAMINE_MS = 10_000;

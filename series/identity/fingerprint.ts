@@ -23,18 +23,12 @@ import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
 import { type Cause, type CauseEvidence, causeOfBlame, findCause, isToldApartByCause, proveCause } from './cause.ts';
-import { crashReasonOf, findIdentityBasis, splitIdentity } from './crash.ts';
-import { computeFormerId, findEquivalentIds } from './former.ts';
-import {
-  type IdentifiedAnomaly,
-  identifyAnomalies,
-  identifyAnomaly,
-  isLoss,
-  listSymptoms,
-  STALE_OR_LOST,
-  STALE_READ,
-  standsAlone,
-} from './identity.ts';
+import { isIdentical, isLoss, standsAlone } from './compare.ts';
+import { crashReasonOf } from './crash.ts';
+import { computeFormerId } from './former.ts';
+import { type IdentifiedAnomaly, identifyAnomalies, identifyAnomaly, listSymptoms } from './identify.ts';
+import { type Identity, STALE_OR_LOST, STALE_READ } from './identity.ts';
+import { formatDigests, formatWithoutDigests } from './text.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 
@@ -49,7 +43,7 @@ export interface FingerprintContext {
   readonly operation?: (index: number) => Operation | undefined;
   /** The title of a violation's report. Default: that of the anomaly's kind. */
   readonly title?: string | null;
-  readonly causeOf?: (identity: string) => CauseEvidence | undefined;
+  readonly causeOf?: (identity: Identity) => CauseEvidence | undefined;
 }
 
 /** Null for a pass, for a trial without a valid verdict, and for one that was only interrupted. */
@@ -99,7 +93,10 @@ export function symptomsOf(data: TrialData, identified = identifyAnomalies(data)
 }
 
 export function buildFingerprintContext(data: TrialData, identified: readonly IdentifiedAnomaly[]): FingerprintContext {
-  const causes = new Map(listSymptoms(identified).map((identity) => [identity, findCause(data, identified, identity)]));
+  const causes = listSymptoms(identified).map((identity) => ({
+    identity,
+    evidence: findCause(data, identified, identity),
+  }));
   const { system, provenance } = data.trial;
   return {
     system,
@@ -107,7 +104,8 @@ export function buildFingerprintContext(data: TrialData, identified: readonly Id
     systemName: provenance.systemName,
     operation: (index) => findOperation(data, index),
     // A trial of an earlier release keeps the ids that it had.
-    causeOf: (identity) => (provenance.idsHaveCauses ? causes.get(identity) : undefined),
+    causeOf: (identity) =>
+      provenance.idsHaveCauses ? causes.find((one) => isIdentical(one.identity, identity))?.evidence : undefined,
   };
 }
 
@@ -118,12 +116,6 @@ export function dedupeSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] 
     formerIds: [...new Set(same.flatMap(({ formerIds = [] }) => formerIds))],
   }));
 }
-
-/** The ids under which a configuration or an earlier nightly run may name this symptom. */
-export const listMatchingIds = (
-  { id, formerIds = [], possibleIds = [] }: Fingerprint,
-  system: string | null,
-): string[] => [id, ...formerIds, ...possibleIds].flatMap((one) => findEquivalentIds(one, system));
 
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
@@ -146,10 +138,11 @@ export function fingerprintOfAnomaly(
   const name = context.title ?? kindOf(anomaly).title;
   const reason = findCrashMessage(anomaly);
   // Without evidence of a loss, a missed write is listed as a stale read.
-  const { text, digests } = splitIdentity(identity === STALE_OR_LOST ? STALE_READ : identity);
+  const text = formatWithoutDigests(isIdentical(identity, STALE_OR_LOST) ? STALE_READ : identity);
+  const digests = formatDigests(identity);
   const title = buildTitle(name, reason);
   const byText = buildFingerprint('violation', context, text.split(': '), title);
-  const identifiedBy = findIdentityBasis(anomaly);
+  const identifiedBy = findIdentityBasis(identity);
   const formerId = computeFormerId(anomaly, context.system, (index) => context.operation?.(index));
   const evidence = isToldApartByCause(anomaly) ? context.causeOf?.(identity) : undefined;
   const idOf = (cause: Cause): string => buildFingerprint('violation', context, [text, cause], title).id;
@@ -168,6 +161,13 @@ export function fingerprintOfAnomaly(
     ...(standsAlone(identity) && { standsAlone: true }),
     ...(context.storeKey === undefined ? { id: formerId } : ids),
   };
+}
+
+/** Undefined for other anomalies than crashes, and for the records of earlier releases. */
+function findIdentityBasis({ digests = {} }: Identity): Fingerprint['identifiedBy'] {
+  if ((digests.nativeDigest ?? digests.stackDigest) !== undefined) return 'stack';
+  if (digests.messageDigest !== undefined) return 'message';
+  return digests.exitDigest === undefined ? undefined : 'exit';
 }
 
 function findCrashMessage(anomaly: Anomaly): Reason | null {

@@ -7,6 +7,7 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import { computeFailureId, stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { describeOracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
 import { crashReasonOf } from './crash.ts';
+import type { Identity } from './identity.ts';
 import { type FindOperation, isMissedWrite, listCoreNames, normalizeShape } from './shape.ts';
 
 const EQUIVALENT_SHAPES = [
@@ -40,10 +41,12 @@ function listFormerParts(anomaly: Anomaly, find: FindOperation): string[] {
   }
 }
 
-export const formatFormerSymptom = (anomaly: Anomaly): string =>
-  `${describeOracle(oracleOfAnomaly(anomaly))}: ${formatFormerDetail(anomaly)}`;
+export const identifyAsFormerly = (anomaly: Anomaly): Identity => ({
+  check: describeOracle(oracleOfAnomaly(anomaly)),
+  kind: formatFormerKind(anomaly),
+});
 
-export function formatFormerDetail(anomaly: Anomaly): string {
+export function formatFormerKind(anomaly: Anomaly): string {
   if (isMissedWrite(anomaly)) return 'stale-read';
   if (anomaly.shape === 'no-order') return 'newer-then-older';
   if (anomaly.shape !== 'crash') return normalizeShape(anomaly);

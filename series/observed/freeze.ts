@@ -20,7 +20,8 @@ import { clientNodesOf } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { selectMainPhase } from '../../trial/verdict/figures.ts';
 import type { ScriptCall } from '../../workload/script/script.ts';
-import { identifyAnomalies } from '../identity/identity.ts';
+import { isIdentical } from '../identity/compare.ts';
+import { identifyAnomalies } from '../identity/identify.ts';
 import { buildRunData } from '../run-data.ts';
 import { toPlainCrash } from '../schedules.ts';
 
@@ -74,7 +75,7 @@ export function freezeRun(spec: CompleteSpec, run: SimulatedTrial): FrozenRun | 
   if (verdict.anomalies.length === 0 || drive?.firstMainIndex === undefined) return undefined;
   const identified = identifyAnomalies(buildRunData(spec, run));
   const proofs = identified
-    .filter(({ identity }) => identity === identified[0]?.identity)
+    .filter(({ identity }) => isIdentical(identity, identified[0]?.identity))
     // The verdict's order breaks ties.
     .sort((a, b) => verdict.anomalies.indexOf(a.anomaly) - verdict.anomalies.indexOf(b.anomaly))
     .map(({ anomaly }) =>

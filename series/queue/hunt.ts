@@ -29,6 +29,7 @@ import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
 import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/seed-executor.ts';
 import { learnedSchema, NOTHING_LEARNED } from '../hunt/servers/learned.ts';
 import { CAUSES } from '../identity/cause.ts';
+import { identitySchema } from '../identity/identity.ts';
 import { isCounted } from '../purposes.ts';
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
@@ -84,7 +85,7 @@ const TRIALS_PER_SEED_MAX = 20;
 
 const findingSchema = z.object({
   oracle: oracleSchema.nullable(),
-  symptoms: z.array(z.string()).optional(),
+  symptoms: z.array(identitySchema).optional(),
   fingerprints: z.array(fingerprintSchema).optional(),
   summary: z.string(),
 });

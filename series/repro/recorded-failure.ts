@@ -9,8 +9,10 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialHistory } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
 import type { EvidenceRule } from '../evidence.ts';
-import { buildFingerprintContext, fingerprintOfAnomaly, listMatchingIds } from '../identity/fingerprint.ts';
-import { type FailureSignature, identifyAnomalies, listSymptoms } from '../identity/identity.ts';
+import { type FailureSignature, listMatchingIds } from '../identity/compare.ts';
+import { buildFingerprintContext, fingerprintOfAnomaly } from '../identity/fingerprint.ts';
+import { identifyAnomalies, listSymptoms } from '../identity/identify.ts';
+import type { Identity } from '../identity/identity.ts';
 import { type Reached, readReached } from '../observed/reached.ts';
 import { type FailureRate, sumRates } from './certainty.ts';
 import type { TimedScenario } from './neighbours.ts';
@@ -64,7 +66,7 @@ export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, 
 }
 
 /** The symptoms of a stored trial, which a shrunk trial or one in the other world must show. */
-export const readSymptoms = (database: ResultsDatabase, trial: TrialRow): string[] =>
+export const readSymptoms = (database: ResultsDatabase, trial: TrialRow): Identity[] =>
   listSymptoms(identifyAnomalies(loadTrialHistory(database, trial)));
 
 /** Sums the reruns of code that had the bug: series that failed, and series at the recorded commit. */

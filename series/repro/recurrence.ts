@@ -19,7 +19,7 @@ import { trialTraits } from '../../trial/spec/traits.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { describeFailure } from '../describe-failure.ts';
 import { whyInconclusive, withoutIgnored } from '../evidence.ts';
-import { isSameFailure } from '../identity/identity.ts';
+import { isSameFailure } from '../identity/compare.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import { countOriginalRuns, countRuns, describeCertainty, limitsOf, type TryPlan } from './certainty.ts';

@@ -9,7 +9,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { recordAgain } from '../confirm/record-again.ts';
 import { type EvidenceRule, whyInconclusive, withoutIgnored } from '../evidence.ts';
-import { type FailureSignature, isSameFailure, needsFinalReads, needsNativeStack } from '../identity/identity.ts';
+import { type FailureSignature, isSameFailure, needsFinalReads, needsNativeStack } from '../identity/compare.ts';
 import { listCrashedSites, type Reached } from '../observed/reached.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';

@@ -25,7 +25,7 @@ import {
   FAULT_FREE_NETWORK,
   FAULT_FREE_PROCESS,
 } from '../../world/simulator/options.ts';
-import { type FailureSignature, isSameFailure } from '../identity/identity.ts';
+import { type FailureSignature, isSameFailure } from '../identity/compare.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';

@@ -6,8 +6,7 @@ import { withOriginal } from '../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { findNativeDigest, lacksPrintedStack } from '../identity/crash.ts';
-import { type FailureSignature, isSameFailure } from '../identity/identity.ts';
+import { type FailureSignature, isSameFailure, lacksPrintedStack } from '../identity/compare.ts';
 import type { Runner } from '../runner.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -55,7 +54,7 @@ export const limitFirstRun = (spec: CompleteSpec, budgetMs: number, signal: Abor
 /** The rest of the budget goes into a smaller trial, even if the needed faults are not proved by then. */
 const EXPERIMENT_SHARE = 0.5;
 
-const stackOf = (trial: FailureSignature | null): string | undefined => findNativeDigest(trial?.symptoms?.[0]);
+const stackOf = (trial: FailureSignature | null): number | undefined => trial?.symptoms?.[0]?.digests?.nativeDigest;
 
 /** Returns null if the spec itself does not show the given failure, or its run was stopped. */
 export async function shrinkSpec(spec: CompleteSpec, options: SpecShrinkOptions): Promise<ShrinkResult | null> {
@@ -75,7 +74,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: SpecShrinkOptions)
   let after = before;
   let tried = 0;
   /** With a digest, a candidate must crash with that native stack. */
-  const search = async (stack?: string) => {
+  const search = async (stack?: number) => {
     const reproduce: Reproduce = async (candidate, stepName) => {
       options.onProgress?.(`${tried} tried; trying ${stepName}`, after);
       const trial = await run(candidate, searching, stack !== undefined);

@@ -8,7 +8,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { isOnlyTooSmall } from '../evidence.ts';
-import { type FailureSignature, isSameFailure, opensWithFailure, standsAlone } from '../identity/identity.ts';
+import { type FailureSignature, isSameFailure, opensWithFailure, standsAlone } from '../identity/compare.ts';
 import { shrinksToScript } from '../observed/freeze.ts';
 import type { TrialSummary } from '../summary.ts';
 import type { AcceptanceTest } from './search.ts';
@@ -36,7 +36,7 @@ export function judgeRerun(trial: TrialSummary | null, failure: FailureSignature
   const hasStopped = trial.oracle !== null && trial.oracle.violation !== 'linearizability';
   if (hasStopped || (trial.outcome === 'vacuous' && !isOnlyTooSmall(trial))) return 'unclear';
   // One bug often gives several kinds of wrong answer.
-  const mayBeSame = !standsAlone(failure.symptoms?.[0] ?? '') && isSameOracle(trial.oracle, failure.oracle);
+  const mayBeSame = !standsAlone(failure.symptoms?.[0]) && isSameOracle(trial.oracle, failure.oracle);
   return mayBeSame || isSameFailure(trial, failure) ? 'unclear' : 'absent';
 }
 

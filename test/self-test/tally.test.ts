@@ -5,6 +5,7 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { parseIdentity } from '../../series/identity/text.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { buildSummary } from '../series/summaries.ts';
@@ -45,7 +46,7 @@ function summarizeCrash({ id, isStackUnread }: Crash) {
   return {
     oracle: { violation: 'crash', invariant: null },
     summary: id,
-    symptoms: [`crash: ${shownId}`],
+    symptoms: [parseIdentity(`crash: ${shownId}`)],
     fingerprints: [{ id: shownId, outcome: 'violation', title: 'Crash', isStackUnread }],
   } satisfies Partial<TrialSummary>;
 }

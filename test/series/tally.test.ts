@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import { whyInconclusive } from '../../series/evidence.ts';
+import { parseIdentity } from '../../series/identity/text.ts';
 import { Tally } from '../../series/tally.ts';
 import { buildIdleSummary, buildSummary, OUTAGE, tallyTrials } from './summaries.ts';
 
@@ -118,7 +119,7 @@ it.each([
 it.each(['seed', 'planning', 'calibration', 'baseline', 'confirmation', 'recording', 'shrinking'] as const)(
   'never drops the violation of a %s trial, not even beside an expected one',
   (purpose) => {
-    const outage = { ...wrong, oracle: OUTAGE, symptoms: ['outage'], purpose };
+    const outage = { ...wrong, oracle: OUTAGE, symptoms: [parseIdentity('liveness: outage')], purpose };
     expect(tallyTrials([pass, outage]).outcome).not.toBe('pass');
     const isExcused = ({ oracle }: typeof wrong) => oracle !== OUTAGE;
     const { finds, brokenOrUnknown } = tallyTrials([wrong, { ...wrong, purpose: 'confirmation' }, outage], {
@@ -130,9 +131,14 @@ it.each(['seed', 'planning', 'calibration', 'baseline', 'confirmation', 'recordi
 
 it('an expected crash does not account for another crash in the other world', () => {
   const oracle = { violation: 'crash', invariant: null } as const;
-  const expected = { ...wrong, world: 'simulator' as const, oracle, symptoms: ['crash: torn record'] };
+  const expected = { ...wrong, world: 'simulator' as const, oracle, symptoms: [parseIdentity('crash: torn record')] };
   const countDoubts = (symptom: string): number => {
-    const rerun = { ...expected, world: 'processes' as const, purpose: 'confirmation' as const, symptoms: [symptom] };
+    const rerun = {
+      ...expected,
+      world: 'processes' as const,
+      purpose: 'confirmation' as const,
+      symptoms: [parseIdentity(symptom)],
+    };
     return tallyTrials([expected, rerun], { isExcused: ({ world }) => world === 'simulator' }).doubts.length;
   };
   expect(countDoubts('crash: torn record')).toBe(0);
@@ -143,7 +149,7 @@ const buildCrash = (id: string, more?: Partial<Fingerprint>) => ({
   ...wrong,
   world: 'simulator' as const,
   oracle: { violation: 'crash', invariant: null } as const,
-  symptoms: [`crash: ${id}`],
+  symptoms: [parseIdentity(`crash: ${id}`)],
   fingerprints: [{ id, outcome: 'violation' as const, title: 'Crash', ...more }],
 });
 const isExcused = ({ fingerprints }: typeof wrong) => fingerprints?.[0]?.id === 'expected';
@@ -162,7 +168,7 @@ it('a trial beyond the end of its series keeps the new failure of its preflight'
 const buildLoss = (id: string, world: 'simulator' | 'processes' = 'simulator') => ({
   ...wrong,
   world,
-  symptoms: ['linearizability: write-lost'],
+  symptoms: [parseIdentity('linearizability: write-lost')],
   cause: { isProved: false, cause: 'process-crash', possible: ['process-crash'] } as const,
   fingerprints: [{ id, outcome: 'violation' as const, title: 'Loss' }],
 });

@@ -6,8 +6,8 @@
 
 import { traitsOf } from '../../../world/traits.ts';
 import { addExperiment, readKeptFind } from '../../finds/kept-find.ts';
+import { isLoss } from '../../identity/compare.ts';
 import { fingerprintOfReason } from '../../identity/fingerprint.ts';
-import { isLoss } from '../../identity/identity.ts';
 import { runExperiment } from '../../shrink/blame/run-experiment.ts';
 import type { RecordedTrial } from '../../summary.ts';
 import { Tally } from '../../tally.ts';

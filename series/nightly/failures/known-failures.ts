@@ -17,7 +17,7 @@ import {
 } from '../../../history/store/nightly-run.ts';
 import { collectSymptoms, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
 import { messageOf } from '../../../reports/nightly/failure-text.ts';
-import { listMatchingIds } from '../../identity/fingerprint.ts';
+import { listMatchingIds } from '../../identity/compare.ts';
 import type { TrialSummary } from '../../summary.ts';
 
 type FailureFields = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected' | 'finding'>;

@@ -24,6 +24,7 @@ import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { describeOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { reviseStoredTrial } from '../../confirm/revise.ts';
+import { isWrongAnswer } from '../../identity/compare.ts';
 import { planTries } from '../../repro/certainty.ts';
 import { countCellFailures } from '../../repro/nightly-output.ts';
 import { readRecordedFailure } from '../../repro/recorded-failure.ts';
@@ -104,7 +105,7 @@ const hasOnlyWrongAnswers = ({
   mainOperations > 0 &&
   !onlyPreflightFailed &&
   reasons.every(({ code }) => code !== 'also-broken' && code !== 'ended-early') &&
-  symptoms.every((symptom) => symptom.startsWith('linearizability'));
+  symptoms.every(isWrongAnswer);
 
 /** A replay with the same trace needs the same faults. */
 function inheritBlame(database: ResultsDatabase, recorded: TrialRow, replayId: string): void {
@@ -126,7 +127,7 @@ async function replayExample(
   const isOriginalTested = context.isStillTested(finder, buildOriginalSpec(spec) ?? spec);
   const isExcused = context.known?.createExcuseTest(spec.system);
   // A wrong answer may hide another wrong answer or a loss, but not a crash.
-  const isCrash = recordedFailure.symptoms?.[0]?.startsWith('crash') ?? false;
+  const isCrash = recordedFailure.oracle.violation === 'crash';
   const matches = (run: TrialSummary): boolean => hasOnlyWrongAnswers(run) && isExcused?.(run) === true;
   const failure = {
     ...recordedFailure,

@@ -65,7 +65,7 @@ export class SiteHunt {
     this.#endedInCheckpoint =
       this.#hasNodeEnded &&
       !hasCrashedNearCheckpoint(this.#recorded) &&
-      (reached?.endedInCheckpoint ?? namesCheckpoint(symptoms?.[0] ?? ''));
+      (reached?.endedInCheckpoint ?? namesCheckpoint(symptoms?.[0]?.kind ?? ''));
     const isUnaimed = this.#hasNodeEnded
       ? !hasCrashedInCheckpoint(this.#recorded)
       : !spec.schedule.some(crashesAbruptly);

@@ -2,7 +2,8 @@
 
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { needsNativeStack } from '../../identity/identity.ts';
+import { needsNativeStack } from '../../identity/compare.ts';
+import type { Identity } from '../../identity/identity.ts';
 import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
@@ -13,7 +14,7 @@ export interface ExperimentOptions extends ExperimentLimits {
   readonly runner: Runner;
   readonly tally: Tally;
   /** Those of the stored trial, in which a crash may have its native stack. */
-  readonly symptoms?: readonly string[] | undefined;
+  readonly symptoms?: readonly Identity[] | undefined;
   /** Set if the tally must know whether the reruns' violations are expected. */
   readonly examines?: boolean | undefined;
   readonly onExperimenting?: (find: TrialSummary, stepName: string) => void;

@@ -7,7 +7,7 @@
 import { setMaxListeners } from 'node:events';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyInconclusive } from '../../evidence.ts';
-import { isSameFailure, needsFinalReads } from '../../identity/identity.ts';
+import { isSameFailure, needsFinalReads } from '../../identity/compare.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
 import type { ShrinkOptions } from '../shrink.ts';

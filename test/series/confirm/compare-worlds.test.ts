@@ -6,6 +6,7 @@ import { WorldComparison } from '../../../series/confirm/compare-worlds.ts';
 import { FURTHER_SEEDS } from '../../../series/confirm/cross-check.ts';
 import { applyWorldComparison } from '../../../series/confirm/revise.ts';
 import { whyNotOnProcesses } from '../../../series/confirm/udp-limits.ts';
+import { parseIdentity } from '../../../series/identity/text.ts';
 import type { RunnerTrialOptions } from '../../../series/runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -131,7 +132,7 @@ it('the worlds agree on a crash only if it has the same identity', async () => {
   const crash = (error: string): TrialSummary => ({
     ...ended(spec, 'loss'),
     oracle: { violation: 'crash', invariant: null },
-    symptoms: [`crash: ${error}`],
+    symptoms: [parseIdentity(`crash: ${error}`)],
   });
   const comparison = new WorldComparison();
   const compare = (error: string) => comparison.compare(spec, crash(error), async () => crash('KeyError'));

@@ -5,6 +5,7 @@ import { runHunt } from '../../../series/hunt/driver.ts';
 import { createHostedHunt } from '../../../series/hunt/hunt.ts';
 import { NotRepeatable } from '../../../series/hunt/worlds.ts';
 import { type Cause, proveCause } from '../../../series/identity/cause.ts';
+import { parseIdentity } from '../../../series/identity/text.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
@@ -27,7 +28,7 @@ function huntAndKeep(finds: Partial<TrialSummary>[], interruptsAt = Infinity) {
     async function run({ from: seed }: { from: number }) {
       events.push(`run ${seed}`);
       if (seed === interruptsAt) interruption.abort();
-      const fields = { seed, world: 'simulator', traceHash: 'same', symptoms: [LOST] } as const;
+      const fields = { seed, world: 'simulator', traceHash: 'same', symptoms: [parseIdentity(LOST)] } as const;
       return [buildSummary('violation', { ...fields, ...finds[seed] })];
     }
     const createExecutor = () => ({ seedsPerJob: 1, capacity: () => 1, run });
@@ -77,7 +78,7 @@ it('prefers a seed to a planning trial as the example', async () => {
 });
 
 it('lists a crash that only comes beside another failure', async () => {
-  const { groups } = await huntAndKeep([{}, { symptoms: [LOST, 'crash: assertion'] }]);
+  const { groups } = await huntAndKeep([{}, { symptoms: [LOST, 'crash: assertion'].map(parseIdentity) }]);
   expect(groups.map(({ example }) => example)).toEqual([0, 1]);
 });
 

@@ -8,9 +8,10 @@ import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { describeUnexpectableCrashes, describeWideExpectations } from '../../../reports/nightly/expected.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { learnSecrets } from '../../../runtime/secrets/mask.ts';
-import { crashDigestsOf, isSameIdentity } from '../../../series/identity/crash.ts';
+import { isRecurrence } from '../../../series/identity/compare.ts';
+import { crashDigestsOf } from '../../../series/identity/crash.ts';
 import { fingerprintOf } from '../../../series/identity/fingerprint.ts';
-import { identifyAnomaly } from '../../../series/identity/identity.ts';
+import { identifyAnomaly } from '../../../series/identity/identify.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { digestNativeStack } from '../../../series/stacks/identify-crashes.ts';
 import { maskVerdict } from '../../../trial/masking/record.ts';
@@ -197,7 +198,7 @@ describe('a crash with a stack', () => {
       `thread 'main' panicked at ${writeSource('log.rs', padding + source)}:${line}:5:\nno value`;
     expect(idOf(`${panic(4, '\n\n')}\nstack backtrace:\n  1: run\n          at ./src/run.rs:3:1`)).toBe(idOf(panic(2)));
     expect(idOf(panic(6))).not.toBe(idOf(panic(2)));
-    expect(identifyAnomaly(crash(panic(6)), () => undefined)).toContain('no value at log.rs | save');
+    expect(identifyAnomaly(crash(panic(6)), () => undefined).kind).toContain('no value at log.rs | save');
   });
 });
 
@@ -267,7 +268,7 @@ describe('a segfault', () => {
 
   it('recurs in the same function, or in a run without a stack', () => {
     const identify = (functions: string[]) => identifyAnomaly(segfault(...functions), () => undefined);
-    const recurs = (...functions: string[]) => isSameIdentity(identify(['load', 'main']), identify(functions));
+    const recurs = (...functions: string[]) => isRecurrence(identify(['load', 'main']), identify(functions));
     expect({ moved: recurs('load', 'start'), unknown: recurs(), other: recurs('save', 'main') }).toEqual({
       moved: true,
       unknown: true,

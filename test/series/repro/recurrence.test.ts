@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { parseIdentity } from '../../../series/identity/text.ts';
 import { decideRecurrence, type RecurrenceOptions } from '../../../series/repro/recurrence.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { buildOriginalSpec, withOriginal } from '../../../trial/spec/original.ts';
@@ -13,14 +14,18 @@ const RESULTS = {
   refusing: { outcome: 'pass', methods: { offered: [], succeeded: ['read'] } },
   vacuous: { outcome: 'vacuous' },
   broken: { outcome: 'broken' },
-  same: { outcome: 'violation', oracle, symptoms: ['invented', 'stale'] },
-  other: { outcome: 'violation', oracle, symptoms: ['invented'] },
+  same: {
+    outcome: 'violation',
+    oracle,
+    symptoms: ['linearizability: invented', 'linearizability: stale'].map(parseIdentity),
+  },
+  other: { outcome: 'violation', oracle, symptoms: [parseIdentity('linearizability: invented')] },
 } satisfies Record<string, Partial<TrialSummary>>;
 type Result = keyof typeof RESULTS;
 
 const PREFLIGHT_CRASH = {
   oracle: { violation: 'crash', invariant: null },
-  symptoms: ['crash'],
+  symptoms: [parseIdentity('crash: crash')],
   summary: 'the checkpoint failed',
 } as const;
 
@@ -46,7 +51,7 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
       runs.push(run);
       return RESULTS[resultOf(run)];
     });
-    const failure = { spec, oracle, symptoms: ['stale'], methods: ['delete'] };
+    const failure = { spec, oracle, symptoms: [parseIdentity('linearizability: stale')], methods: ['delete'] };
     return { runs, ...(await decideRecurrence(failure, { runner, tries: 6, nearbyTries: 2, ...plan })) };
   }
 
@@ -84,7 +89,7 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
     const failure = {
       spec: withItsOriginal,
       oracle,
-      symptoms: ['crash'],
+      symptoms: [parseIdentity('crash: crash')],
       ignored: { matches: () => true, faults: ['kill'] },
     };
     expect(await decideRecurrence(failure, { runner, tries: 6, nearbyTries: 2 })).toMatchObject({ answer });
@@ -96,8 +101,8 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
     { expected: ['crash'], outcome: 'violation' },
   ])('is $outcome if its preflight crashes too, and $expected is expected', async ({ expected, outcome }) => {
     const runner = createScriptedRunner(() => ({ ...RESULTS.other, fingerprints: [], displaced: [PREFLIGHT_CRASH] }));
-    const isExcused = ({ symptoms = [] }: TrialSummary) => symptoms.every((symptom) => expected.includes(symptom));
-    const failure = { spec: shrunk, oracle, symptoms: ['invented'] };
+    const isExcused = ({ symptoms = [] }: TrialSummary) => symptoms.every((symptom) => expected.includes(symptom.kind));
+    const failure = { spec: shrunk, oracle, symptoms: [parseIdentity('linearizability: invented')] };
     expect((await decideRecurrence(failure, { runner, tries: 2, nearbyTries: 0, isExcused })).outcome).toBe(outcome);
   });
 

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import { chance, draws } from '../../../seed/draw.ts';
+import { parseIdentity } from '../../../series/identity/text.ts';
 import { buildServerCandidate } from '../../../series/repro/replay-servers.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { shrinkSpec } from '../../../series/shrink/shrink.ts';
@@ -37,12 +38,18 @@ function chaoticStore(original: CompleteSpec, ppm: number) {
     JSON.stringify([spec.seed, spec.clients, spec.schedule.filter(({ at }) => at <= (killIn(spec)?.at ?? 0))]);
   return (spec: CompleteSpec): Partial<TrialSummary> => {
     const kill = killIn(spec);
-    if (kill === undefined) return { outcome: 'violation', oracle, symptoms: ['another'] };
+    if (kill === undefined)
+      return { outcome: 'violation', oracle, symptoms: [parseIdentity('linearizability: another')] };
     const isLucky = past(spec) === past(original) || chance(draws(1, past(spec))(), ppm);
     if (!isLucky || spec.script || spec.timeMs * MS < kill.at) return { outcome: 'pass' };
     const faults = spec.schedule.map((fault, index) => ({ fault, index, struckNs: fault.at }));
     const proofs = [{ positions: [], keys: [], fromNs: kill.at, toNs: spec.timeMs * MS }];
-    return { outcome: 'violation', oracle, symptoms: ['stale-read'], frozen: { calls: [], faults, proofs } };
+    return {
+      outcome: 'violation',
+      oracle,
+      symptoms: [parseIdentity('linearizability: stale-read')],
+      frozen: { calls: [], faults, proofs },
+    };
   };
 }
 
@@ -54,7 +61,7 @@ async function shrunkWith(seed: number, culprit: number, ppm: number) {
     oracle,
     budgetMs: Infinity,
   });
-  expect(store(shrunk!.spec).symptoms).toEqual(['stale-read']);
+  expect(store(shrunk!.spec).symptoms).toEqual([parseIdentity('linearizability: stale-read')]);
   expect(shrunk!.tried).toBeLessThan(60);
   return shrunk!;
 }

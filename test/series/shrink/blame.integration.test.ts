@@ -5,6 +5,7 @@ import { MS } from '../../../history/time-units.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../seed/draw.ts';
+import { parseIdentity } from '../../../series/identity/text.ts';
 import { runExperiment } from '../../../series/shrink/blame/run-experiment.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
@@ -31,7 +32,12 @@ function fail({ schedule, script = [] }: CompleteSpec): Partial<TrialSummary> {
   const faults = schedule.map((fault, index) => ({ fault, index, struckNs: fault.at }));
   const calls = script.map((call) => ({ call, drawnAs: [0, 0] as const, endNs: call.at, mayHaveChanged: true }));
   const proofs = [{ positions: [0], keys: ['k1'], fromNs: 0, toNs: 5000 * MS }];
-  return { outcome: 'violation', oracle: WRONG_ANSWER, symptoms: ['wrong'], frozen: { calls, faults, proofs } };
+  return {
+    outcome: 'violation',
+    oracle: WRONG_ANSWER,
+    symptoms: [parseIdentity('linearizability: wrong')],
+    frozen: { calls, faults, proofs },
+  };
 }
 
 async function findNeeds(
@@ -77,8 +83,12 @@ it.each<Partial<TrialSummary>>([
   { outcome: 'broken' },
   { outcome: 'unknown' },
   { outcome: 'vacuous', reasons: [{ code: 'final-read-failed', data: {}, text: '' }] },
-  { outcome: 'violation', oracle: { violation: 'crash', invariant: null }, symptoms: ['crash: another'] },
-  { outcome: 'violation', oracle: WRONG_ANSWER, symptoms: ['another wrong answer'] },
+  {
+    outcome: 'violation',
+    oracle: { violation: 'crash', invariant: null },
+    symptoms: [parseIdentity('crash: another')],
+  },
+  { outcome: 'violation', oracle: WRONG_ANSWER, symptoms: [parseIdentity('linearizability: another wrong answer')] },
 ])('blames no fault if the trial without it ends as $outcome', async (otherwise) => {
   expect(await findNeeds(hasPowerCut, { otherwise })).toBeUndefined();
 });

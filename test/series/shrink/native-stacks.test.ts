@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { parseIdentity } from '../../../series/identity/text.ts';
 import { shrinkSpec } from '../../../series/shrink/shrink.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { createScriptedRunner } from '../scripted-results.ts';
@@ -18,8 +19,8 @@ it.each([
   const runner = createScriptedRunner(({ schedule }, examines) => {
     const withStack = schedule.length > 1 ? IN_RECOVERY : IN_CHECKPOINT;
     const execution = { faultParams: {}, performed: [], shownAfterNs: 2e9 };
-    return { outcome: 'violation', oracle, symptoms: [examines ? withStack : SEGFAULT], execution };
+    return { outcome: 'violation', oracle, symptoms: [parseIdentity(examines ? withStack : SEGFAULT)], execution };
   });
-  const shrunk = await shrinkSpec(spec, { runner, oracle, symptoms, budgetMs: 600_000 });
+  const shrunk = await shrinkSpec(spec, { runner, oracle, symptoms: symptoms?.map(parseIdentity), budgetMs: 600_000 });
   expect(shrunk?.spec.schedule).toHaveLength(2);
 });
