@@ -11,12 +11,12 @@ import { BUGS } from '../../cluster/bugs/catalogue.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { runHunt } from '../../series/hunt/driver.ts';
 import { createHostedHunt } from '../../series/hunt/hunt.ts';
+import { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { createLocalExecutor } from '../../series/hunt/seed-executor.ts';
 import { Runner } from '../../series/runner.ts';
 import { shrinkSpec } from '../../series/shrink/shrink.ts';
 import type { TrialSummary } from '../../series/summary.ts';
-import { Tally } from '../../series/tally.ts';
 import { collectProvenance } from '../../trial/provenance.ts';
 
 const TIME_MS = 5000;
@@ -39,7 +39,7 @@ async function huntForBug(
 ): Promise<(Detection & { readonly find: TrialSummary }) | null> {
   const hunt = createHostedHunt({ check: { invariants } }, [bug.name], TIME_MS);
   const endsAt = ({ oracle }: TrialSummary): boolean => invariants || oracle?.violation === 'linearizability';
-  const tally = new Tally();
+  const tally = new HuntTally();
   await runHunt(
     { main: hunt },
     { from: 1, seedsMax: seeds, tally, endsAt, createExecutor: () => createLocalExecutor(hunt, runner) },

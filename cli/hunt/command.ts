@@ -13,11 +13,11 @@ import { StoreError } from '../../history/store/store-error.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { createCutoffSignal } from '../../series/hunt/budget.ts';
 import { buildSeedSpec, listPlannedFaults, listPlannedWorkloads, listRequestedNames } from '../../series/hunt/hunt.ts';
+import { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import type { HuntTarget } from '../../series/hunt/target.ts';
 import { type HuntParts, NotRepeatable, planHuntParts } from '../../series/hunt/worlds.ts';
 import { compareCountedFirst } from '../../series/purposes.ts';
 import type { Sender } from '../../series/queue/sender.ts';
-import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { applyProject } from '../../trial/project/project.ts';
 import { plantedBugs, selfTestOf } from '../../trial/spec/choices.ts';
@@ -175,7 +175,7 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
   if (flags.learn === true) printProblem('--learn has no effect any more: it did not find violations sooner');
   const onPreflightError = (error: string): void => printPreflightError(error, flags);
   return withInterruptibleRunner({ max: flags.threads, onPreflightError }, async (runner, signal) => {
-    const startBudget = () => ({ tally: new Tally(), cutoff: createCutoffSignal(flags.budget) });
+    const startBudget = () => ({ tally: new HuntTally(), cutoff: createCutoffSignal(flags.budget) });
     // Planning may run trials, which count against the budget of the first hunt.
     const firstBudget = startBudget();
     const planningSignal = AbortSignal.any([signal, firstBudget.cutoff]);

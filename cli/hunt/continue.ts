@@ -8,8 +8,8 @@ import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
+import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { findNextSeed, hashTarget, withoutDefaults } from '../../series/hunt/next-seed.ts';
-import type { Tally } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
 import { printProblem } from '../output/print.ts';
@@ -44,7 +44,7 @@ function readStoredSeed(flags: HuntFlags, bugs: readonly string[]): number | nul
  * Records where a hunt ended, and returns the command that resumes it. The command uses `--seed` if `--continue` would
  * not work. Returns null if no seeds are left.
  */
-export function saveNextSeed(flags: HuntFlags, bugs: readonly string[], tally: Tally): NextHunt | null {
+export function saveNextSeed(flags: HuntFlags, bugs: readonly string[], tally: HuntTally): NextHunt | null {
   const seedAfterHunt = findNextSeed(flags.seed, tally);
   try {
     const key = hashTarget(withoutDefaults(specFieldsOf(flags)), bugs);

@@ -3,8 +3,8 @@
 import { pluralize } from '../../runtime/text.ts';
 import { listUnreachedStates } from '../../series/hunt/gaps.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
+import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { describeLeftOut, findOmissions } from '../../series/hunt/untested.ts';
-import type { Tally } from '../../series/tally.ts';
 import { labelRows, type Row } from '../output/result.ts';
 
 const VACUOUS_CAUSES_MAX = 3;
@@ -12,7 +12,7 @@ const VACUOUS_CAUSES_MAX = 3;
 const listNames = (heading: string, names: readonly string[]): string | false =>
   names.length > 0 && `${heading}: ${names.join(', ')}`;
 
-export function explainHuntGaps(hunt: Hunt, tally: Tally): Row[] {
+export function explainHuntGaps(hunt: Hunt, tally: HuntTally): Row[] {
   return [
     ...listVacuousCauses(tally),
     ...labelRows('why', describeLeftOut(findOmissions(hunt, tally).leftOut)),
@@ -21,12 +21,12 @@ export function explainHuntGaps(hunt: Hunt, tally: Tally): Row[] {
   ];
 }
 
-export function listPairRows({ pairs }: Tally): Row[] {
+export function listPairRows({ pairs }: HuntTally): Row[] {
   return labelRows('pairs', [...pairs].map(([name, seeds]) => `${name}: ${pluralize(seeds, 'seed')}`).sort());
 }
 
 /** The most frequent cause comes first. */
-export function listVacuousCauses({ vacuous }: Tally): Row[] {
+export function listVacuousCauses({ vacuous }: HuntTally): Row[] {
   return [...vacuous.values()]
     .sort((a, b) => b.trials - a.trials)
     .slice(0, VACUOUS_CAUSES_MAX)

@@ -19,6 +19,7 @@ import type { FindGroup } from '../../series/finds/groups.ts';
 import { type KeptFind, NOT_REPRODUCED_MESSAGE, type ShrunkFind } from '../../series/finds/kept-find.ts';
 import { listGapsOfPasses, listHuntGaps } from '../../series/hunt/gaps.ts';
 import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
+import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
 import { computeSiteCoverage, describeSiteCoverage, listSites } from '../../series/hunt/servers/site-coverage.ts';
@@ -32,7 +33,7 @@ import {
 } from '../../series/hunt/worlds.ts';
 import { compareCountedFirst, formatTrialName, isCounted, publicNameOf, purposeOf } from '../../series/purposes.ts';
 import type { TrialSummary } from '../../series/summary.ts';
-import type { Effort, Tally } from '../../series/tally.ts';
+import type { Effort } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { plantedBugs } from '../../trial/spec/choices.ts';
@@ -65,7 +66,7 @@ export interface HuntResult extends HuntParts {
   readonly isUnreproducible?: boolean;
   /** The first error that kept a trial's preflight waiting. */
   readonly preflightError?: string | undefined;
-  readonly tally: Tally;
+  readonly tally: HuntTally;
   /** The hunt's work, without storing and shrinking. */
   readonly effort: Effort;
   /** The trials with a violation, ordered by seed, followed by those that ran for another purpose, such as planning. */
@@ -104,14 +105,14 @@ export function describeHuntPlan({ main, onProcesses }: HuntParts): string {
 const outcomeOf = ({ isUnreproducible, tally }: HuntResult) => (isUnreproducible ? 'broken' : tally.outcome);
 
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
-export function describeProgress({ effort: { trials, wallMs }, finds }: Tally): string {
+export function describeProgress({ effort: { trials, wallMs }, finds }: HuntTally): string {
   const crashes = [...finds.keys()].filter(({ oracle }) => oracle?.violation === 'crash').length;
   return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)}, ${pluralize(finds.size, 'violation')}, ${pluralize(crashes, 'unexpected exit')}`;
 }
 
 /** The speed of a hunt on a queue, and the seeds and time that are left. */
 export function describeRemainingWork(
-  { effort: { trials, wallMs } }: Tally,
+  { effort: { trials, wallMs } }: HuntTally,
   { seedsMax, budgetMs = null }: HuntLimits,
 ): string {
   const left = [

@@ -2,13 +2,13 @@
 
 import { runHunt } from '../../series/hunt/driver.ts';
 import type { Hunt } from '../../series/hunt/hunt.ts';
+import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { createLocalExecutor } from '../../series/hunt/seed-executor.ts';
 import { describeUntested } from '../../series/hunt/untested.ts';
 import type { HuntParts } from '../../series/hunt/worlds.ts';
 import type { Sender } from '../../series/queue/sender.ts';
 import type { Runner } from '../../series/runner.ts';
 import type { FollowUp } from '../../series/series.ts';
-import type { Tally } from '../../series/tally.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { printProblem } from '../output/print.ts';
 import { createStatusLine } from '../output/progress.ts';
@@ -21,7 +21,7 @@ export interface HuntCommandContext {
   readonly signal: AbortSignal;
   /** Aborted to stop the trials that outlast the time budget. */
   readonly cutoff: AbortSignal;
-  readonly tally: Tally;
+  readonly tally: HuntTally;
   /** Collects the queue connections that the hunt opens. The caller closes them once the violations are stored. */
   readonly senders: Sender[];
 }

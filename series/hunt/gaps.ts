@@ -8,8 +8,8 @@ import { selfTestOf } from '../../trial/spec/choices.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { listUnavailableFaults } from '../../trial/spec/possible-faults.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
-import type { Tally } from '../tally.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
+import type { HuntTally } from './hunt-tally.ts';
 import { computeStandardCoverage } from './processes/standard/progress.ts';
 import { computeSiteCoverage } from './servers/site-coverage.ts';
 import { listShapedWorkloads } from './templates/shapes.ts';
@@ -25,7 +25,7 @@ export interface LimitNames {
 }
 
 /** Faults that do not apply to the store, or that the user did not name, are no gaps. */
-export function listHuntGaps(parts: HuntParts, tally: Tally, limitNames: LimitNames): Gap[] {
+export function listHuntGaps(parts: HuntParts, tally: HuntTally, limitNames: LimitNames): Gap[] {
   const { main, unsimulated = tally.simulatorRefusal } = parts;
   const { untested, untestedMethods, leftOut } = findOmissions(main, tally);
   const inFailures = new Set(
@@ -73,7 +73,7 @@ export function listHuntGaps(parts: HuntParts, tally: Tally, limitNames: LimitNa
 }
 
 /** The gaps that all passes share, without the advice to add a fault that the hunt has. `listHuntGaps` names that. */
-export function listGapsOfPasses({ main, onProcesses = main }: HuntParts, tally: Tally): Gap[] {
+export function listGapsOfPasses({ main, onProcesses = main }: HuntParts, tally: HuntTally): Gap[] {
   const planned = [main, onProcesses].flatMap(listPlannedFaults);
   const isPlanned = ({ code }: Gap): boolean =>
     (code === 'no-power-loss' && planned.some(dropsUnsynced)) || (code === 'no-restart' && planned.some(crashesOnly));
@@ -84,7 +84,7 @@ export function listGapsOfPasses({ main, onProcesses = main }: HuntParts, tally:
 const scenarioOf = (fault: string): string => faultTraits(fault).words?.noun ?? '';
 
 /** Only hunts on processes and of simulated servers draw shapes. Maelstrom's protocol has none. */
-function listUntriedShapes({ main, onProcesses = main }: HuntParts, tally: Tally): string[] {
+function listUntriedShapes({ main, onProcesses = main }: HuntParts, tally: HuntTally): string[] {
   const plan = slowPlanOf(main) ?? (tally.onProcesses > 0 ? slowPlanOf(onProcesses) : null);
   const { target } = main;
   if (plan === null || tally.hasRefusedShapes || namedSystem(target).runsPrograms) return [];
@@ -97,13 +97,13 @@ function listUntriedShapes({ main, onProcesses = main }: HuntParts, tally: Tally
 }
 
 /** The simulator has scenarios like the standard ones, except for full speed. */
-function listUntestedScenarios({ main, onProcesses = main }: HuntParts, tally: Tally): string[] {
+function listUntestedScenarios({ main, onProcesses = main }: HuntParts, tally: HuntTally): string[] {
   const { missed = [], inconclusive = [] } = computeStandardCoverage(onProcesses, tally) ?? {};
   const hasSimulated = tally.counted > tally.onProcesses;
   return [...missed, ...inconclusive].filter((name) => !hasSimulated || name === 'full speed');
 }
 
-export function listUnreachedStates(hunt: Hunt, { marks }: Tally): string[] {
+export function listUnreachedStates(hunt: Hunt, { marks }: HuntTally): string[] {
   const rareStates = hunt.kind === 'hosted' ? (selfTestOf(hunt.target.system).marks ?? []) : [];
   return rareStates.filter((name) => !marks.has(name));
 }

@@ -7,14 +7,14 @@ import { createHash } from 'node:crypto';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
-import type { Tally } from '../tally.ts';
+import type { HuntTally } from './hunt-tally.ts';
 import type { HuntTarget } from './target.ts';
 
 /**
  * The seed after the highest one that was tried. The number of trials would not do: trials end out of order, and a hunt
  * on processes skips ahead. The seeds in the gaps are given up, because any other seed is as likely to find a bug.
  */
-export const findNextSeed = (from: number, { highestSeed, stopped }: Tally): number =>
+export const findNextSeed = (from: number, { highestSeed, stopped }: HuntTally): number =>
   Math.max(from - 1, highestSeed, ...stopped) + 1;
 
 /**

@@ -10,12 +10,13 @@ import { traitsOf } from '../../world/traits.ts';
 import { isCounted } from '../purposes.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
-import type { Tally } from '../tally.ts';
 import { withCutoff } from './budget.ts';
 import { buildSeedSpec, formatHuntCommand, formatSeedRerun, type Hunt, slowPlanOf } from './hunt.ts';
+import type { HuntTally } from './hunt-tally.ts';
 import { SeedOrder } from './processes/seed-order.ts';
 import { computePlannedMs } from './processes/trial-length.ts';
 import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
+import { type Learned, NOTHING_LEARNED } from './servers/learned.ts';
 import { withLearning } from './servers/learning.ts';
 import { hasPlainRounds } from './servers/scenario.ts';
 
@@ -29,11 +30,13 @@ export interface HuntLimits
   readonly keepGoing?: boolean;
   /** Stops the trials that still run well after the budget. Unlike `signal`, it is no interruption. */
   readonly cutoff?: AbortSignal | undefined;
-  readonly tally: Tally;
+  readonly tally: HuntTally;
+  /** On a queue's worker: what the sender has learned from earlier seeds. */
+  readonly learned?: Learned | undefined;
 }
 
-export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<Tally> {
-  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally } = limits;
+export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<HuntTally> {
+  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, learned = NOTHING_LEARNED } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
   const { hasRealTime, isDeterministic } = traitsOf(hunt);
   const { jobs, executor } = hasRealTime
@@ -41,7 +44,7 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
     : { jobs: generateSimulatedJobs(hunt, from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
   const isFirstPart = tally.trials === 0;
   const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
-  const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, tally.learned) : executor;
+  const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, learned) : executor;
   const limited = cutoff === undefined ? learning : applyCutoff(cutoff, hunt, learning, limits);
   // On processes, a short budget may skip the lowest seeds.
   let firstSeed = hasRealTime ? undefined : from;
@@ -50,7 +53,7 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
     return limited.run(seeds, signals);
   };
   const trackingExecutor = { capacity: () => limited.capacity(), run };
-  return runSeries(jobs, trackingExecutor, {
+  await runSeries(jobs, trackingExecutor, {
     isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeed ?? from, tally),
     ...limits,
     // An experiment on the last simulated find must not take the processes' share.
@@ -60,6 +63,7 @@ export function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLim
     inOrder: isDeterministic && (!keepGoing || seedExecutor.seedsPerJob === 1),
     endsAt: (trial) => trial.outcome === 'violation' && !keepGoing && endsAt(trial),
   });
+  return tally;
 }
 
 function* generateSimulatedJobs(hunt: Hunt, from: number, end: number, size: number): Generator<SeedBatch> {
@@ -115,7 +119,7 @@ const BROKEN_SEEDS_MAX = { hosted: 3, programs: 3, servers: 3, processes: 1 };
  * A system that does not start, or a file with a mistake, would break every further trial. The seeds that began first
  * decide, and not those that ended first, which depend on the number of threads.
  */
-function areFirstSeedsBroken({ kind }: Hunt, from: number, { brokenOrUnknown }: Tally): boolean {
+function areFirstSeedsBroken({ kind }: Hunt, from: number, { brokenOrUnknown }: HuntTally): boolean {
   const needed = BROKEN_SEEDS_MAX[kind];
   const broken = brokenOrUnknown.filter((trial) => trial.outcome === 'broken' && isCounted(trial));
   return broken.filter(({ seed }) => seed >= from && seed < from + needed).length >= needed;

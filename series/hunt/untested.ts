@@ -14,8 +14,8 @@ import { explainExcludedFaults, listPossibleFaults } from '../../trial/spec/poss
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listRoleFaultNames } from '../../trial/spec/system-faults.ts';
 import type { WorldMark } from '../../world/simulator/marks.ts';
-import type { Tally } from '../tally.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, listPlannedWorkloads, slowPlanOf } from './hunt.ts';
+import type { HuntTally } from './hunt-tally.ts';
 import { findSupportedWorkloads, isOtherLock, isWeakerVariant } from './workloads.ts';
 
 /** Why a fault is left out if the user chose others. */
@@ -30,7 +30,7 @@ export interface Omissions {
   readonly gaps: readonly string[];
 }
 
-export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
+export function findOmissions(hunt: Hunt, tally: HuntTally): Omissions {
   const spec = buildSeedSpec(0, hunt);
   const system = systemOf(spec);
   // A Maelstrom node is written for one workload, although its client has the methods of all.
@@ -57,7 +57,7 @@ export function findOmissions(hunt: Hunt, tally: Tally): Omissions {
 }
 
 /** A store that never closes may still pass. A longer hunt would not help, so the pass says what happened. */
-function explainUntestedStops({ idleFaults }: Tally): string[] {
+function explainUntestedStops({ idleFaults }: HuntTally): string[] {
   return [...idleFaults].flatMap(([name, sentence]) => (stopsCleanly(name) ? sentence : []));
 }
 
@@ -77,7 +77,7 @@ function findExcludedFaults(hunt: Hunt, spec: CompleteSpec): LeftOutEntry[] {
   return hunt.kind === 'hosted' ? [...explainExcludedFaults(spec)] : [];
 }
 
-function findUntested(hunt: Hunt, tally: Tally): string[] {
+function findUntested(hunt: Hunt, tally: HuntTally): string[] {
   const faults = withRoles(listPlannedFaults(hunt), namedSystem(hunt.target));
   const planned = [...listPlannedWorkloads(hunt), ...faults, ...tally.ineffectiveFaults];
   return [...new Set([...tally.untested, ...planned])].filter((name) => !tally.tested.has(name));
@@ -99,7 +99,7 @@ export function describeLeftOut(leftOut: Omissions['leftOut']): string[] {
  * One sentence for each kind of omission. The faults and workloads that make a hunt vacuous are left to the caller,
  * which reports them with the outcome.
  */
-export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
+export function describeOmissions(hunt: Hunt, tally: HuntTally): string[] {
   const { untested, untestedMethods, leftOut, gaps } = findOmissions(hunt, tally);
   const isReportedElsewhere = (name: string) =>
     tally.outcome === 'vacuous' && tally.outcomes.pass > 0 && tally.untested.includes(name);
@@ -114,7 +114,7 @@ export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
 }
 
 /** The end of the progress line of a hunt with few seeds. */
-export function describeUntested(hunt: Hunt, tally: Tally): string {
+export function describeUntested(hunt: Hunt, tally: HuntTally): string {
   if (slowPlanOf(hunt) === null) return '';
   const inFailures = new Set([...tally.finds.keys()].flatMap(({ tested }) => tested));
   const untested = findUntested(hunt, tally).filter((name) => !inFailures.has(name));

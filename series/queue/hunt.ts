@@ -26,14 +26,14 @@ import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
 import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
+import { HuntTally } from '../hunt/hunt-tally.ts';
 import { createLocalExecutor, type SeedBatch, type SeedExecutor } from '../hunt/seed-executor.ts';
-import { learnedSchema, NOTHING_LEARNED } from '../hunt/servers/learned.ts';
+import { learnedSchema } from '../hunt/servers/learned.ts';
 import { CAUSES } from '../identity/cause.ts';
 import { identitySchema } from '../identity/identity.ts';
 import { isCounted } from '../purposes.ts';
 import { Runner } from '../runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
-import { Tally } from '../tally.ts';
 import { decodePayload, dropIfTooLarge } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 import type { Assignment } from './worker.ts';
@@ -243,7 +243,7 @@ export function acceptHunt(
 /** Runs the seeds in sequence, because the worker already takes as many jobs at once as its machine can handle. */
 export async function runBatch(
   hunt: Hunt,
-  { from, count: seedsMax, learned = NOTHING_LEARNED }: SeedBatch,
+  { from, count: seedsMax, learned }: SeedBatch,
   runner: Runner,
   signal: AbortSignal,
   stopAtFind = true,
@@ -259,8 +259,7 @@ export async function runBatch(
     if (hunt.examines && trial.purpose === 'confirmation' && trial.outcome === 'violation')
       onTrial({ ...trial, bundle: undefined });
   };
-  const tally = new Tally({ parent: { add } });
-  tally.learned = learned;
-  await runHunt({ main: hunt }, { ...limits, tally, createExecutor, onTrial });
+  const tally = new HuntTally({ parent: { add } });
+  await runHunt({ main: hunt }, { ...limits, tally, learned, createExecutor, onTrial });
   return trials;
 }

@@ -2,6 +2,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { Runner, type RunnerTrialOptions } from '../../series/runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../series/summary.ts';
 import { Tally, type TallyOptions } from '../../series/tally.ts';
@@ -23,6 +24,12 @@ export const buildIdleSummary = (name: string): TrialSummary =>
 
 export function tallyTrials(trials: readonly TrialSummary[], options: TallyOptions = {}): Tally {
   const tally = new Tally(options);
+  for (const trial of trials) tally.add(trial);
+  return tally;
+}
+
+export function tallySeeds(trials: readonly TrialSummary[]): HuntTally {
+  const tally = new HuntTally();
   for (const trial of trials) tally.add(trial);
   return tally;
 }

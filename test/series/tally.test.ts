@@ -11,10 +11,10 @@ const wrong = buildSummary('violation');
 
 it('sums only the trials that count, in its parent too', () => {
   const parent = new Tally();
-  const work = { operations: 5, ok: 3, virtualNs: 7, marks: { election: 2 } };
+  const work = { operations: 5, ok: 3, virtualNs: 7 };
   const tally = tallyTrials(
     [
-      { ...pass, ...work, seed: 9, overloaded: true, peersConnected: true, independentNodes: true },
+      { ...pass, ...work, seed: 9, peersConnected: true },
       { ...wrong, ...work, world: 'simulator', peersConnected: false },
       { ...pass, ...work, seed: 20, purpose: 'confirmation' },
     ],
@@ -26,12 +26,7 @@ it('sums only the trials that count, in its parent too', () => {
       operations: 10,
       ok: 6,
       virtualNs: 14,
-      highestSeed: 9,
-      onProcesses: 1,
-      overloaded: 1,
       peersConnected: true,
-      independentNodes: true,
-      marks: new Map([['election', { times: 4, seeds: 2 }]]),
     });
 });
 
@@ -52,11 +47,6 @@ it('counts a violation once, however often it runs again', () => {
   expect(tally.finds.size).toBe(1);
 });
 
-it('counts vacuous trials by their cause', () => {
-  const { vacuous } = tallyTrials(['kill', 'pause', 'kill'].map(buildIdleSummary));
-  expect([...vacuous.values()]).toMatchObject([{ trials: 2 }, { trials: 1 }]);
-});
-
 it('ends with the worst outcome, and an interruption hides no violation', () => {
   expect(tallyTrials([buildSummary('unknown'), buildSummary('broken'), pass]).outcome).toBe('broken');
   expect(Object.assign(tallyTrials([wrong]), { interrupted: true }).exitCode).toBe(1);
@@ -66,21 +56,9 @@ it('ends with the worst outcome, and an interruption hides no violation', () => 
   });
 });
 
-it('takes an outage for a find in planning, and for a doubt in a probe', () => {
+it('takes an outage for a find in planning, and for a doubt in a calibration', () => {
   expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'calibration' }]).outcome).toBe('unknown');
   expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'planning' }]).outcome).toBe('violation');
-});
-
-it.each([
-  { unserved: 2, served: 0, outcome: 'pass' },
-  { unserved: 3, served: 0, outcome: 'vacuous' },
-  { unserved: 9, served: 1, outcome: 'vacuous' },
-  { unserved: 8, served: 2, outcome: 'pass' },
-])('is $outcome if $served simulated seeds served and $unserved did not', ({ unserved, served, outcome }) => {
-  const simulated = Array.from({ length: unserved + served }, (_, at) =>
-    buildSummary(at < served ? 'pass' : 'vacuous', { world: 'simulator' }),
-  );
-  expect(tallyTrials([pass, ...simulated]).outcome).toBe(outcome);
 });
 
 it('takes a method as tested only if it succeeded in a pass', () => {
@@ -185,14 +163,4 @@ it('an expected find on processes does not account for a new failure in a simula
   expect(
     tallyTrials([buildLoss('expected'), rerun, buildLoss('expected', 'processes')], { isExcused }).doubts,
   ).toHaveLength(1);
-});
-
-it('a hunt that has faults to choose from passes only if one took effect in a pass', () => {
-  const outcomeOf = (...trials: (typeof pass)[]) => Object.assign(tallyTrials(trials), { needsFault: true }).outcome;
-  const faultFree = { ...pass, tested: ['register'] };
-  const killed = { ...pass, tested: ['register', 'kill'] };
-  expect(tallyTrials([faultFree]).outcome).toBe('pass');
-  expect(outcomeOf(faultFree)).toBe('vacuous');
-  expect(outcomeOf(faultFree, { ...killed, outcome: 'vacuous' })).toBe('vacuous');
-  expect(outcomeOf(faultFree, killed)).toBe('pass');
 });

@@ -10,9 +10,9 @@ import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { stopsCleanly } from '../../../nemesis/lookup.ts';
 import { isRoundStep, qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import { SWEEP_KEYS } from '../../../trial/shapes/shapes.ts';
-import type { Tally } from '../../tally.ts';
 import { UNTESTED_EXTRA_MS } from '../budget.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
+import type { HuntTally } from '../hunt-tally.ts';
 import { chooseStandardTrial } from './standard/progress.ts';
 import { buildStandardTrial, type SeedTrial } from './standard/seeds.ts';
 import { estimateMainPhaseMs } from './trial-length.ts';
@@ -41,7 +41,7 @@ const OVERHEADS_KEPT = 9;
 
 export class SeedOrder {
   readonly #hunt: Hunt;
-  readonly #tally: Tally;
+  readonly #tally: HuntTally;
   readonly #range: SeedRange;
   #waiting: SeedTrial[] = [];
   #nextUndrawnSeed: number;
@@ -52,7 +52,7 @@ export class SeedOrder {
   #hasChosenRounds = false;
   #hasChosenShapes = false;
 
-  constructor(hunt: Hunt, tally: Tally, range: SeedRange) {
+  constructor(hunt: Hunt, tally: HuntTally, range: SeedRange) {
     this.#hunt = hunt;
     this.#tally = tally;
     this.#range = range;

@@ -17,14 +17,18 @@ export function withLearning(
   initial: Learned,
 ): JobExecutor<SeedBatch> {
   /** By position, the trials that have ended and are not yet part of `learned`. */
-  const ended = new Map<number, TrialSummary | undefined>();
+  const ended = new Map<number, { readonly trial: TrialSummary | undefined; readonly templateSeed: number }>();
   let learned = initial;
   let learnedCount = 0;
   let startedCount = 0;
   const catchUp = (): boolean => {
-    for (; learnedCount < countSeedsToLearnFrom(startedCount) && ended.has(learnedCount); ended.delete(learnedCount++))
-      learned = learnFromTrial(learned, ended.get(learnedCount));
-    return learnedCount === countSeedsToLearnFrom(startedCount);
+    while (learnedCount < countSeedsToLearnFrom(startedCount)) {
+      const next = ended.get(learnedCount);
+      if (next === undefined) return false;
+      learned = learnFromTrial(learned, next.trial, next.templateSeed);
+      ended.delete(learnedCount++);
+    }
+    return true;
   };
   return {
     capacity: () => (catchUp() ? executor.capacity() : 0),
@@ -32,8 +36,8 @@ export function withLearning(
       const position = startedCount++;
       const job = { ...seeds, learned };
       const templateSeed = chooseTemplateSeed(seeds.from, hunt, learned);
-      const trials = (await executor.run(job, signals)).map((trial) => ({ ...trial, templateSeed }));
-      ended.set(position, trials.findLast(isCounted));
+      const trials = await executor.run(job, signals);
+      ended.set(position, { trial: trials.findLast(isCounted), templateSeed });
       return trials.map((trial) => addSpec(trial, hunt, job.learned));
     },
   };

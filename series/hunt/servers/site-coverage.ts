@@ -4,8 +4,8 @@ import { callOfSite, isRewritingSite, isServiceSite } from '../../../history/cra
 import { type CrashCounts, countCrashes, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
 import { crashesAbruptly } from '../../../nemesis/lookup.ts';
 import { pluralize } from '../../../runtime/text.ts';
-import type { Tally } from '../../tally.ts';
 import type { Hunt } from '../hunt.ts';
+import type { HuntTally } from '../hunt-tally.ts';
 
 export interface SiteCoverage {
   /** How many sites the trials reached, and at how many of them they crashed. */
@@ -19,9 +19,8 @@ export const ONLY_APPENDS_WARNING =
   'while it served, the store only appended to its files, so no checkpoint was tested: hunt longer, lower its thresholds, or make `admin.compact` start one';
 
 /** Null unless the hunt crashes simulated servers. */
-export function computeSiteCoverage(hunt: Hunt, { learned }: Tally): SiteCoverage | null {
-  if (hunt.kind !== 'servers' || !hunt.plan.faults.some(crashesAbruptly) || learned.trials === 0) return null;
-  const sites = learned.crashCounts;
+export function computeSiteCoverage(hunt: Hunt, { crashCounts: sites }: HuntTally): SiteCoverage | null {
+  if (hunt.kind !== 'servers' || !hunt.plan.faults.some(crashesAbruptly) || sites === undefined) return null;
   const names = Object.keys(sites);
   const serving = names.filter(isServiceSite);
   return {

@@ -16,6 +16,7 @@ import { describeOracle, type Oracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { formatHuntCommand } from '../../hunt/hunt.ts';
+import { HuntTally } from '../../hunt/hunt-tally.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
 import { planHuntParts } from '../../hunt/worlds.ts';
 import { fingerprintOfReason } from '../../identity/fingerprint.ts';
@@ -40,7 +41,7 @@ async function huntForCanary(item: CanaryItem, { runner, signal, onProgress }: I
   const { by: expectedCheck, bug } = item.canary;
   const target = { ...item.hunted, check: { invariants: expectedCheck !== 'linearizability' } };
   const bugs = bug === undefined ? [] : [bug];
-  const tally = new Tally();
+  const tally = new HuntTally();
   const options = { world: item.canary.world, bugs, timeMs: item.canary.time ?? null, tally, signal };
   const parts = await planHuntParts(target, runner, options);
   const catchesCanary = ({ oracle }: TrialSummary): boolean => oracle?.violation === expectedCheck;

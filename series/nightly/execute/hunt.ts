@@ -16,6 +16,7 @@ import { canBeKept } from '../../finds/kept-find.ts';
 import { runHunt } from '../../hunt/driver.ts';
 import { listHuntGaps } from '../../hunt/gaps.ts';
 import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
+import { HuntTally } from '../../hunt/hunt-tally.ts';
 import { describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
 import { computeSiteCoverage, describeSiteCoverage, ONLY_APPENDS_WARNING } from '../../hunt/servers/site-coverage.ts';
@@ -31,7 +32,6 @@ import {
 import { fingerprintOfReason } from '../../identity/fingerprint.ts';
 import { compareCountedFirst, formatTrialName, isCounted } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
-import { Tally } from '../../tally.ts';
 import { HUNG_AFTER_MS } from '../budget.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
@@ -50,7 +50,7 @@ const HANG_LIMIT_MS = 14_000;
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
 export async function runHuntItem(item: HuntItem, context: ItemContext): Promise<ItemResult[]> {
   const { runner, signal } = context;
-  const tally = new Tally({ requested: item.asked, isExcused: context.known?.createExcuseTest(item.system) });
+  const tally = new HuntTally({ requested: item.asked, isExcused: context.known?.createExcuseTest(item.system) });
   const budgetMs = context.budgetMs - CLEANUP_MS;
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
   const cutoff = abortAfter(budgetMs + HUNG_AFTER_MS);
@@ -153,12 +153,12 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   return [huntResult, ...finds.results];
 }
 
-const countVacuous = ({ outcomes, finds }: Tally): number =>
+const countVacuous = ({ outcomes, finds }: HuntTally): number =>
   outcomes.vacuous + [...finds.keys()].filter(isCounted).filter(isAlsoVacuous).length;
 
 function describeHunt(
   parts: HuntParts,
-  tally: Tally,
+  tally: HuntTally,
   { counts }: HuntFinds,
   problemTrial: TrialSummary | undefined,
 ): string {

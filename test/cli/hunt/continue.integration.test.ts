@@ -11,12 +11,12 @@ import { createHuntCommand } from '../../../cli/hunt/command.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { raiseNextSeed, readNextSeed } from '../../../history/store/hunts.ts';
 import { SEED_MAX } from '../../../seed/draw.ts';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import { findNextSeed, hashTarget, withoutDefaults } from '../../../series/hunt/next-seed.ts';
 import { planHunt } from '../../../series/hunt/processes/plan.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
-import { Tally } from '../../../series/tally.ts';
 import { sharedRunner } from '../../series/shared-runner.ts';
 import { COMMAND } from '../command.ts';
 import { ordealInProcess } from '../in-process.ts';
@@ -81,7 +81,7 @@ it('--continue begins at seed 1, and says so, if the store has only hunts of oth
 });
 
 it('a hunt on processes that took its seeds out of order is continued without repeating one', async () => {
-  const plan = await planHunt({ workload: 'register' }, runner, { tally: new Tally() });
+  const plan = await planHunt({ workload: 'register' }, runner, { tally: new HuntTally() });
   const tried: number[] = [];
   const part = async (from: number): Promise<number> => {
     const interrupt = new AbortController();
@@ -93,7 +93,7 @@ it('a hunt on processes that took its seeds out of order is continued without re
         return [summarizeWithoutVerdict({ seed, world: 'processes' }, 'vacuous', because('interrupted'))];
       },
     };
-    const limits = { from, seedsMax: null, signal: interrupt.signal, tally: new Tally() };
+    const limits = { from, seedsMax: null, signal: interrupt.signal, tally: new HuntTally() };
     return findNextSeed(
       from,
       await runSeeds({ kind: 'processes', world: 'processes', target: {}, bugs: [], plan }, hunters, limits),
@@ -106,7 +106,7 @@ it('a hunt on processes that took its seeds out of order is continued without re
 });
 
 it('a seed that the budget cut short is not tried again', () => {
-  const tally = new Tally();
+  const tally = new HuntTally();
   expect(findNextSeed(4, tally)).toBe(4);
   tally.stopped.push(9);
   expect(findNextSeed(4, tally)).toBe(10);

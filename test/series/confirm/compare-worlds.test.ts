@@ -6,10 +6,10 @@ import { WorldComparison } from '../../../series/confirm/compare-worlds.ts';
 import { FURTHER_SEEDS } from '../../../series/confirm/cross-check.ts';
 import { applyWorldComparison } from '../../../series/confirm/revise.ts';
 import { whyNotOnProcesses } from '../../../series/confirm/udp-limits.ts';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
 import type { RunnerTrialOptions } from '../../../series/runner.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../../../series/summary.ts';
-import { Tally } from '../../../series/tally.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 
@@ -168,7 +168,7 @@ it.each([
   ['broken', 'broken', false, 4, 'broken'],
   ['hung', 'pass', true, 2, 'vacuous'],
 ] as const)(
-  'a probe that is %s in the simulator and %s on processes refuses: %s, after %i trials, and leaves its hunt %s',
+  'a calibration trial that is %s in the simulator and %s on processes refuses: %s, after %i trials, and leaves its hunt %s',
   async (simulated, real, ...expected) => {
     let runs = 0;
     const run = async (one: CompleteSpec, { tally, purpose }: RunnerTrialOptions) => {
@@ -177,13 +177,13 @@ it.each([
       tally.add(trial);
       return trial;
     };
-    const tally = new Tally();
-    const probe = new Calibration({ run }, { tally, limitMs: Infinity });
-    const error = await probe
+    const tally = new HuntTally();
+    const calibration = new Calibration({ run }, { tally, limitMs: Infinity });
+    const error = await calibration
       .requireDeterminism(spec)
-      .then((trial) => probe.requireService(spec, trial as TrialSummary))
+      .then((trial) => calibration.requireService(spec, trial as TrialSummary))
       .catch((thrown: unknown) => thrown);
-    probe.finish(error instanceof CannotSimulateError);
+    calibration.finish(error instanceof CannotSimulateError);
     expect([error instanceof CannotSimulateError, runs, tally.outcome]).toEqual(expected);
   },
 );
@@ -193,7 +193,7 @@ it.each([
   [19, 'vacuous'],
   [10, 'pass'],
 ])('a hunt with a pass on processes, and no service in %i of 20 simulated seeds, ends as %s', (silent, outcome) => {
-  const tally = new Tally();
+  const tally = new HuntTally();
   for (let seed = 0; seed < 20; seed++) tally.add(ended({ ...spec, seed }, seed < silent ? 'silent' : 'pass'));
   tally.add(ended({ seed: 20, world: 'processes' }, 'pass'));
   expect(tally.outcome).toBe(outcome);

@@ -4,10 +4,10 @@ import { expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { createCutoffSignal } from '../../../series/hunt/budget.ts';
 import { buildSeedSpec, createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
-import { Tally } from '../../../series/tally.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
 useVirtualTime();
@@ -49,7 +49,7 @@ it('the first trials allow for a slow start that planning has shown', async () =
 });
 
 /** Seed 1 passes at once. Seed 2 is taken after `takenMs`, and never ends. */
-async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = createCutoffSignal(60_000)): Promise<Tally> {
+async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = createCutoffSignal(60_000)): Promise<HuntTally> {
   const run: SeedExecutor['run'] = ({ from }, { signal, onTaken }) =>
     new Promise((resolve) => {
       if (from === 1)
@@ -57,7 +57,7 @@ async function withStuckSeed(stuck: Hunt, takenMs: number, cutoff = createCutoff
       setTimeout(() => onTaken?.(), takenMs);
       signal.addEventListener('abort', () => setTimeout(() => resolve([]), 6000));
     });
-  const limits = { from: 1, seedsMax: 2, budgetMs: 60_000, cutoff, tally: new Tally() };
+  const limits = { from: 1, seedsMax: 2, budgetMs: 60_000, cutoff, tally: new HuntTally() };
   const ended = runSeeds(stuck, { seedsPerJob: 1, capacity: () => 2, run }, limits);
   await vi.advanceTimersByTimeAsync(75_000);
   return ended;
@@ -86,7 +86,7 @@ it.each([
   [false, 'vacuous'],
   [true, 'pass'],
 ])('with delays that had no effect, and peersConnected %s, a hunt is %s', (peersConnected, outcome) => {
-  const tally = new Tally();
+  const tally = new HuntTally();
   const idle = because('fault-without-effect', { name: 'slow', times: 1, why: '' });
   tally.add({ ...summarizeWithoutVerdict({ seed: 1, world: 'processes' }, 'vacuous', idle), peersConnected });
   tally.add({

@@ -6,12 +6,12 @@ import { because } from '../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { type HuntOptions, runHunt } from '../../../series/hunt/driver.ts';
 import { createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { findOmissions } from '../../../series/hunt/untested.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
-import { Tally } from '../../../series/tally.ts';
 import { seriesLength } from '../../series-length.ts';
-import { buildSummary, tallyTrials } from '../summaries.ts';
+import { buildSummary, tallySeeds } from '../summaries.ts';
 
 const plan = { workloads: ['register'], sizes: [3], faults: [], timeMs: 100, startMs: undefined, leftOut: {} };
 const simulated = createHostedHunt({}, [], 100);
@@ -25,7 +25,7 @@ const hunts = fc.constantFrom(simulated, real);
 const threads = fc.integer({ min: 2, max: 5 });
 
 async function hunt(main: Hunt, drawn: readonly { outcome: TrialOutcome; turns: number }[], atOnce: number) {
-  const tally = new Tally();
+  const tally = new HuntTally();
   const ran: number[] = [];
   const run: SeedExecutor['run'] = async ({ from }) => {
     for (let turn = 0; turn < drawn[from]!.turns; turn++) await new Promise(setImmediate);
@@ -69,13 +69,13 @@ it.each([
   ['control', 'violation', 'vacuous'],
   ['planning', 'pass', 'vacuous'],
 ] as const)('a %s trial that ends as %s makes its series %s', (purpose, ended, expected) => {
-  const tally = new Tally();
+  const tally = new HuntTally();
   tally.add({ ...trialOf(0, real, ended), purpose });
   expect({ outcome: tally.outcome, trials: tally.trials }).toEqual({ outcome: expected, trials: 0 });
 });
 
 it('a simulated hunt names the faults that no seed drew, and the gaps that no pass closed', () => {
-  const tally = new Tally();
+  const tally = new HuntTally();
   const pass = { ...trialOf(0, simulated, 'pass'), tested: ['register', 'kill'] };
   tally.add({ ...pass, gaps: { uncovered: ['no restart', 'only 3 succeeded'], allowed: ['a hook was trusted'] } });
   tally.add({ ...pass, gaps: { uncovered: ['only 4 succeeded'], allowed: [] } });
@@ -125,12 +125,12 @@ it.each<{
   },
   {
     name: 'tries ten seeds after a find in planning',
-    options: { tally: tallyTrials([buildSummary('violation', { purpose: 'planning' })]) },
+    options: { tally: tallySeeds([buildSummary('violation', { purpose: 'planning' })]) },
     trials: 10,
     onProcesses: 0,
   },
 ])('a hunt in both worlds $name', async ({ outcomes, options, trials, onProcesses }) => {
-  const tally = options?.tally ?? new Tally();
+  const tally = options?.tally ?? new HuntTally();
   const hunters = (part: Hunt): SeedExecutor => ({
     seedsPerJob: 1,
     capacity: () => 1,
@@ -144,7 +144,7 @@ it.each<{
 });
 
 it('a hunt names no gap that a violation has closed', () => {
-  const tally = tallyTrials([
+  const tally = tallySeeds([
     buildSummary('pass', { gaps: { uncovered: ['no restart', 'no delete'], allowed: [] } }),
     buildSummary('violation', { gaps: { uncovered: ['no delete'], allowed: [] } }),
   ]);
@@ -169,7 +169,7 @@ it.each([
     main: { ...shared, kind: 'servers', world: 'simulator' },
     onProcesses: { ...shared, kind: 'processes', world: 'processes' },
   } as const;
-  const tally = new Tally({ requested });
+  const tally = new HuntTally({ requested });
   const createExecutor = (part: Hunt): SeedExecutor => ({
     seedsPerJob: 1,
     capacity: () => 1,
@@ -192,7 +192,7 @@ it('the last batch of a hunt ends with its range, and then the hunters are relea
     {
       from: 3,
       seedsMax: 6,
-      tally: new Tally(),
+      tally: new HuntTally(),
       createExecutor: () => ({ seedsPerJob: 4, capacity: () => 1, run, release }),
     },
   );

@@ -4,7 +4,7 @@ import { describeGap } from '../../../reports/gaps.ts';
 import { listGapsOfPasses, listHuntGaps } from '../../../series/hunt/gaps.ts';
 import type { Hunt } from '../../../series/hunt/hunt.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
-import { buildIdleSummary, buildSummary, tallyTrials } from '../summaries.ts';
+import { buildIdleSummary, buildSummary, tallySeeds } from '../summaries.ts';
 import { plan } from './virtual-hunt.ts';
 
 const pass = buildSummary('pass', { tested: ['register'] });
@@ -15,7 +15,7 @@ function buildHunt(changes: object = {}, target: object = {}): Hunt {
 }
 
 const describeGaps = (main: Hunt, trials: TrialSummary[], seeds?: string): string =>
-  listHuntGaps({ main }, tallyTrials(trials), { time: '--time', seeds }).map(describeGap).join('\n');
+  listHuntGaps({ main }, tallySeeds(trials), { time: '--time', seeds }).map(describeGap).join('\n');
 
 it.each([
   ['clean-stop', 'Make the node exit on SIGTERM'],
@@ -30,7 +30,7 @@ it.each([
 
 it('a hunt is not told to add a fault that it has', () => {
   const coded = [createGap('no-restart'), createGap('no-power-loss')];
-  const tally = tallyTrials([{ ...pass, gaps: { uncovered: coded.map(({ text }) => text), allowed: [], coded } }]);
+  const tally = tallySeeds([{ ...pass, gaps: { uncovered: coded.map(({ text }) => text), allowed: [], coded } }]);
   expect(listGapsOfPasses({ main: buildHunt({ faults: ['power'] }) }, tally)).toMatchObject([{ code: 'no-restart' }]);
   expect(listGapsOfPasses({ main: buildHunt() }, tally)).toMatchObject([{ code: 'no-power-loss' }]);
 });

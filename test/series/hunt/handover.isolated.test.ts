@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { afterEach, expect, it, vi } from 'vitest';
 import { runHunt } from '../../../series/hunt/driver.ts';
 import type { Hunt } from '../../../series/hunt/hunt.ts';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
-import { Tally } from '../../../series/tally.ts';
 import { buildSummary } from '../summaries.ts';
 
 const BUDGET_MS = 600_000;
@@ -19,7 +19,7 @@ afterEach(() => vi.useRealTimers());
 /** Each seed passes after 30 s, except the second. */
 async function huntWithSecondSeed(runSecond: SeedExecutor['run']) {
   vi.useFakeTimers();
-  const tally = new Tally();
+  const tally = new HuntTally();
   const createExecutor = ({ world }: Hunt): SeedExecutor => ({
     seedsPerJob: 1,
     capacity: () => 1,

@@ -3,11 +3,11 @@ import { withScratchDatabase } from '../../../series/executors/stored-run.ts';
 import { FindKeeper } from '../../../series/finds/keeper.ts';
 import { runHunt } from '../../../series/hunt/driver.ts';
 import { createHostedHunt } from '../../../series/hunt/hunt.ts';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import { NotRepeatable } from '../../../series/hunt/worlds.ts';
 import { type Cause, proveCause } from '../../../series/identity/cause.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
-import { Tally } from '../../../series/tally.ts';
 import { storeScriptedTrial } from '../scripted-trial.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
@@ -22,7 +22,7 @@ function huntAndKeep(finds: Partial<TrialSummary>[], interruptsAt = Infinity) {
       return { ...(await storeScriptedTrial(spec, 'wrong', { store })), traceHash: 'same' };
     });
     const interruption = new AbortController();
-    const shared = { tally: new Tally(), signal: interruption.signal };
+    const shared = { tally: new HuntTally(), signal: interruption.signal };
     const parts = { main: createHostedHunt({ workload: 'register' }, [], 100) };
     const keeper = new FindKeeper({ ...shared, parts, store, runner, cutoff: AbortSignal.abort() });
     async function run({ from: seed }: { from: number }) {

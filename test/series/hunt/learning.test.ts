@@ -4,12 +4,14 @@ import { because } from '../../../history/reasons/reason.ts';
 import type { CrashCounts } from '../../../nemesis/crash-sites/counts.ts';
 import { below, draws } from '../../../seed/draw.ts';
 import { buildSeedSpec, formatSeedRerun, type Hunt } from '../../../series/hunt/hunt.ts';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
+import { type Learned, learnFromTrial, NOTHING_LEARNED } from '../../../series/hunt/servers/learned.ts';
 import { computeSiteCoverage, describeSiteCoverage } from '../../../series/hunt/servers/site-coverage.ts';
-import { batchJobSchema } from '../../../series/queue/hunt.ts';
+import { batchJobSchema, runBatch } from '../../../series/queue/hunt.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
-import { Tally } from '../../../series/tally.ts';
+import { scriptRunner } from '../summaries.ts';
 
 const plan = { workloads: ['register'], sizes: [1], faults: ['kill'], timeMs: null, leftOut: {} };
 const hunt: Hunt = { kind: 'servers', world: 'simulator', target: { system: 'etcd' }, bugs: [], plan };
@@ -28,7 +30,11 @@ async function listKnownSites(threads: number): Promise<string[][]> {
     for (let turns = below(draws(threads, 'test')(from), 30); turns > 0; turns--) await nextTurn();
     return [buildPass(from, { [`write ${from}`]: {} })];
   };
-  await runSeeds(hunt, { seedsPerJob: 1, capacity: () => threads, run }, { from: 0, seedsMax: 60, tally: new Tally() });
+  await runSeeds(
+    hunt,
+    { seedsPerJob: 1, capacity: () => threads, run },
+    { from: 0, seedsMax: 60, tally: new HuntTally() },
+  );
   return known;
 }
 
@@ -40,12 +46,22 @@ it('each seed learns from the same earlier seeds, however many threads there are
 });
 
 it('a site without a crash brings more seeds to the scenario that reached it', () => {
-  const tally = new Tally();
-  const listPaddedSeeds = () =>
-    Array.from({ length: 45 }, (_, seed) => seed).filter((seed) => buildSeedSpec(seed, hunt, tally.learned).valueBytes);
-  const before = listPaddedSeeds();
-  tally.add(buildPass(before[0]!, { 'rename snapshot': {} }));
-  expect(listPaddedSeeds().length).toBeGreaterThan(2 * before.length);
+  const listPaddedSeeds = (learned: Learned) =>
+    Array.from({ length: 45 }, (_, seed) => seed).filter((seed) => buildSeedSpec(seed, hunt, learned).valueBytes);
+  const before = listPaddedSeeds(NOTHING_LEARNED);
+  const learned = learnFromTrial(NOTHING_LEARNED, buildPass(1000, { 'rename snapshot': {} }), before[0]!);
+  expect(listPaddedSeeds(learned).length).toBeGreaterThan(2 * before.length);
+});
+
+it("a worker's seed gets what the sender has learned", async () => {
+  const learned = learnFromTrial(NOTHING_LEARNED, buildPass(1, { 'write log': { 'kill after': 2 } }), 1);
+  const counts: unknown[] = [];
+  const runner = scriptRunner(({ seed, crashCounts }) => {
+    counts.push(crashCounts);
+    return buildPass(seed, {});
+  });
+  await runBatch(hunt, { from: 20, count: 1, learned }, runner, new AbortController().signal);
+  expect(counts).toEqual([learned.crashCounts]);
 });
 
 it('no seed stops early if a failure is expected', () => {
@@ -64,7 +80,7 @@ it.each([
   { site: 'rename snapshot', onlyAppends: false },
   { site: 'overwrite log', onlyAppends: false },
 ])('a hunt counts its sites, and knows whether the store only appended: %j', ({ site, onlyAppends }) => {
-  const tally = new Tally();
+  const tally = new HuntTally();
   tally.add(buildPass(1, { 'write log': { 'kill after': 2 } }));
   tally.add(buildPass(2, { 'write log': { 'kill before': 1 }, [site]: { missed: 1 } }));
   const coverage = computeSiteCoverage(hunt, tally)!;
@@ -83,6 +99,6 @@ it.each([
     seeds.push(job.from);
     return [buildPass(job.from, {})];
   };
-  await runSeeds(cluster, { seedsPerJob: 1, capacity: () => 1, run }, { from, seedsMax, tally: new Tally() });
+  await runSeeds(cluster, { seedsPerJob: 1, capacity: () => 1, run }, { from, seedsMax, tally: new HuntTally() });
   expect(seeds).toEqual(order);
 });

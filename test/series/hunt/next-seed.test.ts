@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import { findNextSeed, hashTarget, withoutDefaults } from '../../../series/hunt/next-seed.ts';
 import type { HuntTarget } from '../../../series/hunt/target.ts';
-import { Tally } from '../../../series/tally.ts';
-import { buildSummary, tallyTrials } from '../summaries.ts';
+import { buildSummary, tallySeeds } from '../summaries.ts';
 
 it('the next hunt begins after every seed that ran or was stopped', () => {
-  expect(findNextSeed(5, new Tally())).toBe(5);
-  const tally = tallyTrials([9, 6].map((seed) => buildSummary('pass', { seed })));
+  expect(findNextSeed(5, new HuntTally())).toBe(5);
+  const tally = tallySeeds([9, 6].map((seed) => buildSummary('pass', { seed })));
   expect(findNextSeed(5, tally)).toBe(10);
   tally.stopped.push(12);
   expect(findNextSeed(5, tally)).toBe(13);

@@ -66,9 +66,9 @@ it('some chases of a Raft meet an idle leader, in the largest cluster', () => {
   ]);
 });
 
-describe('the probe', () => {
+describe('the calibration', () => {
   const spec = buildCalibrationSpec({ ...target, ...{ seed: 0, world: 'simulator' }, nodes: 3 }, 1500);
-  const probeWith = (trials: TrialSummary[], tally = new Tally()) =>
+  const calibrateWith = (trials: TrialSummary[], tally = new Tally()) =>
     new Calibration(
       scriptRunner(() => trials.shift() ?? expect.unreachable('one trial too many')),
       { tally, limitMs: 600_000 },
@@ -76,17 +76,17 @@ describe('the probe', () => {
 
   it('allows a program a warm-up', async () => {
     const repeat = (traces: string) =>
-      probeWith([...traces].map((traceHash) => buildSummary('pass', { traceHash }))).requireDeterminism(spec);
+      calibrateWith([...traces].map((traceHash) => buildSummary('pass', { traceHash }))).requireDeterminism(spec);
     expect(await repeat('aa')).toMatchObject({ traceHash: 'a' });
     expect(await repeat('abcc')).toMatchObject({ traceHash: 'c' });
   });
 
   it('refuses a program that serves less than half as well as on processes', async () => {
     const serving = (ok: number) => buildSummary('pass', { ok, operations: 1000 });
-    await probeWith([]).requireService(spec, serving(500));
-    await probeWith([serving(500)]).requireService(spec, serving(0));
-    await probeWith([serving(200), serving(400)]).requireService(spec, serving(0));
-    await expect(probeWith([serving(199), serving(400)]).requireService(spec, serving(499))).rejects.toThrow(
+    await calibrateWith([]).requireService(spec, serving(500));
+    await calibrateWith([serving(500)]).requireService(spec, serving(0));
+    await calibrateWith([serving(200), serving(400)]).requireService(spec, serving(0));
+    await expect(calibrateWith([serving(199), serving(400)]).requireService(spec, serving(499))).rejects.toThrow(
       CannotSimulateError,
     );
   });
@@ -94,9 +94,9 @@ describe('the probe', () => {
   it('refuses a program that hangs in the simulator, without breaking the hunt', async () => {
     const hung = buildSummary('broken', { reasons: [because('item-hung', { why: 'late' })] });
     const tally = new Tally();
-    const probe = probeWith([hung, hung], tally);
-    await expect(probe.requireDeterminism(spec)).rejects.toThrow('ran out of real time');
-    probe.finish(true);
+    const calibration = calibrateWith([hung, hung], tally);
+    await expect(calibration.requireDeterminism(spec)).rejects.toThrow('ran out of real time');
+    calibration.finish(true);
     expect(tally.brokenOrUnknown).toEqual([]);
   });
 });

@@ -4,10 +4,10 @@ import { afterEach, beforeEach, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { createCutoffSignal } from '../../../series/hunt/budget.ts';
 import { buildSeedSpec, type Hunt } from '../../../series/hunt/hunt.ts';
+import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
-import { Tally } from '../../../series/tally.ts';
 
 export const plan = {
   workloads: ['register', 'set', 'queue', 'counter', 'lock'],
@@ -55,7 +55,7 @@ export async function huntFor(
   const began = performance.now();
   const ended = runSeeds(hunt, hunters, {
     from,
-    tally: new Tally(),
+    tally: new HuntTally(),
     seedsMax,
     budgetMs,
     cutoff: createCutoffSignal(budgetMs ?? undefined),

@@ -4,8 +4,8 @@
  * inconclusive, and the budget that all would need.
  */
 
-import type { Tally } from '../../../tally.ts';
 import type { Hunt } from '../../hunt.ts';
+import type { HuntTally } from '../../hunt-tally.ts';
 import { estimateMainPhaseMs } from '../trial-length.ts';
 import { STANDARD_SCENARIO_NAMES, type StandardScenarioName } from './scenarios.ts';
 import { buildStandardTrial, type SeedTrial, STANDARD_SEED_PERIOD } from './seeds.ts';
@@ -17,15 +17,15 @@ const SLOW_OVERHEAD_MS = 5000;
 /** The suggested budget is the estimate times `margin`, rounded up to a multiple of `stepMs`. */
 const SUGGESTED_BUDGET = { margin: 1.25, stepMs: 10_000 };
 
-const outcomesOf = (tally: Tally, name: StandardScenarioName) => tally.standardOutcomes.get(name) ?? [];
-const isDone = (tally: Tally, name: StandardScenarioName): boolean =>
+const outcomesOf = (tally: HuntTally, name: StandardScenarioName) => tally.standardOutcomes.get(name) ?? [];
+const isDone = (tally: HuntTally, name: StandardScenarioName): boolean =>
   outcomesOf(tally, name).some((outcome) => outcome === 'pass' || outcome === 'violation');
 
 /** Chooses a waiting trial with a standard scenario that is still untested, if there is one. */
 export function chooseStandardTrial<T extends SeedTrial>(
   waiting: readonly T[],
   running: readonly T[],
-  tally: Tally,
+  tally: HuntTally,
 ): T | undefined {
   const isPending = (name: StandardScenarioName): boolean =>
     !isDone(tally, name) &&
@@ -55,7 +55,7 @@ export interface StandardCoverage {
 }
 
 /** Null for a hunt in the simulator. Scenarios that the system or the hunt's faults rule out are in no list. */
-export function computeStandardCoverage(hunt: Hunt, tally: Tally): StandardCoverage | null {
+export function computeStandardCoverage(hunt: Hunt, tally: HuntTally): StandardCoverage | null {
   if (hunt.kind !== 'processes') return null;
   const plan = { ...hunt.plan, timeMs: null };
   const trials = Array.from(
@@ -84,7 +84,11 @@ export function computeStandardCoverage(hunt: Hunt, tally: Tally): StandardCover
  * The caveats of a pass, without capitals or full stops. `formatRemedy` turns a budget such as "90s" into advice for
  * the calling command.
  */
-export function describeStandardCoverage(hunt: Hunt, tally: Tally, formatRemedy: (budget: string) => string): string[] {
+export function describeStandardCoverage(
+  hunt: Hunt,
+  tally: HuntTally,
+  formatRemedy: (budget: string) => string,
+): string[] {
   const { missed = [], inconclusive = [], budgetMs = null } = computeStandardCoverage(hunt, tally) ?? {};
   return [
     ...(budgetMs === null

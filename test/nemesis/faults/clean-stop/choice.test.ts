@@ -6,12 +6,12 @@ import { faultTraits, stopsCleanly } from '../../../../nemesis/lookup.ts';
 import { paramsOf } from '../../../../nemesis/scheduling/params.ts';
 import { NO_TRAITS } from '../../../../nemesis/traits.ts';
 import { buildSeedSpec, type Hunt } from '../../../../series/hunt/hunt.ts';
+import { HuntTally } from '../../../../series/hunt/hunt-tally.ts';
 import { planHunt } from '../../../../series/hunt/processes/plan.ts';
 import { SeedOrder } from '../../../../series/hunt/processes/seed-order.ts';
 import { findOmissions } from '../../../../series/hunt/untested.ts';
 import { withRunner } from '../../../../series/runner.ts';
 import { summarizeWithoutVerdict } from '../../../../series/summary.ts';
-import { Tally } from '../../../../series/tally.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { BUILT_IN_DEFINITIONS, namedSystem } from '../../../../trial/spec/definitions.ts';
 import { listFaultsOfAll, listPossibleFaults } from '../../../../trial/spec/possible-faults.ts';
@@ -23,7 +23,7 @@ function etcdWith(changes: Partial<TrialSystem>) {
 }
 
 async function listHuntFaults(target: Hunt['target'], world: Hunt['world']) {
-  const plan = await withRunner({}, (runner) => planHunt(target, runner, { tally: new Tally() }, world));
+  const plan = await withRunner({}, (runner) => planHunt(target, runner, { tally: new HuntTally() }, world));
   const kind = world === 'simulator' ? ({ kind: 'servers', world } as const) : ({ kind: 'processes', world } as const);
   return Array.from({ length: 8 }, (_, seed) => buildSeedSpec(seed, { ...kind, target, bugs: [], plan })).flatMap(
     ({ schedule }) => schedule,
@@ -39,7 +39,7 @@ it.each(['processes', 'simulator'] as const)('a plain hunt in the world %s soon 
 it('a hunt on processes tries it only once on a store that never closes, and says what happened', () => {
   const plan = { workloads: ['register'], sizes: [1], faults: ['kill', 'clean-stop'], timeMs: null, leftOut: {} };
   const hunt: Hunt = { kind: 'processes', world: 'processes', target: { system: 'etcd' }, bugs: [], plan };
-  const tally = new Tally();
+  const tally = new HuntTally();
   const order = new SeedOrder(hunt, tally, { from: 1, end: 60, endsAt: Infinity, startMs: 0 });
   const noEffect = because('fault-without-effect', { name: 'clean-stop', times: 3, why: ': n1 was still running' });
   const stopping: number[] = [];

@@ -1,0 +1,144 @@
+/**
+ * The state of one hunt. To the tally of any series it adds what only a hunt reports, what decides its next seed, and
+ * two more conditions for a pass: some fault took effect, and the simulated seeds served.
+ */
+
+import type { TrialOutcome } from '../../history/trial-records.ts';
+import { addCrashCounts, type CrashCounts } from '../../nemesis/crash-sites/counts.ts';
+import { isAlsoVacuous } from '../../trial/verdict/sanitizer-reports.ts';
+import { traitsOf } from '../../world/traits.ts';
+import { purposeOf } from '../purposes.ts';
+import type { TrialSummary } from '../summary.ts';
+import { increment, Tally } from '../tally.ts';
+
+const SENTENCE_CHARS_MAX = 300;
+const UNSERVED_REASONS = [
+  'nodes-silent',
+  'few-succeeded',
+  'none-succeeded',
+  'kind-never-succeeded',
+  'final-read-failed',
+];
+/** Harsh faults keep a working program from serving in some seeds, but not in nearly all. */
+const UNSERVED_THRESHOLD = { seedsMin: 3, share: 0.9 };
+
+export class HuntTally extends Tally {
+  // The hunt's driver and its order of seeds write these.
+
+  /** Some fault must take effect in a trial that passes. It is set if the seeds have faults to choose from. */
+  needsFault = false;
+  /** The seeds whose trials were stopped at the end of the budget, and do not count. */
+  readonly stopped: number[] = [];
+  /** In both worlds: the lower seeds were simulated. */
+  firstProcessSeed = Infinity;
+  /** Why the simulator could not run a seed, and so left the rest of the hunt to processes. */
+  simulatorRefusal: string | undefined;
+  /** On processes: the outcomes of each standard scenario's trials. */
+  readonly standardOutcomes = new Map<string, readonly TrialOutcome[]>();
+  /** On processes: the time before the first seed. */
+  planningMs: number | undefined;
+  /** On processes: what a trial needs to start, recover and be judged. */
+  overheadMs = 0;
+
+  // These are sums over the seeds' trials.
+
+  /** -1 if there is no trial. */
+  highestSeed = -1;
+  /** The trials that ran on real processes. */
+  onProcesses = 0;
+  overloaded = 0;
+  independentNodes = false;
+  /** For each cause of vacuous trials, one of its sentences and their number. */
+  readonly vacuous = new Map<string, { readonly text: string; trials: number }>();
+  /** How often each rare state was reached, and in how many trials. */
+  readonly marks = new Map<string, { readonly times: number; readonly seeds: number }>();
+  /** In how many passes and violations each pair of faults took effect. */
+  readonly pairs = new Map<string, number>();
+  /** Which of long keys, long values and bulk keys were in a pass or a violation. */
+  readonly triedShapes = new Set<string>();
+  /** In a pass, the preflight ruled some of them out. That pass has a gap for it. */
+  hasRefusedShapes = false;
+  /** How often simulated servers crashed at each site. Undefined until a trial has reported its sites. */
+  crashCounts: CrashCounts | undefined;
+  /** The simulated seeds that were vacuous because too little succeeded. */
+  #unservedSeeds = 0;
+  #hasTestedFault = false;
+  /** For each fault that was injected in vain, the first sentence that says so. */
+  readonly #idleSentences = new Map<string, string>();
+
+  /** For faults that took effect outside the hunt. Those that were requested must still take effect within it. */
+  addEffectiveFaults(names: readonly string[]): void {
+    for (const name of names) this.effective.add(name);
+    this.#hasTestedFault ||= names.length > 0;
+  }
+
+  protected override count(trial: TrialSummary): void {
+    super.count(trial);
+    this.highestSeed = Math.max(this.highestSeed, trial.seed);
+    if (traitsOf(trial).hasRealTime) this.onProcesses++;
+    if (trial.overloaded) this.overloaded++;
+    this.independentNodes ||= trial.independentNodes === true;
+    this.#addCoverage(trial);
+    this.#addReasons(trial);
+  }
+
+  #addCoverage({ outcome, marks, tested, pairs, triedShapes, refusedShapes, crashSites }: TrialSummary): void {
+    for (const [name, times] of Object.entries(marks)) {
+      const sum = this.marks.get(name) ?? { times: 0, seeds: 0 };
+      this.marks.set(name, { times: sum.times + times, seeds: sum.seeds + 1 });
+    }
+    // `tested` begins with the workload.
+    this.#hasTestedFault ||= outcome === 'pass' && tested.length > 1;
+    if (outcome === 'pass' || outcome === 'violation') {
+      for (const name of pairs ?? []) increment(this.pairs, name);
+      for (const name of triedShapes ?? []) this.triedShapes.add(name);
+    }
+    this.hasRefusedShapes ||= outcome === 'pass' && refusedShapes !== undefined;
+    if (crashSites !== undefined) this.crashCounts = addCrashCounts(this.crashCounts ?? {}, crashSites.counts);
+  }
+
+  #addReasons(trial: TrialSummary): void {
+    const { outcome, reasons } = trial;
+    for (const { code, data, text } of reasons) {
+      const name = String(data.name);
+      if (code === 'fault-without-effect' && !this.#idleSentences.has(name))
+        this.#idleSentences.set(name, text.slice(0, SENTENCE_CHARS_MAX));
+    }
+    if (outcome === 'vacuous' || isAlsoVacuous(trial)) {
+      const isSimulatedSeed = traitsOf(trial).isDeterministic && purposeOf(trial) === 'seed';
+      if (isSimulatedSeed && (trial.ok === 0 || reasons.some(({ code }) => UNSERVED_REASONS.includes(code))))
+        this.#unservedSeeds++;
+    }
+    if (outcome === 'vacuous') {
+      const { code = '', data, text = '' } = reasons[0] ?? {};
+      const key = `${code} ${data?.name}`;
+      const cause = this.vacuous.get(key) ?? { text: text.slice(0, SENTENCE_CHARS_MAX), trials: 0 };
+      this.vacuous.set(key, { ...cause, trials: cause.trials + 1 });
+    }
+  }
+
+  /** The faults that were injected, and took effect in no trial at all, each with what happened in one trial. */
+  get idleFaults(): Map<string, string> {
+    return new Map([...this.#idleSentences].filter(([name]) => !this.effective.has(name)));
+  }
+
+  get lacksFault(): boolean {
+    return this.needsFault && !this.#hasTestedFault;
+  }
+
+  /**
+   * For a hunt in the simulator and on processes: whether the program served too little in nearly all simulated seeds.
+   * The few seeds on processes do not make up for that.
+   */
+  get hardlyServed(): boolean {
+    const simulated = this.trials - this.onProcesses;
+    return (
+      this.onProcesses > 0 &&
+      this.#unservedSeeds >= Math.max(UNSERVED_THRESHOLD.seedsMin, UNSERVED_THRESHOLD.share * simulated)
+    );
+  }
+
+  protected override get lacksEvidence(): boolean {
+    return super.lacksEvidence || this.lacksFault || this.hardlyServed;
+  }
+}
