@@ -97,6 +97,24 @@ const MAY_IMPORT: readonly (readonly [layer: string, may: readonly string[]])[] 
   ],
 ];
 
+/**
+ * The layers of series/, lowest first, as shown in docs/internals/architecture.md. A file imports from its own layer
+ * and from lower ones.
+ */
+const SERIES_LAYERS: readonly (readonly [name: string, parts: readonly string[]])[] = [
+  ['records', ['identity/', 'observed/', 'stacks/', 'debug/', 'run-data.ts', 'schedules.ts', 'night-result.ts']],
+  ['summary', ['summary.ts', 'describe-failure.ts', 'fatal-end.ts']],
+  ['tally', ['tally.ts', 'purposes.ts', 'evidence.ts', 'set-aside.ts', 'coverage-gaps.ts', 'series.ts']],
+  ['executors', ['executors/', 'held-files.ts', 'import-bundle.ts', 'machine-load.ts']],
+  ['runner', ['runner.ts', 'confirm/', 'overload.ts', 'retry-vacuous.ts', 'slow-trials.ts']],
+  ['hunt', ['hunt/', 'compare/']],
+  ['repro', ['repro/', 'queue/']],
+  ['shrink', ['shrink/', 'corpus/']],
+  ['finds', ['finds/']],
+  ['nightly', ['nightly/']],
+  ['commands', ['project-worker.ts', 'resolve-input.ts', 'prune.ts']],
+];
+
 function listSources(directory: string): string[] {
   return readdirSync(join(root, directory), { withFileTypes: true }).flatMap((entry) => {
     const path = join(directory, entry.name);
@@ -161,6 +179,21 @@ describe('the architecture', () => {
         .map((target) => `${path} imports ${target}`);
     });
     expect(wrong).toEqual([]);
+  });
+
+  it('imports run downwards inside series/ too, also those of types', () => {
+    const rankOf = (path: string): number =>
+      SERIES_LAYERS.findIndex(([, parts]) => parts.some((part) => path.startsWith(`series/${part}`)));
+    const sources = files.filter((path) => path.startsWith('series/'));
+    const wrong = sources.flatMap((path) => {
+      if (rankOf(path) < 0) return `${path}: in no layer of SERIES_LAYERS`;
+      return importsOf(path)
+        .filter((target) => rankOf(target) > rankOf(path))
+        .map((target) => `${path} imports ${target}, of the higher layer "${SERIES_LAYERS[rankOf(target)]?.[0]}"`);
+    });
+    expect(wrong).toEqual([]);
+    const parts = SERIES_LAYERS.flatMap(([, ofLayer]) => ofLayer);
+    expect(parts.filter((part) => !sources.some((path) => path.startsWith(`series/${part}`)))).toEqual([]);
   });
 
   it('lets only the executors of series/ start a trial, so that every command gets the same rules', () => {
