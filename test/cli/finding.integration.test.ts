@@ -13,7 +13,7 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readCorpus } from '../../series/corpus/corpus.ts';
 import { storeFind, tryStoreFind } from '../../series/finds/kept-find.ts';
 import { createHostedHunt } from '../../series/hunt/hunt.ts';
-import { Tally } from '../../series/tally.ts';
+import { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { ordealInProcess } from './in-process.ts';
 
@@ -46,7 +46,7 @@ beforeAll(async () => {
 
 const keeping = {
   parts: { main: createHostedHunt({}, ['ack-at-append'], TIME_MS) },
-  tally: new Tally(),
+  tally: new HuntTally(),
   runner,
   signal: new AbortController().signal,
 };
@@ -81,7 +81,7 @@ describe('a hunt', () => {
   });
 
   it('for all bugs reports an interruption, and lists the bugs not tried', () => {
-    const tally = Object.assign(new Tally(), { interrupted: true });
+    const tally = Object.assign(new HuntTally(), { interrupted: true });
     const none = { ...result, main: { ...result.main, bugs: ['no-dedupe'] }, tally, finds: [] };
     const results = [result, none];
     const asked = [['ack-at-append'], ['no-dedupe'], ['direct-swap'], ['follower-read']];

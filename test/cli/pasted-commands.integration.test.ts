@@ -11,8 +11,8 @@ import { StoreError } from '../../history/store/store-error.ts';
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand, quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { createHostedHunt } from '../../series/hunt/hunt.ts';
+import { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { summarizeWithoutVerdict } from '../../series/summary.ts';
-import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { lacks } from '../needs.ts';
 import { COMMAND } from './command.ts';
@@ -55,7 +55,7 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
 
   it("quotes a hunt's store, so that nothing in its name is executed", () => {
     const store = "my store $(touch X) `touch X` it's";
-    const tally = new Tally();
+    const tally = new HuntTally();
     const finds = [summarizeWithoutVerdict({ seed: 5, world: 'simulator' }, 'violation', because('interrupted'))];
     const result = {
       main: createHostedHunt({}, [], 5000),
