@@ -196,7 +196,8 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     await until(() => world.view('n3').state === 'exited', 'the removed member to exit');
     expect(await change(world.nodes)).toMatchObject({ accepted: true });
     await write('n3', 'from a new member');
-    expect(failures).toEqual([]);
+    // etcd 3.4 panics if a member is asked for its status between its removal and its exit.
+    expect(failures.filter((failure) => !failure.includes('failed to find local ID'))).toEqual([]);
   });
 
   it('can use an existing cluster, with its own keys and without faults', async () => {
