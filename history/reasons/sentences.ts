@@ -228,6 +228,9 @@ export const SENTENCES = {
   'store-may-be-full': ({ failure }: StringFields<'failure'>) =>
     `after long keys and values, the store serves reads, but ${failure}. ` +
     'If it is only full, use --no-large-values (in a nightly run, hunt.largeValues: false)',
+  'answer-too-large': ({ failure }: StringFields<'failure'>) =>
+    `with long keys and values, ${failure}, although each key of that range can be read alone. ` +
+    'If the answer is only too large, let the client read it in pages, or use --no-large-values (in a nightly run, hunt.largeValues: false)',
   'shapes-stopped-store': () =>
     'in a run without faults, the store stopped taking writes after long keys, long values or many keys. ' +
     'If it is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false)',
@@ -241,6 +244,9 @@ export const SENTENCES = {
     'Let it renew the lease or return false',
   'crashed-while-closing': ({ node, how }: StringFields<'node' | 'how'>) =>
     `${node} ${how}, although no client saw any harm. If that is acceptable, set unsupportedFaults: { "clean-stop": "your reason" }`,
+  'hung-while-closing': ({ node, how }: StringFields<'node' | 'how'>) =>
+    `${node} stopped serving, but ${how}. It may hang while it closes. ` +
+    'If that is acceptable, set unsupportedFaults: { "clean-stop": "your reason" }',
   'change-unfinished': ({ problem, failure }: StringFields<'problem' | 'failure'>) =>
     `after the faults, ${failure}. But ${problem}, so check "admin" and how a member starts when it joins`,
   'nodes-outside': ({ nodes, named }: StringFields<'nodes' | 'named'>) =>

@@ -138,7 +138,9 @@ export const faultEvidenceSchema = someOf({
   /** A process reports `served`, and a simulated node `serving`. */
   restarted: z.array(someOf({ served: z.boolean(), serving: z.boolean() })),
   /** What came of a clean stop on each node; see `Closing` in world/world.ts. */
-  closings: z.array(someOf({ node: z.string(), outcome: z.string(), note: z.string(), hasCrashed: z.boolean() })),
+  closings: z.array(
+    someOf({ node: z.string(), outcome: z.string(), note: z.string(), hasCrashed: z.boolean(), waitedNs: z.number() }),
+  ),
   /** Meaningful only for a power cut, like the files that it `spared`. */
   cuts: z.array(powerCutSchema),
   spared: names,

@@ -3,7 +3,7 @@
  * occurrences of a trial first stop all nodes, because one survivor can repair the others, and then each node in turn.
  *
  * A server that has not exited in time is killed, as a service manager would do. That is no violation, but neither is
- * it a clean stop.
+ * it a clean stop. If it had also stopped serving, trial/verdict/closings.ts keeps the trial from passing.
  */
 
 import { z } from 'zod';

@@ -41,8 +41,19 @@ export const LEASES = ['timed', 'tokenless', 'untimed', 'neither', 'unnamed'] as
 export const HOLD_MS = 200;
 
 /** These need long keys and values. A store that fills up refuses all further changes. */
-export const SIZE_QUIRKS = ['limits-sizes', 'fills-up', 'compares-numbers', 'returns-previous'] as const;
-const STEADY_SIZE_FLAWS = ['hides-long-values', 'miscompares-long-values', 'fails-after-many-keys'] as const;
+export const SIZE_QUIRKS = [
+  'limits-sizes',
+  'fills-up',
+  'compares-numbers',
+  'returns-previous',
+  'limits-answers',
+] as const;
+const STEADY_SIZE_FLAWS = [
+  'hides-long-values',
+  'miscompares-long-values',
+  'fails-after-many-keys',
+  'hangs-on-long-deletes',
+] as const;
 export const SIZE_FLAWS = ['loses-long-keys', 'hides-one-length', 'hangs-at-one-length', ...STEADY_SIZE_FLAWS] as const;
 
 /** These show every time, so that Ordeal could take them for the store's design. steady-flaws.ts sets them up. */
@@ -55,6 +66,10 @@ export const STEADY_FLAWS = [
   'recovers-slowly-once',
   'never-fails-over',
   'leaves-hole-in-log',
+  'aborts-long-after-disk-error',
+  'writes-need-all-nodes',
+  'hangs-after-one-restart',
+  'hangs-while-closing',
 ] as const;
 export type SteadyFlaw = (typeof STEADY_FLAWS)[number];
 
@@ -207,6 +222,8 @@ export const CRITICAL_SIZES = {
   hangingKeyBytes: 33,
   longValueBytes: 64,
   manyKeys: 100,
+  /** Room for one entry of a scan, but not for two. */
+  answerBytes: 260,
 };
 
 /** `jam` is a fault of the system file's own. */
@@ -339,6 +356,12 @@ export const hasCheckpointFlaw = ({ flaws }: Case): boolean => flaws.some((flaw)
 
 export const hasShapes = ({ flaws, quirks }: Case): boolean =>
   SIZE_FLAWS.some((flaw) => flaws.includes(flaw)) || SIZE_QUIRKS.some((quirk) => quirks.includes(quirk));
+
+export const meetsDiskErrors = ({ flaws }: Case): boolean =>
+  flaws.includes('leaves-hole-in-log') || flaws.includes('aborts-long-after-disk-error');
+
+export const promisesFailover = ({ flaws }: Case): boolean =>
+  flaws.includes('never-fails-over') || flaws.includes('writes-need-all-nodes');
 
 export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power') ?? false;
 

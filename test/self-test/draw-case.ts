@@ -173,10 +173,13 @@ function withRoomForRemoval(drawn: Case): Case {
 function withRoomForShapes(drawn: Case): Case {
   if (!hasShapes(drawn)) return drawn;
   if (drawn.mistake !== null) return withoutQuirks(drawn, SIZE_QUIRKS);
+  const flaws = SIZE_FLAWS.filter((flaw) => drawn.flaws.includes(flaw));
+  // A scan has several values in one answer.
+  const scans = drawn.quirks.includes('limits-answers') && flaws.length === 0;
   return {
     // If no longer value works either, one that cannot be read looks like a limit.
     ...withoutQuirks(drawn, drawn.flaws.includes('hides-one-length') ? ['fills-up', 'compares-numbers'] : []),
-    flaws: SIZE_FLAWS.filter((flaw) => drawn.flaws.includes(flaw)),
+    flaws,
     flawedTrial: null,
     description: drawn.description === 'hooks' || drawn.description === 'maelstrom' ? 'javascript' : drawn.description,
     command: 'run-spec',
@@ -184,6 +187,7 @@ function withRoomForShapes(drawn: Case): Case {
     alsoOffers: null,
     model: null,
     expect: null,
+    ...(scans && { workload: 'scan', quirks: ['limits-answers'], ownWorkload: null }),
   };
 }
 

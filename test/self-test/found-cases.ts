@@ -35,6 +35,11 @@ export const SIMULATED_NODES: FoundCases = {
     outcome: 'violation',
     says: /Acknowledged write not found/,
   },
+  'a correct store that limits the size of its answers': {
+    fields: { ...SIMULATED, quirks: ['limits-answers'] },
+    outcome: 'unknown',
+    says: /read it in pages/,
+  },
   'scans with deletes and kills': {
     fields: { ...SIMULATED, workload: 'scan', offersDelete: true, quirks: ['slow'], faults: ['kill'], nodes: 2 },
     outcome: 'pass',
@@ -248,6 +253,31 @@ export const SIMULATED_PROGRAMS: FoundCases = {
     fields: { flaws: ['leaves-hole-in-log'] },
     outcome: 'violation',
     says: /Acknowledged write lost/,
+  },
+  'an abort long after a disk error': {
+    fields: { flaws: ['aborts-long-after-disk-error'] },
+    outcome: 'violation',
+    says: /shorter than its index/,
+  },
+  'a majority that serves only reads': {
+    fields: { flaws: ['writes-need-all-nodes'] },
+    outcome: 'violation',
+    says: /no (write|cas) succeeded/,
+  },
+  'a node that hangs between two crashes': {
+    fields: { flaws: ['hangs-after-one-restart'] },
+    outcome: 'violation',
+    says: /succeeded through n2/,
+  },
+  'a node that hangs while it closes': {
+    fields: { flaws: ['hangs-while-closing'] },
+    outcome: 'unknown',
+    says: /n2 stopped serving/,
+  },
+  'deletes that hang in the bulk load': {
+    fields: { ...SIMULATED, flaws: ['hangs-on-long-deletes'] },
+    outcome: 'unknown',
+    says: /bulk keys were loaded/,
   },
   'an abort of a removed member': {
     fields: { ...SIMULATED, flaws: ['aborts-when-removed'] },

@@ -89,6 +89,7 @@ export const shouldPass = (run: Run): boolean =>
   isSound(run.attempt) &&
   !isHindered(run) &&
   !run.truth.notes.has('filled up') &&
+  !run.truth.notes.has('refused an answer') &&
   // In a running cluster, the end of their ranges lacks the keys' prefix.
   !(run.attempt.description === 'hooks' && ['misdeclared', 'undeclared'].includes(run.attempt.ownWorkload ?? '')) &&
   // The watch on connections can interrupt its calls, which makes the trial broken.

@@ -15,8 +15,15 @@ const buildFault = (kind: string, fromSecond: number, seconds: number, node: str
   asked: { target: 'one', order: [node], ...params },
 });
 
-const scheduled = (nodes: number, seconds: number, schedule: readonly object[], more: object = {}): Setup => ({
-  fields: { command: 'run-spec', faults: ['kill'], nodes, world: 'simulator' },
+type PlannedFault = ReturnType<typeof buildFault> & { readonly awaitServiceNs?: number };
+
+const scheduled = (nodes: number, seconds: number, schedule: readonly PlannedFault[], more: object = {}): Setup => ({
+  fields: {
+    command: 'run-spec',
+    faults: [schedule[0]?.kind === 'clean-stop' ? 'clean-stop' : 'kill'],
+    nodes,
+    world: 'simulator',
+  },
   spec: { faults: undefined, timeMs: 1000 * seconds, ratePerSecond: 60, schedule, ...more },
 });
 
@@ -29,6 +36,10 @@ const SETUPS: Readonly<Record<SteadyFlaw, Setup>> = {
   'hides-long-values': { fields: {} },
   'miscompares-long-values': { fields: {} },
   'fails-after-many-keys': { fields: {}, spec: { shapes: { bulkKeys: 2 * CRITICAL_SIZES.manyKeys } } },
+  'hangs-on-long-deletes': {
+    fields: { offersDelete: true },
+    spec: { deletes: true, shapes: { bulkKeys: 16, bulkKeyBytes: [16, 64] } },
+  },
   'scans-too-little': offering('scan'),
   'repeats-events': offering('watch'),
   'watch-includes-end': offering('watch'),
@@ -44,6 +55,17 @@ const SETUPS: Readonly<Record<SteadyFlaw, Setup>> = {
     [buildFault('disk', 0.5, 0.25, 'n1', { kind: 'write-error' }), buildFault('kill', 2, 0.25, 'n1')],
     { writeOnceKeys: true },
   ),
+  'aborts-long-after-disk-error': scheduled(1, 6, [buildFault('disk', 0.5, 0.25, 'n1', { kind: 'write-error' })]),
+  'writes-need-all-nodes': scheduled(3, 9, [buildFault('kill', 1, 7, 'n3')], { keys: 1, bursts: true }),
+  'hangs-after-one-restart': scheduled(2, 3, [
+    buildFault('kill', 1, 0.25, 'n2'),
+    { ...buildFault('kill', 2, 0.25, 'n2'), awaitServiceNs: 3 * SECOND },
+  ]),
+  // The primary's stop counts, so the trial is not vacuous.
+  'hangs-while-closing': scheduled(2, 4, [
+    buildFault('clean-stop', 0.5, 0.25, 'n1'),
+    buildFault('clean-stop', 2.5, 0.25, 'n2'),
+  ]),
 };
 
 export const steadyFlawOf = ({ flaws }: Case): SteadyFlaw | undefined =>

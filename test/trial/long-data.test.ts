@@ -33,6 +33,15 @@ it('a store that takes such long requests must scan with long keys', async () =>
   expect((await judge('fails-long-scans', LONG_SCANS)).outcome).toBe('violation');
 });
 
+it.each([
+  [300, 'unknown', 'answer-too-large'],
+  [500, 'violation', 'unreadable'],
+])('a store whose scans answer 400 bytes at most, with values of %i bytes, is %s', async (bytes, outcome, code) => {
+  const verdict = await judge('limits-answers', { workload: 'scan', shapes: { valueBytes: [bytes] } });
+  const found = verdict.anomalies[0]?.shape ?? verdict.codedReasons?.[0]?.code;
+  expect({ outcome: verdict.outcome, code: found }).toEqual({ outcome, code });
+});
+
 it('each replica must read the bulk keys', async () => {
   const { anomalies } = await judge('n2-fails-long-keys', BULK);
   expect(anomalies).toMatchObject([{ shape: 'unreadable', facts: { nodes: ['n2'] } }]);

@@ -17,6 +17,7 @@ import { buildJudgeOptions, checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS, type ServingNodeCounts } from './probe.ts';
+import { isReadableInParts } from './range-parts.ts';
 import { isPastEnd, mayHoldChange } from './read-demands.ts';
 import { canRepeatFinalReads, countRequiredNodes, readThroughEachNode, type UnreadableData } from './replica-reads.ts';
 
@@ -105,7 +106,7 @@ export const foundEverything = ({ unreadable, judgeOptions }: FinalReads): boole
 class FinalReader {
   readonly keysRead = new Set<string | null>();
   /** The read that failed for good, by node, or under null if any node may answer. That node is not asked again. */
-  readonly unreadable = new Map<NodeId | null, AnsweredCall>();
+  readonly unreadable = new Map<NodeId | null, UnreadableData>();
   /** The node that answered each read of the latest round. */
   readonly answeredBy = new Map<Invocation, NodeId>();
   /** The reads that kept failing through one node, and were then answered through another. */
@@ -162,7 +163,11 @@ class FinalReader {
         if (client.home !== home) this.movedReads.add(first);
         if (outcome === 'ok') this.answeredBy.set(first, exchange.answer.node);
         if (outcome === 'ok') for (const key of keys) this.keysRead.add(key);
-        else if (isNeeded && !mayRefuse) this.unreadable.set(node, exchange);
+        else if (isNeeded && !mayRefuse) {
+          const isTooLarge = yield* isReadableInParts(this.#trial, client, exchange);
+          // A range that cannot be read at all weighs more, and another client may just have found one.
+          if (!isTooLarge || !this.unreadable.has(node)) this.unreadable.set(node, { ...exchange, isTooLarge });
+        }
         const next = outcome === 'ok' || mayRefuse ? workload.readOn(invocation, outcome === 'ok' ? result : []) : null;
         if (next !== 'behind') {
           if (next === null || --this.#elementsLeft < 0) break;

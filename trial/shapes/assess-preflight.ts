@@ -26,7 +26,7 @@ export function assessShapePreflight(verdict: Verdict, drive: DriveResult | null
   const hasServed = typeof drive?.recoveredAfterNs === 'number' && !drive.finalReads?.unreadable;
   const isClean = hasServed && (verdict.outcome === 'vacuous' || reason?.code === 'bulk-unchecked');
   if (isClean || verdict.outcome === 'violation' || reason === undefined) return { limits };
-  if (reason.code === 'store-may-be-full') return { limits, doubt: reason };
+  if (reason.code === 'store-may-be-full' || reason.code === 'answer-too-large') return { limits, doubt: reason };
   const failure = truncate(reason.text, 300);
   // The client takes no text at all, or the simulator lacks a system call that the store now needs.
   const isUntried = (isTryingText && isClientFailure(reason)) || reason.code === 'program-unfit';

@@ -37,6 +37,7 @@ import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { trialTraits } from '../spec/traits.ts';
+import { findClosingTrouble } from './closings.ts';
 import { checkAvailability, computeFigures } from './figures.ts';
 import { addAllowedGaps, classifyGaps, markBypassedFaults } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
@@ -84,7 +85,12 @@ export interface TrialEvidence {
 const STALLED_SHARE_MAX = 0.4;
 
 /** The checker gave up, so the history may hold a contradiction. */
-const UNDECIDED_CODES = ['search-undecided', 'levels-undecided', 'rejection-unconfirmed', 'expiry-unstated'] as const;
+export const UNDECIDED_CODES = [
+  'search-undecided',
+  'levels-undecided',
+  'rejection-unconfirmed',
+  'expiry-unstated',
+] as const;
 
 /** These clues prevent a pass. Those about elections also arise among correct nodes with several Raft groups. */
 const isAboutCommits = ({ rule }: RaftClue): boolean => rule === 'justified commit' || rule === 'leader completeness';
@@ -138,10 +144,6 @@ const PRECEDENCE: readonly Rule[] = [
     outcome: 'unknown',
     applies: ({ drive }) => (drive?.abandoned || drive?.stoppedEarly === 'contradiction') && [because('ended-early')],
   },
-  {
-    outcome: 'unknown',
-    applies: ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && [],
-  },
   // A store may refuse damaged files. Any other failure to serve is not lawful, even if the store may not be to blame.
   { outcome: 'unknown', applies: ({ doubt }) => doubt && doubt.code !== 'damage-stopped-service' && [doubt] },
   { outcome: 'unknown', applies: whyNeverServed },
@@ -150,6 +152,11 @@ const PRECEDENCE: readonly Rule[] = [
   { outcome: 'unknown', applies: whyCommitSuspect },
   { outcome: 'unknown', applies: whyRenewalHung },
   { outcome: 'unknown', applies: whyClosingFailed },
+  // This follows the trial's own trouble, which must be on record when a longer search decides the history.
+  {
+    outcome: 'unknown',
+    applies: ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && [],
+  },
   { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
   { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },
   { outcome: 'unknown', applies: ({ judged }) => judged.outcome === 'unknown' && [] },
@@ -263,10 +270,9 @@ function whyRenewalHung({ drive, operations }: Assessment): Reasons | false {
   return drive?.renewalObstacle === RENEWAL_UNANSWERED && !lacksRefusal(operations) && [because('renewal-unanswered')];
 }
 
-/** Such a crash may be in the store's last checkpoint, or only in an exit handler of the program that hosts it. */
-function whyClosingFailed({ faults }: Assessment): Reasons | undefined {
-  const crash = faults.flatMap(({ evidence }) => evidence.closings ?? []).find(({ hasCrashed }) => hasCrashed);
-  return crash && [because('crashed-while-closing', { node: String(crash.node), how: String(crash.note) })];
+function whyClosingFailed({ faults, operations }: Assessment): Reasons | undefined {
+  const trouble = findClosingTrouble(faults, operations);
+  return trouble && [trouble];
 }
 
 /** If the client is trusted, the trial goes on after a preflight in which the store took no change. */

@@ -10,9 +10,14 @@ import { historySourceOf } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import type { WithDefinitions } from '../spec/definitions.ts';
 import { parseSpecForJudging, parseStoredVerdict, saveVerdictAndFinish } from '../stored.ts';
-import { conclude } from './conclude.ts';
-import { keepsRevision } from './revisions.ts';
+import { conclude, UNDECIDED_CODES } from './conclude.ts';
+import { SIMULATOR_DOUBTS } from './revisions.ts';
 import { judgeAsStored } from './stored-judging.ts';
+
+/** The reasons for which a violation was not trusted. The record alone would show it again. */
+const WITHDRAWALS = ['machine-overloaded', 'contradiction-untrusted', ...SIMULATOR_DOUBTS] as const;
+/** The reasons for `unknown` that judging again decides anew. */
+const REDERIVED_CODES: readonly string[] = ['interrupted', 'ended-early', ...UNDECIDED_CODES];
 
 /**
  * Judges the record, stores the verdict and marks the trial as finished. Throws InputError if the history has changed
@@ -58,15 +63,12 @@ function concludeAgain(
     interrupted:
       oldVerdict === null ? trial.state === 'unfinished' : hasReason(oldVerdict, 'interrupted', 'ended-early'),
   });
-  // These findings came from the running trial, and cannot be derived from its record.
   const staysInconclusive =
-    oldVerdict !== null &&
-    (oldVerdict.outcome === 'vacuous' || hasReason(oldVerdict, 'store-may-be-full')) &&
-    newVerdict.outcome !== 'violation';
+    oldVerdict !== null && isInconclusiveByTrial(oldVerdict) && newVerdict.outcome !== 'violation';
   const wasHistoryUntrusted =
     oldVerdict?.outcome === 'broken' && oldVerdict.valid === 'unknown' && oldVerdict.keys.length === 0;
-  const wasRevised = oldVerdict?.outcome === 'unknown' && keepsRevision(oldVerdict, newVerdict);
-  const keepsEarlierVerdict = staysInconclusive || wasHistoryUntrusted || wasRevised;
+  const wasWithdrawn = oldVerdict?.outcome === 'unknown' && hasReason(oldVerdict, ...WITHDRAWALS);
+  const keepsEarlierVerdict = staysInconclusive || wasHistoryUntrusted || wasWithdrawn;
   return keepsEarlierVerdict
     ? oldVerdict
     : {
@@ -75,3 +77,8 @@ function concludeAgain(
         ...(oldVerdict?.shapes && { shapes: oldVerdict.shapes }),
       };
 }
+
+/** Whether the running trial found a gap or had trouble, neither of which can be derived from its record. */
+const isInconclusiveByTrial = (verdict: Verdict): boolean =>
+  verdict.outcome === 'vacuous' ||
+  (verdict.outcome === 'unknown' && reasonsOf(verdict).some(({ code }) => !REDERIVED_CODES.includes(code)));

@@ -105,6 +105,7 @@ function assessOutage(spec: CompleteSpec, drive: DriveResult, faults: readonly F
 
 function assessUnreadableData(spec: CompleteSpec, drive: DriveResult, exchange: UnreadableData): PhaseFindings {
   const { invocation, answer } = exchange;
+  if (exchange.isTooLarge) return { doubt: because('answer-too-large', { failure: describeFailedCall(exchange) }) };
   const isEventuallyConsistent = workloadOf(spec).agreesInMs !== undefined;
   const { failingNodes = isEventuallyConsistent ? [answer.node] : undefined } = exchange;
   // These reads go through every node, but some nodes did not serve them even before the faults.

@@ -76,12 +76,6 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
 /** The reasons for which a comparison of the worlds withdraws a violation. */
 export const SIMULATOR_DOUBTS = ['worlds-disagree', 'failed-after-refusal'] as const;
 
-/** Whether a revised verdict outlasts judging its record again. The record does not show why it was revised. */
-export const keepsRevision = (revised: Verdict, judgedAgain: Verdict): boolean =>
-  hasReason(revised, 'machine-overloaded', ...SIMULATOR_DOUBTS) ||
-  (hasReason(revised, 'variable-lacking', 'shapes-stopped-store', 'shape-preflight-broken', 'renewal-unanswered') &&
-    judgedAgain.outcome !== 'violation');
-
 export function reviseVerdict(verdict: Verdict, revision: Revision): Verdict {
   let revised = verdict;
   for (const rule of REVISIONS) revised = { ...revised, ...rule(revised, revision) };

@@ -68,6 +68,6 @@ export class ClosingHistory {
     const status = isPaused ? 'paused' : `${this.#wasLate ? 'once more ' : ''}still running`;
     const note = `was ${status} ${limitNs / SECOND} s after SIGTERM, and was killed`;
     this.#wasLate ||= !isPaused;
-    return { outcome: 'late', note };
+    return { outcome: 'late', note, ...(!isPaused && { waitedNs: limitNs }) };
   }
 }

@@ -11,6 +11,8 @@ import { makes } from './mistakes.ts';
 export const methods = [
   ...new Set(offeredWorkloads(thisCase).flatMap((workload) => METHODS[workload])),
   ...(thisCase.offersDelete ? ['delete'] : []),
+  // Ordeal tries long keys and values only if it can read them back one by one.
+  ...(thisCase.workload === 'scan' && thisCase.quirks.includes('limits-answers') ? ['read'] : []),
 ];
 
 let writeCount = 0;

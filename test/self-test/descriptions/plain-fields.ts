@@ -1,6 +1,15 @@
 /** The fields of a system that read the same in JavaScript and in YAML. */
 
-import { type Case, cutsPower, HOLD_MS, LABELS, STORE, statesHoldTime } from '../case.ts';
+import {
+  type Case,
+  cutsPower,
+  HOLD_MS,
+  LABELS,
+  meetsDiskErrors,
+  promisesFailover,
+  STORE,
+  statesHoldTime,
+} from '../case.ts';
 
 export const plainFields = (one: Case) => ({
   name: STORE,
@@ -12,10 +21,10 @@ export const plainFields = (one: Case) => ({
 export const serverFields = (one: Case) => ({
   unsupportedFaults: {
     ...(!cutsPower(one) && { power: 'it never syncs' }),
-    ...(!one.flaws.includes('leaves-hole-in-log') && { disk: 'it handles no disk errors' }),
+    ...(!meetsDiskErrors(one) && { disk: 'it handles no disk errors' }),
     clock: 'it reads no wall clock',
   },
-  ...(one.flaws.includes('never-fails-over') && { majorityServes: true }),
+  ...(promisesFailover(one) && { majorityServes: true }),
   ...(one.mistake === 'wrong-port' && { startMs: 1000 }),
 });
 

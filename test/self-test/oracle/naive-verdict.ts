@@ -21,6 +21,7 @@ type Period = { readonly from: number; readonly to: number };
 const NS_PER_MS = 1e6;
 /** Ordeal may start its clock this much later than the first call that failed, on top of a timeout. */
 const SLACK_MS = 1000;
+const CLOSING_MS = 10_000;
 /** By name, and as a shell's exit codes. */
 const SEGFAULTS: readonly unknown[] = ['SIGSEGV', 'SIGFPE', 139, 136];
 const ABORTS: readonly unknown[] = ['SIGABRT', 'SIGILL', 'SIGTRAP', 'SIGBUS', 134, 132, 133, 135];
@@ -29,7 +30,7 @@ const READS = ['read', 'get', 'scan', 'poll', 'watch'];
 const STOPS = ['kill', 'power', 'clean-stop'];
 
 export const whyNotGreen = (record: StoredRecord): string | null =>
-  findAbnormalExit(record) ?? findUnreadData(record) ?? findSilence(record);
+  findAbnormalExit(record) ?? findHungClosing(record) ?? findUnreadData(record) ?? findSilence(record);
 
 function findAbnormalExit({ nodeEvents, faults }: StoredRecord): string | null {
   const exit = nodeEvents.find(({ kind, node, at, detail }) => {
@@ -45,6 +46,24 @@ function findAbnormalExit({ nodeEvents, faults }: StoredRecord): string | null {
   });
   const node = (exit ?? faults.flatMap(({ evidence }) => evidence.closings ?? []).find((one) => one.hasCrashed))?.node;
   return node === undefined ? null : `${node} ended abnormally`;
+}
+
+/** A node that got SIGTERM alone did not exit, and answered no call at all. */
+function findHungClosing({ faults, operations }: StoredRecord): string | null {
+  for (const stop of faults) {
+    const [{ node, waitedNs = 0 } = {}, other] = stop.evidence.closings ?? [];
+    if (other !== undefined || waitedNs < CLOSING_MS * NS_PER_MS) continue;
+    const until = stop.startedAt + waitedNs;
+    const isAlone = faults.every(
+      (one) => one === stop || one.startedAt > until || (one.endedAt ?? until) < stop.startedAt,
+    );
+    const calls = operations.filter(
+      (one) => one.node === node && one.invokedAt > stop.startedAt && one.invokedAt < until,
+    );
+    if (isAlone && calls.length > 1 && calls.every(({ outcome }) => outcome === 'info'))
+      return `${node} hung while it closed`;
+  }
+  return null;
 }
 
 const isRead = ({ f }: Operation): boolean => READS.includes(f);

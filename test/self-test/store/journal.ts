@@ -46,6 +46,7 @@ export type Note =
   | 'keeps exiting'
   | 'aborted'
   | 'filled up'
+  | 'refused an answer'
   | 'withheld an answer'
   | 'shared a host'
   | 'noticed the simulator'

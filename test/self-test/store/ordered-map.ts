@@ -19,6 +19,7 @@ export const toMapRequest = <Request extends Invocation>(request: Request): Requ
 export function applyToMap(state: Json, { f, value }: Invocation): [state: Json, result: Json] {
   const [key, argument] = value as [string, Json];
   const values = (state ?? {}) as { readonly [key: string]: Json };
+  if (f === 'read') return [state, values[key] ?? null];
   if (f !== 'scan') return [{ ...values, [key]: argument }, null];
   const entries = Object.entries(values).filter(
     ([name, held]) => held !== null && compareBytes(name, key) >= 0 && compareBytes(name, String(argument)) < 0,

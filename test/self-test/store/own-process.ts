@@ -19,6 +19,7 @@ export function replicaInOwnProcess(given: Pick<Machine, 'id' | 'nodes' | 'send'
   if (thisCase.faults?.includes('clean-stop') ?? true)
     process.on('SIGTERM', () => {
       replica.feel('clean-stop');
+      if (replica.hangsWhileClosing()) return;
       log.append({ closed: true });
       process.exit(thisCase.seed % 2);
     });

@@ -16,10 +16,16 @@ type Data = Map<string | null, Json>;
 
 const GARBAGE_EVERY = 5;
 const CHECKPOINT_VALUES_MIN = 6;
+const CHANGES_BEFORE_ABORT = 50;
 
 const returnsPrevious = (): boolean => thisCase.quirks.includes('returns-previous') && thisCase.ownWorkload !== null;
 
 const isLong = (value: Json | undefined): boolean => String(value).length > CRITICAL_SIZES.longValueBytes;
+
+const isTooLarge = ({ f }: Request, result: Json): boolean =>
+  thisCase.quirks.includes('limits-answers') &&
+  f === 'scan' &&
+  JSON.stringify(result).length > CRITICAL_SIZES.answerBytes;
 
 export class Primary {
   readonly #log: Log;
@@ -40,6 +46,7 @@ export class Primary {
   #usedBytes = 0;
   #isHanging = false;
   #hasHole = false;
+  #changesSinceDiskError: number | null = null;
   #reads = 0;
   #wrongAnswers = 0;
 
@@ -83,6 +90,8 @@ export class Primary {
     this.#executed.add(id);
     const trial = this.#trialNumber();
     if (this.#hangs(request)) return;
+    const hasLongKey = String(request.key).length > SIZE_LIMITS.lostKeyBytes;
+    if (request.f === 'delete' && hasLongKey && this.#misbehaves('hangs-on-long-deletes')) return;
     const isOverrun = this.#actual.size >= CRITICAL_SIZES.manyKeys && this.#misbehaves('fails-after-many-keys');
     if (this.#misbehaves('refuses-everything') || isOverrun || this.#isFull(request) || this.#hidesValue(request)) {
       reply({ refused: true });
@@ -100,11 +109,15 @@ export class Primary {
     const found = hasBegun && showsData(request.f) ? this.#flawedRead(request, before) : actual;
     const shown = this.#flawedRange(request, found);
     const result = this.#hiddenKeys.has(request.key) && request.f === 'read' ? apply(null, request)[1] : shown;
+    if (isTooLarge(request, result)) {
+      note('refused an answer');
+      reply({ refused: true });
+      return;
+    }
     const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
     if (isWrong) this.#wrongAnswers++;
     const status = this.#status;
-    const isDropped =
-      isChange && String(request.key).length > SIZE_LIMITS.lostKeyBytes && this.#misbehaves('loses-long-keys');
+    const isDropped = isChange && hasLongKey && this.#misbehaves('loses-long-keys');
     const times = isDropped || miscompares ? 0 : hasBegun && isChange ? this.#flawedTimes(request) : 1;
     if (isChange) {
       if (before === null) this.#hiddenKeys.clear();
@@ -137,13 +150,21 @@ export class Primary {
     return isFull;
   }
 
-  /** The flawed store refuses the change whose write has failed, but goes on behind it. */
+  /** A flawed store refuses the change whose write has failed, but goes on behind it, or aborts much later. */
   #tryAppend(entry: LogEntry): boolean {
+    if (this.#changesSinceDiskError !== null && ++this.#changesSinceDiskError > CHANGES_BEFORE_ABORT) {
+      note('aborted');
+      throw new Error('the log is shorter than its index');
+    }
     try {
       if (this.#hasHole) this.#log.append({ hole: true });
       this.#log.append(entry);
       this.#hasHole = false;
     } catch (error) {
+      if (this.#misbehaves('aborts-long-after-disk-error')) {
+        this.#changesSinceDiskError = 0;
+        return false;
+      }
       if (!this.#misbehaves('leaves-hole-in-log')) throw error;
       this.#hasHole = true;
     }

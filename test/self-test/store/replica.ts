@@ -10,6 +10,7 @@ import { Primary } from './primary.ts';
 import { thisCase } from './this-case.ts';
 
 const TICK_MS = 25;
+const PEER_GONE_MS = 500;
 const START_MS = 300;
 const SLOW_MS_MAX = 30;
 /** Primes, so that no kind of operation is hit every time. */
@@ -23,6 +24,11 @@ const SLOW_START_MS = 6000;
 const KEY_IN_RANGE = /-\D$/u;
 
 const has = (quirk: Quirk): boolean => thisCase.quirks.includes(quirk);
+
+function actsOnFlaw(flaw: Flaw): boolean {
+  if (thisCase.flaws.includes(flaw)) note('misbehaved');
+  return thisCase.flaws.includes(flaw);
+}
 
 const isTooLong = ({ key, value }: Request): boolean =>
   String(key).length > SIZE_LIMITS.keyBytes ||
@@ -49,6 +55,7 @@ export class Replica {
   readonly #openedStreams = new Set<string>();
   readonly #startedMs: number;
   #isStarting = has('starts-late');
+  #isHanging = false;
   /** Null unless it refuses to read all other keys: those that were written through it since its start. */
   readonly #readableKeys: Set<string | null> | null = null;
 
@@ -59,16 +66,13 @@ export class Replica {
     this.#primary = id === nodes[0] ? new Primary(log) : null;
     if (log.recovered.length > 0) this.feel('kill');
     const restarts = log.recovered.filter((entry) => 'started' in entry).length;
-    const misbehaves = (flaw: Flaw): boolean => {
-      const hasFlaw = this.#primary === null && thisCase.flaws.includes(flaw);
-      if (hasFlaw) note('misbehaved');
-      return hasFlaw;
-    };
+    const misbehaves = (flaw: Flaw): boolean => this.#primary === null && actsOnFlaw(flaw);
     // No follower of this store ever takes over, so the promise alone is the flaw.
     misbehaves('never-fails-over');
     if (restarts > 0 && misbehaves('followers-hide-old-keys')) this.#readableKeys = new Set();
     const isSlow = restarts === 1 && misbehaves('recovers-slowly-once');
     this.#isStarting ||= isSlow;
+    this.#isHanging = restarts === 1 && misbehaves('hangs-after-one-restart');
     log.append({ started: true });
     log.sync(() => {});
     machine.after(isSlow ? SLOW_START_MS : START_MS, () => {
@@ -86,7 +90,13 @@ export class Replica {
     note(`${this.#machine.id} felt ${fault}`);
   }
 
+  hangsWhileClosing(): boolean {
+    this.#isHanging = this.#primary === null && actsOnFlaw('hangs-while-closing');
+    return this.#isHanging;
+  }
+
   request(request: Request, reply: (reply: Reply) => void): void {
+    if (this.#isHanging) return;
     const number = ++this.requests;
     const isBusy = has('busy') && number % EVERY.refusal === 0;
     if (request.f !== 'read') this.#readableKeys?.add(request.key);
@@ -131,11 +141,17 @@ export class Replica {
 
   #execute(id: string, request: Request, reply: (reply: Reply) => void): void {
     const timed = thisCase.workload === 'lease' ? { ...request, atMs: this.#machine.nowMs() } : request;
-    if (this.#primary !== null) this.#primary.execute(id, toPrimaryRequest(timed), reply);
+    if (this.#primary !== null && request.f !== 'read' && this.#lacksPeer() && actsOnFlaw('writes-need-all-nodes'))
+      reply({ refused: true });
+    else if (this.#primary !== null) this.#primary.execute(id, toPrimaryRequest(timed), reply);
     else {
       this.#forwarded.set(id, reply);
       this.#send(this.#machine.nodes[0] as string, { type: 'forward', id, request });
     }
+  }
+
+  #lacksPeer(): boolean {
+    return [...this.#heard.values()].some(({ atMs }) => this.#machine.nowMs() - atMs > PEER_GONE_MS);
   }
 
   /** Uneven delays make requests overtake each other. */

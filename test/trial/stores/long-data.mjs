@@ -11,7 +11,15 @@ export default defineNode({
   name: 'long-data',
   nodes: 3,
   options: {
-    flaw: ['none', 'limits-requests', 'fails-long-scans', 'n2-fails-long-keys', 'hangs-on-long-deletes', 'stalls-once'],
+    flaw: [
+      'none',
+      'limits-requests',
+      'limits-answers',
+      'fails-long-scans',
+      'n2-fails-long-keys',
+      'hangs-on-long-deletes',
+      'stalls-once',
+    ],
   },
   operations: ['read', 'write', 'delete', 'scan'],
   start(host) {
@@ -30,7 +38,11 @@ export default defineNode({
         if (host.now() < stalledUntil) return;
         if (f === 'read') return reply.ok(values.get(key) ?? null);
         const isInRange = ([other]) => key <= other && other < value;
-        if (f === 'scan') return reply.ok([...values].filter(isInRange).sort(([a], [b]) => (a < b ? -1 : 1)));
+        if (f === 'scan') {
+          const found = [...values].filter(isInRange).sort(([a], [b]) => (a < b ? -1 : 1));
+          const isTooLarge = flaw === 'limits-answers' && JSON.stringify(found).length > 400;
+          return isTooLarge ? reply.notDone('answer too large') : reply.ok(found);
+        }
         if (f === 'delete') values.delete(key);
         else values.set(key, value);
         reply.ok(null);

@@ -1,6 +1,6 @@
 """A store with a synced log: `server.py PORT DIRECTORY CLOSING`. CLOSING names what it does at SIGTERM."""
 
-import json, os, signal, socket, sys
+import json, os, signal, socket, sys, time
 
 port, directory, closing = sys.argv[1:]
 os.chdir(directory)
@@ -25,6 +25,8 @@ def close():
     print("closing", flush=True)
     if closing == "aborts":
         os.abort()
+    elif closing == "hangs":
+        time.sleep(600)
     elif closing == "segfaults":
         signal.raise_signal(signal.SIGSEGV)
     elif closing == "raises":

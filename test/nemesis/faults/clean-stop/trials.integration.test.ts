@@ -48,6 +48,17 @@ describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s
     });
   });
 
+  test('is unknown if a server neither serves nor exits', async () => {
+    expect(await runTrial({ closing: 'hangs' }, 10_000 * MS)).toMatchObject({
+      outcome: 'unknown',
+      summary: expect.stringContaining('n1 stopped serving, but was still running 10 s after SIGTERM'),
+    });
+  });
+
+  test('tells that from a server that serves on for the whole wait', async () => {
+    expect(await runTrial({ closing: 'ignores' }, 10_000 * MS)).toMatchObject({ outcome: 'vacuous' });
+  });
+
   test('is unknown after an abort while closing', async () => {
     expect(await runTrial({ closing: 'aborts' })).toMatchObject({
       outcome: 'unknown',

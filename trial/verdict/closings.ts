@@ -1,0 +1,49 @@
+/**
+ * Finds trouble in a trial's clean stops. None of it accuses the store, but the trial does not pass: a crash may be only
+ * in an exit handler of the program that hosts the store, and a node that seems to hang may only be slow.
+ */
+
+import type { Operation } from '../../history/operation.ts';
+import { because, type Reason } from '../../history/reasons/reason.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { CLOSING_LIMIT_NS } from '../../nemesis/faults/clean-stop.ts';
+
+type RecordedClosing = NonNullable<FaultRecord['evidence']['closings']>[number];
+
+export function findClosingTrouble(
+  faults: readonly FaultRecord[],
+  operations: readonly Operation[],
+): Reason | undefined {
+  const closings = faults.flatMap((stop) => (stop.evidence.closings ?? []).map((closing) => ({ stop, ...closing })));
+  const crash = closings.find(({ hasCrashed }) => hasCrashed);
+  if (crash) return because('crashed-while-closing', { node: String(crash.node), how: String(crash.note) });
+  // After one full wait, a node gets less time. A user may also cut a stop short on purpose.
+  const hasHadFullWait = ({ node }: RecordedClosing): boolean =>
+    closings.some((other) => other.node === node && (other.waitedNs ?? 0) >= CLOSING_LIMIT_NS);
+  const hang = closings.find((one) => hasHadFullWait(one) && hasHung(one.stop, one, faults, operations));
+  return hang && because('hung-while-closing', { node: String(hang.node), how: String(hang.note) });
+}
+
+/**
+ * A server may ignore SIGTERM, or wait for its clients to leave, but then it goes on serving them. This one failed
+ * the later calls of its wait, although it had served such calls before, and no other node had gone.
+ */
+function hasHung(
+  stop: FaultRecord,
+  { node, waitedNs }: RecordedClosing,
+  faults: readonly FaultRecord[],
+  operations: readonly Operation[],
+): boolean {
+  if (waitedNs === undefined || stop.evidence.closings?.some(({ outcome }) => outcome !== 'late')) return false;
+  const killedAt = stop.startedAt + waitedNs;
+  const earlier = faults.filter((other) => other !== stop && other.targets.length > 0 && other.startedAt < killedAt);
+  const calmSince = Math.max(0, ...earlier.map(({ endedAt }) => endedAt ?? Infinity));
+  const calls = operations.filter((call) => call.node === node && call.invokedAt < killedAt);
+  const served = calls.filter(({ outcome, invokedAt }) => outcome === 'ok' && invokedAt >= calmSince);
+  const servedKinds = new Set(served.map(({ f }) => f));
+  const endOf = ({ completedAt }: Operation): number => Math.min(completedAt ?? Infinity, killedAt);
+  // The clients may have finished long before the kill.
+  const calledUntil = calls.reduce((latest, call) => Math.max(latest, endOf(call)), stop.startedAt);
+  const lastCalls = calls.filter((call) => endOf(call) > (stop.startedAt + calledUntil) / 2);
+  return lastCalls.every(({ outcome }) => outcome !== 'ok') && lastCalls.some(({ f }) => servedKinds.has(f));
+}
