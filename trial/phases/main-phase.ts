@@ -40,7 +40,7 @@ const OVERTIME_STEP_NS = 100 * MS;
  * After slow failovers, a trial goes on for at most this long to finish the faults that it must have. An outage gets
  * its whole recovery time.
  */
-const CATCH_UP_MAX_NS = 60_000 * MS;
+const REQUIRED_FAULTS_OVERTIME_MAX_NS = 60_000 * MS;
 const LEADER_POLL_NS = 50 * MS;
 /** Operations of each client in the burst after a fault begins or heals, or the leader changes. */
 const BURST_AT_CHANGE = 4;
@@ -187,21 +187,33 @@ export class MainPhase {
     if (intervalMs !== undefined) this.#trial.system.operator.pollEvery?.(intervalMs);
   }
 
-  /**
-   * If waiting for failovers took more than half the time, the other faults get the excess back, as far as the spec
-   * allows.
-   */
+  /** Once the planned time is up, checks at short intervals whether the phase may end. `spentNs` counts from then. */
   #stopAfterOvertime(spentNs: number): void {
-    const { spec, system } = this.#trial;
-    const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
+    // Time by which the schedule itself was postponed is no overtime.
     const overtimeNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
-    const catchesUp =
-      this.#isPlayingScript ||
-      this.#isBelowQuota() ||
-      system.world.crashPoints?.isAwaitingSite() ||
-      (this.nemesis?.hasRequiredFaultsLeft() && (overtimeNs < CATCH_UP_MAX_NS || this.#outageClock.findOutage()));
-    if (this.#end === null || (overtimeNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
-    else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
+    const mustGoOn = this.#hasUnfinishedWork(overtimeNs) || overtimeNs < this.#computeFailoverOvertimeNs();
+    if (this.#end === null || !mustGoOn) this.#retries.run(() => this.stop());
+    else
+      this.#trial.system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
+  }
+
+  /**
+   * The schedule stands still while it waits for a failover, so slow failovers leave little time for the other faults.
+   * If those waits took more than half of the planned time, the phase lasts longer by the difference, up to the spec's
+   * `overtimeMs`.
+   */
+  #computeFailoverOvertimeNs(): number {
+    const { timeMs, overtimeMs = 0 } = this.#trial.spec;
+    const failoverWaitsNs = this.nemesis?.heldNs() ?? 0;
+    return Math.max(0, Math.min(failoverWaitsNs - (timeMs * MS) / 2, overtimeMs * MS));
+  }
+
+  /** Whether a script, the quota of operations, a crash that waits for its site or a required fault needs more time. */
+  #hasUnfinishedWork(overtimeNs: number): boolean {
+    if (this.#isPlayingScript || this.#isBelowQuota()) return true;
+    if (this.#trial.system.world.crashPoints?.isAwaitingSite()) return true;
+    if (!this.nemesis?.hasRequiredFaultsLeft()) return false;
+    return overtimeNs < REQUIRED_FAULTS_OVERTIME_MAX_NS || Boolean(this.#outageClock.findOutage());
   }
 
   /** For a system that does not report its leader: guesses the busiest node, or else the only one that takes writes. */
