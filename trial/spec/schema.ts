@@ -1,6 +1,6 @@
 /**
  * A spec is one record of everything that determines a trial. It is stored with the trial, so that the trial can be
- * rerun.
+ * rerun. new-trial-defaults.ts has the defaults that only a new trial gets, and says why.
  */
 
 import { z } from 'zod';
@@ -30,7 +30,8 @@ export const specSchema = z.strictObject({
   /**
    * The version of this format. With 1, power cuts never reorder a file's writes, and all simulated servers share one
    * fixed boot. With 1 or 2, a node that met a disk error is always restarted, and the final failover ignores
-   * `majorityServes`.
+   * `majorityServes`. A spec that gives a version counts as stored: its `date`, `network` and `renewals` default to
+   * how earlier releases ran.
    */
   version: z.literal([1, 2, SPEC_VERSION]).default(SPEC_VERSION),
   /** Determines every random choice. Default: a new one. */
@@ -193,7 +194,10 @@ export const specSchema = z.strictObject({
   valueBytes: z.number().int().min(64).max(500_000).optional(),
   /** If false, keys and values stay short and few, whatever `shapes` and `valueBytes` say. */
   largeValues: z.boolean().optional(),
-  /** The fault schedule; null to generate it from the seed. */
+  /**
+   * The fault schedule; null to generate it from the seed. A spec with a schedule repeats a certain trial, so `readers`,
+   * `bursts` and `deletes` are off unless it sets them.
+   */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
   /** Set by a hunt: how often its earlier trials crashed at each crash site, for the points with `choose`. */
   crashCounts: crashCountsSchema.optional(),

@@ -14,7 +14,7 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import { describeUnknownName, findClosestName, InputError } from '../input-error.ts';
-import { chooseDate, LEGACY_DATE } from './date.ts';
+import { chooseDate } from './date.ts';
 import {
   BUILT_IN_DEFINITIONS,
   type Definitions,
@@ -24,11 +24,11 @@ import {
   systemOf,
   workloadOf,
 } from './definitions.ts';
-import { deletesByDefault } from './deletes.ts';
 import { requireCheckableExpectation } from './expect.ts';
 import { requireHoldTime } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
 import { resolveNetwork } from './network.ts';
+import { chooseClientFeatures, defaultDateOf, isStoredSpec } from './new-trial-defaults.ts';
 import { capabilitiesOf, chooseDefaultFaults, expandAllFaults, requireSupportedFaults } from './possible-faults.ts';
 import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema } from './schema.ts';
 import { computeScriptDefaults, requireValidScript } from './script.ts';
@@ -87,14 +87,14 @@ function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
   const options = parseSystemOptions(data, definitions.systems.get(data.system) as TrialSystem);
   const parsed = { ...data, ...(Object.keys(options).length > 0 && { options }), definitions };
   const { network: _, ...others } = parsed;
-  const network = resolveNetwork(parsed, fields.version !== undefined);
+  const network = resolveNetwork(parsed, isStoredSpec(fields));
   return { ...others, ...(network && { network }) };
 }
 
 /** Each trial under the tracer gets a date, and no other keeps one. */
 function settleDate({ date, ...spec }: ParsedFields, given: SpecInput): ParsedFields {
   if (!trialTraits(spec).isTraced) return spec;
-  return { ...spec, date: chooseDate(date ?? (given.version === undefined ? undefined : LEGACY_DATE)) };
+  return { ...spec, date: chooseDate(date ?? defaultDateOf(given)) };
 }
 
 function findUnknownNames(
@@ -150,7 +150,6 @@ function requireSystemSupport(spec: ParsedFields, system: TrialSystem): void {
 /** The values of the fields whose defaults depend on the system, the workload or each other. */
 function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSystem) {
   const { keys = spec.keys, operationsPerKey = spec.operationsPerKey } = workloadOf(spec);
-  const { recoversSlowly } = trialTraits(spec);
   const sized = { ...spec, nodes: given.nodes ?? system.size.usual };
   const scheduled = spec.schedule?.map(({ kind }) => kind);
   // A script is edited by hand, so its schedule overrules a list of faults that may be out of date.
@@ -165,12 +164,7 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
     keys: given.keys ?? keys,
     operationsPerKey: given.operationsPerKey ?? operationsPerKey,
     faults,
-    // A spec with a schedule is complete, and keeps the clients that it had.
-    ...(spec.schedule === null && recoversSlowly && faults.length > 0 && { readers: spec.readers ?? true }),
-    ...(spec.schedule === null && recoversSlowly && { bursts: spec.bursts ?? true }),
-    ...(spec.schedule === null && deletesByDefault(spec) && { deletes: spec.deletes ?? true }),
-    ...(given.version === undefined &&
-      workloadOf(spec).traits.expiry === 'allowed' && { renewals: spec.renewals ?? true }),
+    ...chooseClientFeatures({ ...spec, faults }, given),
     spares: spec.spares ?? (findNodeDestroyingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
     ...computeScriptDefaults(spec, given),
   };
