@@ -195,8 +195,8 @@ export const specSchema = z.strictObject({
   /** If false, keys and values stay short and few, whatever `shapes` and `valueBytes` say. */
   largeValues: z.boolean().optional(),
   /**
-   * The fault schedule; null to generate it from the seed. A spec with a schedule repeats a certain trial, so `readers`,
-   * `bursts` and `deletes` are off unless it sets them.
+   * The fault schedule; null to generate it from the seed. A spec with a schedule repeats a certain trial, so
+   * `readers`, `bursts` and `deletes` are off unless it sets them.
    */
   schedule: z.array(scheduledFaultSchema).max(100_000).nullable().default(null),
   /** Set by a hunt: how often its earlier trials crashed at each crash site, for the points with `choose`. */
