@@ -1,6 +1,6 @@
 /**
- * Finds trouble in a trial's clean stops. None of it accuses the store, but the trial does not pass: a crash may be only
- * in an exit handler of the program that hosts the store, and a node that seems to hang may only be slow.
+ * Finds trouble in a trial's clean stops. None of it accuses the store, but the trial does not pass: a crash may be
+ * only in an exit handler of the program that hosts the store, and a node that seems to hang may only be slow.
  */
 
 import type { Operation } from '../../history/operation.ts';
