@@ -5,6 +5,7 @@ import { DEFAULT_LOOKBACK_RUNS } from '../history/store/nightly-run.ts';
 import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import { DEFAULT_OUT } from '../reports/nightly/default-out.ts';
 import { nightlyExitCodeOf } from '../reports/nightly/outcome.ts';
+import { carryUnreplayedFailures } from '../series/nightly/failures/open-failures.ts';
 import { copyShardFiles, importViolations, mergeShards, readShards } from '../series/nightly/merge.ts';
 import { prepareOutputDirectory } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
@@ -68,8 +69,8 @@ function runMerge(directories: readonly string[], flags: MergeFlags, onPrepared:
   try {
     const merged = mergeShards(shards, (date) => runLog.claimId(date), readUtcDate());
     copyShardFiles(shards, flags.out);
-    const nightlyRun = importViolations(merged, flags);
     const earlierRuns = runLog.list();
+    const nightlyRun = carryUnreplayedFailures(importViolations(merged, flags), earlierRuns, flags);
     const page = startPublisher({
       out: flags.out,
       earlier: earlierRuns,

@@ -1,12 +1,14 @@
 /**
  * Chooses the old trials that `ordeal prune` deletes from the results database. Running trials stay, and by default so
- * does the last example of each distinct failure.
+ * do the last example of each distinct failure, and the trial that nightly runs replay for an open violation.
  */
 
 import { groupBy } from '../history/lists.ts';
 import { isRecord } from '../history/operation.ts';
+import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
+import { buildFailureHistories, rankExamples } from '../reports/nightly/failure-history.ts';
 import { listedTitle } from '../trial/trial-report.ts';
 import { fingerprintOfTrial } from './identity/fingerprint.ts';
 
@@ -46,7 +48,9 @@ export function planPrune(
   const deletable = new Set(old.filter(({ state }) => state !== 'running').map(({ id }) => id));
   const failed = all.filter(({ outcome }) => outcome !== null && outcome !== 'pass').map(({ id }) => id);
   const mayLoseExamples = !lastExamples && failed.some((id) => deletable.has(id));
-  const examples = mayLoseExamples ? findLastExamples(database, failed, deletable) : new Map<string, string>();
+  const examples = new Map(
+    mayLoseExamples ? [...findLastExamples(database, failed, deletable), ...findReplayedTrials(database, failed)] : [],
+  );
   const plan = { deleted: [] as OldTrial[], kept: [] as PrunePlan['kept'][number][] };
   for (const { id: trial, outcome } of old) {
     const failure = examples.get(trial);
@@ -55,6 +59,21 @@ export function planPrune(
     else plan.deleted.push({ trial, outcome });
   }
   return plan;
+}
+
+/** Maps the trial that nightly runs replay for each open violation to its title. They never replay another's trial. */
+function findReplayedTrials({ directory }: ResultsDatabase, failed: readonly string[]): [string, string][] {
+  const runLog = openNightlyRunLog(directory, 'read');
+  const stored = new Set(failed);
+  try {
+    return buildFailureHistories(runLog.list()).flatMap(({ fingerprint, occurrences, isGone }): [string, string][] => {
+      const examples = occurrences.toReversed().flatMap(({ items }) => rankExamples(items));
+      const trial = examples.find((item) => stored.has(item.trial ?? ''))?.trial;
+      return trial && !isGone && fingerprint.outcome === 'violation' ? [[trial, fingerprint.title]] : [];
+    });
+  } finally {
+    runLog.close();
+  }
 }
 
 /**

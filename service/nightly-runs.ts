@@ -1,6 +1,6 @@
 /** Caches and filters the stored nightly runs for the pages and the API. */
 
-import type { NightlyRun } from '../history/store/nightly-run.ts';
+import { isCarried, type NightlyRun } from '../history/store/nightly-run.ts';
 import { type NightlyRunLog, openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { TrialFilter } from '../history/store/trial-listing.ts';
 import { titlePartsOf } from '../reports/nightly/failure-text.ts';
@@ -39,10 +39,9 @@ export class NightlyRunCache {
 
   /** Finds the recent nightly run that ran one of these trials. */
   findByTrials(ids: readonly string[]): NightlyRun | null {
-    return (
-      this.listRecent().findLast(({ items }) => items.some(({ trial }) => trial !== null && ids.includes(trial))) ??
-      null
-    );
+    const hasRunOne = ({ items }: NightlyRun): boolean =>
+      items.some((item) => item.trial !== null && ids.includes(item.trial) && !isCarried(item));
+    return this.listRecent().findLast(hasRunOne) ?? null;
   }
 
   close(): void {

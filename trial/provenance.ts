@@ -93,7 +93,7 @@ export const currentCommit = (recorded: object): string | null =>
   'projectCommit' in recorded ? projectCommit() : getOrdealCommit();
 
 /** Returns the commit as twelve hex digits. Null if git is missing, or if the folder is not in a checkout. */
-function readGitCommit(directory: string): string | null {
+export function readGitCommit(directory: string): string | null {
   const git = (...args: string[]): string =>
     execFileSync('git', ['-C', directory, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
   try {

@@ -15,6 +15,7 @@ import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { discoverWorkloads } from '../../series/nightly/discover-workloads.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
+import { readTestedCode } from '../../series/nightly/failures/tested-code.ts';
 import { loadNightlyInputs } from '../../series/nightly/load-inputs.ts';
 import { prepareOutputDirectory } from '../../series/nightly/out-directory.ts';
 import { planNightlyRun, type Shard, selectShard } from '../../series/nightly/plan.ts';
@@ -74,7 +75,7 @@ const HELP_NOTES = `
 The --out directory gets index.html, junit.xml, summary.md, result.json, the reports of the trials and a bundle of each
 failure. They are updated throughout the run, so they exist even if it is interrupted. The exit code is the worst of all
 trials: violation (1), then broken (4), unknown (2), vacuous (3), pass (0); 130 if it was interrupted. A planted bug
-that is not caught makes the nightly run broken.`;
+that is not caught makes the nightly run broken. No run passes while an earlier violation is open, unless it is expected.`;
 
 export function createNightlyCommand(setExitCode: (exitCode: number) => void): Command {
   return new Command('nightly')
@@ -191,6 +192,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       );
     }
     const earlierRuns = runLog.list();
+    const code = readTestedCode();
     const { nights: lookbackRuns } = config.memory;
     const publisher = startPublisher({
       out: flags.out,
@@ -200,6 +202,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
     });
     const nightlyRun = await executeNightlyRun(plan, {
       id: shard === null && plan.bugs.length === 0 ? runLog.claimId(plan.date) : runLog.freshId(plan.date),
+      code,
       remote: queued,
       planningMs,
       discoveries,
@@ -207,7 +210,7 @@ async function runNightly(flags: NightlyFlags, onPrepared?: () => void): Promise
       shard,
       config: file,
       targetOverrides: withoutUndefined({ system: flags.system, node: flags.node, workload: flags.workload }),
-      memory: recallFailures(fullPlan, { config, earlier: earlierRuns, shard, today: readUtcDate() }),
+      memory: recallFailures(fullPlan, { config, earlier: earlierRuns, shard, code, today: readUtcDate() }),
       paths: { store: flags.store, out: flags.out },
       signal: interrupt.signal,
       onChange: (state) => {

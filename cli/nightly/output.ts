@@ -1,7 +1,7 @@
 /**
  * Prints the results of `ordeal nightly` and `ordeal merge`, and passes them to GitHub Actions. Besides this run's
- * `failures`, a page lists those of earlier runs that are `gone`, and those that are still open because they went
- * `untested`.
+ * `failures`, a page lists those of earlier runs that are `gone`, and those that stay open without having shown
+ * again, as `untested`.
  */
 
 import { appendFileSync } from 'node:fs';

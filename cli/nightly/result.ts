@@ -20,7 +20,7 @@ const ROW_LABELS: { readonly [label in NightlyNote['label']]: string } = {
   'not finished': 'stopped',
   'not shrunk': 'shrink',
   expected: 'expects',
-  'still open': 'open',
+  'set aside': 'ignored',
   closed: 'closed',
 };
 
@@ -44,12 +44,15 @@ export function formatNightlyRun(page: NightlyPage, flags: NightlyOutputFlags): 
 }
 
 function buildFailureResult(outline: FailureOutline): Result {
-  const { id, name, place, state, headline, expectation, repro, steps, details, bisect, sightings } = outline;
+  const { id, name, place, state, headline, whyOpen, expectation, repro, steps, details, bisect, sightings } = outline;
   const seenIn = sightings.map(({ item, sentence }) => (sentence === null ? item.id : `${item.id}: ${sentence}`));
   return {
     headline: `${name}: ${headline}`,
     script: steps,
-    notes: [['failure', `${id}, ${state}, in ${place}${expectation ? `; ${expectation}` : ''}`]],
+    notes: [
+      ['failure', `${id}, ${state}, in ${place}${expectation ? `; ${expectation}` : ''}`],
+      ...labelRows('open', whyOpen === null ? [] : [whyOpen]),
+    ],
     details: [...details, ['bisect', bisect], ...labelRows('seen in', seenIn)],
     next: [['again', repro]],
   };

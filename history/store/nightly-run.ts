@@ -141,6 +141,8 @@ export const nightlyItemSchema = z.strictObject({
   uncalledMethods: z.array(name).readonly().optional(),
   /** The workloads, and the faults that took effect. */
   tested: z.array(z.string()).readonly().optional(),
+  /** For a hunt: the faults that it injected, and that never took effect. */
+  idleFaults: z.array(z.string()).readonly().optional(),
   /** For a violation: the faults that took effect, or were still in force when it ended the trial. */
   faultsBeforeFailure: z.array(z.string()).readonly().optional(),
   /** The failure that the item belongs to. */
@@ -149,6 +151,8 @@ export const nightlyItemSchema = z.strictObject({
   symptoms: z.array(fingerprintSchema).readonly().optional(),
   /** A violation that the configuration expects does not fail the nightly run. */
   isExpected: z.boolean().optional(),
+  /** Set if the item carries an open violation that did not show in this run: the date on which it last did. */
+  lastSeen: calendarDate.optional(),
   /** The trial's id in the results database that recorded it. */
   trial: name.nullable(),
   seed: count.nullable(),
@@ -169,6 +173,9 @@ export const nightlyItemSchema = z.strictObject({
 });
 export type NightlyItem = z.output<typeof nightlyItemSchema>;
 
+/** A carried item is no sighting of its failure. Its trial is that of an earlier run. */
+export const isCarried = ({ lastSeen }: NightlyItem): boolean => lastSeen !== undefined;
+
 /** Earlier versions recorded a hunt as a pass if it listed its violations separately. */
 function correctLegacyHuntOutcomes(items: NightlyItem[]): NightlyItem[] {
   const failed = items.filter(({ kind, outcome }) => kind === 'hunt' && outcome === 'violation');
@@ -177,7 +184,7 @@ function correctLegacyHuntOutcomes(items: NightlyItem[]): NightlyItem[] {
   return items.map((item) => (isWronglyPassed(item) ? { ...item, outcome: 'violation' } : item));
 }
 
-/** The result of trying to reproduce an open failure. A rerun that failed is also listed as an item. */
+/** The result of trying to reproduce an open failure. A failure that stays open is also listed as an item. */
 const replaySchema = z.strictObject({
   /** The id of its fingerprint. */
   failure: name,
@@ -185,6 +192,16 @@ const replaySchema = z.strictObject({
   cleanRuns: count,
   /** Whether the clean reruns, including those of earlier nightly runs, suffice to declare the failure gone. */
   isGone: z.boolean(),
+  /** How many of the reruns showed the failure. A simulation that repeats the recorded one does not count. */
+  failedRuns: count.optional(),
+  /** Whether the reruns tested the code that failed. Records up to 0.5.0 lack this field. */
+  isFailedCode: z.boolean().optional(),
+  /** On changed code: how many clean reruns it still takes to close the failure. */
+  missingRuns: count.optional(),
+  /** If further reruns would not help: how many nightly runs, with this one, it still keeps from passing. */
+  stalledRunsLeft: count.optional(),
+  /** Set if that is none. */
+  isSetAside: z.boolean().optional(),
   sentence: text,
 });
 export type Replay = z.output<typeof replaySchema>;
@@ -207,6 +224,8 @@ export const nightlyRunSchema = z.strictObject({
   version: text,
   /** The project's commit; null outside a repository, where earlier versions stored Ordeal's. */
   commit: text.nullable(),
+  /** A hash of the files that git tracks, with their uncommitted changes. Records up to 0.5.0 lack this field. */
+  sources: text.optional(),
   /** The project's folder in its repository, unless that is the top. */
   folder: text.optional(),
   host: text,

@@ -24,10 +24,10 @@ export function formatAnnotations(page: NightlyPage): string[] {
   const errors = isGreen ? [] : [formatWorkflowCommand('error', `Ordeal: ${outcome}`, formatNightlyHeadline(run))];
   const warnings: string[] = [];
   for (const failure of failures) {
-    const { example, name, headline, expectation, repro, details, sightings } = outlineFailure(run, failure);
+    const { example, name, headline, whyOpen, expectation, repro, details, sightings } = outlineFailure(run, failure);
     const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(example));
     const othersNote = sightings.length === 1 ? '' : ` (and ${sightings.length - 1} more like it)`;
-    const lines = [`${example.id}: ${headline}${othersNote}`, expectation, repro && `Again: ${repro}`];
+    const lines = [`${example.id}: ${headline}${othersNote}`, whyOpen, expectation, repro && `Again: ${repro}`];
     const text = [...lines.filter(Boolean), ...details.map(([label, line]) => `${capitalize(label)}: ${line}`)].join(
       '\n',
     );

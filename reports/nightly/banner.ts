@@ -63,7 +63,8 @@ function renderNote({ label, line, details }: NightlyNote): Markup | null {
 
 export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: NightlyLinks): Markup {
   const outline = outlineFailure(run, failure);
-  const { id, name, place, state, headline, expectation, example, steps, details, bisect, sightings } = outline;
+  const { id, name, place, state, headline, whyOpen, expectation, example, steps, details, bisect, sightings } =
+    outline;
   const report = links.report(example);
   const items = sightings
     .slice(0, ITEMS_MAX)
@@ -79,10 +80,11 @@ export function renderFailure(run: NightlyRun, failure: NightlyFailure, links: N
     bisect && [renderCopyableCommand(bisect, `bisect ${id}`), renderParagraph(HOW_TO_BISECT, 'note')],
     renderList(items),
   ];
-  return html`<article class="failure ${failure.fingerprint.outcome}" id="failure-${id}">
+  return html`<article class="failure ${whyOpen === null ? failure.fingerprint.outcome : example.outcome}" id="failure-${id}">
 <div class="failure-line"><h2>${report === null ? name : html`<a href="${report}">${name}</a>`}</h2>
 <span class="failure-state is-${state}">${state}</span> <small>in ${place} · <code>${id}</code></small></div>
 ${renderParagraph(headline)}
+${renderParagraph(whyOpen, 'why-open')}
 ${renderParagraph(expectation && capitalize(expectation))}
 ${links.renderRepro(example)}
 ${renderCollapsed('Script', script)}

@@ -7,7 +7,8 @@
 
 import { groupBy } from '../../history/lists.ts';
 import type { Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
-import { DEFAULT_LOOKBACK_RUNS } from '../../history/store/nightly-run.ts';
+import { DEFAULT_LOOKBACK_RUNS, isCarried } from '../../history/store/nightly-run.ts';
+import { effectiveOutcomeOf } from './outcome.ts';
 import { isSameCheck, systemOfItem } from './systems.ts';
 
 /** A nightly run in which the failure occurred, and the items that showed it. */
@@ -16,6 +17,8 @@ export interface FailureOccurrence {
   readonly items: readonly NightlyItem[];
 }
 
+export type TestedCode = Pick<NightlyRun, 'commit' | 'sources'>;
+
 export interface FailureHistory {
   readonly fingerprint: Fingerprint;
   readonly system: string | null;
@@ -23,38 +26,42 @@ export interface FailureHistory {
   readonly occurrences: readonly FailureOccurrence[];
   readonly first: FailureOccurrence;
   readonly last: FailureOccurrence;
-  /** Replayed trials that did not fail since the last occurrence: at the commit that failed, and at other commits. */
-  readonly cleanRuns: { readonly unchanged: number; readonly changed: number };
+  /** The code of its occurrences, and of later runs that found the code unchanged. */
+  readonly failedCode: readonly TestedCode[];
+  /** The code that the latest run of its system tested. */
+  readonly latestCode: TestedCode;
+  /** The code on which replays have shown it to be gone. */
+  readonly fixedCode?: TestedCode | undefined;
+  /** Of the replays and like trials on code that had the bug, `same` showed it. That includes the first find. */
+  readonly rate: { readonly same: number; readonly tries: number };
+  /** The clean replays on changed code, since the last run on code that failed. */
+  readonly cleanRuns: number;
   readonly isGone: boolean;
   /** The run that announces the failure as closed: the first complete one since it is gone. */
   readonly closedBy?: NightlyRun | undefined;
-  /** How many consecutive runs of its system have neither seen nor replayed it. */
+  /** How many runs without another problem could not replay it, since a replay last made progress. */
+  readonly stalledRuns: number;
+  readonly isSetAside: boolean;
+  /** How many runs of its system have passed it over, since it was last seen, carried or replayed. */
   readonly idleRuns: number;
 }
 
-/**
- * Returns the failures that were seen or replayed in the last `lookback` runs of their system. Pass the oldest first.
- */
+/** Returns the failures that have been idle for at most `lookback` runs. Pass the oldest run first. */
 export function buildFailureHistories(runs: readonly NightlyRun[], lookback = DEFAULT_LOOKBACK_RUNS): FailureHistory[] {
   const histories = new Map<string, FailureHistory>();
   for (const run of runs) {
     const systems = new Set(run.items.map((item) => systemOfItem(run, item)));
-    for (const items of groupBy(run.items, ({ fingerprint }) => fingerprint?.id).values()) {
-      const [item] = items;
+    for (const all of groupBy(run.items, ({ fingerprint }) => fingerprint?.id).values()) {
+      const seen = all.filter((item) => !isCarried(item));
+      const [item = all[0]] = seen;
       if (item?.fingerprint == null) continue;
-      const before = histories.get(item.fingerprint.id) ?? takeFormerHistory(histories, item.fingerprint, run);
-      const last = { run, items };
-      const earlier = before === undefined || before.isGone ? [] : before.occurrences;
-      histories.set(item.fingerprint.id, {
-        fingerprint: item.fingerprint,
-        system: systemOfItem(run, item),
-        occurrences: [...earlier, last],
-        first: earlier[0] ?? last,
-        last,
-        cleanRuns: { unchanged: 0, changed: 0 },
-        isGone: false,
-        idleRuns: 0,
-      });
+      const { fingerprint } = item;
+      const before = histories.get(fingerprint.id) ?? takeFormerHistory(histories, fingerprint, run);
+      // A carried item begins a history only if the run that found the failure is not among these.
+      if (seen.length === 0 && before !== undefined) continue;
+      const occurrence = { run, items: seen.length > 0 ? seen : all };
+      const system = systemOfItem(run, item);
+      histories.set(fingerprint.id, { ...recordOccurrence(before, occurrence, fingerprint), system });
     }
     for (const [id, history] of histories) {
       if (history.last.run === run || !systems.has(history.system)) continue;
@@ -64,6 +71,46 @@ export function buildFailureHistories(runs: readonly NightlyRun[], lookback = DE
     }
   }
   return [...histories.values()];
+}
+
+function recordOccurrence(
+  before: FailureHistory | undefined,
+  last: FailureOccurrence,
+  fingerprint: Fingerprint,
+): Omit<FailureHistory, 'system'> {
+  const { run, items } = last;
+  const open = before?.isGone ? undefined : before;
+  const occurrences = [...(open?.occurrences ?? []), last];
+  // If it shows on the code that closed it, the closing was wrong, and those replays tell how rare it is.
+  const counted = isSameCommit(before?.fixedCode?.commit ?? null, run.commit) ? before : open;
+  const replay = run.replays?.find(({ failure }) => failure === fingerprint.id);
+  const failedRuns = (replay?.failedRuns ?? 0) + items.filter(({ kind }) => kind === 'trial').length;
+  // A hunt's find is one of many unlike trials, so only a first one is counted.
+  const same = Math.max(1, (counted?.rate.same ?? 0) + failedRuns);
+  const cleanBefore = counted === undefined ? 0 : counted.rate.tries - counted.rate.same + counted.cleanRuns;
+  const hasFailed = items.some(({ outcome }) => outcome === fingerprint.outcome);
+  return {
+    fingerprint,
+    occurrences,
+    first: occurrences[0] ?? last,
+    last,
+    failedCode: [...(open?.failedCode ?? []), ...(hasFailed ? [run] : [])],
+    latestCode: run,
+    rate: { same, tries: same + cleanBefore + (replay?.cleanRuns ?? 0) + countLikePasses(occurrences, run) },
+    cleanRuns: 0,
+    isGone: false,
+    stalledRuns: 0,
+    isSetAside: false,
+    idleRuns: 0,
+  };
+}
+
+/** Counts a run's passing trials that differ only in their seeds from one that showed the failure. */
+function countLikePasses(occurrences: readonly FailureOccurrence[], run: NightlyRun): number {
+  const failed = occurrences.flatMap(({ items }) => items).filter(({ kind }) => kind === 'trial');
+  const checks = [...new Map(failed.map((item) => [item.check ?? item.id, item])).values()];
+  const passes = run.items.filter(({ kind, outcome }) => kind === 'trial' && outcome === 'pass');
+  return passes.filter((item) => checks.some((check) => isSameCheck(check, item))).length;
 }
 
 /** If the user has replaced an id of an earlier release by today's, the failure's history moves to the new id. */
@@ -83,19 +130,34 @@ function takeFormerHistory(
 }
 
 function recordAbsence(history: FailureHistory, run: NightlyRun): FailureHistory {
-  const { fingerprint, cleanRuns, last } = history;
+  const { fingerprint, occurrences, last, rate } = history;
   const replay = run.replays?.find(({ failure }) => failure === fingerprint.id);
-  const cleanReplays = replay?.cleanRuns ?? 0;
-  const codeState = isSameCommit(last.run.commit, run.commit) ? 'unchanged' : 'changed';
+  const isViolation = fingerprint.outcome === 'violation';
   // A failure that is no violation is a missing verdict, so it is gone once the same check reaches one.
-  const hasEnded = fingerprint.outcome === 'violation' ? replay?.isGone === true : hasRerunCheck(last, run);
-  const isGone = history.isGone || hasEnded;
+  const isGone = isViolation ? (replay?.isGone ?? history.isGone) : history.isGone || hasRerunCheck(last, run);
+  const isFailedCode = replay?.isFailedCode ?? (!isGone && isSameCommit(last.run.commit, run.commit));
+  const cleanRuns = replay?.cleanRuns ?? 0;
+  const isActive = cleanRuns > 0 || run.items.some((item) => item.fingerprint?.id === fingerprint.id);
+  const hasNoOtherProblem =
+    isComplete(run) && run.items.every((item) => isCarried(item) || effectiveOutcomeOf(item) === 'pass');
+  // A run that was cut short, or had other problems, must not help an open violation to be forgotten.
+  const isIdle = !isViolation || isGone || hasNoOtherProblem;
+  const isStalled = replay?.stalledRunsLeft !== undefined && hasNoOtherProblem;
   return {
     ...history,
-    cleanRuns: { ...cleanRuns, [codeState]: cleanRuns[codeState] + cleanReplays },
+    ...(isFailedCode && {
+      failedCode: [...history.failedCode, run],
+      rate: { ...rate, tries: rate.tries + cleanRuns + countLikePasses(occurrences, run) },
+    }),
+    latestCode: run,
+    fixedCode: isGone ? (history.fixedCode ?? run) : undefined,
+    // A replay that fails in the same way may be listed under another id.
+    cleanRuns: isFailedCode || replay?.failedRuns ? 0 : history.cleanRuns + cleanRuns,
     isGone,
-    closedBy: history.closedBy ?? (isGone && isComplete(run) ? run : undefined),
-    idleRuns: cleanReplays > 0 ? 0 : history.idleRuns + 1,
+    closedBy: isGone ? (history.closedBy ?? (isComplete(run) ? run : undefined)) : undefined,
+    stalledRuns: cleanRuns > 0 || isFailedCode ? 0 : history.stalledRuns + Number(isStalled),
+    isSetAside: replay === undefined ? history.isSetAside : replay.isSetAside === true,
+    idleRuns: isActive ? 0 : history.idleRuns + Number(isIdle),
   };
 }
 
@@ -138,6 +200,7 @@ export function collectSymptoms({ occurrences }: FailureHistory): Fingerprint[] 
 export function rankExamples(items: readonly NightlyItem[]): NightlyItem[] {
   const hasRecurred = ({ kind, original }: NightlyItem) =>
     kind === 'replay' || kind === 'corpus' || original !== undefined;
-  const rankOf = (item: NightlyItem): number => (item.finding?.steps?.length ? 2 : Number(hasRecurred(item)));
+  const rankOf = (item: NightlyItem): number =>
+    isCarried(item) ? -1 : item.finding?.steps?.length ? 2 : Number(hasRecurred(item));
   return items.filter(({ trial }) => trial !== null).sort((a, b) => rankOf(b) - rankOf(a));
 }

@@ -38,7 +38,11 @@ export function describeFailure({ fingerprint, items }: FailedItems): FailureTex
   const headline = finding?.headline ?? parseLegacyHeadline(sentence, name);
   return {
     example,
-    place: example.kind === 'replay' ? 'a replay' : example.id,
+    place: example.lastSeen
+      ? `the nightly run of ${example.lastSeen}`
+      : example.kind === 'replay'
+        ? 'a replay'
+        : example.id,
     name,
     headline: truncate(headline, HEADLINE_CHARS_MAX),
     title: hasMessage(fingerprint) ? failureTitle(fingerprint) : formatTitle({ ...parts, name }),

@@ -75,8 +75,13 @@ function describeNewlySilentNodes(
 }
 
 function describeUnusedFaults(run: NightlyRun, system: string): Gap[] {
+  // More time would not help a fault that was injected without effect. The hunt has a gap of its own for each of these.
   const used = new Set(
-    itemsOf(run, system).flatMap(({ tested = [], faultsBeforeFailure = [] }) => [...tested, ...faultsBeforeFailure]),
+    itemsOf(run, system).flatMap(({ tested = [], faultsBeforeFailure = [], idleFaults = [] }) => [
+      ...tested,
+      ...faultsBeforeFailure,
+      ...idleFaults,
+    ]),
   );
   const unused = (run.possibleFaults?.[system] ?? []).filter((name) => !used.has(name));
   if (unused.length === 0 || run.endedAt === null) return [];

@@ -1,11 +1,11 @@
 /**
- * Lists what qualifies a nightly run's verdict: expected, open and closed failures. Each kind
+ * Lists what qualifies a nightly run's verdict: failures that are expected, set aside or closed. Each kind
  * is one line in the terminal, the summary and the pages, with its details behind `--verbose` or a fold.
  */
 
 import type { Gap } from '../../history/gaps/gap.ts';
 import type { Fingerprint, NightlyRun } from '../../history/store/nightly-run.ts';
-import { pluralize, truncate } from '../../runtime/text.ts';
+import { truncate } from '../../runtime/text.ts';
 import {
   describeExpected,
   describeUnexpectableCrashes,
@@ -20,7 +20,7 @@ import type { NightlyPage } from './page-data.ts';
 import { type EarlierFailure, isExcused } from './trends.ts';
 
 export interface NightlyNote {
-  readonly label: 'no verdict' | 'not finished' | 'not shrunk' | 'expected' | 'still open' | 'closed';
+  readonly label: 'no verdict' | 'not finished' | 'not shrunk' | 'expected' | 'set aside' | 'closed';
   /** It counts the entries for which it has no room. */
   readonly line: string;
   /** Everything in full. Empty if that would only repeat the line. */
@@ -42,6 +42,9 @@ export function listNightlyNotes({ run, failures, open, closed }: NightlyPage): 
       ? title
       : `${title}, ${describeExpected(failure.expected).replace('expected ', '')}`;
   });
+  const setAside = open.filter(({ fingerprint }) =>
+    run.replays?.some(({ failure, isSetAside }) => isSetAside && failure === fingerprint.id),
+  );
   return [
     buildNote(run.interrupted ? 'not finished' : 'no verdict', withoutVerdict),
     buildNote('not shrunk', describeUnshrunk(failures)),
@@ -52,8 +55,8 @@ export function listNightlyNotes({ run, failures, open, closed }: NightlyPage): 
       ...excused,
       ...describeUnusedExpectations(run),
     ]),
-    buildNote('still open', open.map(nameEarlierFailure), open.map(describeEarlierFailure)),
-    buildNote('closed', closed.map(nameEarlierFailure), closed.map(describeEarlierFailure)),
+    buildNote('set aside', setAside.map(describeEarlierFailure)),
+    buildNote('closed', closed.map(describeEarlierFailure)),
   ].filter(({ line }) => line !== '');
 }
 
@@ -68,11 +71,8 @@ function describeUnshrunk(failures: NightlyPage['failures']): string[] {
 const formatId = ({ id, isStackUnread }: Fingerprint): string =>
   isStackUnread ? `[${id}; another id once its stack is read]` : `[${id}]`;
 
-const nameEarlierFailure = ({ title, fingerprint, last }: EarlierFailure): string =>
-  `${truncate(title, 100)} ${formatId(fingerprint)}, last seen on ${last}`;
-
-const describeEarlierFailure = ({ title, fingerprint, seenOn, last, replay }: EarlierFailure): string =>
-  `${title} ${formatId(fingerprint)} was seen in ${pluralize(seenOn, 'nightly run')}, last on ${last}${replay ? `; ${replay}` : ''}`;
+const describeEarlierFailure = ({ title, fingerprint, last, replay }: EarlierFailure): string =>
+  `${truncate(title, 100)} ${formatId(fingerprint)}, last seen on ${last}${replay ? `: ${replay}` : ''}`;
 
 export const listAllGaps = ({ run, gaps }: NightlyPage): Gap[] => [...gaps, ...listNightlyOmissions(run)];
 
@@ -88,7 +88,7 @@ export const describeSkippedItems = ({ items, unplanned = [] }: NightlyRun): rea
     DETAILS_MAX,
   );
 
-function buildNote(label: NightlyNote['label'], entries: readonly string[], details = entries): NightlyNote {
+function buildNote(label: NightlyNote['label'], entries: readonly string[]): NightlyNote {
   let count = 1;
   while (count < entries.length && entries.slice(0, count + 1).join('; ').length <= LINE_CHARS_MAX) count++;
   const rest = count < entries.length ? ` (+${entries.length - count} not shown)` : '';
@@ -97,7 +97,7 @@ function buildNote(label: NightlyNote['label'], entries: readonly string[], deta
       .slice(0, count)
       .map((entry) => truncate(entry, LINE_CHARS_MAX))
       .join('; ') + rest;
-  return { label, line, details: line === details.join('; ') ? [] : keepFirst(details, DETAILS_MAX) };
+  return { label, line, details: line === entries.join('; ') ? [] : keepFirst(entries, DETAILS_MAX) };
 }
 
 const keepFirst = (entries: readonly string[], max: number): readonly string[] =>

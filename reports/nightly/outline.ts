@@ -3,7 +3,7 @@
  * and the pages only put this outline into their own syntax.
  */
 
-import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { isCarried, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { buildBisectCommand, describeRange } from './commit-range.ts';
 import { DEFAULT_OUT } from './default-out.ts';
 import { describeExpected } from './expected.ts';
@@ -14,6 +14,8 @@ import { describeRecurrence, failureStateOf, type NightlyFailure } from './trend
 export interface FailureOutline extends FailureText {
   readonly id: string;
   readonly state: ReturnType<typeof failureStateOf>;
+  /** For a failure that did not show in this run: why it still counts. */
+  readonly whyOpen: string | null;
   /** Until when the failure is or was expected, and why. */
   readonly expectation: string | null;
   readonly repro: string | null;
@@ -32,6 +34,7 @@ export function outlineFailure(run: NightlyRun, failure: NightlyFailure, out = D
     ...text,
     id: fingerprint.id,
     state: failureStateOf(failure),
+    whyOpen: isCarried(text.example) ? text.example.sentence : null,
     expectation: expected && describeExpected(expected),
     repro: buildItemReproCommand(out, text.example),
     details: [
@@ -40,6 +43,9 @@ export function outlineFailure(run: NightlyRun, failure: NightlyFailure, out = D
       ...(range === null ? [] : [['commits', describeRange(range)] as const]),
     ],
     bisect: buildBisectCommand(run, failure, out),
-    sightings: items.map((item) => ({ item, sentence: item.sentence.endsWith(text.headline) ? null : item.sentence })),
+    sightings: items.map((item) => ({
+      item,
+      sentence: isCarried(item) || item.sentence.endsWith(text.headline) ? null : item.sentence,
+    })),
   };
 }

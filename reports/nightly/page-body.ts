@@ -29,7 +29,12 @@ import { isExcused } from './trends.ts';
 const ROWS_MAX = 3000;
 
 const ITEM_SECTIONS = [
-  { kind: 'replay', id: 'replays', title: 'Replays that failed', note: 'The trials of earlier failures, run again.' },
+  {
+    kind: 'replay',
+    id: 'replays',
+    title: 'Earlier failures',
+    note: 'Their replays failed, or have not yet shown a fix.',
+  },
   {
     kind: 'canary',
     id: 'canaries',

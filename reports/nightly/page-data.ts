@@ -25,7 +25,7 @@ export interface NightlyPage {
   readonly failures: readonly NightlyFailure[];
   /** Earlier failures that have been shown to be gone. */
   readonly gone: readonly EarlierFailure[];
-  /** Those of them that this run has closed. Only these are announced. */
+  /** The violations among them that this run has closed. Only these are announced. */
   readonly closed: readonly EarlierFailure[];
   /** Earlier violations that may still be there. */
   readonly open: readonly EarlierFailure[];
@@ -52,7 +52,7 @@ export function buildNightlyPage(
     run,
     failures: groupFailures(run, earlier, lookback),
     gone,
-    closed: gone.filter(({ closedBy }) => closedBy === run.id),
+    closed: gone.filter(({ closedBy, fingerprint }) => closedBy === run.id && fingerprint.outcome === 'violation'),
     open: findOpenFailures(run, earlier, lookback),
     gaps: listNightlyGaps(run, comparableRuns),
     recentOutcomes: [...comparableRuns, run].map(toStripCell),

@@ -1,7 +1,7 @@
 /** States a nightly run's verdict. It counts distinct failures, however many items or replays showed each. */
 
 import { groupBy } from '../../history/lists.ts';
-import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { isCarried, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { joinWithAnd, pluralize } from '../../runtime/text.ts';
 import { describeFailure } from './failure-text.ts';
@@ -34,12 +34,18 @@ function describeResult(run: NightlyRun): string {
   if (items.length === 0) return 'there was nothing to run';
   const groups = [...groupBy(selectCountedItems(items), (item) => item.fingerprint?.id ?? item.id).values()];
   const select = (wanted: TrialOutcome) =>
-    groups.filter((group) => group.some(({ outcome, isExpected }) => outcome === wanted && !isExpected));
+    groups.filter((group) => group.some((item) => item.outcome === wanted && !item.isExpected && !isCarried(item)));
+  const carried = groups.filter((group) => group.every((item) => isCarried(item) && !item.isExpected));
+  const selectCarried = (wanted: TrialOutcome) => carried.filter(([item]) => item?.outcome === wanted);
   const missedCanaries = select('broken').filter((group) => group.some(({ kind }) => kind === 'canary')).length;
   const skipped = items.filter(({ outcome }) => outcome === null).length;
   const unfinished = run.interrupted ? select('unknown').filter(([item]) => !item?.fingerprint).length : 0;
   const problems = [
-    ...describeViolations(select('violation')),
+    ...describeViolations(select('violation'), 'violation'),
+    ...describeViolations(selectCarried('violation'), 'unfixed violation'),
+    ...describeViolations(selectCarried('unknown'), 'open violation').map(
+      (text) => text + describeMissingRuns(run, carried.flat()),
+    ),
     ...countIfAny(missedCanaries, 'canary not caught', 'canaries not caught'),
     ...countIfAny(select('broken').length - missedCanaries, 'error'),
     ...countIfAny(select('unknown').length - unfinished, 'undecided result'),
@@ -47,20 +53,20 @@ function describeResult(run: NightlyRun): string {
     ...countIfAny(select('vacuous').length, 'inconclusive result'),
     ...(skipped === 0 ? [] : [`${skipped} of ${pluralize(items.length, 'check')} not run`]),
   ];
-  const known = [
-    ...countIfAny(groups.filter((group) => group.every(({ isExpected }) => isExpected)).length, 'expected failure'),
-    ...countIfAny(countUnresolvedReplays(run), 'earlier failure').map((text) => `${text} still open`),
-  ];
-  if (problems.length > 0) return joinWithAnd([...problems, ...known]);
+  const expected = countIfAny(
+    groups.filter((group) => group.every(({ isExpected }) => isExpected)).length,
+    'expected failure',
+  );
+  if (problems.length > 0) return joinWithAnd([...problems, ...expected]);
   if (!items.some(({ kind }) => kind === 'trial' || kind === 'hunt')) return 'neither a trial nor a hunt ran';
   const operations = pluralize(
     items.reduce((sum, { measures }) => sum + measures.operations, 0),
     'operation',
   );
   const result =
-    known.length === 0
+    expected.length === 0
       ? `no inconsistency found in ${operations}`
-      : `nothing new in ${operations}, but ${joinWithAnd(known)}`;
+      : `nothing new in ${operations}, with ${joinWithAnd(expected)}`;
   return result + describeExtent(run);
 }
 
@@ -75,7 +81,7 @@ function describeExtent({ items, combinations = 0, noHunt }: NightlyRun): string
 const countIfAny = (count: number, noun: string, many?: string): string[] =>
   count === 0 ? [] : [pluralize(count, noun, many)];
 
-function describeViolations(groups: readonly (readonly NightlyItem[])[]): string[] {
+function describeViolations(groups: readonly (readonly NightlyItem[])[], noun: string): string[] {
   const names = new Set(
     groups.flatMap((items) => {
       const fingerprint = items[0]?.fingerprint;
@@ -83,11 +89,12 @@ function describeViolations(groups: readonly (readonly NightlyItem[])[]): string
     }),
   );
   const list = [...names].slice(0, NAMED_MAX).join('; ') + (names.size > NAMED_MAX ? '; …' : '');
-  return countIfAny(groups.length, 'violation').map((count) => (list === '' ? count : `${count} (${list})`));
+  return countIfAny(groups.length, noun).map((count) => (list === '' ? count : `${count} (${list})`));
 }
 
-/** Counts the replayed failures that neither recurred nor were shown to be gone. */
-function countUnresolvedReplays({ replays = [], items }: NightlyRun): number {
-  const seen = new Set(items.map(({ fingerprint }) => fingerprint?.id));
-  return replays.filter(({ failure, isGone }) => !isGone && !seen.has(failure)).length;
+function describeMissingRuns({ replays = [] }: NightlyRun, carried: readonly NightlyItem[]): string {
+  const missing = replays
+    .filter(({ failure }) => carried.some(({ fingerprint }) => fingerprint?.id === failure))
+    .reduce((sum, { missingRuns = 0 }) => sum + missingRuns, 0);
+  return missing === 0 ? '' : ` with ${pluralize(missing, 'clean replay')} still missing`;
 }

@@ -111,10 +111,11 @@ function formatFailures(failures: readonly FailureOutline[]): string[] {
 }
 
 function formatFailure(outline: FailureOutline): string[] {
-  const { id, name, place, state, headline, expectation, repro, steps, details, bisect, sightings } = outline;
+  const { id, name, place, state, headline, whyOpen, expectation, repro, steps, details, bisect, sightings } = outline;
   return [
     `#### ${escapeMarkdown(`${name} in ${place}`)} · ${state} · \`${id}\``,
     formatCodeSpan(headline),
+    whyOpen === null ? '' : formatLabelled('still open', whyOpen),
     expectation === null ? '' : `**${escapeMarkdown(capitalize(expectation))}**`,
     repro === null ? '' : formatCodeLine(repro),
     ...(steps.length === 0 ? [] : fold('Script', [steps.map(formatCodeLine).join('\n')])),

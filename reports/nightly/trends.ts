@@ -5,7 +5,7 @@
 
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { ExpectedFailure, Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
-import { DEFAULT_LOOKBACK_RUNS, mayExcuse } from '../../history/store/nightly-run.ts';
+import { DEFAULT_LOOKBACK_RUNS, isCarried, mayExcuse } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { formatCount, formatPercent } from '../../runtime/text.ts';
 import { formatDuration } from '../times.ts';
@@ -15,7 +15,7 @@ import { describeFailure } from './failure-text.ts';
 import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
 import { systemOfItem } from './systems.ts';
 
-/** All of a run's items that failed with the same fingerprint. */
+/** All of a run's items that failed with the same fingerprint, or else the one that carries that failure. */
 export interface NightlyFailure {
   readonly fingerprint: Fingerprint;
   /** In the order of the plan. */
@@ -59,19 +59,21 @@ export function groupFailures(
   lookback = DEFAULT_LOOKBACK_RUNS,
 ): NightlyFailure[] {
   const runs = [...selectEarlierRuns(run, earlier, null), run];
-  const present = buildFailureHistories(runs, lookback).filter(({ last }) => last.run === run);
+  const listItems = ({ fingerprint, last }: FailureHistory): readonly NightlyItem[] =>
+    last.run === run ? last.items : run.items.filter((item) => item.fingerprint?.id === fingerprint.id);
+  const present = buildFailureHistories(runs, lookback).filter((history) => listItems(history).length > 0);
   const failures = present.map((history): NightlyFailure => {
-    const { fingerprint, last } = history;
+    const { fingerprint, first } = history;
     const otherSymptoms = collectSymptoms(history).filter(
       ({ id, title }) => id !== fingerprint.id && title !== fingerprint.title,
     );
     const expected = run.expected?.find(({ failure }) => failure === fingerprint.id) ?? null;
     return {
       fingerprint,
-      items: last.items,
-      recurrence: measureRecurrence(history, selectEarlierRuns(run, earlier, history.system), lookback),
+      items: listItems(history),
+      recurrence: measureRecurrence(history, run, selectEarlierRuns(run, earlier, history.system), lookback),
       aliases: otherSymptoms.map(({ id, title }) => `${title} [${id}]`),
-      range: findCommitRange(history, runs),
+      range: first.items.some(isCarried) ? null : findCommitRange(history, runs),
       expected: fingerprint.outcome === 'violation' && mayExcuse(fingerprint.id, fingerprint) ? expected : null,
     };
   });
@@ -84,14 +86,15 @@ export function groupFailures(
 
 function measureRecurrence(
   { fingerprint, occurrences }: FailureHistory,
+  run: NightlyRun,
   earlier: readonly NightlyRun[],
   lookback: number,
 ): FailureRecurrence {
   // A rare failure that is still being replayed is not new, so extend the lookback to its previous occurrence.
-  const previous = occurrences.at(-2)?.run;
-  const isReplayed = earlier
-    .slice(-lookback)
-    .some(({ replays }) => replays?.some((replay) => replay.failure === fingerprint.id));
+  const previous = occurrences.findLast((occurrence) => occurrence.run !== run)?.run;
+  const isReplayed = [...earlier.slice(-lookback), run].some(({ replays }) =>
+    replays?.some((replay) => replay.failure === fingerprint.id),
+  );
   const runsSincePrevious = previous !== undefined && isReplayed ? earlier.length - earlier.indexOf(previous) : 0;
   const comparedRuns = earlier.slice(-Math.max(lookback, runsSincePrevious));
   const failedRuns = comparedRuns.filter((other) => hasFailure(other, fingerprint.id));
@@ -152,8 +155,11 @@ export const isExcused = ({ items }: NightlyFailure): boolean => items.every(({ 
 export function failureStateOf(failure: NightlyFailure): 'new' | 'open' | 'expected' | 'expired' {
   if (isExcused(failure)) return 'expected';
   if (failure.expected?.hasExpired) return 'expired';
-  return failure.recurrence.seenOn === 0 ? 'new' : 'open';
+  return isNew(failure) ? 'new' : 'open';
 }
+
+export const isNew = ({ recurrence, items }: NightlyFailure): boolean =>
+  recurrence.seenOn === 0 && !items.some(isCarried);
 
 /** Says whether a failure is new or known, e.g. "seen in 3 of the last 14 nightly runs, first on 2026-11-08". */
 export function describeRecurrence({ nights, seenOn, first }: FailureRecurrence): string {
@@ -164,7 +170,7 @@ export function describeRecurrence({ nights, seenOn, first }: FailureRecurrence)
 }
 
 function hasFailure(run: NightlyRun, fingerprint: string): boolean {
-  return run.items.some((item) => item.fingerprint?.id === fingerprint);
+  return run.items.some((item) => item.fingerprint?.id === fingerprint && !isCarried(item));
 }
 
 /** The earlier runs that tested `system`, or all earlier runs if it is null. */

@@ -67,6 +67,7 @@ export interface ItemResult
       | 'symptoms'
       | 'isExpected'
       | 'tested'
+      | 'idleFaults'
       | 'faultsBeforeFailure'
       | 'log'
       | 'nodeFiles'

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { readBundle, verifyBundle } from '../../history/bundle/bundle.ts';
 import { because } from '../../history/reasons/reason.ts';
 import {
+  isCarried,
   NIGHTLY_ITEM_KINDS,
   type NightlyItem,
   type NightlyRun,
@@ -174,7 +175,7 @@ export function importViolations(run: NightlyRun, paths: OutputPaths): NightlyRu
     const file = join(paths.out, item.bundle);
     const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
     try {
-      if (item.outcome !== 'violation' || isKept || run.bugs.length > 0) verifyBundle(file);
+      if (item.outcome !== 'violation' || isCarried(item) || isKept || run.bugs.length > 0) verifyBundle(file);
       else stored.set(item, readBundle(file, database, requireValidVerdict));
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;

@@ -13,7 +13,7 @@ import { nightlyExitCodeOf, nightlyOutcomeOf } from '../../reports/nightly/outco
 import type { NightlyPage } from '../../reports/nightly/page-data.ts';
 import { describeNightlyRun } from '../../reports/nightly/sentence.ts';
 import { renderProblem, renderSummary, SUMMARY_HEAD } from '../../reports/nightly/summary.ts';
-import type { NightlyFailure } from '../../reports/nightly/trends.ts';
+import { isNew, type NightlyFailure } from '../../reports/nightly/trends.ts';
 import { isStaticPage } from '../../reports/static-page.ts';
 import { tryReadText } from '../../runtime/optional-files.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -138,7 +138,7 @@ export function buildFailureJson(run: NightlyRun, failure: NightlyFailure, out?:
   const bisect = buildBisectCommand(run, failure, out);
   return {
     ...fingerprint,
-    new: recurrence.seenOn === 0,
+    new: isNew(failure),
     memory: recurrence,
     expected,
     range,

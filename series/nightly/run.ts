@@ -17,12 +17,11 @@ import {
   NOTHING_MEASURED,
 } from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import type { FailureHistory } from '../../reports/nightly/failure-history.ts';
+import type { FailureHistory, TestedCode } from '../../reports/nightly/failure-history.ts';
 import { selectCountedItems } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { listAncestors, projectRoot } from '../../trial/project/root.ts';
-import { projectCommit } from '../../trial/provenance.ts';
 import { type Runner, withRunner } from '../runner.ts';
 import { Budget, HUNG_AFTER_MS, isOptional } from './budget.ts';
 import type { WorkloadDiscovery } from './discover-workloads.ts';
@@ -31,7 +30,9 @@ import { runPlanItem } from './execute/run-item.ts';
 import { KnownFailures } from './failures/known-failures.ts';
 import { type FailureMemory, NO_MEMORY } from './failures/memory.ts';
 import { buildMissedFaultItems } from './failures/missed-faults.ts';
+import { buildReplayRecord, carryOpenFailures } from './failures/open-failures.ts';
 import { type FailureReplayResult, replayFailure } from './failures/replay.ts';
+import { hasFailedOn, readTestedCode } from './failures/tested-code.ts';
 import { buildFurtherResult, type ItemContext, type ItemOptions, type ItemResult, type OutputPaths } from './item.ts';
 import { createPendingItem, type NightlyPlan, type Shard } from './plan.ts';
 import { type PlanItem, storeKeyOfItem } from './plan-item.ts';
@@ -59,6 +60,8 @@ export interface NightlyRunOptions {
   readonly planningMs?: number;
   /** How the workloads were chosen. */
   readonly discoveries?: readonly WorkloadDiscovery[];
+  /** Default: the project's code as it is now. */
+  readonly code?: TestedCode;
   readonly memory?: FailureMemory;
   readonly earlier?: readonly NightlyRun[];
   readonly paths: OutputPaths;
@@ -72,10 +75,10 @@ const SENTENCE_CHARS_MAX = 3000;
 
 /** Runs a plan and resolves with the nightly run's record, even if items failed. */
 export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOptions): Promise<NightlyRun> {
-  const { shard, signal, onChange, memory = NO_MEMORY } = options;
+  const { shard, signal, onChange, memory = NO_MEMORY, code = readTestedCode() } = options;
   const known = new KnownFailures(memory.histories, memory.expected);
   const earlierItems = (options.earlier ?? []).flatMap((run) => run.items);
-  const failedReplays: NightlyItem[] = [];
+  const replayItems: NightlyItem[] = [];
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
   const budget = new Budget(plan.items, budgetMs, options.planningMs);
   const leftOut: string[] = [];
@@ -93,7 +96,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     shard,
     plan: plan.hash,
     version: ordealVersion(),
-    commit: projectCommit(),
+    ...code,
     ...findFolderInRepository(),
     host: hostname(),
     bugs: [...plan.bugs],
@@ -115,7 +118,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
       ...record,
       ...change,
       ...(unplanned.length > 0 && { unplanned }),
-      items: [...failedReplays, ...items.values()],
+      items: [...replayItems, ...items.values()],
     };
     onChange(record);
   };
@@ -180,15 +183,17 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
       }
       publish();
     },
-    recordReplay({ fingerprint: { id }, system }, { violation, ...replayed }, wallMs) {
+    recordReplay(failure, { violation, ...replayed }, wallMs) {
+      const { system } = failure;
+      const { id } = failure.fingerprint;
       if (replayed.isGone) known.markGone(id);
       if (violation !== undefined && system !== null) {
         const { systemName, node, check } = violation.finder;
         const ran = { shard: shard?.index ?? null, startedAt: Date.now() - wallMs, wallMs };
         for (const result of identifyFailures(violation.result, system, violation.isSame ? id : undefined))
-          failedReplays.push({ ...ran, ...result, kind: 'replay', state: 'done', system, systemName, node, check });
+          replayItems.push({ ...ran, ...result, kind: 'replay', state: 'done', system, systemName, node, check });
       }
-      publish({ replays: [...(record.replays ?? []), { failure: id, ...replayed }] });
+      publish({ replays: [...(record.replays ?? []), buildReplayRecord(failure, replayed, memory.memoryRuns)] });
     },
   };
 
@@ -196,13 +201,12 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   for (const discovery of options.discoveries ?? [])
     if (listDiscoveryFailures(discovery).length > 0) await listDiscoveryFinds(discovery, plan, tracker);
   if (memory.open.length > 0)
-    await withRunner({}, (runner) =>
-      runReplays(plan, tracker, { ...options, ...memory, known, runner, commit: record.commit }),
-    );
+    await withRunner({}, (runner) => runReplays(plan, tracker, { ...options, ...memory, known, runner, code }));
   await (options.remote
     ? runRemotely(plan, tracker, signal, options.remote)
     : withRunner({}, (runner) => runLocally(plan, tracker, signal, runner)));
   for (const item of buildMissedFaultItems(plan, [...items.values()])) items.set(item.id, item);
+  replayItems.push(...carryOpenFailures(record, memory.open, known, options.paths));
   publish({ endedAt: Date.now(), interrupted: signal.aborted });
   return record;
 }
@@ -248,13 +252,18 @@ async function listDiscoveryFinds(
   tracker.end(item, await keeping.finally(() => store.close()), 0);
 }
 
+/** The order of replays: first those that may close a failure, and so let the run pass. */
+const TURNS = { mayClose: 0, unfixed: 1, expected: 2 };
+/** Expected failures get this part of the time that the other replays leave. */
+const EXPECTED_SHARE = 0.25;
+
 /** Replays are not part of the plan, which must be the same on machines with different results databases. */
 async function runReplays(
   { definitions, date }: NightlyPlan,
   tracker: RunTracker,
-  options: NightlyRunOptions & FailureMemory & Pick<NightlyRun, 'commit'> & Pick<ItemContext, 'runner' | 'known'>,
+  options: NightlyRunOptions & FailureMemory & Pick<ItemContext, 'runner' | 'known'> & { readonly code: TestedCode },
 ): Promise<void> {
-  const { open, runner, remote, paths, signal } = options;
+  const { runner, remote, paths, known, code } = options;
   if (remote !== undefined) runner.runExclusively = remote.runExclusively;
   const { budget } = tracker;
   // Nobody knows yet how many workers will share the planned items.
@@ -267,8 +276,16 @@ async function runReplays(
     config: options.config ?? undefined,
     paths: { ...paths, date },
   };
+  const turnOf = (failure: FailureHistory): number => {
+    if (known?.excuses([failure.fingerprint], failure.system ?? '')) return TURNS.expected;
+    return hasFailedOn(failure, code) ? TURNS.unfixed : TURNS.mayClose;
+  };
+  const open = options.open.toSorted((a, b) => turnOf(a) - turnOf(b));
   for (const [index, failure] of open.entries()) {
-    if (signal.aborted) break;
+    const turn = turnOf(failure);
+    const sharers = open.slice(index).filter((other) => turnOf(other) === turn).length;
+    // On the code that failed, no number of replays could close an expected failure, so it gets only one.
+    const share = turn !== TURNS.expected ? 1 : hasFailedOn(failure, code) ? 0 : EXPECTED_SHARE;
     const { leftMs } = budget;
     const limitMs = leftMs - reservedMs;
     const onProgress = (text: string): void => options.onProgress({ id: `replay/${failure.fingerprint.id}` }, text);
@@ -276,7 +293,7 @@ async function runReplays(
       ...context,
       onProgress,
       limitMs,
-      budgetMs: limitMs / (open.length - index),
+      budgetMs: (limitMs * share) / sharers,
     });
     tracker.recordReplay(failure, replayed, Math.round(leftMs - budget.leftMs));
   }

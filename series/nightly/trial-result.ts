@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import { namesOfFault } from '../../history/fault-names.ts';
-import type { Measurements } from '../../history/store/nightly-run.ts';
+import type { Measurements, NightlyItem } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
@@ -77,13 +77,35 @@ export function exportTrialResult(
       trial.reportPath === null
         ? null
         : exportReport(
-            bundle === null ? withRerunCommand(data, rerunCommand) : withFileFlags(data, fileFlags),
+            bundle === null
+              ? withRerunCommand(data, rerunCommand)
+              : withFileFlags(data, fileFlags.map((flag) => ` ${quoteForUserShell(flag)}`).join('')),
             paths,
             file,
           ),
     bundle,
     again: bundle === null ? rerunCommand : ordealCommand('repro', bundle, ...fileFlags),
     measures: computeMeasures(data),
+  };
+}
+
+/** Exports the trial of an earlier run's item again, as the item `id`. It needs none of the user's files. */
+export function exportEarlierTrial(
+  id: string,
+  earlier: NightlyItem & { readonly trial: string },
+  { store: database, paths }: { readonly store: ResultsDatabase; readonly paths: OutputPaths },
+): Pick<NightlyItem, 'trial' | 'report' | 'bundle' | 'again' | 'log' | 'nodeFiles'> {
+  const { trial } = earlier;
+  const file = fileNameOf(id);
+  const bundle = exportBundle(database, trial, paths, file);
+  const data = loadTrialData(database, trial, `${DEFAULT_OUT}/${bundle}`);
+  const [, fileFlags = ''] = earlier.again?.split(ordealCommand('repro', earlier.bundle ?? '')) ?? [];
+  return {
+    ...exportNodeOutput(database, trial, paths.out, `reports/${file}`),
+    trial,
+    report: exportReport(withFileFlags(data, fileFlags), paths, file),
+    bundle,
+    again: ordealCommand('repro', bundle) + fileFlags,
   };
 }
 
@@ -149,11 +171,12 @@ function buildFileFlags(spec: HuntTarget): string[] {
   return files.flatMap(({ role, name }) => (listed.some((target) => target[role] === name) ? [] : [`--${role}`, name]));
 }
 
-function withFileFlags(data: TrialData, fileFlags: readonly string[]): TrialData {
+/** `flags` begins with a space, unless it is empty. */
+function withFileFlags(data: TrialData, flags: string): TrialData {
   if (data.trial.provenance.files === undefined) return data;
   const commands = data.repeat.map((entry) => ({
     ...entry,
-    command: [entry.command, ...fileFlags.map(quoteForUserShell)].join(' '),
+    command: entry.command + flags,
   }));
   return { ...data, repeat: commands };
 }

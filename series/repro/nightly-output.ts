@@ -28,7 +28,9 @@ export function listViolationBundles(folder: string): string[] | null {
   if (runOrError === null) return null;
   if (typeof runOrError === 'string') throw new InputError(runOrError);
   const bundles = runOrError.items.flatMap(({ outcome, fingerprint, bundle }) =>
-    outcome === 'violation' && bundle !== null ? [[fingerprint?.id, path.join(folder, bundle)] as const] : [],
+    (fingerprint?.outcome ?? outcome) === 'violation' && bundle !== null
+      ? [[fingerprint?.id, path.join(folder, bundle)] as const]
+      : [],
   );
   if (bundles.length === 0) throw new InputError(`the nightly run in ${folder} has no violation`);
   // The last one wins, because the hunt runs last and shrinks what it finds.

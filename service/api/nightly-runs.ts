@@ -5,7 +5,7 @@ import { outcomeSchema } from '../../checker/verdict-schema.ts';
 import { NIGHTLY_ITEM_KINDS, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { describeNightlyRun } from '../../reports/nightly/sentence.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
-import { groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
+import { groupFailures, isNew, toStripCell } from '../../reports/nightly/trends.ts';
 import { filterNightlyRuns } from '../nightly-runs.ts';
 import type { TrialService } from '../trial-service.ts';
 import { type AnyRoute, defineRoute } from './route.ts';
@@ -77,11 +77,10 @@ export function createNightlyRunRoutes({ parts: { nightlyRuns, listing } }: Tria
       responses: { 200: { description: 'The nightly run.', json: nightlyRunSchema } },
       handle({ params }) {
         const { run, earlier } = nightlyRuns.getWithEarlier(params.night);
-        const groups = groupFailures(run, earlier).map(({ fingerprint, recurrence, items }) => ({
-          fingerprint,
-          // `seenOn` counts the earlier nightly runs that had this failure.
-          new: recurrence.seenOn === 0,
-          items: items.map(({ id }) => id),
+        const groups = groupFailures(run, earlier).map((failure) => ({
+          fingerprint: failure.fingerprint,
+          new: isNew(failure),
+          items: failure.items.map(({ id }) => id),
         }));
         const items = run.items.map(({ id, kind, outcome, sentence, trial }) => ({
           id,

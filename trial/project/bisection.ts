@@ -66,8 +66,10 @@ export function hasTrackedEditSince(timeMs: number): boolean {
 
 /** Whether the files name a script that is not in git yet, and was written after that time. */
 export function hasUntrackedEditSince(timeMs: number, files: readonly UserFileRecord[]): boolean {
+  // A build may rewrite these unchanged. Their hashes tell whether they differ.
+  const hashed = files.flatMap((file) => (file.role === 'node' ? [] : file.path));
   return listNamedFiles(files)
-    .filter((file) => SCRIPT.test(file) && isEditedSince(file, timeMs))
+    .filter((file) => !hashed.includes(file) && SCRIPT.test(file) && isEditedSince(file, timeMs))
     .some((file) => runGit('ls-files', '--others', '--exclude-standard', '--', file) !== '');
 }
 

@@ -72,7 +72,10 @@ export function playWeek(week: Week): string[] {
       const allowed = bugs.includes(bug) ? ['new', 'known', 'still open'] : whenFixed;
       if (!allowed.includes(state)) problems.push(`${date}: ${bug} is ${state}`);
     }
-    if (bugs.length === 0 && result.outcome !== 'pass') problems.push(`${date}: correct code is ${result.outcome}`);
+    const isOpen = states.some(([, state]) => state === 'still open');
+    if (isOpen && result.outcome === 'pass') problems.push(`${date}: it passed with an open failure`);
+    if (bugs.length === 0 && result.outcome !== (isOpen ? 'unknown' : 'pass'))
+      problems.push(`${date}: correct code is ${result.outcome}`);
     const summary = [result.outcome, ...states.map((state) => state.join(' '))];
     print(`${date}, ${bugs.join(' and ') || 'correct'}: ${summary.join(', ')}`);
   }
@@ -121,10 +124,10 @@ function readFailureLog(results: string, failure: string): string {
 }
 
 function stateOf(id: string, { failures, gone, untested }: NightlyOutput): string {
+  if (untested.some(({ fingerprint }) => fingerprint.id === id)) return 'still open';
   const failure = failures.find((candidate) => candidate.id === id);
   if (failure !== undefined) return failure.new ? 'new' : 'known';
-  if (gone.some(({ fingerprint }) => fingerprint.id === id)) return 'gone';
-  return untested.some(({ fingerprint }) => fingerprint.id === id) ? 'still open' : 'unmentioned';
+  return gone.some(({ fingerprint }) => fingerprint.id === id) ? 'gone' : 'unmentioned';
 }
 
 /**

@@ -130,7 +130,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const { trials: seeds, operations, virtualNs } = tally;
   // The run lists the faults and methods that none of its items tested.
   const omissions = listHuntGaps(parts, tally, { time: 'hunt.time' }).filter(
-    ({ code }) => !['untested', 'fault-without-effect', 'methods-uncalled'].includes(code),
+    ({ code }) => !['untested', 'methods-uncalled'].includes(code),
   );
   const huntResult = {
     ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, problemTrial)),
@@ -139,6 +139,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     omissions: textsOf(omissions),
     codedGaps: [...(tally.gaps.shared.codedGaps ?? []), ...omissions],
     tested: [...tested],
+    ...(tally.idleFaults.size > 0 && { idleFaults: [...tally.idleFaults.keys()] }),
     isTooShort: tally.outcome === 'vacuous' && seeds < TELLING_SEEDS_MIN && item.asked === undefined,
     trial: problemResult?.trial ?? null,
     report: problemResult?.report ?? null,

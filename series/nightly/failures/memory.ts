@@ -3,8 +3,17 @@
  * that it must replay, and those that the configuration lists as expected.
  */
 
-import type { ExpectedFailure, NightlyItem, NightlyRun } from '../../../history/store/nightly-run.ts';
-import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
+import {
+  DEFAULT_LOOKBACK_RUNS,
+  type ExpectedFailure,
+  type NightlyItem,
+  type NightlyRun,
+} from '../../../history/store/nightly-run.ts';
+import {
+  buildFailureHistories,
+  type FailureHistory,
+  type TestedCode,
+} from '../../../reports/nightly/failure-history.ts';
 import { selectRunsOfStores } from '../../../reports/nightly/systems.ts';
 import type { Config } from '../../../trial/project/config.ts';
 import { shapesOf } from '../../../trial/shapes/shapes.ts';
@@ -15,12 +24,15 @@ import { resolveMatrices } from '../defaults.ts';
 import { expandMatrix } from '../matrix.ts';
 import type { NightlyPlan, Shard } from '../plan.ts';
 import { storeKeyOfItem } from '../plan-item.ts';
+import { isOpenOn } from './tested-code.ts';
 
 export interface FailureMemory {
   readonly histories: readonly FailureHistory[];
   /** The violations that this machine replays, in order. */
   readonly open: readonly FailureHistory[];
   readonly expected: readonly ExpectedFailure[];
+  /** The configuration's `memory.nights`. */
+  readonly memoryRuns: number;
   /**
    * False once the configuration no longer has the failure's option, consistency model or fault, in which case its
    * replay would fail forever. `finder` is the item that found it.
@@ -28,13 +40,20 @@ export interface FailureMemory {
   isStillTested(finder: NightlyItem, spec: CompleteSpec): boolean;
 }
 
-export const NO_MEMORY: FailureMemory = { histories: [], open: [], expected: [], isStillTested: () => false };
+export const NO_MEMORY: FailureMemory = {
+  histories: [],
+  open: [],
+  expected: [],
+  memoryRuns: DEFAULT_LOOKBACK_RUNS,
+  isStillTested: () => false,
+};
 
 interface RecallOptions {
   readonly config: Config;
   /** Oldest first. */
   readonly earlier: readonly NightlyRun[];
   readonly shard: Shard | null;
+  readonly code: TestedCode;
   /**
    * Expected failures expire by this date. It is not the plan's date, so that rerunning an old plan does not revive
    * them.
@@ -46,21 +65,26 @@ interface RecallOptions {
  * Takes the whole plan, not one shard's. A run with planted bugs recalls nothing, because its failures are unrelated to
  * those of other runs.
  */
-export function recallFailures(plan: NightlyPlan, { config, earlier, shard, today }: RecallOptions): FailureMemory {
+export function recallFailures(
+  plan: NightlyPlan,
+  { config, earlier, shard, code, today }: RecallOptions,
+): FailureMemory {
   if (plan.bugs.length > 0) return NO_MEMORY;
   const storeKeys = plan.items.map((item) => storeKeyOfItem(item, plan));
   const histories = buildFailureHistories(selectRunsOfStores(storeKeys, earlier), config.memory.nights).filter(
     ({ system, fingerprint }) =>
-      fingerprint.outcome === 'violation' && plan.items.some((item) => item.system === system),
+      fingerprint.outcome === 'violation' &&
+      plan.items.some((item) => item.kind !== 'canary' && item.system === system),
   );
   const open = histories
-    .filter(({ isGone }) => !isGone)
+    .filter((history) => isOpenOn(history, code))
     .filter((_, index) => shard === null || index % shard.count === shard.index - 1)
-    // Those that have waited longest go first, in case there is no time for all.
-    .sort((a, b) => b.idleRuns - a.idleRuns);
+    // Those with the fewest clean replays go first, in case there is no time for all.
+    .sort((a, b) => a.cleanRuns - b.cleanRuns);
   return {
     histories,
     open,
+    memoryRuns: config.memory.nights,
     expected: config.expectedFailures.map((entry) => ({ ...entry, hasExpired: entry.until < today })),
     isStillTested(finder, spec) {
       if (config.hunt.largeValues === false && shapesOf(spec) !== undefined) return false;

@@ -3,19 +3,19 @@
  * gone.
  *
  * A failure may recur only sometimes, so it takes several clean runs (in the simulator: nearby seeds), more for a rarer
- * one. They add up over nightly runs, but count only if the code has changed since it failed. Only a violation
- * changes the nightly run's outcome: an inconclusive replay leaves the failure open, and says why.
+ * one. They add up over nightly runs, but count only if the code has changed since it failed. open-failures.ts
+ * decides what a failure that stays open means for the run.
  */
 
 import { reasonFor } from '../../../history/reasons/reason.ts';
-import type { NightlyItem, Replay } from '../../../history/store/nightly-run.ts';
+import type { NightlyItem } from '../../../history/store/nightly-run.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
-import { type FailureHistory, isCommit, rankExamples } from '../../../reports/nightly/failure-history.ts';
+import { type FailureHistory, rankExamples, type TestedCode } from '../../../reports/nightly/failure-history.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
-import { truncate } from '../../../runtime/text.ts';
+import { pluralize, truncate } from '../../../runtime/text.ts';
 import { type LoadedTrial, loadTrial } from '../../../trial/project/recorded.ts';
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -24,25 +24,27 @@ import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { describeOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { reviseStoredTrial } from '../../confirm/revise.ts';
-import { isWrongAnswer } from '../../identity/compare.ts';
-import { planTries } from '../../repro/certainty.ts';
-import { countCellFailures } from '../../repro/nightly-output.ts';
+import { isSameFailure, isWrongAnswer } from '../../identity/compare.ts';
+import { sumRates } from '../../repro/certainty.ts';
 import { readRecordedFailure } from '../../repro/recorded-failure.ts';
-import { decideRecurrence, NO_TIME } from '../../repro/recurrence.ts';
+import { decideRecurrence } from '../../repro/recurrence.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
-import { isCodeUnchanged } from '../../repro/unchanged-code.ts';
+import { hasChangedFiles } from '../../repro/unchanged-code.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { exportRerunResult } from '../execute/rerun-result.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
+import { describeClosing, planClosing, sumFailedCodeRuns, withoutFirstFind } from './closing.ts';
 import type { FailureMemory } from './memory.ts';
+import { listStoredViolations, type Obstacle, type ReplayVerdict } from './open-failures.ts';
+import { hasFailedOn, isSameCode } from './tested-code.ts';
 
 /** `budgetMs` is this failure's share of the time. A run that has begun may take until `limitMs`. */
 export interface ReplayContext extends ItemContext, Pick<FailureMemory, 'isStillTested'> {
-  readonly commit: string | null;
+  readonly code: TestedCode;
   readonly config: string | undefined;
 }
 
-export interface FailureReplayResult extends Omit<Replay, 'failure'> {
+export interface FailureReplayResult extends ReplayVerdict {
   /** `finder` is the earlier item whose trial ran. `isSame`: it shows the same failure as then. */
   readonly violation?: { readonly result: ItemResult; readonly finder: NightlyItem; readonly isSame: boolean };
 }
@@ -56,43 +58,56 @@ interface FailureExample extends LoadedTrial {
 const CONCURRENCY_MAX = 3;
 const CAUSE_CHARS_MAX = 500;
 
-const buildOpenResult = (sentence: string, cleanRuns = 0): FailureReplayResult => ({
-  isGone: false,
-  cleanRuns,
-  sentence,
-});
+const TOO_LITTLE_TIME = 'the budget has too little time for its replays: raise --budget';
+
+interface Refusal {
+  readonly why: string;
+  readonly obstacle?: Obstacle;
+}
 
 /** Never rejects. */
 export async function replayFailure(failure: FailureHistory, context: ReplayContext): Promise<FailureReplayResult> {
+  let isFailedCode = hasFailedOn(failure, context.code);
+  const refuse = ({ why, obstacle }: Refusal): FailureReplayResult => ({
+    isGone: false,
+    cleanRuns: 0,
+    isFailedCode,
+    obstacle,
+    sentence: `it was not replayed, because ${why}`,
+  });
   try {
+    if (context.signal.aborted) return refuse({ why: 'the nightly run was interrupted' });
     const example = await findExample(failure, context);
-    if (typeof example === 'string') return buildOpenResult(`not replayed: ${example}`);
-    const leastMs = traitsOf(example.spec).hasRealTime ? example.spec.timeMs : 0;
-    if (context.limitMs <= leastMs) return buildOpenResult(`not replayed: ${NO_TIME}`);
-    return await replayExample(failure, example, context);
+    if ('why' in example) return refuse(example);
+    isFailedCode &&= !hasChangedFiles(example);
+    return await replayExample(failure, example, { ...context, isFailedCode });
   } catch (error) {
-    return buildOpenResult(`not replayed: ${truncate(reasonFor(error).text, CAUSE_CHARS_MAX)}`);
+    return refuse({ why: truncate(reasonFor(error).text, CAUSE_CHARS_MAX), obstacle: 'unreplayable' });
   }
 }
 
-/** Returns the best stored trial of the latest nightly run that has one, or a sentence on why there is none. */
-async function findExample(
-  { occurrences: sightings }: FailureHistory,
-  context: ReplayContext,
-): Promise<FailureExample | string> {
-  const { store: database, config, definitions } = context;
-  const stored = new Set(database.listAges().flatMap(({ id, outcome }) => (outcome === 'violation' ? id : [])));
-  let problem = 'its trial is not in the results folder';
-  for (const finder of sightings.toReversed().flatMap(({ items }) => rankExamples(items))) {
+/** Returns the best stored trial of the latest nightly run that has one. Runs of the present code come first. */
+async function findExample({ occurrences }: FailureHistory, context: ReplayContext): Promise<FailureExample | Refusal> {
+  const { store: database, config, definitions, code } = context;
+  const stored = listStoredViolations(database);
+  const sightings = occurrences
+    .toReversed()
+    .sort((a, b) => Number(isSameCode(b.run, code)) - Number(isSameCode(a.run, code)));
+  let refusal: Refusal = { why: 'its trial is not in the results folder', obstacle: 'unreplayable' };
+  for (const finder of sightings.flatMap(({ items }) => rankExamples(items))) {
     if (finder.trial === null || !stored.has(finder.trial)) continue;
     const { trial, changes } = await loadTrial(database, database.getTrial(finder.trial), { config, definitions });
     const spec = buildRerunSpec(database, trial);
     const { storeKey } = trial.provenance;
-    if (storeKey !== undefined && storeKey !== storeKeyOf(spec)) return `it is a failure of another store, ${storeKey}`;
+    if (storeKey !== undefined && storeKey !== storeKeyOf(spec))
+      return { why: `it is a failure of another store, ${storeKey}`, obstacle: 'other-store' };
     if (context.isStillTested(finder, spec)) return { finder, trial, changes, spec };
-    problem = 'the configuration no longer has its options, workload, consistency model or faults';
+    refusal = {
+      why: 'the configuration no longer has its options, workload, consistency model or faults',
+      obstacle: 'unconfigured',
+    };
   }
-  return problem;
+  return refusal;
 }
 
 /** Unlike a crash, wrong answers after the preflight let a trial run to its end. */
@@ -117,13 +132,26 @@ function inheritBlame(database: ResultsDatabase, recorded: TrialRow, replayId: s
 async function replayExample(
   history: FailureHistory,
   { finder, trial, changes, spec }: FailureExample,
-  context: ReplayContext,
+  context: ReplayContext & { readonly isFailedCode: boolean },
 ): Promise<FailureReplayResult> {
-  const { store: database, runner, commit, budgetMs } = context;
+  const { store: database, runner, code, budgetMs, isFailedCode } = context;
   const recordedFailure = readRecordedFailure(database, trial);
-  const knownRate = recordedFailure.rate ?? countCellFailures(history.last.run, finder);
-  // Clean runs of the commit that failed show that the failure is rarer than it seemed.
-  const rate = knownRate && { ...knownRate, tries: knownRate.tries + history.cleanRuns.unchanged };
+  const inherited = finder.kind === 'replay' ? recordedFailure.rate : undefined;
+  const rate = sumFailedCodeRuns(history, database, listStoredViolations(database), inherited);
+  const cleanBefore = isFailedCode ? 0 : history.cleanRuns;
+  const plan = { ...planClosing(spec, rate, code.commit === null && changes.length === 0), cleanBefore };
+  /** `cleanRuns` are those of this nightly run. `why` says what kept it from making more. */
+  const leaveOpen = (cleanRuns: number, why: string | null, obstacle?: Obstacle): FailureReplayResult => {
+    const missingRuns = Math.max(1, plan.tries - cleanBefore - cleanRuns);
+    const progress = isFailedCode
+      ? `it has failed in ${rate.same} of ${pluralize(rate.tries + cleanRuns, 'run')} so far`
+      : `it has ${plan.tries - missingRuns} of the ${plan.tries} clean replays that would close it`;
+    const next = isFailedCode ? null : `the next nightly run begins with the other ${missingRuns}`;
+    const sentence = [progress, why ?? next].filter(Boolean).join('; ');
+    return { isGone: false, cleanRuns, isFailedCode, ...(!isFailedCode && { missingRuns }), obstacle, sentence };
+  };
+  const { hasRealTime, isDeterministic } = traitsOf(spec);
+  if (context.limitMs <= (hasRealTime ? spec.timeMs : 0)) return leaveOpen(0, TOO_LITTLE_TIME);
   const isOriginalTested = context.isStillTested(finder, buildOriginalSpec(spec) ?? spec);
   const isExcused = context.known?.createExcuseTest(spec.system);
   // A wrong answer may hide another wrong answer or a loss, but not a crash.
@@ -131,14 +159,12 @@ async function replayExample(
   const matches = (run: TrialSummary): boolean => hasOnlyWrongAnswers(run) && isExcused?.(run) === true;
   const failure = {
     ...recordedFailure,
-    rate,
+    rate: rate.tries > 1 ? rate : undefined,
     ...(isCrash && isExcused && { ignored: { matches, faults: spec.faults } }),
     spec: isOriginalTested ? spec : { ...spec, original: undefined },
   };
-  const plan = { ...planTries(failure, 'high'), cleanBefore: history.cleanRuns.changed };
-  const isUnchanged = isCodeUnchanged({ trial, changes }, { failed: history.last.run.commit, current: commit });
   const timeUp = abortAfter(context.limitMs, context.signal);
-  const { answer, outcome, isClean, why, decisiveRun, recorded, cleanTries } = await decideRecurrence(failure, {
+  const { answer, outcome, isClean, why, decisiveRun, stage, tally, cleanTries } = await decideRecurrence(failure, {
     ...plan,
     runner,
     budgetMs,
@@ -147,19 +173,21 @@ async function replayExample(
     isExcused,
     atOnce: CONCURRENCY_MAX,
     signal: timeUp,
-    isCodeUnchanged: isUnchanged,
+    isCodeUnchanged: isFailedCode,
     onProgress: (text) => context.onProgress(text),
   });
 
   if (outcome === 'violation' && decisiveRun?.stored !== undefined) {
     const isSame = answer === 'recurs';
-    // The next nightly run replays this new trial, and `repro` gets its bundle, so it inherits the failure rate.
-    const updatedRate = traitsOf(spec).isDeterministic
-      ? rate
-      : { same: (rate?.same ?? 0) + recorded.same, tries: (rate?.tries ?? 0) + plan.cleanBefore + recorded.tries };
-    const labels = { other: 0, at: Date.now(), commit, oracle: describeOracle(failure.oracle) };
-    if (isSame && updatedRate?.same)
-      saveReproCount(database.directory, decisiveRun.stored.id, { ...updatedRate, ...labels });
+    // A simulation that fails as it was recorded says nothing about how often the bug shows.
+    const isSample = isSame && !(isDeterministic && (stage === 'the recorded trial' || stage === 'the original trial'));
+    const failedRuns = isSample ? [...tally.finds.keys()].filter((run) => isSameFailure(run, failure)).length : 0;
+    const cleanRuns = isSample ? Math.max(0, tally.counted - tally.outcomes.violation) : 0;
+    // `repro` gets the bundle of this new trial, so the trial inherits the failure rate.
+    const total = sumRates([rate, { same: failedRuns, tries: failedRuns + cleanRuns + cleanBefore }]);
+    const labels = { other: 0, at: Date.now(), commit: code.commit, oracle: describeOracle(failure.oracle) };
+    if (isSame && total.tries > 1)
+      saveReproCount(database.directory, decisiveRun.stored.id, { ...(withoutFirstFind(total) ?? total), ...labels });
     if (isSame) inheritBlame(database, trial, decisiveRun.stored.id);
     const names = { id: `replay/${history.fingerprint.id}`, title: `replay of ${finder.id}`, again: null };
     const exported = await exportRerunResult(
@@ -173,18 +201,23 @@ async function replayExample(
     );
     const result = { ...exported, tested: decisiveRun.tested };
     const sentence = isSame ? 'its replay failed' : 'its replay failed in another way';
-    return { ...buildOpenResult(sentence), violation: { result, finder, isSame } };
+    const counts = { isGone: false, cleanRuns, failedRuns, isFailedCode };
+    // The other failure may be an expected one, which would hide this one for good.
+    const obstacle = isSame ? undefined : 'unreplayable';
+    return { ...counts, obstacle, sentence, violation: { result, finder, isSame } };
   }
   if (decisiveRun?.stored !== undefined) discardTrials(database, [decisiveRun.stored.id]);
 
+  if (answer === 'gone') {
+    const sentence = describeClosing(cleanBefore + cleanTries, why);
+    return { isGone: true, cleanRuns: cleanTries, isFailedCode, sentence };
+  }
+  // The last try counts only together with whatever else is missing, such as the runs of the original trial.
+  const cleanRuns = isFailedCode ? cleanTries : Math.max(0, Math.min(cleanTries, plan.tries - 1 - cleanBefore));
+  const isOutOfTime = timeUp.aborted || (outcome === 'unknown' && decisiveRun === undefined);
+  if (isClean || isOutOfTime)
+    return leaveOpen(cleanRuns, cleanRuns === 0 && !context.signal.aborted ? TOO_LITTLE_TIME : null);
   const cause = truncate(why, CAUSE_CHARS_MAX);
-  if (!isClean && cleanTries === 0) return buildOpenResult(`its replay proved nothing: ${cause}`);
-  // Later nightly runs would take the runs of uncommitted code for those of a fix.
-  if (isUnchanged) return buildOpenResult(`its replay passed, but ${cause}`, isCommit(commit) ? cleanTries : 0);
-  if (answer === 'gone') return { isGone: true, cleanRuns: cleanTries, sentence: `its replay passed; ${why}` };
-  const passed = Math.min(plan.cleanBefore + cleanTries, plan.tries - 1);
-  return buildOpenResult(
-    `its replay has passed ${passed} of the ${plan.tries} runs needed: ${cause}`,
-    passed - Math.min(passed, plan.cleanBefore),
-  );
+  if (cleanRuns > 0) return leaveOpen(cleanRuns, `a replay proved nothing: ${cause}`);
+  return leaveOpen(0, `its replays proved nothing: ${cause}`, 'unreplayable');
 }

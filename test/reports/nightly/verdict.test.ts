@@ -172,6 +172,13 @@ describe('with several systems', () => {
     expect(describeNightlyGaps({ ...tonight, endedAt: null }, [])).toEqual([]);
   });
 
+  it('a longer budget is not advised for a fault that was injected without effect', () => {
+    const tonight = buildNightlyRun(9, [buildItem({ idleFaults: ['kill'] })], {
+      possibleFaults: { raft: ['kill', 'pause'] },
+    });
+    expect(describeNightlyGaps(tonight, [])).toEqual(['faults that took effect in no trial: pause']);
+  });
+
   it('a kill is not called unused if the failure ended its trial before the node was back', async () => {
     const faults = [fault('pause', 1, 2, { bit: false }), fault('kill', 3, 4, { endedAt: null, bit: false })];
     const faultsBeforeFailure = listFaultsBeforeFailure(await trialWith({ faults }));
@@ -199,25 +206,34 @@ it('a night has the gaps that all its passes share, whatever their figures', () 
 });
 
 describe('an earlier failure', () => {
-  it('counts clean replays of the same code apart from those of other code', () => {
-    const cleanRuns = (...commits: string[]) =>
-      buildFailureHistories(
-        commits.map((commit, day) =>
-          buildNightlyRun(day + 1, [day === 0 ? stale : buildItem()], { commit, ...buildReplays(stale, false) }),
-        ),
-      )[0]?.cleanRuns;
-    expect(cleanRuns('aa', 'aa', 'bb', 'cc')).toEqual({ unchanged: 1, changed: 2 });
-    expect(cleanRuns('aa-dirty', 'aa-dirty')).toEqual({ unchanged: 0, changed: 1 });
+  const historyAfter = (...nights: (readonly [commit: string, item: NightlyItem])[]) =>
+    buildFailureHistories([
+      buildNightlyRun(1, [stale], { commit: 'aa' }),
+      ...nights.map(([commit, item], day) =>
+        buildNightlyRun(day + 2, [item], { commit, ...buildReplays(stale, false) }),
+      ),
+    ])[0];
+  const unlike = buildItem({ id: 'trial/other' });
+
+  it('counts clean replays of the code that failed towards its rate, and others towards closing', () => {
+    expect(historyAfter(['aa', unlike], ['bb', unlike], ['cc', unlike])).toMatchObject({
+      rate: { same: 1, tries: 2 },
+      cleanRuns: 2,
+    });
+    expect(historyAfter(['bb', unlike], ['aa', { ...stale, outcome: 'pass', fingerprint: null }])).toMatchObject({
+      rate: { same: 1, tries: 3 },
+      cleanRuns: 0,
+    });
   });
 
-  it('stays open only if it is a violation that is neither seen nor gone', () => {
-    const says = (one: NightlyItem, isGone: boolean) =>
-      describeNightlyRun(buildNightlyRun(9, [one], buildReplays(stale, isGone))).includes('still open');
-    expect({ open: says(buildItem(), false), gone: says(buildItem(), true), seen: says(stale, false) }).toEqual({
-      open: true,
-      gone: false,
-      seen: false,
+  it('keeps every run when it shows again', () => {
+    expect(historyAfter(['aa', unlike], ['bb', unlike], ['cc', stale])).toMatchObject({
+      rate: { same: 2, tries: 5 },
+      cleanRuns: 0,
     });
+  });
+
+  it('stays open only if it is a violation', () => {
     expect(
       findOpenFailures(buildNightlyRun(9, [buildItem()]), [
         buildNightlyRun(7, [stale]),

@@ -9,7 +9,7 @@ export interface Flaw {
   readonly kind: FlawKind;
   /** The flaw begins after this many requests, or after the time that they usually take. */
   readonly onset: number;
-  readonly seeds: 'all' | 'a quarter' | 'the found seed' | 'half of the other seeds';
+  readonly seeds: 'all' | 'a quarter' | 'the found seed' | 'half of the other seeds' | 'one run in 30';
 }
 
 export interface Code {

@@ -78,6 +78,8 @@ export const lifeSchema = z.strictObject({
   isStripped: z.boolean().optional(),
   /** For the server: it runs with `--network namespaces`, and aborts on a shared host. */
   needsOwnHost: z.boolean().optional(),
+  /** The flaw shows in one run of 30, whatever the seed. So the trials run on processes, and the project is in git. */
+  isRare: z.boolean().optional(),
   steps: z.array(stepSchema).readonly(),
 });
 export type Life = z.output<typeof lifeSchema>;

@@ -47,10 +47,15 @@ const SHORT_LIVES: Lives = {
   'a rare flaw has a regression that is split over nightly runs': {
     steps: [FIND, { do: 'keep', isSlow: true }, { do: 'fix-partly', leaves: 'the found seed' }, NIGHTLY],
   },
+  'a flaw shows in one run of 30': { isRare: true, steps: [FIND_NIGHTLY, NIGHTLY] },
 };
 
 /** These run long trials or many seeds. */
 const LONG_LIVES: Lives = {
+  'a flaw shows in one run of 30, and outlasts a refactoring': {
+    isRare: true,
+    steps: [FIND_NIGHTLY, NIGHTLY, { do: 'refactor' }, NIGHTLY],
+  },
   'an expected crash moves, and then gives way to one with the same error': {
     flaw: 'overflows',
     steps: [

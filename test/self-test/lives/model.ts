@@ -16,7 +16,11 @@ export interface Model {
   code: Code;
 }
 
-const plantFlaw = ({ flaw }: Model['life']): Flaw => ({ kind: flaw, onset: ONSETS.planted, seeds: 'all' });
+const plantFlaw = ({ flaw, isRare }: Model['life']): Flaw => ({
+  kind: flaw,
+  onset: ONSETS.planted,
+  seeds: isRare ? 'one run in 30' : 'all',
+});
 
 export function createModel(life: Model['life']): Model {
   return {

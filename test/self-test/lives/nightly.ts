@@ -43,6 +43,7 @@ function prepareNightly(project: Project, { life, past, code }: Model, options: 
       seeds: 1,
       ...TRIAL,
       ...MATRICES[name],
+      ...(life.isRare && { world: 'processes' }),
       ...(isLong && { time: LONG_TIME }),
     })),
     hunt: hunts ? { share: 0.9, time: TRIAL.time, finds: 1 } : { share: 0 },

@@ -1,7 +1,7 @@
 /** A user's folder, with the store's source, its built file and ordeal.yaml, in which the real command runs. */
 
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundleFile } from '../project.ts';
@@ -43,18 +43,38 @@ export class Project {
   readonly #folder: string;
   readonly #config: object;
   readonly #hasServer: boolean;
+  readonly #hasGit: boolean;
 
   /** `ordeal` is the path of the command. */
-  constructor(ordeal: string, folder: string, { workload, flaw, build, isStripped }: Omit<Life, 'steps'>) {
+  constructor(
+    ordeal: string,
+    folder: string,
+    { workload, flaw, build, isStripped, isRare = false }: Omit<Life, 'steps'>,
+  ) {
     this.#ordeal = ordeal;
     this.#folder = folder;
     this.#config = { system: `./${BUILT_FILE}`, workload, ...(build === 'key' && { build: BUILD_COMMAND }) };
     mkdirSync(folder, { recursive: true });
     this.writeJson('package.json', {});
     this.configure({});
+    this.#hasGit = isRare;
+    if (isRare) {
+      this.#git('init');
+      writeFileSync(join(folder, '.gitignore'), BUILT_FILE);
+    }
     this.#hasServer = hasServer({ flaw });
     if (this.#hasServer)
       execFileSync('cc', [SERVER_SOURCE, ...(isStripped ? ['-s'] : []), '-o', join(folder, 'server')]);
+  }
+
+  #git(...args: readonly string[]): string {
+    const settings = ['user.name=test', 'user.email=test@example.invalid', 'commit.gpgSign=false'];
+    const words = [...settings.flatMap((setting) => ['-c', setting]), ...args];
+    return execFileSync('git', words, { cwd: this.#folder, encoding: 'utf8', stdio: 'pipe' });
+  }
+
+  has(name: string): boolean {
+    return existsSync(join(this.#folder, name));
   }
 
   readJson<T>(name: string): T {
@@ -77,6 +97,9 @@ export class Project {
     const code = bundleFile(hasServer(settings) ? 'lives/server/system.ts' : 'lives/store.ts');
     if (settings.obstacle === 'broken-build') rmSync(path, { force: true });
     else writeFileSync(path, `${padding}const SETTINGS = ${JSON.stringify(settings)};\n${code}`);
+    if (!this.#hasGit || this.#git('status', '--porcelain', SOURCE_FILE) === '') return;
+    this.#git('add', SOURCE_FILE);
+    this.#git('commit', '-m', 'Change the store');
   }
 
   /** Does nothing if ordeal.yaml has the build command, so that Ordeal finds the built file of an earlier version. */
@@ -96,6 +119,8 @@ export class Project {
     });
     // The node first starts for the preflight, which has a seed of its own and is not a trial.
     const [preflight, ...entries] = entriesIn<JournalEntry>(readFileSync(journalPath, 'utf8'));
+    // On processes, the preflight is part of the trial.
+    if (this.#hasGit && preflight) return { ...ended, journal: [preflight, ...entries] };
     return { ...ended, journal: entries.filter(({ seedTag }) => seedTag !== preflight?.seedTag) };
   }
 

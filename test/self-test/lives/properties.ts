@@ -6,7 +6,7 @@
 import { EXIT } from '../run-case.ts';
 import { isCorrect } from './code.ts';
 import { hasServer, type Step } from './life.ts';
-import type { Model } from './model.ts';
+import { isEdit, type Model } from './model.ts';
 import type { NightlyResult } from './nightly.ts';
 import type { CommandRun } from './project.ts';
 
@@ -20,6 +20,8 @@ export interface Answer {
   readonly run: CommandRun;
   readonly claims: readonly Claim[];
   readonly nightly?: NightlyResult;
+  /** The failures whose report, bundle and command are among a nightly run's results. */
+  readonly bundled?: readonly string[];
   /** A nightly run's plan with its matrices in order, and reversed. */
   readonly plans?: readonly string[];
 }
@@ -34,6 +36,13 @@ const BISECT = { skip: 125, stop: 128 };
 
 const isBadForGit = (exitCode: number | null): boolean =>
   exitCode !== null && exitCode > 0 && exitCode < BISECT.stop && exitCode !== BISECT.skip;
+
+/** The violations that a nightly run itself calls open, unless they are expected or it has set them aside. */
+function listOpenIds(nightly: NightlyResult | undefined): string[] {
+  const { expected = [], replays = [] } = nightly?.night ?? {};
+  const excused = [...expected, ...replays.filter(({ isSetAside }) => isSetAside)].map(({ failure }) => failure);
+  return (nightly?.untested ?? []).map(({ fingerprint }) => fingerprint.id).filter((id) => !excused.includes(id));
+}
 
 export const PROPERTIES: Record<string, (observation: Observation) => string | null> = {
   'nothing is gone while the original or the shrunk trial fails'({ claims, stillFailing }) {
@@ -56,6 +65,24 @@ export const PROPERTIES: Record<string, (observation: Observation) => string | n
   'nothing is gone whose crash site has only moved or been renamed'({ claims, code }) {
     const claim = claims.find(({ isGone }) => isGone);
     return claim && code.first && hasServer({ flaw: code.first.kind }) ? `${claim.by} called it gone` : null;
+  },
+
+  'no night is green while a violation is open'({ run, nightly }) {
+    const [open] = listOpenIds(nightly);
+    return open !== undefined && run.exitCode === EXIT.pass ? `it passed, although ${open} is open` : null;
+  },
+
+  'an open violation has its report, bundle and command'({ nightly, bundled = [] }) {
+    const missing = listOpenIds(nightly).find((id) => !bundled.includes(id));
+    return missing === undefined ? null : `the results lack those of ${missing}`;
+  },
+
+  'a rare flaw fails every night that remembers it'({ step, run, code, past }) {
+    const isRemembered = step.do === 'nightly' && step.remembers && !past.some((one) => one.do === 'expect');
+    if (!isRemembered || code.first?.seeds !== 'one run in 30') return null;
+    // After an edit, the replays may run out of time before the flaw shows.
+    const allowed = past.some(isEdit) ? [EXIT.violation, EXIT.unknown] : [EXIT.violation];
+    return allowed.some((exitCode) => exitCode === run.exitCode) ? null : 'the night did not fail';
   },
 
   'a real fix is confirmed'({ claims, code, step }) {

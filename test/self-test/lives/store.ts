@@ -41,7 +41,19 @@ function listOperations() {
     : (['read', 'write'] as const);
 }
 
+/** Counts from 0 over all commands of a life. Runs that begin together get different numbers. */
+function claimRunNumber(): number {
+  for (let run = 0; ; run++)
+    try {
+      fs.writeFileSync(new URL(`run-${run}.count`, import.meta.url), '', { flag: 'wx' });
+      return run;
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
+}
+
 function affectsSeed({ seeds }: Flaw, seedTag: number): boolean {
+  if (seeds === 'one run in 30') return claimRunNumber() % 30 === 0;
   return {
     all: true,
     'a quarter': seedTag % 4 === 0,

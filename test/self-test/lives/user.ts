@@ -96,7 +96,8 @@ export class User {
     const [started] = run.journal;
     if (run.exitCode !== EXIT.violation || !trial || !started) throw new CommandError(run);
     this.#trials.set('original', trial);
-    this.#foundSeedTag = started.seedTag;
+    // The tag is part of the source, which must stay as it is for a rare flaw.
+    if (!this.#model.life.isRare) this.#foundSeedTag = started.seedTag;
   }
 
   async #findInServer(by: StepOf<'find'>['by']): Promise<void> {
@@ -150,7 +151,14 @@ export class User {
     const { run, result } = await runNightly(this.#project, model, options);
     if (result === null && model.code.obstacle === null) throw new CommandError(run);
     if (result === null) return { run, claims: [] };
-    return { run, plans, nightly: result, claims: this.#readClaims(step, run, result) };
+    const bundled = result.night.items.flatMap(({ fingerprint, bundle, report, again }) =>
+      fingerprint &&
+      again &&
+      [bundle, report].every((file) => this.#project.has(`nightly-${model.past.length}/${file}`))
+        ? fingerprint.id
+        : [],
+    );
+    return { run, plans, bundled, nightly: result, claims: this.#readClaims(step, run, result) };
   }
 
   #readClaims({ matrices }: StepOf<'nightly'>, run: CommandRun, { gone, untested, night }: NightlyResult): Claim[] {

@@ -71,7 +71,7 @@ describe('a failure', () => {
     expect(buildNightlyPage(buildNightlyRun(3, [showing(stale, older)]), nights).gone).toEqual([]);
   });
 
-  it('is gone exactly if a replay has said so since it was last seen', () => {
+  it('is gone exactly if the latest replay has said so, and it was not seen since', () => {
     const days = {
       fails: (day: number) => buildNightlyRun(day, [showing(stale)]),
       missed: (day: number) => buildNightlyRun(day, [buildItem()]),
@@ -84,7 +84,7 @@ describe('a failure', () => {
       fc.property(fc.array(kind, { maxLength: 10 }), (kinds) => {
         const nights = [days.fails(1), ...kinds.map((name, at) => days[name](at + 2))];
         const { gone, open } = buildNightlyPage(days.missed(20), nights);
-        const isGone = kinds.lastIndexOf('cleared') > kinds.findLastIndex((name) => name.startsWith('fails'));
+        const isGone = kinds.findLast((name) => name !== 'missed') === 'cleared';
         expect([gone.length, open.length]).toEqual(isGone ? [1, 0] : [0, 1]);
       }),
     );
@@ -119,7 +119,7 @@ describe('the memory of a night', () => {
     const config = parseConfig(text, 'a test');
     const plan = planNightlyRun(config, { date: '2026-11-01', bugs: [] });
     const trial = plan.items.find(({ kind }) => kind === 'trial') as TrialItem;
-    return { ...recallFailures(plan, { config, earlier: [], shard: null, today }), trial };
+    return { ...recallFailures(plan, { config, earlier: [], shard: null, code: { commit: null }, today }), trial };
   }
 
   it('lets an expectation expire after its last day, whatever the date of the plan', () => {
@@ -193,16 +193,17 @@ it('a hunt that met an expected failure still has the gaps of its passes', () =>
   expect(buildNightlyPage(buildNightlyRun(1, [hunt]), []).gaps).toMatchObject([{ text: 'no node restarted' }]);
 });
 
-it('the open violations of tonight’s systems are replayed on one shard each, the longest waiting first', () => {
+it('the open violations of tonight’s systems are replayed on one shard each, those with the fewest clean replays first', () => {
   const config = parseConfig('budget: 10m', 'a test');
   const plan = planNightlyRun(config, { date: '2026-11-03', bugs: [] });
   const others = [buildFailedItem('broken', 'no disk'), buildFailedItem('violation', 'lost', { system: 'etcd' })];
   const earlier = [
     buildNightlyRun(1, [showing(stale), showing(older), showing(invented), ...others]),
-    buildNightlyRun(2, [showing(stale)], buildReplays(showing(invented))),
+    buildNightlyRun(2, [buildItem()], { commit: 'bb', ...buildReplays(showing(invented)) }),
+    buildNightlyRun(3, [buildItem()], { commit: 'bb', ...buildReplays(showing(stale), false) }),
   ];
   const openOn = (shard: Shard | null, bugs: string[] = []) =>
-    recallFailures({ ...plan, bugs }, { config, earlier, shard, today: plan.date }).open.map(
+    recallFailures({ ...plan, bugs }, { config, earlier, shard, code: { commit: null }, today: plan.date }).open.map(
       ({ fingerprint }) => fingerprint,
     );
   expect(openOn(null)).toEqual([older, stale]);

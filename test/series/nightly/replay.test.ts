@@ -1,15 +1,23 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
-import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
-import { type ReplayContext, replayFailure } from '../../../series/nightly/failures/replay.ts';
+import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
+import {
+  type FailureReplayResult,
+  type ReplayContext,
+  replayFailure,
+} from '../../../series/nightly/failures/replay.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { type ScriptedResult, storeScriptedTrial } from '../scripted-trial.ts';
 import { scriptRunner } from '../summaries.ts';
 import { buildFailedItem, buildNightlyRun } from './records.ts';
 
-/** Replays a failure of one trial on processes, after `earlierRuns` clean runs on another night. */
-async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> = {}, earlierRuns = 0) {
+/** Replays a failure of one trial on processes, which was found at the commit aa. */
+async function replayAs(
+  result: ScriptedResult,
+  change: Partial<ReplayContext> = {},
+  earlier: Partial<FailureHistory> = {},
+) {
   const out = scratchDirectory();
   const store = openResultsDatabase(out, 'write');
   onTestFinished(() => store.close());
@@ -19,14 +27,14 @@ async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> =
   ]);
   const runner = scriptRunner((spec) => storeScriptedTrial(spec, result, { store }));
   const replayed = await replayFailure(
-    { ...history!, cleanRuns: { unchanged: 0, changed: earlierRuns } },
+    { ...history!, ...earlier },
     {
       store,
       runner,
       paths: { store: out, out },
       budgetMs: 600_000,
       limitMs: 600_000,
-      commit: 'bb',
+      code: { commit: 'bb' },
       config: undefined,
       signal: new AbortController().signal,
       isStillTested: () => true,
@@ -38,17 +46,37 @@ async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> =
 }
 
 it('a failure that was seen once is gone after 22 clean runs, which add up over nights and are not kept', async () => {
-  expect(await replayAs('pass', {}, 7)).toMatchObject({ isGone: true, cleanRuns: 15, storedTrials: 1 });
+  expect(await replayAs('pass', {}, { cleanRuns: 7 })).toMatchObject({
+    isGone: true,
+    cleanRuns: 15,
+    storedTrials: 1,
+    sentence: '22 clean replays could have missed a bug that shows in fewer than 1 run of 7; it had failed only once',
+  });
 });
 
-it.each<[string, ScriptedResult, Partial<ReplayContext>]>([
-  ['still the one that failed', 'pass', { commit: 'aa' }],
-  ['1 of the 22 runs needed', 'pass', { budgetMs: 0 }],
-  ['too little time', 'pass', { limitMs: 1000 }],
-  ['the configuration no longer has', 'pass', { isStillTested: () => false }],
-  ['proved nothing', 'broken', {}],
-])('a failure stays open, and says "%s"', async (words, result, change) => {
-  expect(await replayAs(result, change)).toMatchObject({ isGone: false, sentence: expect.stringContaining(words) });
+it('clean runs of the code that failed make closing take more runs', async () => {
+  expect(await replayAs('pass', {}, { cleanRuns: 100, rate: { same: 2, tries: 33 } })).toMatchObject({
+    isGone: true,
+    sentence: expect.stringMatching(/^102 clean replays .* 1 run of 34; it failed in 2 of 33 runs/),
+  });
+});
+
+it('without git or a visible change, a failure that was seen once needs the most runs', async () => {
+  expect(await replayAs('pass', { code: { commit: null }, budgetMs: 0 })).toMatchObject({ missingRuns: 101 });
+});
+
+it.each<[string, ScriptedResult, Partial<ReplayContext>, Partial<FailureReplayResult>]>([
+  ['failed in 1 of 23 runs', 'pass', { code: { commit: 'aa' } }, { isFailedCode: true, cleanRuns: 22 }],
+  ['1 of the 22 clean replays', 'pass', { budgetMs: 0 }, { missingRuns: 21, obstacle: undefined }],
+  ['raise --budget', 'pass', { limitMs: 1000 }, { missingRuns: 22, obstacle: undefined }],
+  ['the configuration no longer has', 'pass', { isStillTested: () => false }, { obstacle: 'unconfigured' }],
+  ['proved nothing', 'broken', {}, { obstacle: 'unreplayable' }],
+])('a failure stays open, and says "%s"', async (words, result, change, fields) => {
+  expect(await replayAs(result, change)).toMatchObject({
+    ...fields,
+    isGone: false,
+    sentence: expect.stringContaining(words),
+  });
 });
 
 it('a replay that fails keeps its trial, with a bundle and a log', async () => {
