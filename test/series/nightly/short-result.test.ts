@@ -26,7 +26,7 @@ const expected = [{ failure: excused.fingerprint.id, reason: 'ticket 12', until:
 const unplanned = ['6 further tries of corpus/x', ...Array.from({ length: 99 }, (_, n) => `trial/${n}`)];
 const qualifiedPass = buildNightlyPage(
   buildNightlyRun(2, [buildItem(), excused], { expected, unplanned, noHunt: 'off', ...buildReplays(fixed) }),
-  [buildNightlyRun(1, [lost, fixed])],
+  [buildNightlyRun(1, [fixed])],
 );
 
 const inTerminal = (page: NightlyPage): string => formatNightlyRun(page, { out: 'out' });
