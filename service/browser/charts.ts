@@ -5,6 +5,7 @@
 
 import {
   CategoryScale,
+  type CategoryScaleOptions,
   Chart,
   type ChartConfiguration,
   Filler,
@@ -74,6 +75,13 @@ export function drawTrends(): void {
       const trend = trends[Number(canvas.dataset.trend)];
       if (trend === undefined) return [];
       const { divisor, label } = DISPLAY_UNITS[trend.unit];
+      const xAxis = buildAxisOptions(palette);
+      // Dates are written as in the strip of outcomes. Some are skipped, rather than turned or squeezed.
+      const ticks: Partial<CategoryScaleOptions['ticks']> = {
+        maxRotation: 0,
+        autoSkipPadding: 24,
+        callback: (position) => trend.points[Number(position)]?.night.slice('YYYY-'.length),
+      };
       const configuration: ChartConfiguration<'line', (number | null)[], string> = {
         type: 'line',
         data: {
@@ -92,7 +100,10 @@ export function drawTrends(): void {
         options: {
           ...BASE_OPTIONS,
           plugins: { legend: { display: false } },
-          scales: { x: buildAxisOptions(palette), y: { ...buildAxisOptions(palette, label), beginAtZero: true } },
+          scales: {
+            x: { ...xAxis, ticks: { ...xAxis.ticks, ...ticks } },
+            y: { ...buildAxisOptions(palette, label), beginAtZero: true },
+          },
         },
       };
       return [new Chart(canvas, configuration)];

@@ -33,6 +33,8 @@ import { NO_TRIALS } from './trials.ts';
 
 const LATEST_TRIALS_SHOWN = 8;
 const TREND_TABLE_ROWS = 14;
+/** These show that the store got slower. The other trends describe the test, so only the table has them. */
+const CHARTED_TRENDS = ['recovery time', 'p99 latency'];
 
 export function renderOverviewPage(trialService: TrialService): Page {
   const { nightlyRuns, listing } = trialService.parts;
@@ -110,15 +112,17 @@ function renderLatestTrials(trialService: TrialService): Markup | null {
 }
 
 /**
- * Renders a strip of nightly outcomes, charts that the browser draws from embedded data, and the same numbers as a
- * table.
+ * Renders a strip of nightly outcomes, charts that the browser draws from embedded data, and all trends as a table.
  */
 function renderTrends(nightlyRuns: readonly NightlyRun[], referenceRun: NightlyRun | undefined): Markup | null {
   // A trend needs at least two runs.
   if (nightlyRuns.length < 2) return null;
   const cells = nightlyRuns.map(toStripCell);
   const trends = computeTrends(nightlyRuns).filter(({ points }) => points.some(({ value }) => value !== null));
-  const charts = trends.map(({ name }, index) =>
+  const charted = trends.filter(
+    ({ name, points }) => CHARTED_TRENDS.includes(name) && points.filter(({ value }) => value !== null).length > 1,
+  );
+  const charts = charted.map(({ name }, index) =>
     renderChartFigure(name, html`data-trend="${index}"`, `${name}, run by run`),
   );
   const rows = cells.map((cell, index) => [
@@ -140,7 +144,7 @@ function renderTrends(nightlyRuns: readonly NightlyRun[], referenceRun: NightlyR
       ? null
       : renderParagraph(`Nightly runs of ${systemsOf(referenceRun).join(', ')}`, 'note'),
     renderOutcomeStrip(cells, formatNightlyRunPath),
-    html`<div class="charts js-only">${charts}</div><script type="application/json" id="trend-data">${escapeScriptJson(trends)}</script>`,
+    html`<div class="charts js-only">${charts}</div><script type="application/json" id="trend-data">${escapeScriptJson(charted)}</script>`,
     renderCollapsed(
       'The last nightly runs as a table',
       renderTable('Trends', columns, rows.slice(-TREND_TABLE_ROWS).reverse()),

@@ -34,6 +34,21 @@ it('the table of trends lists the latest 14 nightly runs, newest first', async (
   expect(days).toEqual(Array.from({ length: 14 }, (_, index) => 16 - index));
 });
 
+it('charts only the trends that show a slower store, and only if two runs measured them', async () => {
+  const directory = createScratchFolder();
+  const nights = openNightlyRunLog(directory, 'write');
+  const { measures } = buildItem();
+  for (const [day, recoveryNs] of [null, null, 5e8].entries())
+    nights.save(
+      buildNightlyRun(day + 1, [buildItem({ measures: { ...measures, p99Ns: 1e6, checkMs: 3, recoveryNs } })]),
+    );
+  nights.close();
+  const service = await runService(directory);
+  onTestFinished(() => stopAndRemove(service));
+  const overview = await (await service.ask('/')).text();
+  expect(overview.match(/(?<=class="chart"><figcaption>)[^<]+/g)).toEqual(['p99 latency']);
+});
+
 it('a good night of one system does not hide a bad night of another', async () => {
   const directory = createScratchFolder();
   const nights = openNightlyRunLog(directory, 'write');
