@@ -17,8 +17,6 @@ import { findOperation, type TrialRecord } from './record.ts';
 
 export interface ListedScript {
   readonly calls: readonly Operation[];
-  /** Ordeal's other changes until then. No answer shows them, but they may fill a log or trigger a compaction. */
-  readonly otherChanges: readonly Operation[];
   readonly periods: readonly FaultPeriod[];
   /** What follows this time only cleans up. */
   readonly until: number;
@@ -47,11 +45,7 @@ export function listScript(record: TrialRecord): ListedScript | null {
   const calls = addDependencies(record.operations, [...scripted, ...proof]);
   const until = calls.reduce((last, call) => Math.max(last, observedUntil(call)), anomaly?.at ?? Infinity);
   const struck = periods.filter(({ targets, tookEffect }) => targets.length > 0 || tookEffect);
-  const listed = new Set(calls);
-  const otherChanges = record.operations.filter(
-    (call) => !listed.has(call) && call.invokedAt <= until && mayChangeState(call),
-  );
-  return { calls, otherChanges, periods: struck.filter(({ startedAt }) => startedAt <= until), until };
+  return { calls, periods: struck.filter(({ startedAt }) => startedAt <= until), until };
 }
 
 export function countScript(record: TrialRecord): ScriptCounts | undefined {

@@ -9,7 +9,6 @@ import { type FaultPeriod, isDownAt, isStall } from '../../diagnosis/faults/peri
 import { isScriptedCall } from '../../diagnosis/ranking.ts';
 import { listScript } from '../../diagnosis/script.ts';
 import { reportsFoundValue } from '../../history/declarations/questions.ts';
-import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { crashesNodes, stopsCleanly } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
@@ -31,14 +30,12 @@ interface TimedStep {
 }
 
 const ANSWER_CHARACTERS_MAX = 80;
-const OTHER_CHANGES_CHARACTERS_MAX = 400;
 
 /** For a terminal or a summary. */
 export const BRIEF_STEPS_MAX = 25;
 
 /**
- * One line for each step, and a last one for Ordeal's other changes, if any. Empty if the trial has no script. Of more
- * than `max` lines, earlier calls are only counted.
+ * One line for each step. Empty if the trial has no script. Of more than `max` lines, earlier calls are only counted.
  */
 export function formatScriptSteps(data: TrialData, max = Infinity): readonly string[] {
   const script = listScript(data);
@@ -68,26 +65,8 @@ export function formatScriptSteps(data: TrialData, max = Infinity): readonly str
     const overlap = answeredAt > (shown[position + 1]?.at ?? Infinity) ? ` at ${formatTime(answeredAt)}` : '';
     return `${number}. ${formatTime(at).padStart(timeWidth)}  ${escapeToOneLine(text)}${overlap}${note}`;
   });
-  if (script.otherChanges.length > 0)
-    lines.push(escapeToOneLine(describeOtherChanges(data, script.otherChanges, shown)));
   const faultPositions = shown.flatMap(({ isFault }, position) => (isFault ? position : []));
   return abridgeSteps(lines, faultPositions, max);
-}
-
-function describeOtherChanges(data: TrialData, changes: readonly Operation[], steps: readonly TimedStep[]): string {
-  const { lost } = diagnose(data).losses;
-  const lostCount = changes.filter((change) => lost.has(change)).length;
-  const lead = `Ordeal also made ${pluralize(changes.length, 'change')} that may matter${lostCount > 0 ? ` (${lostCount} lost)` : ''}`;
-  const describeChange = (change: Operation): string => {
-    const node = data.trial.nodes.length > 1 ? ` to ${change.node}` : '';
-    return `${formatClientCall(change, JSON.stringify)}${node}${change.outcome === 'ok' ? '' : ' (outcome unknown)'}`;
-  };
-  const byStep = groupBy(changes, ({ invokedAt }) => steps.findLastIndex(({ at }) => at <= invokedAt) + 1);
-  const calls = [...byStep]
-    .map(([step, group]) => `after step ${step}, ${group.map(describeChange).join(', ')}`)
-    .join('; ');
-  if (calls.length <= OTHER_CHANGES_CHARACTERS_MAX) return `${lead}: ${calls}`;
-  return `${lead}. The history has every call${data.exportCommand === undefined ? '.' : `: ${data.exportCommand}`}`;
 }
 
 function describeCall(operation: Operation): TimedStep {

@@ -64,30 +64,16 @@ it('lists the changes of other keys only if a returned revision counts them', as
   expect(await listWith()).toEqual([2]);
 });
 
-it('says the other changes up to the failure in one line, without counting them', async () => {
-  const buildTrial = async (count: number) => {
-    const preflight = Array.from({ length: count }, (_, at) => operation(at / 5, 'write', at, { key: 'a' }));
-    const probes = [
-      operation(14, 'write', 7, { key: 'b', outcome: 'info' }),
-      operation(14, 'write', 8, { key: 'b', outcome: 'fail' }),
-    ];
-    const reads = ['k', 'a'].flatMap((key) => ['n1', 'n2', 'n3'].map((node) => ({ ...read(15, null, node), key })));
-    const operations = [
-      ...preflight,
-      operation(11, 'write', 1),
-      ...probes,
-      ...reads,
-      operation(19, 'write', 9, { key: 'b' }),
-    ];
-    const nodeEvents = ['n1', 'n2', 'n3'].flatMap((node) => [event(12, node, 'exited'), event(13, node, 'started')]);
-    return withScript(await trialWith({ operations, nodeEvents, exportCommand: 'ordeal export it' }), count, 1);
-  };
-  const few = await buildTrial(2);
-  expect(formatScriptSteps(few).at(-1)).toMatch(
-    /^Ordeal also made 3 changes that may matter \(2 lost\): after step 1, write\("a", 0\) to n1, write\("a", 1\) to n1; after step 3, write\("b", 7\) to n1 \(outcome unknown\)$/,
-  );
-  expect(countScript(few)).toMatchObject({ operations: 2, keys: 1 });
-  expect(formatScriptSteps(await buildTrial(30)).at(-1)).toMatch(/ 31 changes [^:]*: ordeal export it$/);
+it('ends at the wrong answer, and leaves out the changes of other keys, even lost ones', async () => {
+  const preflight = [0, 1].map((at) => operation(at, 'write', at, { key: 'a' }));
+  const reads = ['k', 'a'].flatMap((key) => ['n1', 'n2', 'n3'].map((node) => ({ ...read(15, null, node), key })));
+  const operations = [...preflight, operation(11, 'write', 1), operation(14, 'write', 7, { key: 'b' }), ...reads];
+  const nodeEvents = ['n1', 'n2', 'n3'].flatMap((node) => [event(12, node, 'exited'), event(13, node, 'started')]);
+  const data = withScript(await trialWith({ operations, nodeEvents }), preflight.length, 1);
+  const steps = formatScriptSteps(data);
+  expect(steps.at(-1)).toMatch(/^4\. .*read\("k"\) returns nothing.*← wrong$/);
+  expect(steps.join('\n')).not.toMatch(/"[ab]"/);
+  expect(countScript(data)).toMatchObject({ operations: 2, keys: 1 });
 });
 
 it('lists the earlier changes of a workload without keys', async () => {

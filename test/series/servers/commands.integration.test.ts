@@ -36,7 +36,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     expect(shrunk).toMatchObject({ simulated: { after: { faults: 1 } }, processes: null });
     expect(shrunk.simulated.after.operations).toBeLessThanOrEqual(3);
     expect(shrunk.simulated.steps.join('\n')).toMatch(
-      /write\("k\d+", 731\d+\).* kill n1.* restart n1.*returns nothing.*wrong\nOrdeal also made .*: after step 1, write/s,
+      /write\("k\d+", 731\d+\).* kill n1.* restart n1.*returns nothing.*wrong$/s,
     );
     const script = await here('export latest --format spec', 0);
     writeFileSync(`${copy}/script.json`, script.replace(/"value":731\d+/, '"value":42'));
