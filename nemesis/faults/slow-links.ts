@@ -30,8 +30,8 @@ export const slow = defineLinkFault({
         : 0,
   }),
   parameters: schema,
-  describe: (rule) =>
-    `${(rule.delayNs ?? 0) / 1e6} ms + up to ${(rule.jitterNs ?? 0) / 1e6} ms` +
-    (rule.bytesPerSecond ? `, ${Math.round(rule.bytesPerSecond / 1000)} kB/s` : ''),
+  describe: ({ delayNs = 0, jitterNs = 0, bytesPerSecond }) =>
+    `${delayNs / 1e6}${jitterNs > 0 ? ` to ${(delayNs + jitterNs) / 1e6}` : ''} ms` +
+    (bytesPerSecond ? `, ${Math.round(bytesPerSecond / 1000)} kB/s` : ''),
   showsEffect: (traffic) => traffic.delayed + traffic.reordered > 0,
 });
