@@ -49,7 +49,7 @@ const JAVA: TraceSyntax = {
   uncaught: { text: /^Exception in thread "/m, exitCodes: [1] },
 };
 const GO: TraceSyntax = {
-  begins: /^(?:panic|fatal error|SIG[A-Z]+): | http: panic serving /,
+  begins: /^(?:panic|fatal error|SIG[A-Z]+): |(?:^| )http: panic serving /,
   frame: /^\t(?<file>\S.*\.(?:go|s)):(?<line>\d+)/,
   nameAbove: /([^/\s]+)\([^()]*\)$/,
   // Unlike the paths of modules, those of the standard library have no dot in their first part.
@@ -64,11 +64,13 @@ const RUBY: TraceSyntax = {
   error: ([first]) => first?.replace(/^.*?:in [`'].*?': /, ''),
   uncaught: { text: /^\S.*:\d+:in [`'].*?': .* \([A-Z][\w:]*\)$/m, exitCodes: [1] },
 };
+/** Before Rust 1.73, a panic's message stands in quotes before its place. It may have several lines. */
+const OLDER_PANIC = /^thread '.*?panicked at '(.*?)(?:', \S+\.rs:\d+:\d+)?$/;
 const RUST: TraceSyntax = {
-  begins: /^thread '.*panicked at \S+$/,
-  frame: /(?:panicked|^ {8,}) ?at (?<file>\S+\.rs):(?<line>\d+):\d+:?$/,
+  begins: /^thread '.*panicked at (?:\S+$|')/,
+  frame: /(?:panicked at|^ {8,}at|',) (?<file>\S+\.rs):(?<line>\d+):\d+:?$/,
   foreign: /\/rustc\/|\/\.cargo\/|\/rustlib\/|at library\//,
-  error: (trace) => trace[1],
+  error: ([first = '', second]) => OLDER_PANIC.exec(first)?.[1] ?? second,
   uncaught: { text: /^thread '.*panicked at /m, exitCodes: [101] },
 };
 /** Rust comes before Node.js, whose frames look alike. */
@@ -96,6 +98,8 @@ export interface FinalTrace {
   readonly frames: readonly Frame[];
   /** What the program itself printed after the trace. */
   readonly linesAfter: readonly string[];
+  /** A panic as Rust printed it before 1.73. */
+  readonly isOlderPanic: boolean;
 }
 
 /** Null unless the output ends with a trace. `output` is oldest first. */
@@ -114,7 +118,12 @@ export function parseFinalTrace(output: readonly string[]): FinalTrace | null {
   const error = language.error?.(trace) ?? (trace[0] as string);
   const end = trace.findLastIndex((line) => line === error || language.frame.test(line));
   const linesAfter = trace.slice(end + 1).filter((line) => !TRAILER.test(line));
-  return { error, frames: findUserFrames(language, trace), linesAfter };
+  return {
+    error,
+    frames: findUserFrames(language, trace),
+    linesAfter,
+    isOlderPanic: OLDER_PANIC.test(trace[0] as string),
+  };
 }
 
 /** Whether an error that nothing caught has ended the program. Leave out `exitCode` if it is not known. */
@@ -172,7 +181,12 @@ export interface StackTrace {
   readonly error: string;
   /** The innermost frame of the user's own code. */
   readonly place: string | undefined;
+  /** It ended a thread or the program. Any other trace may be of an error that the program expects. */
+  readonly isUncaught: boolean;
 }
+
+/** How Python's threads and Go's HTTP server announce an error that ended a thread, but not the program. */
+const THREAD_DIED = /^Exception in thread |http: panic serving /m;
 
 /** Source lines, the names of functions and other threads' output stand between frames. */
 const LINES_BETWEEN_FRAMES_MAX = 5;
@@ -201,9 +215,13 @@ function parseTraceAt(language: TraceSyntax, output: readonly string[], from: nu
     if (end > from && candidates.some(({ begins }) => begins.test(line))) break;
     if (language.frame.test(line)) lastFrame = end;
   }
-  if (lastFrame < 0) return null;
+  // A panic may come without frames, as with GOTRACEBACK=none.
+  if (lastFrame < 0 && !language.uncaught.text.test(first)) return null;
   const lines = output.slice(from, end);
   const error = language.error?.(lines) ?? first;
-  const to = Math.max(lastFrame, from + lines.indexOf(error)) + 1;
-  return { from, to, error, place: findUserFrames(language, lines)[0]?.text };
+  const to = Math.max(from, lastFrame, from + lines.indexOf(error)) + 1;
+  // Python announces a dead thread above its trace, and Node.js prints its version below.
+  const heading = output.slice(language === PYTHON ? Math.max(0, from - 1) : from, from + 1).join('\n');
+  const isUncaught = THREAD_DIED.test(heading) || language.uncaught.text.test(lines.join('\n'));
+  return { from, to, error, place: findUserFrames(language, lines)[0]?.text, isUncaught };
 }

@@ -26,6 +26,11 @@ describe("a crash's summary", () => {
       "thread 'main' panicked at src/a.rs:1:37:\nno value\nstack backtrace:\n   0: unwrap\n             at /rustc/59/library/core/src/option.rs:10:21\n   1: a::main\n             at ./src/a.rs:2:12",
       'no value; at a.rs:1, called from a.rs:2',
     ],
+    ["thread '<unnamed>' panicked at 'can't read', src/a.rs:94:41\nnote: run with", "can't read; at a.rs:94"],
+    [
+      "thread 'main' panicked at 'assertion failed: `(left == right)`\n  left: `1`,\n right: `2`', src/a.rs:2:5",
+      'assertion failed: `(left == right)`; at a.rs:2',
+    ],
   ])("keeps the user's own frames: %#", (output, expected) => {
     expect(summariseCrash(output.split('\n'))).toBe(`it says: ${expected}`);
     const outlived = ['Error: no trace', ...output.split('\n'), ...Array(20).fill('serving')];

@@ -65,7 +65,9 @@ function findCrashCause(output: readonly string[], exit: string, toRealPath: Pat
 function findPrintedCause(output: readonly string[], exit: string, toRealPath: PathTranslator): CrashCause {
   const lines = output.map((line) => stripVTControlCharacters(line).trimEnd());
   const formatFrame = (file?: string, name = findPanickedFunction(lines, file)): string => joinParts([file, name]);
-  const trace = parseFinalTrace(lines);
+  const parsed = parseFinalTrace(lines);
+  // Stored ids of older panics come from `LOCATED_ERRORS`, and must keep matching.
+  const trace = parsed?.isOlderPanic ? null : parsed;
   const last = (trace?.linesAfter ?? omitUsageText(lines)).filter(isMeaningful).slice(-LAST_LINES);
   const located = last.flatMap((line) => LOCATED_ERRORS.map((pattern) => pattern.exec(line))).findLast(Boolean)?.groups;
   if (located !== undefined) {
