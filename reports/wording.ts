@@ -229,9 +229,10 @@ export function letterOf(n: number): string {
   return n < 26 ? last : letterOf(Math.floor(n / 26) - 1) + last;
 }
 
-/** Capitalises the first letter, except in a name such as n1. */
-export function capitalize(text: string): string {
-  if (/^[\w-]*\d/.test(text)) return text;
+/** Capitalises the first letter, except in a name such as n1, or in that of one of the `nodes`. */
+export function capitalize(text: string, nodes: readonly string[] = []): string {
+  const [firstWord = ''] = /^[\w-]*/.exec(text) ?? [];
+  if (/\d/.test(firstWord) || nodes.includes(firstWord)) return text;
   return text.slice(0, 1).toUpperCase() + text.slice(1);
 }
 

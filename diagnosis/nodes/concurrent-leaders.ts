@@ -25,7 +25,9 @@ export function findConcurrentLeaders(spans: ReadonlyMap<string, readonly NodeSp
     const leading = leaderSpans.filter((span) => span.from <= from && span.to >= to);
     const concurrent = leading.filter((span) => leading.some((other) => other !== span && other.group === span.group));
     if (concurrent.length < 2) continue;
-    const description = concurrent.map((span) => `${span.node} t${span.term ?? '?'}`).join(', ');
+    const description = concurrent
+      .map(({ node, term }) => (term === null ? node : `${node} in term ${term}`))
+      .join(', ');
     const previous = overlaps.at(-1);
     if (previous !== undefined && previous.to === from && previous.description === description)
       overlaps[overlaps.length - 1] = { ...previous, to };

@@ -20,6 +20,7 @@ import {
   ScatterController,
 } from 'chart.js';
 import { showsNoEffect } from '../../diagnosis/faults/nearby.ts';
+import { measureText as estimateWidth } from '../text-layout.ts';
 import { chooseAxisScale, formatTime } from '../times.ts';
 import { ChartOverlay } from './chart-overlay.ts';
 import { createElement } from './element.ts';
@@ -48,6 +49,9 @@ Chart.register(
 const CHART_HEIGHT = 210;
 const AXIS_WIDTH = 68;
 const FAULT_ROW_HEIGHT = 13;
+const LEGEND_ROW_HEIGHT = 22;
+/** The sample of a line in the legend, and the space around it. */
+const LEGEND_SAMPLE_WIDTH = 42;
 
 export function mountCharts(root: HTMLElement, model: TimelineModel, view: View): void {
   const { clocks } = model.page;
@@ -57,7 +61,6 @@ export function mountCharts(root: HTMLElement, model: TimelineModel, view: View)
   const canvases = plots.map((plot) => {
     const canvas = createElement('canvas', { role: 'img', 'aria-label': `${plot.title}: ${plot.description}` });
     const box = createElement('div', { class: 'chart-box' }, canvas);
-    box.style.height = `${CHART_HEIGHT + FAULT_ROW_HEIGHT * model.faultKinds.length}px`;
     overlays.push(new ChartOverlay(box));
     root.append(createElement('figure', { class: 'chart' }, createElement('figcaption', {}, plot.title), box));
     canvas.addEventListener('click', (event) => {
@@ -88,6 +91,9 @@ export function mountCharts(root: HTMLElement, model: TimelineModel, view: View)
     const palette = readPalette();
     plots.forEach((plot, i) => {
       const canvas = canvases[i] as HTMLCanvasElement;
+      const box = canvas.parentElement as HTMLElement;
+      const legendHeight = LEGEND_ROW_HEIGHT * countFurtherLegendRows(plot.datasets(palette), box.clientWidth);
+      box.style.height = `${CHART_HEIGHT + FAULT_ROW_HEIGHT * model.faultKinds.length + legendHeight}px`;
       charts.push(new Chart(canvas, buildChartConfiguration(plot, palette, model, updateOverlays)));
     });
     updateOverlays();
@@ -103,6 +109,13 @@ export function mountCharts(root: HTMLElement, model: TimelineModel, view: View)
       updateOverlays();
     });
   });
+}
+
+/** Chart.js cuts off a legend that needs much of the height, as the long names of nodes do on a phone. */
+function countFurtherLegendRows(datasets: readonly Dataset[], width: number): number {
+  const widest = Math.max(0, ...datasets.map(({ label = '' }) => estimateWidth(label)));
+  const columns = Math.max(1, Math.floor(width / (widest + LEGEND_SAMPLE_WIDTH)));
+  return Math.max(0, Math.ceil(datasets.length / columns) - 1);
 }
 
 function buildChartConfiguration(

@@ -2,7 +2,8 @@
 
 import { formatCount } from '../../runtime/text.ts';
 import { html } from '../escape.ts';
-import { type Extent, measureText, wrapWithin } from './layout.ts';
+import { measureText } from '../text-layout.ts';
+import { type Extent, wrapWithin } from './layout.ts';
 import { drawLine, LINE_HEIGHT, renderBox, renderText, type Slice } from './shapes.ts';
 import type { Histogram } from './timeline.ts';
 

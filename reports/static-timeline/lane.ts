@@ -2,47 +2,67 @@
 
 import { truncate } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
+import { measureText, truncateToFit } from '../text-layout.ts';
 import { formatTime, formatTimeRange, type TimeScale } from '../times.ts';
+import { formatNodeName } from '../trial/nodes/describe.ts';
 import { drawHistogram } from './histogram.ts';
-import { CHARACTER_WIDTHS, type Extent, measureText, packRows, placeWithin, type TimeAxis } from './layout.ts';
+import { type Extent, packRows, placeWithin, type TimeAxis, wrapWithin } from './layout.ts';
 import { drawRoles } from './roles.ts';
-import { createSpacer, LINE_HEIGHT, locateInterval, renderBox, renderText, type Slice, stackSlices } from './shapes.ts';
+import {
+  createSpacer,
+  drawLine,
+  LINE_HEIGHT,
+  locateInterval,
+  renderBox,
+  renderText,
+  type Slice,
+  stackSlices,
+} from './shapes.ts';
 import type { Block, Mark, StaticLane } from './timeline.ts';
 
 const BAR_HEIGHT = 11;
 const BLOCK_HEIGHT = 16;
 const BADGE_WIDTH = 21;
 const PADDING = 6;
+const NAME_X = 8;
 const LABEL_CHARACTERS_MAX = 48;
 /** Captions that fit into none of these rows are left out. The strip still shows each stop. */
 const CAPTION_ROWS_MAX = 2;
 
-export function drawLane(lane: StaticLane, axis: TimeAxis, scale: TimeScale): Slice {
-  const { name = '', histogram, blocks, marks = [], spans = [], shades = [] } = lane;
+export function drawLane(lane: StaticLane, axis: TimeAxis, scale: TimeScale, namePlace: 'beside' | 'above'): Slice {
+  const { histogram, blocks, marks = [], spans = [], shades = [] } = lane;
+  const name = formatNodeName(lane.name ?? '');
+  const nameStyle = marks.some(({ isWrong }) => isWrong) ? 'lane-name wrong' : 'lane-name';
+  const linesAbove = namePlace === 'above' && name !== '' ? wrapWithin({ ...axis, left: NAME_X }, name, 'bold') : [];
   const upper = stackSlices([
     createSpacer(PADDING),
+    ...linesAbove.map((line) => drawLine(nameStyle, NAME_X, line)),
     ...(histogram === undefined ? [] : drawHistogram(histogram, axis)),
     ...(blocks === undefined ? [] : [drawBlocks(blocks, axis)]),
     ...packRows(marks.map((mark) => placeMark(mark, axis))).map((row) => drawMarkRow(row, scale)),
     drawRoles(spans, axis, scale),
   ]);
   const { height, content } = stackSlices([upper, ...drawCaptions(lane, axis), createSpacer(PADDING)]);
-  const nameStyle = marks.some(({ isWrong }) => isWrong) ? 'lane-name wrong' : 'lane-name';
-  const frame = html`<path class="rule" d="M0 0H${axis.right}"/>${renderText(nameStyle, 8, upper.height - 4, name)}`;
+  const nameBeside = namePlace === 'beside' ? renderText(nameStyle, NAME_X, upper.height - 4, name) : null;
+  const frame = html`<path class="rule" d="M0 0H${axis.right}"/>${nameBeside}`;
   const tints = shades.map(({ from, to, style }) =>
     renderBox(`shade ${style}`, locateInterval(axis, from, to), 0, height),
   );
   return { height, content: [tints, frame, content] };
 }
 
-/** `blocks` are in order of time. */
+/** `blocks` are in order of time. A text stands wholly in its block, or else wholly after it. */
 function drawBlocks(blocks: readonly Block[], axis: TimeAxis): Slice {
   const content = blocks.map(({ from, to, style, label, texts = [] }, position) => {
     const extent = locateInterval(axis, from, to);
-    const room = axis.x(blocks[position + 1]?.from ?? Infinity) - extent.left;
-    const text = texts.find((candidate) => measureText(candidate) + PADDING <= room);
+    const limit = axis.x(blocks[position + 1]?.from ?? Infinity);
+    const [placed] = texts.flatMap((text) => {
+      const width = measureText(text) + PADDING;
+      if (extent.left + width <= Math.min(extent.right, limit)) return renderText('', extent.left + 3, 12, text);
+      return extent.right + width + PADDING <= limit ? renderText('', extent.right + 3, 12, text) : [];
+    });
     const box = renderBox(`block ${style}`, extent, 0, BLOCK_HEIGHT);
-    return html`<g>${label ? html`<title>${label}</title>` : null}${box}${text ? renderText('', extent.left + 3, 12, text) : null}</g>`;
+    return html`<g>${label ? html`<title>${label}</title>` : null}${box}${placed ?? null}</g>`;
   });
   return { height: BLOCK_HEIGHT, content };
 }
@@ -56,11 +76,8 @@ interface PlacedMark extends Mark, Extent {
 function placeMark(mark: Mark, axis: TimeAxis): PlacedMark {
   const room = axis.right - axis.left;
   const indent = mark.letter === undefined ? 0 : BADGE_WIDTH;
-  const label = truncate(
-    mark.label,
-    Math.min(LABEL_CHARACTERS_MAX, Math.floor((room - indent) / CHARACTER_WIDTHS.bold)),
-  );
-  const note = truncate(mark.note, Math.floor(room / CHARACTER_WIDTHS.plain));
+  const label = truncateToFit(truncate(mark.label, LABEL_CHARACTERS_MAX), room - indent, 'bold');
+  const note = truncateToFit(mark.note, room);
   const bar = locateInterval(axis, mark.from, mark.to);
   const text = placeWithin(axis, bar.left, Math.max(indent + measureText(label, 'bold'), measureText(note)));
   return { ...mark, label, note, bar, textX: text.left, left: text.left, right: Math.max(bar.right, text.right) };
@@ -95,7 +112,7 @@ function drawCaptions({ shades = [], restarts = [] }: StaticLane, axis: TimeAxis
   const placed = captions.flatMap(({ from, label, style }) => {
     if (!label) return [];
     const x = axis.x(from);
-    const text = truncate(label, Math.floor((axis.right - axis.left) / CHARACTER_WIDTHS.plain) - 2);
+    const text = truncateToFit(label, axis.right - axis.left - 8);
     const width = measureText(text) + 8;
     const fitsRight = x + width <= axis.right;
     const extent = placeWithin(axis, fitsRight ? x : x - width, width);

@@ -1,6 +1,7 @@
-/** The geometry of a timeline, in pixels: its time axis, the width of texts, and rows that avoid overlaps. */
+/** The geometry of a timeline, in pixels: its time axis, and rows that avoid overlaps. */
 
 import { countLeading } from '../../history/lists.ts';
+import { type Font, measureText, wrapText } from '../text-layout.ts';
 
 export interface Extent {
   readonly left: number;
@@ -45,12 +46,6 @@ export function buildTimeAxis(times: readonly number[], { left, right }: Extent)
   return { left, right, x };
 }
 
-/** Generous averages for the two fonts of picture.css. */
-export const CHARACTER_WIDTHS = { bold: 8.6, plain: 6.7 } as const;
-
-export const measureText = (text: string, font: keyof typeof CHARACTER_WIDTHS = 'plain'): number =>
-  Math.ceil(text.length * CHARACTER_WIDTHS[font]);
-
 /** Places something at `x`, or as near to it as the bounds allow. */
 export function placeWithin(bounds: Extent, x: number, width: number): Extent {
   const left = Math.round(Math.max(bounds.left, Math.min(x, bounds.right - width)));
@@ -71,19 +66,5 @@ export function packRows<Item extends Extent>(items: readonly Item[]): Item[][] 
   return rows;
 }
 
-/** Breaks a text at spaces into lines of at most `max` characters; a longer word gets a line of its own. */
-export function wrapText(text: string, max: number): string[] {
-  const lines: string[] = [];
-  let line = '';
-  for (const word of text.split(' ')) {
-    if (line !== '' && line.length + word.length + 1 > max) {
-      lines.push(line);
-      line = word;
-    } else line = line === '' ? word : `${line} ${word}`;
-  }
-  lines.push(line);
-  return lines;
-}
-
-export const wrapWithin = ({ left, right }: Extent, text: string, font: keyof typeof CHARACTER_WIDTHS): string[] =>
-  wrapText(text, (right - left) / CHARACTER_WIDTHS[font]);
+export const wrapWithin = ({ left, right }: Extent, text: string, font: Font): string[] =>
+  wrapText(text, (line) => measureText(line, font) <= right - left);

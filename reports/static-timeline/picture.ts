@@ -3,14 +3,14 @@
 import { chooseAxisTicks } from '../axis-ticks.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { renderResponsive } from '../parts.ts';
+import { measureText } from '../text-layout.ts';
 import { chooseAxisScale, formatGap, formatTime, type TimeScale } from '../times.ts';
-import { shortenDistinctly } from '../trial/sentence/long-values.ts';
+import { formatNodeName } from '../trial/nodes/describe.ts';
 import { drawLane } from './lane.ts';
 import {
   buildLinearAxis,
   buildTimeAxis,
   type Extent,
-  measureText,
   packRows,
   placeWithin,
   type TimeAxis,
@@ -28,7 +28,8 @@ import {
 } from './shapes.ts';
 import type { Band, StaticTimeline } from './timeline.ts';
 
-const NAME_CHARACTERS_MAX = 12;
+/** Names that need more of the width than this stand above their lanes. */
+const NAME_SHARE_MAX = 0.25;
 const WIDE_PIXELS = 1038;
 const NARROW_PIXELS = 364;
 const BAND_HEIGHT = 6;
@@ -39,16 +40,13 @@ export const renderTimeline = (timeline: StaticTimeline): Markup | null =>
 
 /** Null if there are no times, as when a record lacks an anomaly's operations. */
 export function renderTimelineSvg(timeline: StaticTimeline, width: number): Markup | null {
-  const { title, bands = [], scale, note } = timeline;
-  const names = timeline.lanes.map(({ name = '' }) => name);
-  const lanes = timeline.lanes.map(({ name = '', ...lane }) => ({
-    ...lane,
-    name: shortenDistinctly(name, names, NAME_CHARACTERS_MAX),
-  }));
-  const extent = { left: 18 + Math.max(0, ...lanes.map(({ name }) => measureText(name, 'bold'))), right: width - 8 };
+  const { title, bands = [], lanes, scale, note } = timeline;
+  const nameWidth = Math.max(0, ...lanes.map(({ name = '' }) => measureText(formatNodeName(name), 'bold')));
+  const namePlace = nameWidth > width * NAME_SHARE_MAX ? 'above' : 'beside';
+  const extent = { left: 18 + (namePlace === 'beside' ? nameWidth : 0), right: width - 8 };
   const { axis, ticks, labels } = layOutAxis(timeline, extent);
   if (ticks.length === 0) return null;
-  const body = stackSlices(lanes.map((lane) => drawLane(lane, axis, scale)));
+  const body = stackSlices(lanes.map((lane) => drawLane(lane, axis, scale, namePlace)));
   const guides = ticks.map((at) => `M${axis.x(at)} 0v${body.height + LINE_HEIGHT + 3}`).join('');
   const { height, content } = stackSlices([
     ...drawBands(bands, axis),

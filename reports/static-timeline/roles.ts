@@ -3,9 +3,10 @@
 import type { NodeSpan } from '../../diagnosis/nodes/timeline.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
 import { html, type Markup } from '../escape.ts';
+import { measureText } from '../text-layout.ts';
 import { formatTimeRange, type TimeScale } from '../times.ts';
-import { abbreviateGap, describeNodeState } from '../trial/nodes/describe.ts';
-import { type Extent, measureText, type TimeAxis } from './layout.ts';
+import { describeNodeState, listStateLabels } from '../trial/nodes/describe.ts';
+import type { Extent, TimeAxis } from './layout.ts';
 import { renderBox, renderText, type Slice } from './shapes.ts';
 
 const HEIGHT = 18;
@@ -41,16 +42,8 @@ function groupNarrowSpans(spans: readonly PlacedSpan[]): PlacedSpan[][] {
 }
 
 function renderSpan(span: PlacedSpan, scale: TimeScale): Markup {
-  const state = describeNodeState(span) || 'running';
-  const wordings = [
-    state,
-    describeNodeState({ ...span, leader: null }),
-    describeRole(span),
-    describeNodeState(span, true),
-    ...(styleOf(span) === 'leader' ? ['L'] : []),
-    ...(span.gap ? abbreviateGap(span.gap) : []),
-  ];
-  return renderState(styleOf(span), span, `${state}, ${formatTimeRange(span.from, span.to, scale)}`, wordings);
+  const labels = listStateLabels(span);
+  return renderState(styleOf(span), span, `${labels[0]}, ${formatTimeRange(span.from, span.to, scale)}`, labels);
 }
 
 function renderRun(run: readonly PlacedSpan[]): Markup {

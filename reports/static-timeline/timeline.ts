@@ -31,7 +31,7 @@ export interface Band extends Interval {
 
 /** Its label is a tooltip. */
 export interface Block extends Band {
-  /** The first that fits before the next block is written on it. */
+  /** The first that fits is written on the block, or between it and the next. */
   readonly texts?: readonly string[];
 }
 

@@ -47,7 +47,7 @@ export function renderExplanation(context: SentenceContext): Markup | null {
   const core = selectShownCore(data, anomaly);
   const scale = chooseAnomalyScale(data, anomaly);
   const { lead } = describeAnomaly(data, anomaly, 'brief');
-  const account = [capitalize(lead), describeConfirmation(anomaly)];
+  const account = [capitalize(lead, data.trial.nodes), describeConfirmation(anomaly)];
   const body = [
     renderParagraph(explainAnomalyKind(data, anomaly), 'meaning'),
     // For a file, these name the assumptions that the violation rests on.

@@ -73,6 +73,10 @@ function toBlock(data: TrialData, period: FaultPeriod): Block {
   const isAll = hit.length > 1 && hit.length === nodes.length;
   return {
     ...toNamedBand(period),
-    texts: isAll ? [period.params.shape === 'ring' ? 'ring' : 'all nodes', 'all'] : [hit.join(' '), `${hit[0]}…`],
+    texts: isAll
+      ? [period.params.shape === 'ring' ? 'ring' : 'all nodes', 'all']
+      : hit.length > 1
+        ? [hit.join(', '), `${hit.length} nodes`]
+        : hit,
   };
 }

@@ -75,7 +75,7 @@ export function renderReport(recorded: TrialData): string {
     renderOtherAnomalies(context),
   ];
   const titleParts = [
-    // The first half of "(via n2, follower 7 → leader 9)" would name a false role.
+    // The first half of "(via n2, follower → leader)" would name a false role.
     truncate(describeTrialVerdict(data), 90).replace(/ \([^)]*…$/, ' …'),
     describeTrialSystem(data.trial),
     truncate(data.trial.id, 40),

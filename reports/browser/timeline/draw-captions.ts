@@ -5,8 +5,8 @@
 
 import { countLeading } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { formatOperationLabel } from '../../wording.ts';
 import { endOf } from '../model.ts';
+import { formatBarLabel } from './draw-clients.ts';
 import type { TimelineRow } from './layout.ts';
 import { drawOutlinedText, drawText, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
 
@@ -27,7 +27,8 @@ interface Caption {
   readonly width: number;
 }
 
-function layOutCaptions({ context, model, state, left, right, x }: Pen, row: CaptionRow): readonly Caption[] {
+function layOutCaptions(pen: Pen, row: CaptionRow): readonly Caption[] {
+  const { context, model, state, left, right, x } = pen;
   const begun = row.operations.slice(
     0,
     countLeading(row.operations, ({ invokedAt }) => invokedAt <= state.to),
@@ -42,7 +43,7 @@ function layOutCaptions({ context, model, state, left, right, x }: Pen, row: Cap
   const captions = shown.map((operation): Caption => {
     const letter = model.letters.get(operation.index);
     const fixedWidth = (letter === undefined ? 0 : LETTER_WIDTH) + GAP;
-    const text = truncateToWidth(context, formatOperationLabel(operation), (right - left) / shown.length - fixedWidth);
+    const text = truncateToWidth(context, formatBarLabel(pen, operation), (right - left) / shown.length - fixedWidth);
     const anchor = Math.max(left, x(operation.invokedAt));
     return {
       operation,

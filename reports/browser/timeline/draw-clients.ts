@@ -6,10 +6,10 @@
 import { isAboutKey } from '../../../history/declarations/keys-and-values.ts';
 import { countLeading } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { formatOperationLabel } from '../../wording.ts';
+import { formatKeyName, formatOperationLabel } from '../../wording.ts';
 import { type ClientLane, endOf, type TimelineModel } from '../model.ts';
 import type { TimelineRow } from './layout.ts';
-import { drawOutlinedText, drawText, FONT, measureText, type Pen } from './pen.ts';
+import { chooseFitting, drawOutlinedText, drawText, FONT, measureText, type Pen } from './pen.ts';
 import type { TickRaster } from './tick-raster.ts';
 
 /** Bars narrower than this are drawn as plain ticks. */
@@ -177,6 +177,14 @@ function drawIndeterminateBar(pen: Pen, x: number, y: number, width: number, hei
   context.fillRect(x, y, 2, height);
 }
 
+/** The operation's key, unless it is the one in focus or the only one. */
+const nameOtherKey = ({ model, state }: Pen, { key }: Operation): string =>
+  key === null || key === state.key || model.keys.length < 2 ? '' : formatKeyName(key);
+
+/** "write 3", or "k7: write 3" if the key is not in focus. */
+export const formatBarLabel = (pen: Pen, operation: Operation): string =>
+  [nameOtherKey(pen, operation), formatOperationLabel(operation)].filter(Boolean).join(': ');
+
 /** A label stands in its bar, or else after it. It is left out if it would reach the lane's next operation. */
 function drawLabel(pen: Pen, row: LaneRow, operation: Operation, emphasis: Emphasis): void {
   const { context, palette, model } = pen;
@@ -186,11 +194,17 @@ function drawLabel(pen: Pen, row: LaneRow, operation: Operation, emphasis: Empha
   const next = lane[countLeading(lane, ({ index }) => index <= operation.index)];
   const limit = Math.min(pen.right, next === undefined ? pen.right : pen.x(next.invokedAt));
   const focused = isFocused(pen, operation, emphasis) || emphasis.core.has(operation.index);
-  const text = formatOperationLabel(operation);
+  const key = nameOtherKey(pen, operation);
+  const label = formatBarLabel(pen, operation);
   context.font = FONT;
-  const width = measureText(context, text);
-  const fitsInside = x + 5 + width + 3 <= Math.min(end, limit);
-  if (!fitsInside && (!focused || end + 4 + width + 8 > limit)) return;
+  const roomInside = Math.min(end, limit) - x - 8;
+  const roomAfter = limit - end - 12;
+  // A dimmed bar must not draw attention, so no more than its key stands beside it.
+  const text =
+    chooseFitting(context, [label], focused ? Math.max(roomInside, roomAfter) : roomInside) ||
+    chooseFitting(context, [key], Math.max(roomInside, roomAfter));
+  if (text === '') return;
+  const fitsInside = measureText(context, text) <= roomInside;
   const left = fitsInside ? x + 5 : end + 4;
   const baseline = row.y + row.height / 2 + 4;
   const isOnSolid = fitsInside && operation.outcome === 'ok';

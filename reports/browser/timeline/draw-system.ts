@@ -3,17 +3,17 @@
  */
 
 import { showsNoEffect } from '../../../diagnosis/faults/nearby.ts';
-import { clockOffsetOf, nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
+import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { clockOffsetOf } from '../../../diagnosis/nodes/timeline.ts';
 import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { mergeFaultLabels } from '../../fault-labels.ts';
 import { formatDuration } from '../../times.ts';
 import { faultNameOf } from '../../trial/faults/describe.ts';
-import { abbreviateGap, describeNodeState } from '../../trial/nodes/describe.ts';
-import type { TimelineModel } from '../model.ts';
+import { listStateLabels } from '../../trial/nodes/describe.ts';
 import { shadeFaults } from './fault-bands.ts';
 import type { TimelineLayout, TimelineRow } from './layout.ts';
-import { drawOutlinedText, drawText, FONT, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
+import { chooseFitting, drawOutlinedText, drawText, FONT, FONT_BOLD, measureText, type Pen } from './pen.ts';
 
 /**
  * Messages need this many pixels each, on average, to be told apart. With less, the page asks the reader to zoom in.
@@ -70,15 +70,18 @@ export function drawFaultRow(pen: Pen, row: TimelineRow & { readonly kind: 'faul
     context.fillStyle = showsNoEffect(fault) ? palette.ink : palette['fault-ink'];
     // The next band is drawn over this one if they overlap.
     const maxTextWidth = Math.min(width, pen.x(labels[i + 1]?.startedAt ?? Number.POSITIVE_INFINITY) - x) - 10;
-    const faultName = faultNameOf(fault);
-    const text = truncateToWidth(
-      context,
-      showsNoEffect(fault) ? `${faultName} (no effect shown)` : faultName,
-      maxTextWidth,
-    );
+    const text = chooseFitting(context, listFaultLabels(fault), maxTextWidth);
     if (showsNoEffect(fault)) drawTextBackground(pen, text, x + 5, y + height / 2 + 4);
     drawText(context, text, x + 5, y + height / 2 + 4);
   }
+}
+
+/** The longest first. The row's label names the kind, so the nodes alone will do. */
+function listFaultLabels(fault: FaultPeriod): string[] {
+  const name = faultNameOf(fault);
+  if (showsNoEffect(fault)) return [`${name} (no effect shown)`, 'no effect shown', 'no effect'];
+  const { targets } = fault;
+  return targets.length > 1 ? [name, targets.join(', '), `${targets.length} nodes`] : [name, ...targets];
 }
 
 /** Clears the hatching behind a text. */
@@ -125,13 +128,9 @@ export function drawNodeRow(pen: Pen, row: TimelineRow & { readonly kind: 'node'
       context.fillRect(x, y, 1, height);
     }
     context.font = isLeader ? FONT_BOLD : FONT;
-    const roleText = describeNodeState(span, true) || (reportsRoles ? 'running' : '');
     context.fillStyle = isLeader && !span.paused ? palette['leader-ink'] : palette.ink;
-    // The first half of a gap would read as a role that held.
-    const gapTexts = span.gap && [roleText, ...(span.paused ? ['paused'] : abbreviateGap(span.gap))];
-    const text = gapTexts
-      ? (gapTexts.find((gapText) => measureText(context, gapText) <= width - 10) ?? '')
-      : truncateToWidth(context, roleText, width - 10);
+    const labels = reportsRoles || span.paused || !span.up ? listStateLabels(span) : [];
+    const text = chooseFitting(context, labels, width - 10);
     if (span.paused || !span.up) drawTextBackground(pen, text, x + 5, y + 12);
     drawText(context, text, x + 5, y + 12);
   }
@@ -153,10 +152,8 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
     const x = pen.x(event.at);
     if (event.kind === 'clock') {
       const maxTextWidth = Math.min(pen.right, pen.x(marks[i + 1]?.at ?? Number.POSITIVE_INFINITY) - 6) - x;
-      const text = [`◷ ${describeClockChange(event)}`, '◷'].find(
-        (candidate) => measureText(context, candidate) <= maxTextWidth,
-      );
-      if (text !== undefined) drawOutlinedText(pen, text, x - 4, y - 3);
+      const text = chooseFitting(context, [`◷ ${describeClockChange(event)}`, '◷'], maxTextWidth);
+      if (text !== '') drawOutlinedText(pen, text, x - 4, y - 3);
       continue;
     }
     const pointsUp = event.kind === 'started' || event.kind === 'resumed';
@@ -193,7 +190,8 @@ export function drawConcurrentLeaders(pen: Pen, y: number): void {
     context.fillRect(x, y + 17, width, 3);
     context.font = FONT_BOLD;
     if (width <= 60 || x < nextLabelX) continue;
-    const text = truncateToWidth(context, `two leaders at once: ${overlap.description}`, pen.right - x - 4);
+    const labels = [`two leaders at once: ${overlap.description}`, 'two leaders at once', 'two leaders'];
+    const text = chooseFitting(context, labels, pen.right - x - 4);
     drawOutlinedText(pen, text, x, y + 13);
     nextLabelX = x + measureText(context, text) + 8;
   }
@@ -303,11 +301,4 @@ function addArrow(path: Path2D, line: Line): void {
 function addCross(path: Path2D, [, , x2, y2]: Line): void {
   addLine(path, [x2 - 3.5, y2 - 3.5, x2 + 3.5, y2 + 3.5]);
   addLine(path, [x2 + 3.5, y2 - 3.5, x2 - 3.5, y2 + 3.5]);
-}
-
-/** A node's role at the cursor. Omits a follower's leader, because the gutter is too narrow. */
-export function formatNodeLabel(model: TimelineModel, node: string, at: number): string {
-  const state = nodeStateAt(model.spans, node, at);
-  const roleText = describeNodeState(state, true);
-  return roleText === '' ? node : `${node}  ${roleText}`;
 }

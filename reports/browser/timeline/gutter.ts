@@ -3,15 +3,19 @@
  * view's state for one frame.
  */
 
+import { nodeStateAt } from '../../../diagnosis/nodes/timeline.ts';
 import { countLeading } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
+import { wrapText } from '../../text-layout.ts';
 import { formatTime } from '../../times.ts';
+import { formatNodeName, listStateLabels } from '../../trial/nodes/describe.ts';
 import { clientNameOf, formatClient } from '../../wording.ts';
 import { type ClientLane, chooseWindowScale, type TimelineModel } from '../model.ts';
-import { formatNodeLabel } from './draw-system.ts';
 import type { TimelineRow } from './layout.ts';
-import { drawText, FONT, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
+import { chooseFitting, drawText, FONT, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
 import type { ViewState } from './view.ts';
+
+const LINE_HEIGHT = 12;
 
 export function drawGutter(pen: Pen, rows: readonly TimelineRow[], top: number, height: number): void {
   const { context, palette, state, left } = pen;
@@ -40,12 +44,28 @@ export function drawGutter(pen: Pen, rows: readonly TimelineRow[], top: number, 
     }
     context.fillStyle = palette.line;
     context.fillRect(0, row.y + row.height - 0.5, left, 0.5);
-    const name = formatRowLabel(pen, row);
-    if (name === '') continue;
     context.font = FONT;
     context.fillStyle = palette.ink;
-    drawText(context, truncateToWidth(context, name, left - 10), 6, middle);
+    const lines = row.kind === 'node' ? listNodeLines(pen, row) : [fitRowLabel(pen, formatRowLabel(pen, row))];
+    for (const [position, line] of lines.entries())
+      drawText(context, line, 6, middle + (position - (lines.length - 1) / 2) * LINE_HEIGHT);
   }
+}
+
+/** On a phone, a range of clients has room only for its numbers. */
+const fitRowLabel = ({ context, left }: Pen, label: string): string =>
+  chooseFitting(context, [label], left - 10) || truncateToWidth(context, label.replace(/^client /, ''), left - 10);
+
+/** The node's name, and below it, if a line is left, its role at the cursor. */
+function listNodeLines({ context, model, state, left }: Pen, row: TimelineRow & { readonly kind: 'node' }): string[] {
+  const width = left - 10;
+  const linesMax = Math.floor(row.height / LINE_HEIGHT);
+  const lines = wrapText(formatNodeName(row.node), (line) => measureText(context, line) <= width);
+  // The names of pods differ at their ends.
+  if (lines.length > linesMax) return [lines[0] as string, '…', ...lines.slice(2 - linesMax)];
+  const atCursor = state.cursor === null ? null : nodeStateAt(model.spans, row.node, state.cursor);
+  const role = atCursor === null ? '' : chooseFitting(context, listStateLabels(atCursor), width);
+  return role === '' ? lines : [...lines, role].slice(0, linesMax);
 }
 
 function formatRowLabel({ model, state }: Pen, row: TimelineRow): string {
@@ -56,10 +76,9 @@ function formatRowLabel({ model, state }: Pen, row: TimelineRow): string {
       return 'all operations';
     case 'states':
       return 'state';
-    case 'node':
-      return state.cursor === null ? row.node : formatNodeLabel(model, row.node, state.cursor);
     case 'lane':
       return row.height < 12 ? '' : formatLaneLabel(model, row.lane, state);
+    case 'node':
     case 'heading':
     case 'captions':
       return '';

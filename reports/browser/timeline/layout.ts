@@ -4,18 +4,24 @@ import { isAboutKey } from '../../../history/declarations/keys-and-values.ts';
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { formatCount } from '../../../runtime/text.ts';
+import { measureText } from '../../text-layout.ts';
 import { formatKeyName } from '../../wording.ts';
 import { findTimedOrder, type TimedOrder } from '../linearization-points.ts';
 import type { TimelineModel } from '../model.ts';
 import type { ViewState } from './view.ts';
 
-/** The width of the column of row labels, which is narrower on a phone. */
-export const gutterWidthOf = (width: number): number => (width < 560 ? 72 : 118);
+/** The width of the column of row labels. It grows with the nodes' names, which wrap if it can grow no further. */
+export function gutterWidthOf({ nodes }: TimelineModel, width: number): number {
+  const needed = Math.max(0, ...nodes.map((node) => measureText(node))) + 10;
+  return Math.max(width < 560 ? 72 : 118, Math.min(needed, Math.round(width * GUTTER_SHARE_MAX)));
+}
+
+const GUTTER_SHARE_MAX = 0.38;
 export const RIGHT_MARGIN = 8;
 export const AXIS_HEIGHT = 24;
 const HEADING_HEIGHT = 22;
 const FAULT_ROW_HEIGHT = 22;
-const NODE_ROW_HEIGHT = 34;
+const NODE_ROW_HEIGHT = 36;
 const DENSITY_ROW_HEIGHT = 40;
 /** The height of a row whose bars can hold a label. */
 const LABELLED_ROW_HEIGHT = 22;

@@ -29,7 +29,7 @@ export class Minimap {
     let dragOffsetNs: number | null = null;
     const timeAt = (event: PointerEvent): number => {
       const box = this.element.getBoundingClientRect();
-      const gutter = gutterWidthOf(box.width);
+      const gutter = gutterWidthOf(model, box.width);
       return ((event.clientX - box.left - gutter) / (box.width - gutter - RIGHT_MARGIN)) * model.end;
     };
     const move = (event: PointerEvent): void => {
@@ -78,7 +78,7 @@ export class Minimap {
     context.drawImage(backdrop, 0, 0, width, HEIGHT);
     const { from, to } = this.#view.state;
     if (to - from >= this.#model.end) return;
-    const gutter = gutterWidthOf(width);
+    const gutter = gutterWidthOf(this.#model, width);
     const scale = (width - gutter - RIGHT_MARGIN) / this.#model.end;
     const left = gutter + from * scale;
     const right = gutter + to * scale;
@@ -97,7 +97,7 @@ export class Minimap {
     context.fillStyle = palette.surface;
     context.fillRect(0, 0, width, HEIGHT);
     const { series, anomalies } = this.#model.page;
-    const gutter = gutterWidthOf(width);
+    const gutter = gutterWidthOf(this.#model, width);
     const x = (time: number): number => gutter + (time * (width - gutter - RIGHT_MARGIN)) / this.#model.end;
     context.fillStyle = palette.fault;
     shadeFaults(context, this.#model, x, 2, 5);

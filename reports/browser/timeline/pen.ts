@@ -53,6 +53,10 @@ export function measureText(context: CanvasRenderingContext2D, text: string): nu
   return width;
 }
 
+/** The first of the texts that fits, or ''. */
+export const chooseFitting = (context: CanvasRenderingContext2D, texts: readonly string[], width: number): string =>
+  texts.find((text) => measureText(context, text) <= width) ?? '';
+
 /**
  * Draws text with the same escaping as the rest of the page. All canvas text must go through here, because recorded
  * names and values may contain characters that hide or reorder text.

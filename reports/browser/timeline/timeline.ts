@@ -62,7 +62,7 @@ export class TimelineCanvas {
   #pendingFrame = 0;
   #width = 800;
   #height = 400;
-  #gutterWidth = gutterWidthOf(this.#width);
+  #gutterWidth = 0;
 
   constructor(root: HTMLElement, model: TimelineModel, view: View) {
     this.#model = model;
@@ -180,7 +180,7 @@ export class TimelineCanvas {
   #resize(): void {
     this.#sheet.style.height = `${this.#layout.height}px`;
     this.#width = Math.max(320, this.#scrollBox.clientWidth);
-    this.#gutterWidth = gutterWidthOf(this.#width);
+    this.#gutterWidth = gutterWidthOf(this.#model, this.#width);
     this.#height = Math.max(1, Math.min(this.#layout.height, this.#scrollBox.clientHeight));
     const ratio = window.devicePixelRatio || 1;
     this.#canvas.width = Math.round(this.#width * ratio);
@@ -346,6 +346,7 @@ export class TimelineCanvas {
       order !== null && isTooDense(pen, order) && 'the order',
     ].filter(Boolean);
     if (hidden.length > 0) notes.push(`Zoom in to see ${hidden.join(' and ')}`);
+    if (key !== null && this.#model.keys.length > 1) notes.push('Pale bars are calls on other keys');
     if (key === null && page.orders.some((keyOrder) => keyOrder.key !== null))
       notes.push('Choose a key to see the order that the checker found');
     if (operations.length < totals.operations) {

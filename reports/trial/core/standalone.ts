@@ -11,8 +11,8 @@ import { escapeInvisible } from '../../../runtime/escape-invisible.ts';
 import { pluralize } from '../../../runtime/text.ts';
 import { loadPictureStyle } from '../../browser-bundle.ts';
 import { escapeMarkdown, html, type Markup, trustMarkup } from '../../escape.ts';
-import { wrapText } from '../../static-timeline/layout.ts';
 import { renderTimelineSvg } from '../../static-timeline/picture.ts';
+import { wrapText } from '../../text-layout.ts';
 import { formatTime, type TimeScale } from '../../times.ts';
 import { describeKey, formatClient, formatOperationLabel, letterOf, nameProcessesAsClients } from '../../wording.ts';
 import { buildTransactionGraph } from '../cycle/graph.ts';
@@ -40,7 +40,7 @@ const LINE_CHARACTERS_MAX = 128;
 function renderCoreSvg(data: TrialData): string {
   const context = createReportContext(data);
   const anomaly = diagnose(data).anomalies[0];
-  const lines = wrapText(describeTrialVerdict(data), LINE_CHARACTERS_MAX);
+  const lines = wrapText(describeTrialVerdict(data), ({ length }) => length <= LINE_CHARACTERS_MAX);
   const picture = anomaly === undefined ? null : renderAnomalyPicture(context, anomaly);
   const innerSvg = picture === null ? '' : picture.markup;
   // Read the inner picture's height from its markup, and move that picture below the sentence.

@@ -14,9 +14,10 @@ import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
 import { phaseOfSite } from '../../../history/crash-sites.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
-import { pluralize, truncate } from '../../../runtime/text.ts';
+import { pluralize } from '../../../runtime/text.ts';
 import { formatTime } from '../../times.ts';
 import { formatClient, truncateMiddle } from '../../wording.ts';
+import { formatNodeName } from '../nodes/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { faultNameOf } from './describe.ts';
 
@@ -45,7 +46,7 @@ export function describeCrashPoint(period: FaultPeriod, data: TrialData, preferr
 export function describeCrashMoment(period: FaultPeriod, data: TrialData, preferredAnswer?: Operation): string | null {
   const point = reachedCrashPointOf(period);
   if (point === null) return null;
-  const subject = period.targets.length === 1 ? 'it' : truncate(point.node, 24);
+  const subject = period.targets.length === 1 ? 'it' : formatNodeName(point.node);
   const crashedAfterReply = point.peer === 'clients' && point.when === 'after';
   // A client may silently use another node, so name one only if the node was seen to answer, or is the only node.
   const mayNameClient = crashedAfterReply || data.trial.nodes.length === 1;
@@ -69,7 +70,7 @@ function describeSystemCall(
   const verb = FILE_VERBS.get(call);
   const action =
     verb === undefined
-      ? `sent data${peer === undefined ? '' : ` to ${peer === 'clients' ? 'a client' : truncate(peer, 24)}`}`
+      ? `sent data${peer === undefined ? '' : ` to ${peer === 'clients' ? 'a client' : formatNodeName(peer)}`}`
       : `${verb} ${file === undefined ? 'its files' : formatPath(file)}`;
   return `just ${when} ${subject} ${action}${PHASE_CLAUSES[phaseOfSite(site)]}`;
 }
@@ -122,4 +123,4 @@ function describeKnownMoment(period: FaultPeriod, data: TrialData, { core, missi
 }
 
 const describeCrash = ({ traits }: FaultPeriod, node: string): string =>
-  `${truncate(node, 24)} ${traits.words?.happened}`;
+  `${formatNodeName(node)} ${traits.words?.happened}`;

@@ -7,7 +7,7 @@ import { parseBriefSummary } from '../../../history/reasons/legacy-sentences.ts'
 import type { Strike } from '../../../history/strikes.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
-import { sortNodeNames } from '../nodes/describe.ts';
+import { formatNodeList, sortNodeNames } from '../nodes/describe.ts';
 
 /** Further faults are only counted. */
 export const NAMED_FAULTS_MAX = 2;
@@ -15,14 +15,17 @@ export const NAMED_FAULTS_MAX = 2;
 /** The shapes of partitions whose summary is a clause, not a list of sides. */
 const SHAPES_WITHOUT_SIDES: readonly unknown[] = ['ring', 'one-way-in', 'one-way-out'];
 
+/** Enough for the sides of a partition of seven pods. */
+const SUMMARY_CHARACTERS_MAX = 240;
+
 /** A noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
 export function faultNameOf(period: FaultPeriod): string {
   const { traits, strike, otherSide } = period;
   if (strike && otherSide) return nameLinkStrike(strike, sortNodeNames(otherSide));
   if (traits.strikesRepeatedly) return 'series of attacks on the leader';
-  const summary = truncate(period.facts.summary ?? '', 90);
+  const summary = truncate(period.facts.summary ?? '', SUMMARY_CHARACTERS_MAX);
   const kind = traits.messages === 'blocked' ? 'partition' : truncate(period.kind, 24);
-  const targets = truncate(joinWithAnd(sortNodeNames(period.targets)), 60);
+  const targets = formatNodeList(sortNodeNames(period.targets));
   if (traits.words !== null && targets !== '') return `${traits.words.noun} of ${targets}${explainRestart(period)}`;
   if (isStall(period)) return `sync stall of ${targets}`;
   if (summary === '') return targets === '' ? `${kind} fault` : `${kind} of ${targets}`;

@@ -26,7 +26,7 @@ export function buildBrokenHeadline(data: TrialData): VerdictText {
   const others = findFailingNodes(data).slice(1);
   const { operations } = verdict.statistics;
   return {
-    lead: `${capitalize(truncate(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
+    lead: `${capitalize(truncate(cause, TEXT_MAX).replace(/[.\s]+$/, ''), data.trial.nodes)}.`,
     details: [
       others.length === 0 ? '' : `${joinWithAnd(others)} failed too.`,
       `${capitalize(explainBrokenOutcome(verdict))}. Fix the cause, and run it again.`,
@@ -67,7 +67,7 @@ export function renderBrokenTrial(data: TrialData): Content {
   return renderSection('What failed', [
     rows,
     renderList(
-      others.map(({ text }) => capitalize(truncate(text, TEXT_MAX))),
+      others.map(({ text }) => capitalize(truncate(text, TEXT_MAX), data.trial.nodes)),
       'reasons',
     ),
   ]);

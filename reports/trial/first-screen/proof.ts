@@ -74,7 +74,7 @@ function renderLanesFigure({ data, anomaly }: SentenceContext, story: StaticTime
     story.lanes.some(({ spans }) => spans?.some(({ role }) => role?.endsWith('candidate'))) &&
       'A yellow role is a candidate.',
     story.lanes.some(({ spans }) => spans?.some(({ gap }) => gap)) &&
-      'A dotted role is unknown; “→” joins the polls around it (L7: leader, term 7; N: not leading).',
+      'A dotted role is unknown; “→” joins the polls around it.',
     marks.length > 0 && 'A bar runs from the call to the answer.',
     marks.some(({ operation }) => operation && isCompareAndSet(operation)) && '“cas” is a compare-and-set.',
   ];

@@ -24,6 +24,8 @@ import { type LaneMark, listOperationMarks } from './marks.ts';
 const NODES_MAX = 9;
 /** The axis makes room for this many changes of leader, the latest ones. */
 const ELECTIONS_MAX = 4;
+/** Names up to this length fit into a caption on a phone. */
+const CUT_OFF_CHARACTERS_MAX = 22;
 /** How much is shown before an anomaly that has no operations. */
 const LEAD_IN_NS = 1e9;
 
@@ -108,7 +110,11 @@ export function findHit({ trial: { nodes } }: TrialData, fault: FaultPeriod, nod
   const others = nodes.filter((other) =>
     side === undefined ? links.has(`${node}>${other}`) && links.has(`${other}>${node}`) : !side.includes(other),
   );
-  return others.length === 0 ? ofTarget : { ...toBand(fault), label: `cut off from ${joinWithAnd(others)}` };
+  if (others.length === 0) return ofTarget;
+  const names = joinWithAnd(others);
+  // The fault's band names them all.
+  const from = names.length <= CUT_OFF_CHARACTERS_MAX ? names : pluralize(others.length, 'node');
+  return { ...toBand(fault), label: `cut off from ${from}` };
 }
 
 /** When the latest leaders took over, and when each node entered the state in which it ended a mark. */

@@ -8,10 +8,10 @@ import { listFailingNodes } from '../../../diagnosis/record.ts';
 import { groupBy } from '../../../history/lists.ts';
 import { findStackTraces } from '../../../history/stack-trace.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
-import { formatCount, joinWithAnd, truncate } from '../../../runtime/text.ts';
+import { formatCount, truncate } from '../../../runtime/text.ts';
 import { stripAnsiColours } from '../../log/filter.ts';
 import { formatTime } from '../../times.ts';
-import { sortNodeNames } from '../nodes/describe.ts';
+import { formatNodeList, formatNodeName, sortNodeNames } from '../nodes/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 
 interface ThrownException {
@@ -23,6 +23,8 @@ interface ThrownException {
   readonly lines: readonly LogLine[];
   /** The node did not start again afterwards. */
   readonly isOfLastIncarnation: boolean;
+  /** A panic, or an exception that ended a thread or the program. */
+  readonly isUncaught: boolean;
 }
 
 /** One example of an exception that may have been logged many times. */
@@ -54,13 +56,14 @@ function findThrownByNode({ nodeEvents }: TrialData, node: string, logged: reado
       texts.push(text);
       sourceRecords.push(line);
     }
-  return findStackTraces(texts).map(({ from, to, error, place: sourceLocation }) => {
+  return findStackTraces(texts).map(({ from, to, error, place, isUncaught }) => {
     const { at } = sourceRecords[from] as LogLine;
     return {
       at,
       node,
       error,
-      place: sourceLocation,
+      place,
+      isUncaught,
       lines: [...new Set(sourceRecords.slice(from, to))],
       isOfLastIncarnation: at >= startedAt,
     };
@@ -68,13 +71,15 @@ function findThrownByNode({ nodeEvents }: TrialData, node: string, logged: reado
 }
 
 /**
- * Groups equal exceptions. The likeliest causes come first: those that no restart followed, then the rare ones, since a
- * thread dies only once.
+ * Groups equal exceptions. The likeliest causes come first: those that no restart followed, then the uncaught ones, then
+ * the rare ones, since a thread dies only once.
  */
-export function findLoggedExceptions(data: TrialData): LoggedException[] {
-  const lastIncarnationFirst = (a: ThrownException, b: ThrownException): number =>
-    Number(b.isOfLastIncarnation) - Number(a.isOfLastIncarnation);
-  const thrown = findAllThrown(data).toSorted((a, b) => lastIncarnationFirst(a, b) || a.at - b.at);
+export function findLoggedExceptions(data: TrialData, until = Infinity): LoggedException[] {
+  const likeliestFirst = (a: ThrownException, b: ThrownException): number =>
+    Number(b.isOfLastIncarnation) - Number(a.isOfLastIncarnation) || Number(b.isUncaught) - Number(a.isUncaught);
+  const thrown = findAllThrown(data)
+    .filter(({ at }) => at <= until)
+    .sort((a, b) => likeliestFirst(a, b) || a.at - b.at);
   return [
     ...groupBy(thrown, ({ error, place: sourceLocation }) => `${sourceLocation} ${error.replace(/\d+/g, '')}`).values(),
   ]
@@ -83,14 +88,17 @@ export function findLoggedExceptions(data: TrialData): LoggedException[] {
       times: group.length,
       nodes: [...new Set(group.map(({ node }) => node))],
     }))
-    .sort((a, b) => lastIncarnationFirst(a, b) || a.times / a.nodes.length - b.times / b.nodes.length);
+    .sort((a, b) => likeliestFirst(a, b) || a.times / a.nodes.length - b.times / b.nodes.length);
 }
 
-/** Returns the sentences about exceptions to add to the headline of a liveness violation or a crash. */
+/**
+ * The sentences about exceptions that belong to an anomaly, the likeliest cause first. Any exception may explain a
+ * stall. Beside a wrong answer, only an uncaught one is worth naming.
+ */
 export function describeRelatedExceptions(data: TrialData, anomaly: Anomaly): string[] {
   const { violation, facts } = anomaly;
   if (violation === 'liveness') return findLoggedExceptions(data).slice(0, SENTENCES_MAX).map(describeException);
-  if (violation !== 'crash') return [];
+  if (violation !== 'crash') return describeUncaughtException(data, anomaly.at);
   const [node] = listFailingNodes(anomaly);
   const last = findAllThrown(data).findLast((thrown) => thrown.node === node && thrown.isOfLastIncarnation);
   // The reason quotes the exception already, unless many lines followed it.
@@ -98,12 +106,18 @@ export function describeRelatedExceptions(data: TrialData, anomaly: Anomaly): st
   return [describeException({ ...last, times: 1, nodes: [last.node] })];
 }
 
+/** One sentence, or none if no node logged a panic or an uncaught exception until then. */
+export function describeUncaughtException(data: TrialData, until = Infinity): string[] {
+  const first = findLoggedExceptions(data, until).find(({ isUncaught }) => isUncaught);
+  return first === undefined ? [] : [describeException(first)];
+}
+
 export function describeException({ at, node, error, place: sourceLocation, times, nodes }: LoggedException): string {
   const others = sortNodeNames(nodes.filter((other) => other !== node));
   return [
-    `At ${formatTime(at)}, ${truncate(node)} logged “${truncate(error, ERROR_CHARS_MAX)}”`,
+    `At ${formatTime(at)}, ${formatNodeName(node)} logged “${truncate(error, ERROR_CHARS_MAX)}”`,
     sourceLocation === undefined ? '' : ` (${truncate(sourceLocation, 80)})`,
-    others.length === 0 ? '' : `; so did ${truncate(joinWithAnd(others), 80)}`,
+    others.length === 0 ? '' : `; so did ${formatNodeList(others)}`,
     times > nodes.length ? `, ${formatCount(times)} times in all.` : '.',
   ].join('');
 }

@@ -12,6 +12,7 @@ import { pluralize, truncate } from '../../../runtime/text.ts';
 import { formatDuration } from '../../times.ts';
 import { capitalize, describeKey, describeRequest, formatValue, operationNounOf } from '../../wording.ts';
 import { faultNameOf } from '../faults/describe.ts';
+import { formatNodeName } from '../nodes/describe.ts';
 import { trimCommonPrefixes } from '../sentence/long-values.ts';
 
 /** What was acknowledged, in the singular. */
@@ -35,10 +36,10 @@ export function describeLoss(missing: MissingWrite, { facts: { missing: element,
       ? `the ${describeRequest(write)}`
       : `the append of ${truncate(String(element))} to ${describeKey(String(listKey))}`;
   const acknowledgement =
-    write.node === null ? `${subject} was acknowledged` : `${truncate(write.node, 24)} acknowledged ${subject}`;
+    write.node === null ? `${subject} was acknowledged` : `${formatNodeName(write.node)} acknowledged ${subject}`;
   if (read === null) return `${acknowledgement}, but it never came out`;
   const answer = missing.isOfRegister ? describeOlderValue(read) : 'did not have it';
-  const reader = read.node === null ? `a later ${operationNounOf(read.f)}` : `${truncate(read.node, 24)} later`;
+  const reader = read.node === null ? `a later ${operationNounOf(read.f)}` : `${formatNodeName(read.node)} later`;
   return `${acknowledgement}, but ${read.node !== null && read.node === write.node ? 'later' : reader} ${answer}`;
 }
 

@@ -17,7 +17,7 @@ import { describeLine } from '../../log/structured.ts';
 import { formatDuration } from '../../times.ts';
 import { capitalize, describeRequest, formatClient, formatOperationLabel } from '../../wording.ts';
 import { faultNameOf } from '../faults/describe.ts';
-import { describeGap, describeNodeState, sortNodeNames } from '../nodes/describe.ts';
+import { describeGap, describeNodeState, formatNodeName, sortNodeNames } from '../nodes/describe.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
 import { anomalyTitleOf } from '../sentence/verdict.ts';
@@ -160,7 +160,7 @@ function buildMessageRow(
   ].filter((note) => note !== false);
   const content = html`<code>${fields.slice(0, FIELDS_MAX).join(' ')}${fields.length > FIELDS_MAX ? ' …' : ''}</code>`;
   const caption = [
-    html`${truncate(from, 16)} → ${truncate(to, 16)} <b>${truncate(type, 40)}</b>${renderTerm(term)} ${content}`,
+    html`${formatNodeName(from)} → ${formatNodeName(to)} <b>${truncate(type, 40)}</b>${renderTerm(term)} ${content}`,
     notes.length === 0 ? null : html` <em>${notes.join('; ')}</em>`,
     decisive?.note ? html` <strong class="grave">${capitalize(decisive.note)}.</strong>` : null,
   ];

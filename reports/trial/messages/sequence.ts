@@ -5,12 +5,12 @@
 
 import { LANES_MAX } from '../../../diagnosis/focus.ts';
 import { nodeStateAt, type ReportedNodeState } from '../../../diagnosis/nodes/timeline.ts';
-import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { formatTime, type TimeScale } from '../../times.ts';
 import { sortNodeNames } from '../nodes/describe.ts';
 import { termClassOf } from '../raft/logs.ts';
 import type { ReportContext } from '../sentence/context.ts';
+import { DISK_OFFSET, locateLane, renderLaneNames } from './lane-names.ts';
 import { type DiagramArrow, type DiagramRow, selectDiagramFaults } from './rows.ts';
 
 interface SequenceLayout {
@@ -24,11 +24,8 @@ interface SequenceLayout {
 const LINK_MARGIN_NS = 30e6;
 /** The y of a row's arrow or mark, level with its first line of text. */
 const MARK_Y = 14;
-/** With more lanes than this, their names are written vertically on a phone. */
+/** A cluster of up to this many nodes is drawn whole. */
 const UNCROWDED_LANES_MAX = 5;
-/** How far a disk is from its node, in lanes. The style sheet puts the icon at the same place. */
-const DISK_OFFSET = 0.45;
-const DISK_ICON = html`<svg class="disk-icon" viewBox="0 0 12 14"><path d="M1 3a5 2 0 0 0 10 0a5 2 0 0 0-10 0v8a5 2 0 0 0 10 0v-8"/></svg>`;
 
 /** The `involved` nodes, and in a small cluster the others too. */
 export function chooseLanes({ data: { trial } }: ReportContext, involved: readonly string[]): readonly string[] {
@@ -39,15 +36,14 @@ export function chooseLanes({ data: { trial } }: ReportContext, involved: readon
 
 export function renderSequence(context: ReportContext, layout: SequenceLayout, rows: readonly DiagramRow[]): Markup {
   const { lanes, disks = [], scale } = layout;
-  const isCrowded = lanes.length > UNCROWDED_LANES_MAX || lanes.some(({ length }) => length > 3);
-  const names = html`<span class="lanes">${lanes.map((lane) => html`<b>${truncate(lane, 8)}${disks.includes(lane) ? DISK_ICON : null}</b>`)}</span>`;
+  const { size, names } = renderLaneNames(lanes, disks);
   const items = rows.map((row, position) => {
     const window = [Math.max(0, row.at - LINK_MARGIN_NS), row.at + LINK_MARGIN_NS].map((ns) => (ns / 1e9).toFixed(4));
     const when = html`<a class="when" href="#t=${window.join()}" title="show it in the timeline">${formatTime(row.at, scale)}</a>`;
     const lines = html`<span class="lanes"><svg aria-hidden="true">${renderLaneSlice(context, layout, row, rows[position - 1] ?? row)}</svg></span>`;
     return html`<li class="is-${row.kind}">${when}${lines}<div class="what">${row.caption}</div></li>\n`;
   });
-  return html`<div class="sequence${disks.length > 0 ? ' with-disks' : ''}"><div class="names${isCrowded ? ' crowded' : ''}" aria-hidden="true">${names}</div><ol>${items}</ol></div>`;
+  return html`<div class="sequence${disks.length > 0 ? ' with-disks' : ''} ${size}">${names}<ol>${items}</ol></div>`;
 }
 
 /** Above the row's mark, the lines continue those of the row before. */
@@ -57,7 +53,7 @@ function renderLaneSlice(
   row: DiagramRow,
   previousRow: DiagramRow,
 ): Markup {
-  const x = (lane: number): string => `${(((lane + 0.5) * 100) / lanes.length).toFixed(1)}%`;
+  const x = (lane: number): string => locateLane(lane, lanes.length);
   const laneStylesAt = (at: number): string[] => {
     // The reversed interval selects faults that began by `at` and ended strictly after it. A fault without targets
     // affects all lanes.

@@ -3,32 +3,61 @@
 import type { NodeSpan, ReportedNodeState, RoleAndTerm, RoleGap } from '../../../diagnosis/nodes/timeline.ts';
 import { findServingStates, nodeStateAt, RUNNING } from '../../../diagnosis/nodes/timeline.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { joinWithAnd, truncate } from '../../../runtime/text.ts';
+import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 
-/**
- * Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the node
- * has reported nothing.
- */
-export function describeNodeState(state: ReportedNodeState | null, isShort = false): string {
+/** The longest host name, and so the longest name of a Kubernetes pod. */
+const NAME_CHARACTERS_MAX = 63;
+const LIST_CHARACTERS_MAX = 120;
+
+export const formatNodeName = (node: string): string => truncate(node, NAME_CHARACTERS_MAX);
+
+/** "n1, n2 and n3". A long list counts its last nodes, so that no name is cut. */
+export function formatNodeList(nodes: readonly string[], charactersMax = LIST_CHARACTERS_MAX): string {
+  const names = nodes.map(formatNodeName);
+  if (names.length <= 2 || joinWithAnd(names).length <= charactersMax) return joinWithAnd(names);
+  const describeFirst = (count: number): string =>
+    joinWithAnd([...names.slice(0, count), pluralize(names.length - count, 'other node')]);
+  let count = 1;
+  while (count < names.length - 2 && describeFirst(count + 1).length <= charactersMax) count++;
+  return describeFirst(count);
+}
+
+/** "follower of n1, term 4" or "down". Returns '' if the node has reported nothing. */
+export function describeNodeState(state: ReportedNodeState | null): string {
   if (state === null) return '';
   if (!state.up) return 'down';
   if (state.gap) return `${state.paused ? 'paused, ' : ''}${describeGap(state.gap)}`;
   if (state.role === null || (state.paused && state.role === RUNNING)) return state.paused ? 'paused' : '';
-  const leaderSuffix = state.leader === null || isShort ? '' : ` of ${truncate(state.leader, 16)}`;
-  const term = state.term === null ? '' : `${isShort ? ' t' : ', term '}${state.term}`;
-  return `${state.paused ? 'paused ' : ''}${truncate(state.role, 20)}${leaderSuffix}${term}`;
+  const leader = state.leader === null ? '' : ` of ${formatNodeName(state.leader)}`;
+  const term = state.term === null ? '' : `, term ${state.term}`;
+  return `${state.paused ? 'paused ' : ''}${truncate(state.role, 20)}${leader}${term}`;
 }
 
-/** "follower 7 → leader 9". It ends in "?" if the node answered no further poll. */
+/** "follower in term 7 → leader in term 9". It ends in "unknown" if the node answered no further poll. */
 export function describeGap({ before, after, endsInExit }: RoleGap): string {
-  const describeEnd = ({ role, term }: RoleAndTerm): string => `${truncate(role ?? '', 20)} ${term ?? ''}`.trim();
-  return `${before ? describeEnd(before) : 'started'} → ${after ? describeEnd(after) : endsInExit ? 'down' : '?'}`;
+  const describeEnd = ({ role, term }: RoleAndTerm): string =>
+    [truncate(role ?? '', 20), term === null ? '' : `term ${term}`].filter(Boolean).join(' in ');
+  const end = after ? describeEnd(after) : endsInExit ? 'down' : 'unknown';
+  return `${before ? describeEnd(before) : 'started'} → ${end}`;
 }
 
-/** Labels for a gap that has no room for its description, the longest first: "F7→L9", and the arrow alone. */
-export function abbreviateGap({ before, after }: RoleGap): string[] {
-  const abbreviate = ({ role, term }: RoleAndTerm): string => `${role?.charAt(0).toUpperCase()}${term ?? ''}`;
-  return [[before, after].map((end) => (end ? abbreviate(end) : '?')).join('→'), '→'];
+/**
+ * Labels of a state for a picture, the longest first. All are words: where none fits, a picture shows none. Half of a
+ * gap would read as a role that held, so its shortest label is "unknown".
+ */
+export function listStateLabels(state: ReportedNodeState): string[] {
+  const { gap, paused, up } = state;
+  const dropTerm = (end: RoleAndTerm | null): RoleAndTerm | null => end && { ...end, term: null };
+  const brief = { ...state, leader: null, term: null };
+  const labels = [
+    describeNodeState(state),
+    describeNodeState({ ...state, leader: null }),
+    describeNodeState(
+      gap ? { ...brief, gap: { ...gap, before: dropTerm(gap.before), after: dropTerm(gap.after) } } : brief,
+    ),
+    ...(up && paused ? ['paused'] : up && gap ? ['unknown'] : []),
+  ];
+  return labels.map((label) => label || RUNNING);
 }
 
 /**
@@ -53,8 +82,8 @@ export function describeLeaders(
 }
 
 /** Like `describeNodeState`, but omits "running", which is obvious for a node that served an operation. */
-export function describeServingRole(state: ReportedNodeState | null, isShort = false): string {
-  const description = describeNodeState(state, isShort);
+function describeServingRole(state: ReportedNodeState | null): string {
+  const description = describeNodeState(state);
   return description === RUNNING ? '' : description;
 }
 
@@ -68,7 +97,7 @@ export function describeServingNode(spans: ReadonlyMap<string, readonly NodeSpan
   const { call, end, pausedMeanwhile } = findServingStates(spans, operation);
   const roleAtCall = describeServingRole(call);
   const roleAtEnd = describeServingRole(end);
-  const node = truncate(operation.node, 24);
+  const node = formatNodeName(operation.node);
   const pause = pausedMeanwhile ? ', paused meanwhile' : '';
   const ok = operation.outcome === 'ok';
   // An answer may still be on its way when its node stops.
@@ -92,5 +121,6 @@ export function sortNodeNames(nodes: readonly string[]): readonly string[] {
 
 /** Sorts n2 before n10, regardless of locale. */
 function compareNodeNames(a: string, b: string): number {
-  return a.length - b.length || (a < b ? -1 : a > b ? 1 : 0);
+  const padNumbers = (name: string): string => name.replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+  return a === b ? 0 : padNumbers(a) < padNumbers(b) ? -1 : 1;
 }

@@ -7,6 +7,7 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import type { LogExcerpt } from '../../../history/trial-records.ts';
 import { truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
+import { formatNodeName } from '../nodes/describe.ts';
 
 const TERM_COLOURS = 6;
 const NODES_MAX = 9;
@@ -35,7 +36,7 @@ export function renderRaftLogs(anomaly: Anomaly): Markup | null {
   const rows = logs.map((log) => {
     const cells = indexes.map((index) => html`<td class="${style(index)}">${renderEntry(log, index)}</td>`);
     const state = log.isUp ? `${truncate(String(log.role), 14)}, term ${log.term}` : 'down';
-    const name = html`<b${log.node === violatingNode ? html` class="grave"` : null}>${truncate(log.node, 10)}</b> <small>${state}</small>`;
+    const name = html`<b${log.node === violatingNode ? html` class="grave"` : null}>${formatNodeName(log.node)}</b> <small>${state}</small>`;
     return html`<tr><th scope="row">${name}</th>${cells}<td class="more">${log.lastIndex > last ? '…' : ''}</td></tr>`;
   });
   return html`<table class="raft-logs" aria-label="The logs">

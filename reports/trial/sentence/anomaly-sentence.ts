@@ -32,6 +32,7 @@ import {
   truncateMiddle,
 } from '../../wording.ts';
 import { describeLoss, describeLossCount } from '../loss/describe.ts';
+import { formatNodeName } from '../nodes/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { describeBlame } from './blame.ts';
 import { describeNearestFaults } from './circumstances.ts';
@@ -122,7 +123,7 @@ function describeSpread({ fate, heldBy, losses: { lost } }: SentenceContext): st
   const [write] = lost;
   return [
     heldBy
-      ? `The final read of ${truncate(heldBy.node ?? formatClient(heldBy), 24)} has the missing element.`
+      ? `The final read of ${formatNodeName(heldBy.node ?? formatClient(heldBy))} has the missing element.`
       : 'The node that acknowledged the element gave no final read.',
     write === undefined
       ? ''

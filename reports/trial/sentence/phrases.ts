@@ -36,7 +36,7 @@ import {
   operationNounOf,
   truncateMiddle,
 } from '../../wording.ts';
-import { describeServingNode } from '../nodes/describe.ts';
+import { describeServingNode, formatNodeName } from '../nodes/describe.ts';
 import type { SentenceContext } from './context.ts';
 import { trimCommonPrefixes } from './long-values.ts';
 
@@ -59,7 +59,7 @@ export function buildPhrases(
 ): Phrases {
   const { notation, placeOf: locateInFile } = context.data;
   const operation = trimCommonPrefixes(recorded, context.core.slice(0, COMPARED_MAX));
-  const node = detail === 'full' ? describeServingNode(context.spans, operation) : truncate(operation.node ?? '', 24);
+  const node = detail === 'full' ? describeServingNode(context.spans, operation) : formatNodeName(operation.node ?? '');
   const formatLocation = (via: string): string => {
     const parts = [locateInFile?.(operation.index), node && (detail === 'full' ? via : 'via ') + node].filter(Boolean);
     return parts.length === 0 ? '' : ` (${parts.join(', ')})`;

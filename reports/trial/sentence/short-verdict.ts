@@ -1,14 +1,15 @@
 /**
- * The verdict of a trial as a name and one short sentence: what went wrong, on which node, and which faults it is
- * known to need. Times, roles, nearby faults and premises are left to the long form in verdict.ts.
+ * The verdict of a trial as a name and one short sentence: what went wrong, on which node, a panic that may explain
+ * it, and which faults it is known to need. Roles, nearby faults and premises are left to the long form in verdict.ts.
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { findFaultBeforeRestart } from '../../../diagnosis/faults/failed-restart.ts';
-import { truncate } from '../../../runtime/text.ts';
 import { capitalize } from '../../wording.ts';
+import { describeRelatedExceptions } from '../log/exceptions.ts';
 import { describeLoss } from '../loss/describe.ts';
+import { formatNodeName } from '../nodes/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, buildStatement, formatCoreLocations } from './anomaly-sentence.ts';
 import { describeBlame } from './blame.ts';
@@ -37,7 +38,8 @@ export function summarizeAnomaly(
   omitsBlame = false,
 ): ShortVerdict & { readonly title: string } {
   const context = createSentenceContext(data, anomaly);
-  const sentences = [describeWhatHappened(context), ...describeCrashPlace(data, anomaly)];
+  const exception = describeRelatedExceptions(data, anomaly).slice(0, 1);
+  const sentences = [describeWhatHappened(context), ...describeCrashPlace(data, anomaly), ...exception];
   if (!omitsBlame || context.blame === undefined) sentences.push(...describeBlame(context));
   return { title: anomalyTitleOf(data, anomaly), sentence: sentences.join(' ') };
 }
@@ -45,9 +47,11 @@ export function summarizeAnomaly(
 function describeWhatHappened(context: SentenceContext): string {
   const { data, anomaly, missing, periods, wronglyAnswered } = context;
   if (missing && periods.length > 0)
-    return `${capitalize(describeLoss(missing, anomaly))}${formatCoreLocations(context)}.`;
+    return `${capitalize(describeLoss(missing, anomaly), data.trial.nodes)}${formatCoreLocations(context)}.`;
   const { lead } = buildStatement(context, chooseAnomalyScale(data, anomaly), 'short');
-  const node = truncate(wronglyAnswered?.node ?? '', 24);
+  const node = formatNodeName(wronglyAnswered?.node ?? '');
   const claim = lead.includes(node) ? lead : `${lead} (seen via ${node})`;
-  return findFaultBeforeRestart(data, periods, anomaly) ? `While restarting, ${claim}.` : `${capitalize(claim)}.`;
+  return findFaultBeforeRestart(data, periods, anomaly)
+    ? `While restarting, ${claim}.`
+    : `${capitalize(claim, data.trial.nodes)}.`;
 }

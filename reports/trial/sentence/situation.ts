@@ -19,7 +19,7 @@ import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/
 import { formatDuration, formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
 import { capitalize, operationNounOf, spellNumber } from '../../wording.ts';
 import { faultNameOf } from '../faults/describe.ts';
-import { sortNodeNames } from '../nodes/describe.ts';
+import { formatNodeName, sortNodeNames } from '../nodes/describe.ts';
 import type { SentenceContext } from './context.ts';
 
 /** Readers can't take in more facts than this at a glance. */
@@ -51,7 +51,7 @@ function describeNodeAction(operation: Operation, { impossible, contradicted }: 
 }
 
 function introduceNode(operation: Operation, witnesses: Witnesses): string {
-  return `${truncate(operation.node ?? '', 24)}, which ${describeNodeAction(operation, witnesses)},`;
+  return `${formatNodeName(operation.node ?? '')}, which ${describeNodeAction(operation, witnesses)},`;
 }
 
 function describePartitionSides(context: SentenceContext, witnesses: Witnesses): string[] {
@@ -157,7 +157,7 @@ function describePauses({ periods, spans }: SentenceContext, witnesses: Witnesse
 export function describeMinorityLeader(leader: MinorityLeader, scale: TimeScale): string {
   const { node, term, electedAt, share, until, acknowledgedWrites } = leader;
   const needed = Math.floor(share.total / 2) + 1;
-  const name = truncate(node, 24);
+  const name = formatNodeName(node);
   const elected = `${name} became leader of term ${term} ${leader.isPolled ? 'by' : 'at'} ${formatTime(electedAt, scale)} with at most ${share.size} of ${share.total} ${share.unit} reachable; ${needed} are needed (split brain).`;
   if (acknowledgedWrites === 0) return elected;
   return `${elected} It acknowledged ${pluralize(acknowledgedWrites, 'change')} in the next ${formatDuration(until - electedAt)}.`;

@@ -11,7 +11,7 @@ import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/
 import { formatTime } from '../../times.ts';
 import { capitalize, formatKeyName, nameProcessesAsClients } from '../../wording.ts';
 import { describeAnomalyCrashPoint } from '../faults/crash-points.ts';
-import { describeRelatedExceptions } from '../log/exceptions.ts';
+import { describeRelatedExceptions, describeUncaughtException } from '../log/exceptions.ts';
 import { describeLossCount } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
@@ -64,10 +64,13 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
     case 'pass':
       return addHeading('Pass', [describeMissedSites(data) + describePass(data), ...describeClues(verdict)].join(' '));
     case 'unknown':
-      return addHeading('Unknown', describeUnknown(data));
+      return addHeading('Unknown', describeUnknown(data) + describePanic(data));
     case 'vacuous': {
       const advice = hasReason(verdict, 'few-overlapped') ? ' Use more clients or fewer keys.' : '';
-      return addHeading('Inconclusive', joinReasons(verdict.reasons, 'too little happened to test anything') + advice);
+      return addHeading(
+        'Inconclusive',
+        joinReasons(verdict.reasons, 'too little happened to test anything') + describePanic(data) + advice,
+      );
     }
     case 'broken': {
       const hasAdvice = reasonsOf(verdict).some(
@@ -78,9 +81,17 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
         'no reason was recorded',
         hasAdvice ? WITH_ADVICE_CHARS_MAX : undefined,
       );
-      return addHeading('Broken', `${explainBrokenOutcome(verdict)}: ${reasons}`);
+      return addHeading('Broken', `${explainBrokenOutcome(verdict)}: ${reasons}${describePanic(data)}`);
     }
   }
+}
+
+/** A panic often explains why a trial has no verdict. The reason for a node's exit already quotes it. */
+function describePanic(data: TrialData): string {
+  if (reasonsOf(data.verdict).some((reason) => 'frame' in reason.data)) return '';
+  return describeUncaughtException(data)
+    .map((sentence) => ` ${sentence}`)
+    .join('');
 }
 
 /** A bad answer may be the store's own, so it must not be played down as a mistake in the test. */
@@ -200,7 +211,10 @@ export function buildHeadline(data: TrialData): VerdictText {
   const first = diagnose(data).primary;
   if (first === undefined) return { lead: buildHeadedVerdict(data).body, details: [] };
   const { lead, details } = describeAnomaly(data, first, 'brief');
-  return { lead: capitalize(lead), details: [...details, ...describeFurtherEvidence(data, first)] };
+  // The page's heading has the first exception.
+  const [inHeading] = describeRelatedExceptions(data, first);
+  const evidence = describeFurtherEvidence(data, first).filter((sentence) => sentence !== inHeading);
+  return { lead: capitalize(lead, data.trial.nodes), details: [...details, ...evidence] };
 }
 
 const describeClues = ({ clues = [] }: Verdict): string[] =>

@@ -249,7 +249,7 @@ describe.skipIf(lacks('chromium'))('the timeline in a browser', () => {
     expect(await side()).toMatch(/Logged around that time.*no heartbeat from a majority for 180 ms/s);
     await page.evaluate("location.hash = '#t=8.05,8.45&node=n1@8.3'");
     await untilTrue(page, "document.querySelector('.details h3')?.textContent === 'node n1'");
-    expect(await page.locator('.details-facts').textContent()).toContain('two leadersn1 t5, n2 t4');
+    expect(await page.locator('.details-facts').textContent()).toContain('two leadersn1 in term 5, n2 in term 4');
     await goTo(page, '#t=1,3&node=n1@1.5');
     expect(await side()).not.toContain('Logged around');
   });

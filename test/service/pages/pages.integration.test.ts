@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
 import { lacks } from '../../needs.ts';
 import { follow, launchBrowser } from '../../reports/browser.ts';
+import { findLabelFaults, listLabels, RECORD_CANVAS_LABELS } from '../../reports/labels.ts';
 import { buildFailedItem, buildItem, buildNightlyRun } from '../../series/nightly/records.ts';
 import { until } from '../../until.ts';
 import { fillResultsFolder } from '../many-trials.ts';
@@ -33,6 +34,10 @@ beforeAll(async () => {
   const directory = createScratchFolder();
   ids = await fillResultsFolder(directory, 130);
   const nights = openNightlyRunLog(directory, 'write');
+  for (let day = 1; day < 19; day++) {
+    const measures = { ...buildItem().measures, recoveryNs: (400 + 10 * day) * 1e6, p99Ns: (20 + (day % 3)) * 1e6 };
+    nights.save(buildNightlyRun(day, [buildItem({ measures })]));
+  }
   nights.save(buildNightlyRun(19, [buildItem(), buildFailedItem('violation', 'an old one')]));
   nights.save(buildNightlyRun(20, [buildItem(), buildFailedItem('violation', 'value 17 was lost on n2')]));
   nights.close();
@@ -165,9 +170,19 @@ describe.skipIf(lacks('chromium'))('the overview', () => {
     expect(text).toContain('new, not seen in the last');
     expect(text).toContain('an old one');
     const drawn = await page.evaluate<boolean[]>(DRAWN);
-    expect(drawn.length).toBeGreaterThan(1);
-    expect(drawn.every(Boolean)).toBe(true);
+    expect(drawn).toEqual([true, true]);
     expect(troubles).toEqual([]);
+    await page.context().close();
+  });
+
+  it.each([1280, 390])('keeps the dates of its charts apart at %i pixels', async (width) => {
+    const { page } = await open('/');
+    await page.addInitScript(RECORD_CANVAS_LABELS);
+    await page.setViewportSize({ width, height: 800 });
+    await page.reload();
+    const labels = await listLabels(page);
+    expect(labels.filter(({ text }) => /^11-\d\d$/.test(text)).length).toBeGreaterThan(4);
+    expect(findLabelFaults(labels)).toEqual([]);
     await page.context().close();
   });
 });

@@ -20,8 +20,8 @@ it('leaders are concurrent only within one shard, and while both run', () => {
     status(8, 'n3', 'leader', 1, { group: 'other' }),
   ];
   expect(findConcurrentLeaders(buildNodeSpans(events, 9e9))).toEqual([
-    { from: 2e9, to: 4e9, description: 'n1 t1, n2 t2' },
-    { from: 5e9, to: 6e9, description: 'n1 t1, n2 t2' },
+    { from: 2e9, to: 4e9, description: 'n1 in term 1, n2 in term 2' },
+    { from: 5e9, to: 6e9, description: 'n1 in term 1, n2 in term 2' },
   ]);
 });
 

@@ -5,7 +5,12 @@ import type { Operation } from '../../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../../history/trial-records.ts';
 import { faultNameOf } from '../../../../reports/trial/faults/describe.ts';
 import { buildStateRows } from '../../../../reports/trial/messages/rows.ts';
-import { describeLeaders, describeNodeState, describeServingNode } from '../../../../reports/trial/nodes/describe.ts';
+import {
+  describeLeaders,
+  describeNodeState,
+  describeServingNode,
+  listStateLabels,
+} from '../../../../reports/trial/nodes/describe.ts';
 import { fault } from '../../cluster-model.ts';
 import { editFault, status, textOf } from '../../records.ts';
 
@@ -102,12 +107,21 @@ describe('a polled leader that is deposed during a pause', () => {
     ]);
   });
 
+  test('is labelled in words, however little room its gap has', () => {
+    const resumed = spans.get('n1')?.findLast(({ gap, paused }) => gap?.after?.role === 'follower' && !paused);
+    expect(resumed && [...new Set(listStateLabels(resumed))]).toEqual([
+      'leader in term 4 → follower in term 5',
+      'leader → follower',
+      'unknown',
+    ]);
+  });
+
   test('has one row in a diagram for its gap', () => {
     const rows = buildStateRows(spans.get('n1') ?? [], []).filter(({ at }) => at > 1e9);
     expect(rows.map(({ caption }) => textOf(caption))).toEqual([
       'n1 is paused',
       'n1 resumes',
-      'n1 is polled: leader 4 → follower 5',
+      'n1 is polled: leader in term 4 → follower in term 5',
     ]);
   });
 });

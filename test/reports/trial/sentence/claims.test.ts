@@ -81,11 +81,11 @@ it("a script's own calls go before a loss among Ordeal's probes", async () => {
 });
 
 it.each([
-  { later: [status(3, 'n1', 'leader', 21, null)], says: '(n1, follower 12 → leader 21)' },
+  { later: [status(3, 'n1', 'leader', 21, null)], says: '(n1, follower in term 12 → leader in term 21)' },
   { later: [status(3, 'n1', 'follower', 12, { addedAtEnd: true })], says: '(n1, follower, term 12)' },
-  { later: [], says: '(n1, follower 12 → ?)' },
-  { later: [event(3, 'n1', 'paused')], says: '(n1, follower 12 → ?)' },
-  { later: [...RESTARTS, status(4, 'n1', 'follower', 12, null)], says: '(n1, follower 12 → down)' },
+  { later: [], says: '(n1, follower in term 12 → unknown)' },
+  { later: [event(3, 'n1', 'paused')], says: '(n1, follower in term 12 → unknown)' },
+  { later: [...RESTARTS, status(4, 'n1', 'follower', 12, null)], says: '(n1, follower in term 12 → down)' },
   {
     detail: { voters: NODES },
     later: [status(2.2, 'n1', 'leader', 21, { voters: NODES })],
