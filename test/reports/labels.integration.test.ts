@@ -32,7 +32,15 @@ async function withDisks(): Promise<TrialData> {
 
 async function withRaftLogs(): Promise<TrialData> {
   const data = await invariant();
-  const log = { isUp: true, role: 'follower', term: 8, from: 1, terms: [1, 1, 2, 8, 8, 8, 8, 8], lastIndex: 8 };
+  const log = {
+    isUp: true,
+    role: 'follower',
+    term: 8,
+    from: 1,
+    terms: [1, 1, 2, 8, 8, 8, 8, 8],
+    lastIndex: 8,
+    lastTerm: 8,
+  };
   const logs = data.trial.nodes.map((node, commit) => ({ ...log, node, commit }));
   const anomalies = data.verdict.anomalies.slice(0, 1).map((one) => ({ ...one, facts: { ...one.facts, logs } }));
   return withVerdict(data, { ...data.verdict, anomalies });

@@ -71,8 +71,8 @@ function findThrownByNode({ nodeEvents }: TrialData, node: string, logged: reado
 }
 
 /**
- * Groups equal exceptions. The likeliest causes come first: those that no restart followed, then the uncaught ones, then
- * the rare ones, since a thread dies only once.
+ * Groups equal exceptions. The likeliest causes come first: those that no restart followed, then the uncaught ones,
+ * then the rare ones, since a thread dies only once.
  */
 export function findLoggedExceptions(data: TrialData, until = Infinity): LoggedException[] {
   const likeliestFirst = (a: ThrownException, b: ThrownException): number =>
