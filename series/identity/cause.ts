@@ -6,20 +6,20 @@
  * Only an experiment proves a cause (shrink/blame/). Without one, the record tells which causes are possible.
  */
 
-import type { Anomaly, Blame } from '../../checker/verdict.ts';
-import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
+import type { Blame } from '../../checker/verdict.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
 import { findFaultsDuring, showsNoEffect } from '../../diagnosis/faults/nearby.ts';
 import { isStall } from '../../diagnosis/faults/periods.ts';
 import { isSimulatedCrash } from '../../diagnosis/faults/restarts.ts';
 import type { TrialRecord } from '../../diagnosis/record.ts';
-import { endTimeOf } from '../../history/operation.ts';
 import { reachedSiteOf } from '../../nemesis/crash-point.ts';
 import { compactsLogs, faultTraits } from '../../nemesis/lookup.ts';
 import type { FaultTraits } from '../../nemesis/traits.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { isIdentical, isLoss } from './compare.ts';
-import type { IdentifiedAnomaly } from './identify.ts';
+import { dedupeIdentities, isIdentical, isLoss } from './compare.ts';
+import type { IdentifiedAnomaly, TimeSpan } from './identity.ts';
+import { findProofSpan } from './proof-span.ts';
 
 /**
  * From mild to harsh. Ids hash these names, so they must not change. A "disruption" leaves every node's memory and
@@ -81,28 +81,59 @@ export interface CauseEvidence {
 
 export const proveCause = (cause: Cause): CauseEvidence => ({ isProved: true, cause, possible: [cause] });
 
-/** `identified` has all the trial's anomalies. Undefined for a symptom that is not told apart by its cause. */
-export function findCause(
+/** The evidence for each of a trial's anomalies that is told apart by its cause. `identified` has them all. */
+export function findCauses(
   record: TrialRecord,
   identified: readonly IdentifiedAnomaly[],
-  identity = identified[0]?.identity,
-): CauseEvidence | undefined {
-  const alike = identified.filter((one) => isIdentical(one.identity, identity) && isToldApartByCause(one.anomaly));
-  const each = alike.map(({ anomaly }) => readCause(record, anomaly)).sort((a, b) => compareCauses(a.cause, b.cause));
-  const [mildest] = each;
-  if (mildest === undefined) return undefined;
-  // A power cut cannot excuse the trial's losses if one of them came with only a kill.
-  const possible = isLoss(identity) ? mildest.possible : sortHarshestFirst(each.flatMap((one) => one.possible));
+): Map<IdentifiedAnomaly, CauseEvidence> {
+  const causes = new Map<IdentifiedAnomaly, CauseEvidence>();
   const { blame } = record.verdict;
-  // Wrong answers beside the first mostly come from the same bug. A loss is too grave to assume that.
-  const isAlike = blame && !isLoss(identity) && possible.includes(causeOfBlame(blame));
-  const isBlamed = blame && (isIdentical(identity, identified[0]?.identity) || isAlike);
-  return isBlamed ? proveCause(causeOfBlame(blame)) : { ...mildest, possible };
+  for (const identity of dedupeIdentities(identified.map((one) => one.identity))) {
+    const alike = identified.filter((one) => isIdentical(one.identity, identity) && isToldApartByCause(one.anomaly));
+    const each = alike.map((one) => readCause(record, one.span ?? findProofSpan(record, one.anomaly)));
+    const share = isLoss(identity) ? shareAmongLosses : shareAmongWrongAnswers;
+    const shared = share(each, blame && causeOfBlame(blame), alike[0] === identified[0]);
+    for (const [index, one] of alike.entries()) causes.set(one, shared[index] as CauseEvidence);
+  }
+  return causes;
 }
 
-/** Goes by the faults between the contradicted operation and the impossible answer. */
-function readCause(record: TrialRecord, anomaly: Anomaly): CauseEvidence {
-  const [from, to] = findInterval(record, anomaly);
+/** The evidence for the anomaly that the trial's report opens with. */
+export function findFirstCause(record: TrialRecord, identified: readonly IdentifiedAnomaly[]) {
+  const alike = identified.filter(({ identity }) => isIdentical(identity, identified[0]?.identity));
+  return alike[0] && findCauses(record, alike).get(alike[0]);
+}
+
+const sortMildestFirst = (each: readonly CauseEvidence[]) => each.toSorted((a, b) => compareCauses(a.cause, b.cause));
+
+/**
+ * `each` has the evidence of anomalies with one identity, which all get the same cause. `isFirst` says that the
+ * experiment was about the first of them. Wrong answers beside that one mostly come from the same bug.
+ */
+function shareAmongWrongAnswers(each: readonly CauseEvidence[], blamed: Cause | undefined, isFirst: boolean) {
+  const possible = sortHarshestFirst(each.flatMap((one) => one.possible));
+  const isBlamed = blamed !== undefined && (isFirst || possible.includes(blamed));
+  const shared = isBlamed ? proveCause(blamed) : { ...sortMildestFirst(each)[0], possible };
+  return each.map(() => shared);
+}
+
+/**
+ * The same for losses, which are too grave to assume one bug. Each gets the proved cause, or else the mildest of the
+ * trial's losses, but only if its own faults allow that. So a power cut does not excuse a loss that came with only a
+ * kill, nor a clean stop one that came without any.
+ */
+function shareAmongLosses(each: readonly CauseEvidence[], blamed: Cause | undefined, isFirst: boolean) {
+  const proved = blamed !== undefined && isFirst ? [proveCause(blamed)] : [];
+  const choices = [...proved, ...sortMildestFirst(each)];
+  const explains = ({ cause }: CauseEvidence, loss: CauseEvidence): boolean =>
+    !restartsNodes(cause) || !restartsNodes(loss.cause) || loss.possible.includes(cause);
+  const shared = each.map((loss) => choices.find((choice) => explains(choice, loss)));
+  // The experiment was about one of them, even if the needed fault came before its write.
+  return proved[0] === undefined || shared.includes(proved[0]) ? shared : shared.with(0, proved[0]);
+}
+
+/** Goes by the faults during the span. */
+function readCause(record: TrialRecord, [from, to]: TimeSpan): CauseEvidence {
   const periods = findFaultsDuring(diagnose(record).periods, from, to);
   const during = periods
     .filter((period) => !showsNoEffect(period) && !isStall(period))
@@ -110,8 +141,10 @@ function readCause(record: TrialRecord, anomaly: Anomaly): CauseEvidence {
   if (record.nodeEvents.some((event) => isSimulatedCrash(event) && event.at >= from && event.at <= to))
     during.push('process-crash');
   const [cause = 'none'] = sortHarshestFirst(during);
-  // A restart does all that a kill does. In a cluster it also makes the others go on without the node.
-  const implied: Cause[] = restartsNodes(cause) ? ['process-crash'] : ['none'];
+  const implied: Cause[] = restartsNodes(cause) ? [] : ['none'];
+  // A power cut does all that a kill does. A clean stop does not: it lets the store save its buffers, or destroy them.
+  if (compareCauses(cause, 'process-crash') > 0) implied.push('process-crash');
+  // In a cluster, any fault may make the others go on without the node.
   if (cause !== 'none' && record.trial.nodes.length > 1) implied.push('disruption');
   // No experiment will follow, so a bug that needs no fault would get another id at each restart.
   if (record.trial.world !== null && traitsOf(record.trial).hasRealTime) implied.push('none');
@@ -124,14 +157,3 @@ function readCause(record: TrialRecord, anomaly: Anomaly): CauseEvidence {
 
 const isRareSite = (site: string | undefined, routine: readonly string[]): boolean =>
   site !== undefined && !routine.includes(site);
-
-/** Any earlier fault may have caused an outage, or an answer that is wrong by itself. */
-function findInterval(record: TrialRecord, anomaly: Anomaly): [from: number, to: number] {
-  const { missing, witnesses, core } = diagnoseAnomaly(record, anomaly);
-  if (missing) return [missing.write.invokedAt, missing.read ? endTimeOf(missing.read) : Infinity];
-  const proof = witnesses?.contradicted ? [witnesses.contradicted, witnesses.impossible] : core;
-  return [
-    proof.length < 2 ? 0 : proof.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity),
-    proof.reduce((last, operation) => Math.max(last, endTimeOf(operation)), anomaly.at),
-  ];
-}

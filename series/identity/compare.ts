@@ -12,9 +12,17 @@ import { CRASH_DIGESTS } from '../../history/crashes/digest-names.ts';
 import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { findEquivalentIds } from './former.ts';
-import { type Identity, LOST_ELEMENT, LOST_WRITE, READS_DISAGREE, STALE_OR_LOST, STALE_READ } from './identity.ts';
+import {
+  type Identity,
+  LOST_ELEMENT,
+  LOST_GRANT,
+  LOST_WRITE,
+  READS_DISAGREE,
+  STALE_OR_LOST,
+  STALE_READ,
+} from './identity.ts';
 
-const LOSSES = [LOST_WRITE, LOST_ELEMENT];
+const LOSSES = [LOST_WRITE, LOST_ELEMENT, LOST_GRANT];
 
 export const isWrongAnswer = ({ check }: Identity): boolean => check === 'linearizability';
 
@@ -22,6 +30,10 @@ export const isWrongAnswer = ({ check }: Identity): boolean => check === 'linear
 export const isCrash = (identity: Identity | undefined): boolean => identity?.check.startsWith('crash') ?? false;
 
 export const isLoss = (identity: Identity | undefined): boolean => includesIdentity(LOSSES, identity);
+
+/** Whether reads went back to older data, which is not known to be lost. */
+export const isStaleRead = (identity: Identity): boolean =>
+  includesIdentity([STALE_READ, STALE_OR_LOST, READS_DISAGREE], identity);
 
 /** One bug often gives several kinds of wrong answer. Crashes, sanitizers' reports and losses are kept apart. */
 export const standsAlone = (identity: Identity | undefined): boolean => isCrash(identity) || isLoss(identity);
@@ -88,7 +100,7 @@ export function isSameFailure(trial: FailureSignature, { oracle, symptoms = [] }
 }
 
 const listPossibleIdentities = (symptom: Identity): Identity[] =>
-  isIdentical(symptom, STALE_OR_LOST) ? [STALE_READ, LOST_WRITE, LOST_ELEMENT] : [symptom];
+  isIdentical(symptom, STALE_OR_LOST) ? [STALE_READ, ...LOSSES] : [symptom];
 
 /** Whether the trial's report also opens with the failure, as that of a shrunk trial must. */
 export const opensWithFailure = (trial: FailureSignature, failure: FailureSignature): boolean =>
@@ -113,7 +125,6 @@ export function isAlike(group: Identity, find: Identity, isAfterRestart: boolean
 }
 
 /** Which of these a bug in the order of reads and writes shows first is chance. */
-const isOutOfOrder = (identity: Identity): boolean =>
-  identity.kind === 'no-order' || includesIdentity([STALE_READ, STALE_OR_LOST, READS_DISAGREE], identity);
+const isOutOfOrder = (identity: Identity): boolean => identity.kind === 'no-order' || isStaleRead(identity);
 
 const isOfCompareAndSet = ({ kind }: Identity): boolean => kind === 'double-cas' || kind === 'refused-cas';

@@ -1,7 +1,6 @@
 /**
- * Gives a failure the id and the title under which nightly runs and lists show it. A violation's id hashes its store,
- * its identity and its cause.
- * Other outcomes hash their system and reason. The title is for readers only.
+ * Gives a failure the id and the title under which nightly runs and lists show it. ids.ts makes the id of a violation;
+ * other outcomes hash their system and reason. The title is for readers only.
  */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
@@ -15,6 +14,7 @@ import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
+import { crashesNodes } from '../../nemesis/lookup.ts';
 import { formatTitle, type TitleParts } from '../../reports/nightly/failure-text.ts';
 import { formatSystemLabel } from '../../reports/tested-system.ts';
 import { anomalyTitleOf, LOSS_TITLES } from '../../reports/trial/sentence/anomaly-sentence.ts';
@@ -22,13 +22,14 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
-import { type Cause, type CauseEvidence, causeOfBlame, findCause, isToldApartByCause, proveCause } from './cause.ts';
-import { isIdentical, isLoss, standsAlone } from './compare.ts';
+import { type CauseEvidence, causeOfBlame, findCauses, isToldApartByCause, proveCause } from './cause.ts';
+import { isLoss, standsAlone } from './compare.ts';
 import { crashReasonOf } from './crash.ts';
 import { computeFormerId } from './former.ts';
-import { type IdentifiedAnomaly, identifyAnomalies, identifyAnomaly, listSymptoms } from './identify.ts';
-import { type Identity, STALE_OR_LOST, STALE_READ } from './identity.ts';
-import { formatDigests, formatWithoutDigests } from './text.ts';
+import { identifyAnomalies, identifyAnomaly } from './identify.ts';
+import type { IdentifiedAnomaly, Identity } from './identity.ts';
+import { computeIds } from './ids.ts';
+import { SIGNS_OF_LOSS } from './loss-kinds.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 
@@ -43,7 +44,7 @@ export interface FingerprintContext {
   readonly operation?: (index: number) => Operation | undefined;
   /** The title of a violation's report. Default: that of the anomaly's kind. */
   readonly title?: string | null;
-  readonly causeOf?: (identity: Identity) => CauseEvidence | undefined;
+  readonly causeOf?: (identified: IdentifiedAnomaly) => CauseEvidence | undefined;
 }
 
 /** Null for a pass, for a trial without a valid verdict, and for one that was only interrupted. */
@@ -57,8 +58,10 @@ export function fingerprintOfTrial(database: ResultsDatabase, trial: TrialRow): 
   const { systemName, storeKey, idsHaveCauses } = trial.provenance;
   const title = listedTitle(database, trial);
   // A list has hundreds of trials, so a history is loaded only if it may show a loss.
-  if (storeKey !== undefined && LOSS_TITLES.includes(title ?? ''))
-    return symptomsOf(loadTrialHistory(database, trial))[0] ?? null;
+  const mayBeLoss =
+    LOSS_TITLES.includes(title ?? '') ||
+    (SIGNS_OF_LOSS.has(verdict.anomalies[0]?.shape ?? '') && database.readFaults(trial.id).some(crashesNodes));
+  if (storeKey !== undefined && mayBeLoss) return symptomsOf(loadTrialHistory(database, trial))[0] ?? null;
   const causeOf = () => (idsHaveCauses && verdict.blame ? proveCause(causeOfBlame(verdict.blame)) : undefined);
   return fingerprintOf(verdict, { system: trial.system, storeKey, systemName, operation, title, causeOf });
 }
@@ -82,86 +85,81 @@ export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fi
 export function symptomsOf(data: TrialData, identified = identifyAnomalies(data)): Fingerprint[] {
   if (data.trial.outcome !== 'violation') return [];
   const context = buildFingerprintContext(data, identified);
-  return dedupeSymptoms(
-    identified.map((one, index) =>
-      fingerprintOfAnomaly(one, {
-        ...context,
-        title: index === 0 || isLoss(one.identity) ? anomalyTitleOf(data, one.anomaly) : null,
-      }),
-    ),
-  );
+  const all = identified.map((one, index) => {
+    const title = index === 0 || isLoss(one.identity) ? anomalyTitleOf(data, one.anomaly) : null;
+    return { fingerprint: fingerprintOfAnomaly(one, { ...context, title }), wasRenamed: 'formerIdentity' in one };
+  });
+  return [...groupBy(all, ({ fingerprint }) => fingerprint.id).values()].map((same) => {
+    // An expected "refused compare-and-set" still excuses one that follows from a loss, but not the stale read beside it.
+    const unchanged = same.filter(({ wasRenamed }) => !wasRenamed);
+    const formerIds = (unchanged.length > 0 ? unchanged : same).flatMap(
+      ({ fingerprint }) => fingerprint.formerIds ?? [],
+    );
+    return { ...(same[0]?.fingerprint as Fingerprint), formerIds: [...new Set(formerIds)] };
+  });
 }
 
 export function buildFingerprintContext(data: TrialData, identified: readonly IdentifiedAnomaly[]): FingerprintContext {
-  const causes = listSymptoms(identified).map((identity) => ({
-    identity,
-    evidence: findCause(data, identified, identity),
-  }));
   const { system, provenance } = data.trial;
+  // A trial of an earlier release keeps the ids that it had.
+  const causes = provenance.idsHaveCauses ? findCauses(data, identified) : undefined;
   return {
     system,
     storeKey: provenance.storeKey,
     systemName: provenance.systemName,
     operation: (index) => findOperation(data, index),
-    // A trial of an earlier release keeps the ids that it had.
-    causeOf: (identity) =>
-      provenance.idsHaveCauses ? causes.find((one) => isIdentical(one.identity, identity))?.evidence : undefined,
+    causeOf: (one) => causes?.get(one),
   };
 }
 
-/** Keeps the first of each id, with the former ids of all. */
-export function dedupeSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] {
-  return [...groupBy(symptoms, ({ id }) => id).values()].map((same) => ({
-    ...(same[0] as Fingerprint),
-    formerIds: [...new Set(same.flatMap(({ formerIds = [] }) => formerIds))],
-  }));
-}
+/** Keeps the first of each id. */
+export const dedupeSymptoms = (symptoms: readonly Fingerprint[]): Fingerprint[] =>
+  symptoms.filter(({ id }, index) => symptoms.findIndex((other) => other.id === id) === index);
 
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
   return {
-    ...buildFingerprint(outcome, { system }, stablePartsOf(reason), buildTitle(outcome, reason)),
+    id: computeFailureId(outcome, system, stablePartsOf(reason)),
+    outcome,
+    ...buildTitle({ system }, outcome, reason),
     code: reason.code,
   };
 }
 
 /** Stands for whatever a failed trial may show besides the anomalies that were found. */
 export const fingerprintOfUnexamined = (context: FingerprintContext): Fingerprint => ({
-  ...buildFingerprint('violation', context, ['unexamined'], buildTitle('Not every answer could be examined')),
+  id: computeFailureId('violation', storeOf(context), ['unexamined']),
+  outcome: 'violation',
+  ...buildTitle(context, 'Not every answer could be examined'),
   formerIds: [computeFailureId('violation', context.system, ['unexamined'])],
 });
 
-export function fingerprintOfAnomaly(
-  { anomaly, identity }: IdentifiedAnomaly,
-  context: FingerprintContext,
-): Fingerprint {
-  const name = context.title ?? kindOf(anomaly).title;
+export function fingerprintOfAnomaly(identified: IdentifiedAnomaly, context: FingerprintContext): Fingerprint {
+  const { anomaly, identity } = identified;
   const reason = findCrashMessage(anomaly);
-  // Without evidence of a loss, a missed write is listed as a stale read.
-  const text = formatWithoutDigests(isIdentical(identity, STALE_OR_LOST) ? STALE_READ : identity);
-  const digests = formatDigests(identity);
-  const title = buildTitle(name, reason);
-  const byText = buildFingerprint('violation', context, text.split(': '), title);
   const identifiedBy = findIdentityBasis(identity);
-  const formerId = computeFormerId(anomaly, context.system, (index) => context.operation?.(index));
-  const evidence = isToldApartByCause(anomaly) ? context.causeOf?.(identity) : undefined;
-  const idOf = (cause: Cause): string => buildFingerprint('violation', context, [text, cause], title).id;
-  // The id without a cause excuses every cause. That is too wide for a loss, which gets its likeliest one instead.
-  const hasCause = evidence !== undefined && (evidence.isProved || isLoss(identity));
-  const ids = {
-    ...(hasCause && { id: idOf(evidence.cause) }),
-    ...(evidence && (evidence.isProved ? { cause: evidence.cause } : { possibleIds: evidence.possible.map(idOf) })),
-    formerIds: identifiedBy || hasCause ? [formerId, byText.id] : [formerId],
-  };
   return {
-    ...(identifiedBy ? { ...buildFingerprint('violation', context, digests.slice(-1), title), identifiedBy } : byText),
+    ...findIds(identified, context),
+    outcome: 'violation',
+    ...buildTitle(context, context.title ?? kindOf(anomaly).title, reason),
+    ...(identifiedBy && { identifiedBy }),
     ...(anomaly.facts.isStackUnread === true && { isStackUnread: true }),
     ...(anomaly.facts.lacksGdb === true && { lacksGdb: true }),
     ...(reason && { code: reason.code }),
     ...(standsAlone(identity) && { standsAlone: true }),
-    ...(context.storeKey === undefined ? { id: formerId } : ids),
   };
 }
+
+function findIds(identified: IdentifiedAnomaly, context: FingerprintContext) {
+  const earliestId = computeFormerId(identified.anomaly, context.system, (index) => context.operation?.(index));
+  if (context.storeKey === undefined) return { id: earliestId };
+  const evidence = isToldApartByCause(identified.anomaly) ? context.causeOf?.(identified) : undefined;
+  const ids = computeIds(storeOf(context), identified, evidence);
+  return { ...ids, formerIds: [earliestId, ...ids.formerIds] };
+}
+
+const storeOf = ({ storeKey, system }: FingerprintContext): string | null =>
+  typeof storeKey === 'string' ? storeKey : system;
 
 /** Undefined for other anomalies than crashes, and for the records of earlier releases. */
 function findIdentityBasis({ digests = {} }: Identity): Fingerprint['identifiedBy'] {
@@ -180,17 +178,11 @@ function findCrashMessage(anomaly: Anomaly): Reason | null {
   return reason.code === 'program-exited' && frame === '' ? { ...reason, text: String(error) } : reason;
 }
 
-function buildTitle(name: string, reason: Reason | null = null): Omit<TitleParts, 'system'> {
-  return { name, message: truncate((reason?.text ?? '').replace(/\s+/g, ' ').trim(), MESSAGE_CHARS_MAX) };
-}
-
-function buildFingerprint(
-  outcome: TrialOutcome,
-  { system, systemName, storeKey }: FingerprintContext,
-  parts: readonly string[],
-  title: Omit<TitleParts, 'system'>,
-): Fingerprint {
-  const titleParts = { ...title, system: system === null ? '' : (formatSystemLabel(system, systemName) ?? '') };
-  const store = typeof storeKey === 'string' ? storeKey : system;
-  return { id: computeFailureId(outcome, store, parts), outcome, title: formatTitle(titleParts), titleParts };
+function buildTitle({ system, systemName }: FingerprintContext, name: string, reason: Reason | null = null) {
+  const titleParts: TitleParts = {
+    name,
+    message: truncate((reason?.text ?? '').replace(/\s+/g, ' ').trim(), MESSAGE_CHARS_MAX),
+    system: system === null ? '' : (formatSystemLabel(system, systemName) ?? ''),
+  };
+  return { title: formatTitle(titleParts), titleParts };
 }

@@ -8,22 +8,35 @@ import { formatCrashText, formatSanitizerText } from '../../history/crashes/text
 import { oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
 import { dedupeIdentities } from './compare.ts';
 import { crashDigestsOf, crashReasonOf } from './crash.ts';
-import { formatFormerKind } from './former.ts';
-import { type Identity, LOST_ELEMENT, LOST_WRITE, READS_DISAGREE, STALE_OR_LOST, STALE_READ } from './identity.ts';
+import { formatFormerKind, identifyAsFormerly } from './former.ts';
+import {
+  type IdentifiedAnomaly,
+  type Identity,
+  LOST_ELEMENT,
+  LOST_WRITE,
+  READS_DISAGREE,
+  STALE_OR_LOST,
+  STALE_READ,
+} from './identity.ts';
+import { attributeToLosses } from './losses.ts';
+import { attributeToLaggingReplicas } from './replicas.ts';
 import { type FindOperation, isMissedWrite, listCoreNames, normalizeShape } from './shape.ts';
-
-export interface IdentifiedAnomaly {
-  readonly identity: Identity;
-  readonly anomaly: Anomaly;
-}
 
 /** The anomaly that the report opens with comes first. `further` are anomalies that the verdict omits. */
 export function identifyAnomalies(data: TrialRecord, further: readonly Anomaly[] = []): IdentifiedAnomaly[] {
-  return [...diagnose(data).anomalies, ...further].map((anomaly) => ({
+  const separately = [...diagnose(data).anomalies, ...further].map((anomaly) => ({
     anomaly,
     identity: identifyByFate(data, anomaly) ?? identifyAnomaly(anomaly, (index) => findOperation(data, index)),
   }));
+  return attributeToLosses(data, attributeToLaggingReplicas(data, separately));
 }
+
+/** What earlier releases called a trial's symptoms, and so what corpus entries may call them. */
+export const listFormerSymptoms = (identified: readonly IdentifiedAnomaly[]): Identity[] =>
+  dedupeIdentities([
+    ...identified.map(({ anomaly }) => identifyAsFormerly(anomaly)),
+    ...identified.flatMap(({ formerIdentity }) => formerIdentity ?? []),
+  ]);
 
 export const listSymptoms = (identified: readonly IdentifiedAnomaly[]): Identity[] =>
   dedupeIdentities(identified.map(({ identity }) => identity));

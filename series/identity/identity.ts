@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import type { Anomaly } from '../../checker/verdict.ts';
 import type { CrashDigests } from '../../history/crashes/digest.ts';
 import { CRASH_DIGESTS } from '../../history/crashes/digest-names.ts';
 
@@ -27,11 +28,26 @@ export const identitySchema: z.ZodType<Identity> = z.object({
   digests: z.partialRecord(z.enum(CRASH_DIGESTS), z.number()).optional(),
 });
 
-export const wrongAnswer = (kind: string): Identity => ({ check: 'linearizability', kind });
+export type TimeSpan = readonly [from: number, to: number];
+
+export interface IdentifiedAnomaly {
+  readonly anomaly: Anomaly;
+  readonly identity: Identity;
+  /** Set if releases up to 0.5.0 gave it another identity, whose ids must keep matching. */
+  readonly formerIdentity?: Identity;
+  /** For a loss: when it happened. */
+  readonly span?: TimeSpan;
+}
+
+const wrongAnswer = (kind: string): Identity => ({ check: 'linearizability', kind });
 
 export const STALE_READ = wrongAnswer('write-seen-late');
 export const READS_DISAGREE = wrongAnswer('reads-disagree');
+/** A value, a count, or whatever else is neither of the next two. */
 export const LOST_WRITE = wrongAnswer('write-lost');
+/** Of a set, list, queue or log. */
 export const LOST_ELEMENT = wrongAnswer('lost-element');
+/** A lock, a token or a unique id that the store forgot it had given out. */
+export const LOST_GRANT = wrongAnswer('grant-lost');
 /** The trial stopped before the final reads, which would have told the two apart. */
 export const STALE_OR_LOST = wrongAnswer('write-missed');

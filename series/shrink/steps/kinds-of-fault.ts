@@ -70,16 +70,16 @@ export function proposeWithoutEach(failing: FailingRun): CompleteSpec[] {
 const failsDisks: FaultPredicate = (fault) => faultTraits(fault).files === 'failing';
 
 /**
- * Replaces all faults of one kind by a plainer one. A power cut, a clean stop and a disk error may matter only for
- * their restart, and a kill in a cluster only for the election after it.
+ * Replaces all faults of one kind by a plainer one. A power cut and a disk error may matter only for their restart,
+ * and any stop in a cluster only for the election after it. A kill is not plainer than a clean stop: it may lose the
+ * same data for another reason.
  */
 export function proposePlainerKinds({ spec, faults }: FailingRun): CompleteSpec[] {
   const replacements: [from: FaultPredicate, to: FaultPredicate][] = [
     [failsDisks, crashesOnly],
     [dropsUnsynced, crashesOnly],
-    [stopsCleanly, crashesOnly],
   ];
-  if (spec.nodes > 1) replacements.push([crashesOnly, freezesNodes]);
+  if (spec.nodes > 1) replacements.push([stopsCleanly, freezesNodes], [crashesOnly, freezesNodes]);
   const waitedNs = new Map(faults.map(({ index, fault, struckNs }) => [index, struckNs - fault.at]));
   return replacements
     .filter(([from]) => spec.schedule.some(from))
