@@ -90,7 +90,8 @@ export function symptomsOf(data: TrialData, identified = identifyAnomalies(data)
     return { fingerprint: fingerprintOfAnomaly(one, { ...context, title }), wasRenamed: 'formerIdentity' in one };
   });
   return [...groupBy(all, ({ fingerprint }) => fingerprint.id).values()].map((same) => {
-    // An expected "refused compare-and-set" still excuses one that follows from a loss, but not the stale read beside it.
+    // The former id of a refused compare-and-set still excuses one that follows from a loss,
+    // but not a read that shows the loss, which it never excused.
     const unchanged = same.filter(({ wasRenamed }) => !wasRenamed);
     const formerIds = (unchanged.length > 0 ? unchanged : same).flatMap(
       ({ fingerprint }) => fingerprint.formerIds ?? [],

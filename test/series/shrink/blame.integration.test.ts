@@ -62,7 +62,7 @@ it.each([
   {
     bug: 'recovers wrongly once',
     fails: ({ schedule }: CompleteSpec) => schedule.filter(({ kind }) => kind !== 'pause').length > 1,
-    kinds: ['kill', 'kill'],
+    kinds: ['kill', 'clean-stop'],
   },
 ])('a bug that $bug is blamed on $kinds, without a site', async ({ fails, kinds }) => {
   expect((await findNeeds(fails))?.map(({ kind, site }) => site ?? kind)).toEqual(kinds);
