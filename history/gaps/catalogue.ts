@@ -60,7 +60,10 @@ export const GAPS = {
     `no time for the standard scenarios ${names.join(', ')}`,
     `give the hunt a budget of ${budgetSeconds} s${limits.length === 0 ? '' : `, and drop ${joinWithAnd(limits)}`}`,
   ],
-  'faults-unused': (names: Names) => [`faults that took effect in no trial: ${names.join(', ')}`, RAISE_BUDGET],
+  'faults-unused': (names: Names) => [
+    `faults that took effect in no trial: ${names.join(', ')}`,
+    'add them to a matrix, or raise --budget if it has them',
+  ],
   'items-omitted': (what: string) => [`left out: ${what}`, RAISE_BUDGET],
   'fault-unavailable': (name: string) => [`the platform lacks the fault ${name}`, '`ordeal doctor` says what it needs'],
   'no-restart': () => ['no node restarted', 'add the fault kill'],

@@ -196,6 +196,8 @@ const replaySchema = z.strictObject({
   failedRuns: count.optional(),
   /** Whether the reruns tested the code that failed. Records up to 0.5.0 lack this field. */
   isFailedCode: z.boolean().optional(),
+  /** If it stays open: how many runs of code that had the bug are known, and how many of them showed it. */
+  rate: z.strictObject({ same: count, tries: count }).optional(),
   /** On changed code: how many clean reruns it still takes to close the failure. */
   missingRuns: count.optional(),
   /** If further reruns would not help: how many nightly runs, with this one, it still keeps from passing. */

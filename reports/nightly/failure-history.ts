@@ -114,16 +114,20 @@ function countLikePasses(occurrences: readonly FailureOccurrence[], run: Nightly
 }
 
 /** If the user has replaced an id of an earlier release by today's, the failure's history moves to the new id. */
+export const hasMovedTo = (
+  { last }: FailureHistory,
+  { id }: Fingerprint,
+  { expected = [] }: Pick<NightlyRun, 'expected'>,
+): boolean =>
+  last.items.every(({ symptoms = [] }) => symptoms[0]?.id === id) && expected.some(({ failure }) => failure === id);
+
 function takeFormerHistory(
   histories: Map<string, FailureHistory>,
-  { id }: Fingerprint,
+  fingerprint: Fingerprint,
   run: NightlyRun,
 ): FailureHistory | undefined {
   const former = [...histories.values()].find(
-    (history) =>
-      history.last.run !== run &&
-      history.last.items.every(({ symptoms = [] }) => symptoms[0]?.id === id) &&
-      run.expected?.some(({ failure }) => failure === id),
+    (history) => history.last.run !== run && hasMovedTo(history, fingerprint, run),
   );
   if (former !== undefined) histories.delete(former.fingerprint.id);
   return former;

@@ -54,7 +54,7 @@ export function formatMissingBundleHint(missing: string): string {
  * How many of a nightly run's trials with the same workload and faults showed an item's failure. Undefined if there is
  * just one.
  */
-export function countCellFailures(run: NightlyRun, failed: NightlyItem): FailureRate | undefined {
+function countCellFailures(run: NightlyRun, failed: NightlyItem): FailureRate | undefined {
   const items = run.items.filter((item) => item.kind === 'trial' && item.state === 'done' && isSameCheck(item, failed));
   // A trial's further failures are items too, with ids below its own.
   const isFurther = (item: NightlyItem): boolean => items.some(({ id }) => item.id.startsWith(`${id}/`));
@@ -66,8 +66,15 @@ export function countCellFailures(run: NightlyRun, failed: NightlyItem): Failure
   };
 }
 
+/** What the replays of an open failure have shown. Its find alone is no rate. */
+function findReplayedRate({ replays = [] }: NightlyRun, { fingerprint }: NightlyItem): FailureRate | undefined {
+  return replays.find(({ failure, rate }) => failure === fingerprint?.id && (rate?.tries ?? 0) > 1)?.rate;
+}
+
 export const findNightlyFailureRate = (bundle: string): FailureRate | undefined =>
-  findEnclosingRuns(bundle).flatMap(({ run, failed }) => countCellFailures(run, failed) ?? [])[0];
+  findEnclosingRuns(bundle).flatMap(
+    ({ run, failed }) => findReplayedRate(run, failed) ?? countCellFailures(run, failed) ?? [],
+  )[0];
 
 /** The ids of the failures that a bundle's nightly run saw, replayed or expected, apart from the bundle's own. */
 export function listOtherFailureIds(bundle: string): string[] {

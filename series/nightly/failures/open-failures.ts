@@ -15,11 +15,18 @@ import {
   type Replay,
 } from '../../../history/store/nightly-run.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
-import { buildFailureHistories, type FailureHistory, rankExamples } from '../../../reports/nightly/failure-history.ts';
+import { StoreError } from '../../../history/store/store-error.ts';
+import {
+  buildFailureHistories,
+  type FailureHistory,
+  hasMovedTo,
+  rankExamples,
+} from '../../../reports/nightly/failure-history.ts';
 import { describeFailure } from '../../../reports/nightly/failure-text.ts';
 import { selectRunsOfStores, systemsOf } from '../../../reports/nightly/systems.ts';
 import { capitalize } from '../../../reports/wording.ts';
 import { pluralize } from '../../../runtime/text.ts';
+import { InputError } from '../../../trial/input-error.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
 import { symptomsOf } from '../../identity/fingerprint.ts';
 import type { OutputPaths } from '../item.ts';
@@ -53,7 +60,7 @@ export const listStoredViolations = (database: ResultsDatabase): Set<string> =>
 
 /** Returns an item for each of the violations that the run has neither seen, nor closed, nor set aside. */
 export function carryOpenFailures(
-  run: Pick<NightlyRun, 'items' | 'replays' | 'shard' | 'date'>,
+  run: Pick<NightlyRun, 'items' | 'replays' | 'shard' | 'date' | 'expected'>,
   open: readonly FailureHistory[],
   known: KnownFailures,
   paths: OutputPaths,
@@ -61,7 +68,9 @@ export function carryOpenFailures(
   const carried = open.flatMap((history) => {
     const { id } = history.fingerprint;
     const replay = run.replays?.find(({ failure }) => failure === id);
-    const isSeen = run.items.some(({ fingerprint }) => fingerprint?.id === id);
+    const isSeen = run.items.some(
+      ({ fingerprint }) => fingerprint && (fingerprint.id === id || hasMovedTo(history, fingerprint, run)),
+    );
     return replay === undefined || replay.isGone || replay.isSetAside || isSeen ? [] : { history, replay };
   });
   if (carried.length === 0) return [];
@@ -113,7 +122,7 @@ interface CarryContext {
 
 function buildCarriedItem(history: FailureHistory, replay: Replay, context: CarryContext): Omit<NightlyItem, 'shard'> {
   const { fingerprint, occurrences, last } = history;
-  const { store, stored, known } = context;
+  const { stored, known } = context;
   const system = history.system ?? '';
   const id = `open/${fingerprint.id}`;
   const example = occurrences
@@ -126,9 +135,8 @@ function buildCarriedItem(history: FailureHistory, replay: Replay, context: Carr
     headline,
     steps,
   } = describeFailure({ fingerprint, items: example ? [example] : last.items });
-  const data = example?.trial ? loadTrialData(store, example.trial) : null;
+  const { files, symptoms } = exportExample(id, example, context);
   // A user may expect a failure of an earlier release by the id that it has today.
-  const symptoms = data === null ? [] : symptomsOf(data);
   const isRenamed = symptoms.some((one) => one.id !== fingerprint.id && one.formerIds?.includes(fingerprint.id));
   const isExpected = known.excuses([fingerprint], system) || (isRenamed && known.excuses(symptoms, system));
   return {
@@ -147,13 +155,25 @@ function buildCarriedItem(history: FailureHistory, replay: Replay, context: Carr
     lastSeen: finder.lastSeen ?? last.run.date,
     ...(isExpected && { isExpected }),
     seed: finder.seed,
-    ...(example?.trial
-      ? exportEarlierTrial(id, { ...example, trial: example.trial }, context)
-      : { trial: null, report: null, bundle: null, again: null }),
+    ...files,
     startedAt: null,
     wallMs: null,
     measures: NOTHING_MEASURED,
   };
+}
+
+/** A trial that is missing or damaged leaves the item without files, and must not end the run. */
+function exportExample(id: string, example: NightlyItem | undefined, context: CarryContext) {
+  const nothing = { files: { trial: null, report: null, bundle: null, again: null }, symptoms: [] };
+  if (!example?.trial) return nothing;
+  const { trial } = example;
+  try {
+    const symptoms = symptomsOf(loadTrialData(context.store, trial));
+    return { files: exportEarlierTrial(id, { ...example, trial }, context), symptoms };
+  } catch (error) {
+    if (error instanceof StoreError || error instanceof InputError) return nothing;
+    throw error;
+  }
 }
 
 function describeOpenFailure({ isFailedCode, stalledRunsLeft, sentence }: Replay, isExpected: boolean): string {

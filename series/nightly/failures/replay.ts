@@ -143,12 +143,21 @@ async function replayExample(
   /** `cleanRuns` are those of this nightly run. `why` says what kept it from making more. */
   const leaveOpen = (cleanRuns: number, why: string | null, obstacle?: Obstacle): FailureReplayResult => {
     const missingRuns = Math.max(1, plan.tries - cleanBefore - cleanRuns);
+    const known = { ...rate, tries: rate.tries + (isFailedCode ? cleanRuns : 0) };
     const progress = isFailedCode
-      ? `it has failed in ${rate.same} of ${pluralize(rate.tries + cleanRuns, 'run')} so far`
+      ? `it has failed in ${known.same} of ${pluralize(known.tries, 'run')} so far`
       : `it has ${plan.tries - missingRuns} of the ${plan.tries} clean replays that would close it`;
     const next = isFailedCode ? null : `the next nightly run begins with the other ${missingRuns}`;
     const sentence = [progress, why ?? next].filter(Boolean).join('; ');
-    return { isGone: false, cleanRuns, isFailedCode, ...(!isFailedCode && { missingRuns }), obstacle, sentence };
+    return {
+      isGone: false,
+      cleanRuns,
+      isFailedCode,
+      rate: known,
+      ...(!isFailedCode && { missingRuns }),
+      obstacle,
+      sentence,
+    };
   };
   const { hasRealTime, isDeterministic } = traitsOf(spec);
   if (context.limitMs <= (hasRealTime ? spec.timeMs : 0)) return leaveOpen(0, TOO_LITTLE_TIME);

@@ -66,7 +66,7 @@ it('without git or a visible change, a failure that was seen once needs the most
 });
 
 it.each<[string, ScriptedResult, Partial<ReplayContext>, Partial<FailureReplayResult>]>([
-  ['failed in 1 of 23 runs', 'pass', { code: { commit: 'aa' } }, { isFailedCode: true, cleanRuns: 22 }],
+  ['failed in 1 of 23 runs', 'pass', { code: { commit: 'aa' } }, { isFailedCode: true, rate: { same: 1, tries: 23 } }],
   ['1 of the 22 clean replays', 'pass', { budgetMs: 0 }, { missingRuns: 21, obstacle: undefined }],
   ['raise --budget', 'pass', { limitMs: 1000 }, { missingRuns: 22, obstacle: undefined }],
   ['the configuration no longer has', 'pass', { isStillTested: () => false }, { obstacle: 'unconfigured' }],
