@@ -2,7 +2,8 @@
 
 import { diagnose } from '../diagnosis/diagnose.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import { BRIEF_STEPS_MAX, formatScriptSteps } from '../reports/trial/script-steps.ts';
+import { formatShrunkSteps } from '../reports/trial/scenario-steps.ts';
+import { BRIEF_STEPS_MAX } from '../reports/trial/script-steps.ts';
 import { describeShapes } from '../reports/trial/sentence/shapes.ts';
 import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
@@ -23,7 +24,7 @@ export interface ShrunkDescription {
   readonly sentence: string;
   /** The same without the needed faults. */
   readonly bareSentence: string;
-  /** The numbered steps of its script, if it has one. */
+  /** The numbered steps of its script, or on processes those of its faults. */
   readonly steps: readonly string[];
   /** The same, abridged for a terminal. */
   readonly briefSteps: readonly string[];
@@ -41,8 +42,8 @@ export function describeShrunkTrial(database: ResultsDatabase, id: string): Shru
   return {
     sentence: describeStoredResult(data),
     bareSentence: describeStoredResult(data, true),
-    steps: formatScriptSteps(data),
-    briefSteps: formatScriptSteps(data, BRIEF_STEPS_MAX),
+    steps: formatShrunkSteps(data),
+    briefSteps: formatShrunkSteps(data, BRIEF_STEPS_MAX),
     shapeNote: describeShapes(data.verdict, diagnose(data).primary).join(' '),
     change: describeShrunkAnomaly(database, id) ?? (data.verdict.anomalies[0]?.facts.lacksGdb ? NO_GDB : null),
   };

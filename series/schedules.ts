@@ -7,7 +7,7 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 
 /** Clients need some time before the first fault to write, and after the last to see the damage. */
 const LEAD_NS = 500 * MS;
-const TAIL_NS = 1500 * MS;
+export const TAIL_NS = 1500 * MS;
 const GAP_MAX_NS = 3000 * MS;
 const LENGTH_MIN_NS = 100 * MS;
 const WITHOUT_FAULTS_MS = 5000;

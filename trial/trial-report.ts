@@ -26,6 +26,7 @@ import { traitsOf } from '../world/traits.ts';
 import { formatCheckCommand } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
+import { formatNextStep } from './next-step.ts';
 import { suggestRemedy } from './remedy.ts';
 import { formatReplayCommand, isReplTrial } from './repl/record.ts';
 import { describeReproRateAt, PROCESS_TRIES, sumReproRates } from './repro-rate.ts';
@@ -181,7 +182,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   const condition = trial.provenance.simulated === 'servers' ? ', with the same files and kind of machine' : '';
   const repro: SuggestedCommand = {
     name: 'repro',
-    command: ordealCommand('repro', ...trialArgs),
+    command: formatNextStep('found', ...trialArgs),
     expect: isDeterministic
       ? trial.outcome === 'violation' && hasReason(parseStoredVerdict(trial), 'program-unrepeatable')
         ? 'a similar trial: a second run differed, because the program reads something that the simulator does not control'
@@ -197,7 +198,7 @@ function buildReproCommands(database: ResultsDatabase, id: string, bundle: strin
   if (trial.outcome !== 'violation' || trial.provenance.shrunkFrom !== undefined) return [repro, ...check];
   const shrink: SuggestedCommand = {
     name: 'shrink',
-    command: ordealCommand('shrink', ...trialArgs),
+    command: formatNextStep('reproduced', ...trialArgs),
     expect: isDeterministic ? 'a smaller trial with the same failure' : PROCESSES_SHRINK,
   };
   return [repro, shrink, ...check];

@@ -12,7 +12,6 @@ import { describeNeeds } from '../../reports/trial/sentence/blame.ts';
 import { describeRefusedCalls } from '../../reports/trial/sentence/refused-calls.ts';
 import { NO_SHAPES_ADVICE } from '../../reports/trial/sentence/shapes.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { pluralize, truncate } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { FindGroup } from '../../series/finds/groups.ts';
@@ -35,11 +34,12 @@ import { compareCountedFirst, formatTrialName, isCounted, publicNameOf, purposeO
 import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { formatNextStep } from '../../trial/next-step.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { plantedBugs } from '../../trial/spec/choices.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
-import { describeReduction, describeSizeBriefly, linkToTrial } from '../output/failures.ts';
+import { describeReduction, describeSizeBriefly, linkToTrial, listShrunkSteps } from '../output/failures.ts';
 import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
 import { validityOf } from '../run/output.ts';
 import { explainHuntGaps, listPairRows, listVacuousCauses } from './coverage.ts';
@@ -158,7 +158,8 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
         ...listSeedDetails(result, flags),
         ...labelRows('site', sites ? listSites(sites) : []),
       ],
-      next: [['next', (hasRunToEnd || flags.verbose) && next?.command]],
+      // After a failure, the next step is that failure's command.
+      next: [[finds.length > 0 ? 'more' : 'next', (hasRunToEnd || flags.verbose) && next?.command]],
     },
     flags,
   );
@@ -254,13 +255,18 @@ function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags):
   const { shapeNote = '' } = shrunk ?? find;
   return {
     headline: `${formatTrialName(find)}: ${sentence}`,
-    script: shrunk?.scenario ? [shrunk.scenario] : shrunk?.briefSteps,
+    script: shrunk ? listShrunkSteps(shrunk) : undefined,
     notes: [
       ...describeRefusedCalls(find.reasons).map((text): Row => ['note', !sentence.includes(text) && text]),
       ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],
       ['note', stored?.isReproduced === false && NOT_REPRODUCED_MESSAGE],
       ['note', !sentence.includes(NO_SHAPES_ADVICE) && shapeNote !== '' && shapeNote],
-      ['shrunk', shrunk && describeReduction(shrunk)],
+      [
+        'shrunk',
+        shrunk
+          ? describeReduction(shrunk)
+          : stored?.gainedNothing && 'no smaller trial was found, so the original stays',
+      ],
     ],
     details: [['before', shrunk && `${stored.trial.id}: ${stored.sentence}`]],
     ...(stored
@@ -299,7 +305,7 @@ function formatSeedCommand(
 }
 
 function formatReproCommand(trial: string, { store }: HuntFlags): string {
-  return ordealCommand('repro', trial, ...buildStoreArgs(store));
+  return formatNextStep('found', trial, ...buildStoreArgs(store));
 }
 
 /** One row of the output of `--bug all`. */

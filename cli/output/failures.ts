@@ -1,6 +1,5 @@
 /** Presents stored failures: what each trial found, where its report is, and how to reproduce it. */
 
-import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import type { ShrunkFind } from '../../series/finds/kept-find.ts';
@@ -8,16 +7,24 @@ import type { KeptTrial } from '../../series/import-bundle.ts';
 import type { EarlyEnd } from '../../series/shrink/search.ts';
 import type { TrialSize } from '../../series/shrink/size.ts';
 import type { Tally } from '../../series/tally.ts';
+import { formatNextStep } from '../../trial/next-step.ts';
 import { buildStoreArgs } from '../flags/parsers.ts';
 import type { Result } from './result.ts';
 
 /** The last lines of a failure's result. */
-export function linkToTrial({ id, reportPath }: KeptTrial, resultsFolder: string): Pick<Result, 'report' | 'next'> {
-  return { report: reportPath, next: [['again', ordealCommand('repro', id, ...buildStoreArgs(resultsFolder))]] };
+export function linkToTrial(
+  { id, reportPath }: KeptTrial,
+  resultsFolder: string,
+): Required<Pick<Result, 'report' | 'next'>> {
+  return { report: reportPath, next: [['again', formatNextStep('found', id, ...buildStoreArgs(resultsFolder))]] };
 }
 
 export const describeSizeBriefly = ({ operations, faults }: TrialSize): string =>
   `${pluralize(operations, 'operation')} and ${pluralize(faults, 'fault')}`;
+
+/** The steps of a shrunk trial for the terminal. On processes, its failure rate follows them. */
+export const listShrunkSteps = ({ scenario, briefSteps }: ShrunkFind): readonly string[] =>
+  scenario?.split('\n') ?? briefSteps;
 
 export function describeReduction({ before, after, endedEarly, change }: ShrunkFind): string {
   const [from, to] = [before, after].map((size) =>

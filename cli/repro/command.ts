@@ -7,10 +7,12 @@ import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST } from '../../history/outcome.ts';
 import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { originalOf, type TrialRow } from '../../history/store/stored-trial.ts';
 import { summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { describeVersionChange, suggestNewDate } from '../../series/repro/differences.ts';
+import { keepAnomalyName } from '../../series/repro/keep-anomaly-name.ts';
 import { listViolationBundles } from '../../series/repro/nightly-output.ts';
 import { type RecordedFailure, readRecordedFailure, saveFailureRate } from '../../series/repro/recorded-failure.ts';
 import { requireDebuggable } from '../../series/repro/replay-under-debugger.ts';
@@ -21,11 +23,12 @@ import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
+import { formatNextStep } from '../../trial/next-step.ts';
 import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
-import { listedTitle, loadTrialData, writeReport } from '../../trial/trial-report.ts';
+import { listedTitle, loadTrialData, titleOf, writeReport } from '../../trial/trial-report.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
@@ -39,17 +42,20 @@ import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
 import { createTimedStatusLine } from '../output/progress.ts';
+import { formatResult } from '../output/result.ts';
 import { findOrImportTrial, openDatabaseFor } from '../trial-argument.ts';
 import { type BisectFlags, reproForBisect } from './bisect.ts';
 import { debugTrial } from './debug.ts';
+import { buildTrialFlags, isWorthShrinking, TRIES_MAX } from './next-step.ts';
 import { reproduceInOtherWorld } from './other-world.ts';
-import { buildReproJson, formatReproSummary } from './output.ts';
+import { buildReproJson, formatReproSummary, formatVerdict } from './output.ts';
 
 interface ReproFlags extends BisectFlags {
   readonly bisect?: boolean;
   readonly debug?: number | true;
   readonly without?: string[];
   readonly world?: WorldKind;
+  readonly expect?: string;
 }
 
 const EXAMPLES: readonly HelpExample[] = [
@@ -136,7 +142,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
 
 async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
   const { tries = 1 } = flags;
-  if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
+  if (tries < 1 || tries > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   if (typeof flags.debug === 'number' && flags.debug < 1) throw new InputError('--debug: events are numbered from 1');
   if (flags.bisect) return reproForBisect(reference, flags);
   if (!isHistoryFile(reference)) await buildStore(flags);
@@ -188,13 +194,30 @@ async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
     throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without, --world)`);
   const checked = await checkFile(file, (await resolveJudgeFlags(flags)).options);
   if (flags.json) printJson(buildCheckedFileJson(checked));
-  else
-    print(
-      `${escapeToOneLine(file)}: ${checked.outcome}${checked.error === null ? ` by the model ${checked.model}` : ''}\n` +
-        `${checked.error === null ? '' : `  why       ${escapeToOneLine(checked.error)}\n`}` +
-        `  record    ${checked.ops} operations; a history has no spec, so there is nothing to run again\n`,
-    );
+  else {
+    const { outcome, error, model, ops } = checked;
+    const expect = flags.expect === undefined ? [] : ['--expect', flags.expect];
+    const next = outcome === 'violation' && formatNextStep('reproduced', file, ...expect, ...buildTrialFlags(flags));
+    const result = {
+      headline: formatVerdict(outcome, `the history ${file}${error === null ? `, by the model ${model}` : ''}`),
+      notes: [
+        ['why', error],
+        ['record', `${ops} operations; a history has no spec, so there is nothing to run again`],
+      ],
+      // `check` explains an answer, and has the flags that help to read a file.
+      next: [['next', next || (outcome !== 'pass' && ordealCommand('check', file))]],
+    } as const;
+    print(formatResult(result, flags));
+  }
   return exitCodeOf(checked.outcome);
+}
+
+/** A record that cannot be trusted still has its spec, from which `run` makes a new one. */
+function refuseRecord(trial: TrialRow, problem: string, flags: ReproFlags): number {
+  const run = ordealCommand('run', '--spec-of', trial.id, ...buildTrialFlags(flags));
+  const next = isImportedHistory(trial) ? '' : ` To record the trial anew: ${run}`;
+  printStderr(`ordeal: BROKEN: ${problem}\n        Nothing was run.${next}\n`);
+  return exitCodeOf('broken');
 }
 
 interface RecordToReproduce extends LoadedTrial {
@@ -213,25 +236,26 @@ async function reproduceRecord(
 ): Promise<number> {
   const historyChange = describeHistoryChange(database, trial);
   if (historyChange !== null) {
-    printStderr(`ordeal: THE RECORD WAS CHANGED: ${historyChange}.\n        Nothing was run.\n`);
-    return exitCodeOf('broken');
+    return refuseRecord(trial, `THE RECORD WAS CHANGED: ${historyChange}.`, flags);
   }
   if (isImportedHistory(trial)) {
     if (flags.debug) throw new InputError(`--debug: ${trial.id} is an imported history, so there is nothing to replay`);
     const { outcome, model } = await judgeAsStored(trial, [...database.readOperations(trial.id)]);
     if (flags.json) printJson({ trial: trial.id, outcome, model });
-    else print(`${trial.id}: ${outcome} by the model ${model}; an imported history has nothing to run again\n`);
+    else {
+      const headline = formatVerdict(outcome, `by the model ${model}; an imported history has nothing to run again`);
+      const canShrink = outcome === 'violation' && originalOf(trial) === null;
+      const next = canShrink && formatNextStep('reproduced', trial.id, ...buildTrialFlags(flags));
+      print(formatResult({ headline, notes: [['trial', trial.id]], next: [['next', next]] }, flags));
+    }
     return exitCodeOf(outcome);
   }
   if (flags.debug) return debugTrial(database, trial, flags.debug === true ? undefined : flags.debug);
   const hasOtherJudge = changes.some(({ of }) => of === 'workload' || of === 'model');
   const rejudged = await rejudge(database, trial);
   if (!rejudged.agrees && !hasOtherJudge) {
-    printStderr(
-      `ordeal: THE RECORD OF ${trial.id} IS JUDGED DIFFERENTLY: ${rejudged.recorded} then, ${rejudged.now} now.\n` +
-        '        Either the record or the checker has changed. Nothing was run.\n',
-    );
-    return exitCodeOf('broken');
+    const problem = `THE RECORD OF ${trial.id} IS JUDGED DIFFERENTLY: ${rejudged.recorded} then, ${rejudged.now} now.`;
+    return refuseRecord(trial, `${problem}\n        Either the record or the checker has changed.`, flags);
   }
   // Report a model that fails on the record now, because reruns of a fixed store may never trigger its error. If the
   // workload has changed too, the model is not expected to fit the old record.
@@ -270,10 +294,16 @@ async function reproduceRecord(
   const savedRate = givesRate ? saveFailureRate(database, trial, oracle, recorded) : null;
   const reportPath = savedRate === null ? null : writeReport(database, trial.id).reportPath;
   const failedRun = reproduction.decisiveRun?.outcome === 'violation' ? reproduction.decisiveRun.stored : undefined;
+  if (failedRun && oracle !== null) keepAnomalyName(database, failedRun.id, trial.id);
   const data = failedRun && loadTrialData(database, failedRun.id);
   const sentence = data && (flags.verbose ? describeTrialVerdict(data) : summarizeVerdict(data).sentence);
+  // The stored run may have got the recorded name.
+  const decisiveRun = data &&
+    reproduction.decisiveRun && { ...reproduction.decisiveRun, title: titleOf(data) ?? undefined };
   const summary = {
     ...reproduction,
+    ...(decisiveRun && { decisiveRun }),
+    isWorthShrinking: isWorthShrinking(database, trial),
     sentence,
     title,
     trial,

@@ -12,6 +12,7 @@ import { pluralize } from '../../runtime/text.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import { isSameFailure } from '../../series/identity/compare.ts';
+import { keepAnomalyName } from '../../series/repro/keep-anomaly-name.ts';
 import { convertSpecToProcesses, searchInSimulator, whyNotSimulatable } from '../../series/repro/other-world.ts';
 import { readSymptoms } from '../../series/repro/recorded-failure.ts';
 import { repeatTrial } from '../../series/repro/repeat-trial.ts';
@@ -19,6 +20,7 @@ import type { Runner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
+import { formatNextStep } from '../../trial/next-step.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf, type WorldKind } from '../../world/traits.ts';
@@ -29,6 +31,8 @@ import { print, printJson } from '../output/print.ts';
 import { createTimedStatusLine } from '../output/progress.ts';
 import { formatResult, type Row } from '../output/result.ts';
 import type { BisectFlags } from './bisect.ts';
+import { buildTrialFlags, isWorthShrinking } from './next-step.ts';
+import { formatVerdict } from './output.ts';
 
 /** Without `--tries`, the search in the simulator ends after this time. */
 const SEARCH_BUDGET_MS = 120_000;
@@ -70,6 +74,7 @@ export async function reproduceInOtherWorld(
     const result = await (traitsOf({ world }).isDeterministic
       ? reproduceInSimulator(context)
       : reproduceOnProcesses(context));
+    if (result.failed?.stored) keepAnomalyName(input.store, result.failed.stored.id, trial.id);
     if (flags.json) printJson(buildSearchJson(world, result, context));
     else print(formatSearchResult(world, result, context));
     return signal.aborted && result.failed === undefined ? EXIT_INTERRUPTED : exitCodeOf(outcomeOf(result));
@@ -132,30 +137,37 @@ async function reproduceOnProcesses({
   return { tries, same, failed, isExact: false, problem };
 }
 
-function formatHeadline(
+function describeSearch(
   world: WorldKind,
   { tries, same, failed, problem }: SearchResult,
   expectedFailure: string,
 ): string {
   const where = traitsOf({ world }).isDeterministic ? 'in the simulator' : 'on processes';
-  if (same > 0) return `violation ${where} too, in ${same} of ${pluralize(tries, 'run')}: ${expectedFailure}`;
+  if (same > 0) return `it fails ${where} too, in ${same} of ${pluralize(tries, 'run')}: ${expectedFailure}`;
   if (failed !== undefined) return `a different violation ${where}; the original was ${expectedFailure}`;
-  if (problem !== null) return `BROKEN: it could not run ${where}`;
-  return `UNKNOWN: not seen in ${pluralize(tries, 'run')} ${where}, which does not show that it is gone; before: ${expectedFailure}`;
+  if (problem !== null) return `it could not run ${where}`;
+  return `not seen in ${pluralize(tries, 'run')} ${where}, which does not show that it is gone; before: ${expectedFailure}`;
 }
 
-function formatSearchResult(world: WorldKind, result: SearchResult, { trial, title, flags }: Context): string {
+function formatSearchResult(world: WorldKind, result: SearchResult, { store, trial, title, flags }: Context): string {
   const { failed, isExact, problem } = result;
   const headline = appendTestedSystem(
-    `${trial.id}: ${formatHeadline(world, result, title)}.`,
+    formatVerdict(outcomeOf(result), describeSearch(world, result, title)),
     describeTrialSystem(trial),
   );
   const notes: Row[] = [
     ['why', failed ? describeFailure(failed) : problem],
     ['trace', isExact && `${failed?.traceHash}: a second run was the same, event by event`],
     ['trace', failed && problem && `not exact: ${problem}`],
+    ['trial', trial.id],
   ];
-  return formatResult({ headline, notes, ...(failed?.stored && linkToTrial(failed.stored, flags.store)) }, flags);
+  if (failed?.stored) return formatResult({ headline, notes, ...linkToTrial(failed.stored, flags.store) }, flags);
+  // The work goes on in the world that showed the failure.
+  const ownWorld = traitsOf(trial).isDeterministic ? [] : ['--world', 'processes'];
+  const next = isWorthShrinking(store, trial)
+    ? formatNextStep('reproduced', trial.id, ...ownWorld, ...buildTrialFlags(flags))
+    : formatNextStep('smallest', trial.id, ...buildStoreArgs(flags.store));
+  return formatResult({ headline, notes, next: [['next', next]] }, flags);
 }
 
 function buildSearchJson(world: WorldKind, result: SearchResult, { trial, oracle }: Context): object {

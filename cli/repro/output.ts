@@ -5,24 +5,27 @@
 
 import { createGap, type Gap, textsOf } from '../../history/gaps/gap.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
 import { appendTestedSystem, describeTrialSystem } from '../../reports/tested-system.ts';
+import { capitalize } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { describeFailure } from '../../series/describe-failure.ts';
 import { formatTrialName, publicNameOf, purposeOf } from '../../series/purposes.ts';
 import { computeDetectionChance, type FailureRate } from '../../series/repro/certainty.ts';
 import { hasDrifted } from '../../series/repro/mismatch.ts';
-import { whyNotSimulatable } from '../../series/repro/other-world.ts';
 import type { RepeatResult } from '../../series/repro/repeat-trial.ts';
 import type { Reproduction } from '../../series/repro/reproduce.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
+import { formatNextStep } from '../../trial/next-step.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { describeRate, wilsonInterval } from '../../trial/repro-rate.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { formatResult, type Row } from '../output/result.ts';
+import { buildTrialFlags, suggestAfterReruns } from './next-step.ts';
 
 export interface ReproSummary extends Reproduction {
   readonly trial: TrialRow;
@@ -40,6 +43,7 @@ export interface ReproSummary extends Reproduction {
   readonly rate: FailureRate | null;
   /** The report that now shows the rate. */
   readonly reportPath: string | null;
+  readonly isWorthShrinking: boolean;
   readonly flags: ProjectFlags & OutputFlags;
 }
 
@@ -59,44 +63,13 @@ const findNearbyViolation = ({ recurrence }: ReproSummary): TrialSummary | undef
   recurrence?.outcome === 'violation' && recurrence.stage !== 'the recorded trial' ? recurrence.decisiveRun : undefined;
 
 const formatReproCommand = ({ stored }: TrialSummary, { trial, flags }: ReproSummary): string =>
-  ordealCommand('repro', stored?.id ?? trial.id, ...buildStoreArgs(flags.store));
-
-/** The flags that a further command needs to load the trial's files. */
-const buildFileArgs = ({ flags }: ReproSummary): string[] =>
-  (['config', 'system', 'node', 'workload', 'model'] as const).flatMap((name) =>
-    flags[name] === undefined ? [] : [`--${name}`, flags[name]],
-  );
+  formatNextStep('found', stored?.id ?? trial.id, ...buildStoreArgs(flags.store));
 
 /** The command that runs the trial on processes, if this machine cannot simulate its program. */
 function suggestProcessesCommand(summary: ReproSummary): string | null {
   const { trial, failures, flags } = summary;
   if (!failures.some(({ reasons }) => reasons.some(({ code }) => code === 'simulator-unavailable'))) return null;
-  return ordealCommand(
-    'run',
-    '--spec-of',
-    trial.id,
-    ...buildFileArgs(summary),
-    '--world',
-    'processes',
-    ...buildStoreArgs(flags.store),
-  );
-}
-
-/** The command that looks for the failure in the simulator, if processes show it in fewer than half of their runs. */
-function suggestSimulatorCommand(summary: ReproSummary): string | null {
-  const { trial, oracle, rate, recorded, flags } = summary;
-  if (traitsOf(trial).isDeterministic || oracle === null) return null;
-  // Clean runs of a failure that was frequent point to a fix.
-  const { same, tries } = recorded.same > 0 ? recorded : (rate ?? recorded);
-  if (same >= tries / 2 || whyNotSimulatable(trial) !== null) return null;
-  return ordealCommand(
-    'repro',
-    trial.id,
-    ...buildFileArgs(summary),
-    '--world',
-    'simulator',
-    ...buildStoreArgs(flags.store),
-  );
+  return ordealCommand('run', '--spec-of', trial.id, '--world', 'processes', ...buildTrialFlags(flags));
 }
 
 /** How the faults of each run differed from the record. A broken run has a better explanation. */
@@ -111,25 +84,29 @@ const isCleanButUndecided = (recurrence: ReproSummary['recurrence']): boolean =>
 const UNCHANGED_CODE_ADVICE =
   'the failure is rare, or needs something that differs here. If your fix lies outside git, make a commit to mark it';
 
+/** Every answer of `repro` begins like this. */
+export const formatVerdict = (outcome: TrialOutcome, text: string): string =>
+  `${outcome.toUpperCase()}  ${capitalize(text)}.`;
+
 /** Summarises the reruns in which no faults were left out. */
-function formatHeadline(summary: ReproSummary): string {
+function describeReruns(summary: ReproSummary): string {
   const { trial, recurrence, recorded, sameTrace, title: name } = summary;
   const { tries, same, other } = recorded;
   const outcome = outcomeOfReruns(summary);
   const recordedOutcome = trial.outcome ?? 'unfinished';
   if (isCleanButUndecided(recurrence))
-    return `UNKNOWN: not seen in ${pluralize(recurrence?.cleanTries ?? 0, 'run')}, but ${recurrence?.why}; before: ${name}`;
+    return `not seen in ${pluralize(recurrence?.cleanTries ?? 0, 'run')}, but ${recurrence?.why}; before: ${name}`;
   if (outcome !== 'pass' && outcome !== 'violation') {
     const { counted, interrupted } = (recurrence ?? recorded).tally;
     const unusable = counted === 0 ? 'no rerun gave a usable result' : 'not all reruns gave a usable result';
     const soFar = recurrence === null ? '' : ', none of which showed the failure';
     const interruption =
       counted === 0 ? 'interrupted' : `interrupted after ${pluralize(counted, 'usable run')}${soFar}`;
-    return `${outcome.toUpperCase()}: ${interrupted ? interruption : unusable}; before: ${recurrence || recordedOutcome === 'pass' ? name : recordedOutcome}`;
+    return `${interrupted ? interruption : unusable}; before: ${recurrence || recordedOutcome === 'pass' ? name : recordedOutcome}`;
   }
   if (recurrence === null) {
     if (other > 0)
-      return same > 0 ? `no violation in ${same} of ${tries} runs` : 'violation, where there was none before';
+      return same > 0 ? `no violation in ${same} of ${tries} runs` : 'a violation, where there was none before';
     return recordedOutcome === 'pass'
       ? 'no violation, the same as before'
       : `no violation; the recorded trial was ${recordedOutcome}`;
@@ -142,7 +119,7 @@ function formatHeadline(summary: ReproSummary): string {
   const found = answer === 'recurs' ? `the same violation, ${name}` : `a different violation; before: ${name}`;
   if (findNearbyViolation(summary)) return `still fails, in ${stage} though not as recorded: ${found}`;
   if (same === 0) return found;
-  return same === tries ? `violation, the same as before: ${name}` : `violation (${name}) in ${same} of ${tries} runs`;
+  return `the same as before${same === tries ? '' : `, in ${same} of ${tries} runs`}: ${name}`;
 }
 
 /** The lines on how often the recorded trial failed, with all its faults or `without` one kind. */
@@ -184,7 +161,7 @@ const findRunToShow = ({ decisiveRun, recorded }: ReproSummary) =>
 
 function formatLogsCommand(summary: ReproSummary): string | null {
   const run = findWorseFailure(summary)?.stored ?? findRunToShow(summary);
-  return run ? ordealCommand('logs', run.id, ...buildStoreArgs(summary.flags.store)) : null;
+  return run ? formatNextStep('smallest', run.id, ...buildStoreArgs(summary.flags.store)) : null;
 }
 
 /** The anomaly's sentence, or why the reruns proved nothing, or how sure it is that the failure is gone. */
@@ -218,17 +195,21 @@ function describeRejudging({ rejudged: { now, agrees } }: ReproSummary): string 
 
 export function formatReproSummary(summary: ReproSummary): string {
   const { trial, outcome, rejudged, variants, nearbyRate, reportPath, flags } = summary;
-  const reruns = formatHeadline(summary);
+  const reruns = describeReruns(summary);
   const worse = findWorseFailure(summary);
-  const found = worse === undefined ? reruns : `${worse.outcome} in a ${formatTrialName(worse)}; reruns: ${reruns}`;
+  const found = worse === undefined ? reruns : `in a ${formatTrialName(worse)}; reruns: ${reruns}`;
   const isMismatch = summary.mismatch !== null && outcome === 'broken';
-  const verdict = isMismatch ? `BROKEN: the rerun does not match the record; reruns: ${reruns}` : found;
+  const verdict = isMismatch ? `the rerun does not match the record; reruns: ${reruns}` : found;
   const rateRows = listRateRows(summary.recorded, null, summary);
   const rejudgedRow: Row = ['history', describeRejudging(summary)];
-  const simulatorCommand = suggestSimulatorCommand(summary);
+  const logs = formatLogsCommand(summary);
+  const step =
+    suggestProcessesCommand(summary) ?? (worse ? formatReproCommand(worse, summary) : suggestAfterReruns(summary));
+  const lookAtLogs = logs ?? formatNextStep('smallest', trial.id, ...buildStoreArgs(flags.store));
+  const next = step ?? (outcome === 'pass' ? null : lookAtLogs);
   return formatResult(
     {
-      headline: appendTestedSystem(`${trial.id}: ${verdict}.`, describeTrialSystem(trial)),
+      headline: appendTestedSystem(formatVerdict(outcome, verdict), describeTrialSystem(trial)),
       notes: [
         ['why', worse && describeFailure(worse)],
         ['why', explainOutcome(summary)],
@@ -239,6 +220,7 @@ export function formatReproSummary(summary: ReproSummary): string {
         ['trace', summary.sameTrace !== null && !hasDrifted(trial, summary.oracle) && describeTrace(summary)],
         ['nearby', nearbyRate && `the same in ${describeRate(nearbyRate.same, nearbyRate.tries, 'seed')}`],
         ['differs', summary.environmentDifferences.map(({ text }) => text).join('; ')],
+        ['trial', trial.id],
       ],
       gaps: listGaps(summary),
       details: [
@@ -248,10 +230,8 @@ export function formatReproSummary(summary: ReproSummary): string {
       ],
       report: outcome === 'pass' && !flags.verbose ? null : (worse ? worse.stored : findRunToShow(summary))?.reportPath,
       next: [
-        ['again', worse && formatReproCommand(worse, summary)],
-        ['instead', suggestProcessesCommand(summary)],
-        ['hint', simulatorCommand && `a rare failure may reproduce exactly in the simulator: ${simulatorCommand}`],
-        ['logs', formatLogsCommand(summary)],
+        ['logs', (next === null || flags.verbose) && logs !== next && logs],
+        ['next', next],
       ],
     },
     flags,

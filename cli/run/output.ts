@@ -41,6 +41,7 @@ import { nodesOf } from '../../trial/spec/spec.ts';
 import { buildJudgeOptions } from '../../trial/verdict/judging.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
+import { linkToTrial } from '../output/failures.ts';
 import { print, printJson, printProblem } from '../output/print.ts';
 import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
 
@@ -136,7 +137,7 @@ function buildTrialResult(trial: JudgedTrial, spec: CompleteSpec, data: TrialDat
     gaps: isPass && coverage ? listCoverageGaps(coverage, spec.nodes, model) : [],
     details: listDetails(trial, data),
     report: trial.stored.reportPath ?? 'NONE: it could not be rendered',
-    next: [['next', suggestCommand(trial, spec, flags)]],
+    next: listNextSteps(trial, flags),
   };
 }
 
@@ -187,14 +188,10 @@ function listDetails({ verdict, stored, traceHash }: JudgedTrial, data: TrialDat
   ];
 }
 
-function suggestCommand(
-  { verdict: { outcome }, stored }: JudgedTrial,
-  spec: CompleteSpec,
-  { huntArgs, store }: PrintFlags,
-): string | undefined {
-  if (outcome === 'pass') return huntArgs && ordealCommand('hunt', ...huntArgs);
-  const command = outcome === 'violation' && !spec.script ? 'shrink' : 'logs';
-  return ordealCommand(command, stored.id, ...buildStoreArgs(store));
+function listNextSteps({ verdict: { outcome }, stored }: JudgedTrial, { huntArgs, store }: PrintFlags): readonly Row[] {
+  if (outcome === 'violation') return linkToTrial(stored, store).next;
+  if (outcome === 'pass') return [['next', huntArgs && ordealCommand('hunt', ...huntArgs)]];
+  return [['next', ordealCommand('logs', stored.id, ...buildStoreArgs(store))]];
 }
 
 /** If most operations failed, names the most common error. That error may point to a mistake in the system file. */

@@ -1,6 +1,6 @@
 /**
  * Presents the results of `ordeal shrink`, as text or as JSON. The text shows the smallest failure that was found: in
- * the simulator or on processes, or else in the history.
+ * the simulator or on processes, or else the original.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -18,11 +18,18 @@ import type { ShrunkHistory } from '../../series/shrink/shrink-history.ts';
 import type { TrialSize } from '../../series/shrink/size.ts';
 import type { StoredShrink } from '../../series/shrink/store-shrunk.ts';
 import type { Effort } from '../../series/tally.ts';
+import { formatNextStep } from '../../trial/next-step.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { loadTrialData } from '../../trial/trial-report.ts';
+import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import type { OutputFlags } from '../flags/parsers.ts';
-import { describeEarlyEnd, describeReduction, describeSizeBriefly, linkToTrial } from '../output/failures.ts';
+import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
+import {
+  describeEarlyEnd,
+  describeReduction,
+  describeSizeBriefly,
+  linkToTrial,
+  listShrunkSteps,
+} from '../output/failures.ts';
 import type { Result, Row } from '../output/result.ts';
 
 export interface ShrinkFlags extends ProjectFlags, OutputFlags {
@@ -64,8 +71,15 @@ export function buildSmallestResult(
     );
   }
   return {
-    ...buildHistoryResult(trial, history, [searchRow, ['search', processes && whyNotShrunk(processes)]], database),
-    ...linkToTrial({ id: trial.id, reportPath: history?.reportPath ?? null }, flags.store),
+    headline: formatShrinkHeadline(describeStoredResult(loadTrialData(database, trial.id)), system),
+    notes: [
+      ['shrunk', 'no smaller trial was found, so the original stays'],
+      searchRow,
+      ['search', processes && whyNotShrunk(processes)],
+      historyRow,
+    ],
+    report: writeReport(database, trial.id).reportPath,
+    next: [['next', formatNextStep('smallest', trial.id, ...buildStoreArgs(flags.store))]],
   };
 }
 
@@ -95,7 +109,7 @@ function buildShrinkResult(
 ): Result {
   return {
     headline: formatShrinkHeadline(found.sentence, system),
-    script: found.scenario === undefined ? found.briefSteps : [found.scenario],
+    script: listShrunkSteps(found),
     notes: [
       ['shrunk', describeReduction(found)],
       ['hint', found.endedEarly?.cause === 'time' && 'a larger --budget searches longer'],
@@ -152,11 +166,14 @@ function buildSearchJson({ trials: tried, virtualNs, wallMs, found, problem }: R
   return { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null, problem };
 }
 
-function whyNotShrunk({ tried, minimal, problem }: ProcessShrinkResult): string {
+function whyNotShrunk({ tried, minimal, problem, recurred }: ProcessShrinkResult): string {
   if (problem !== null) return `not shrunk on processes, because no run proved anything: ${problem}`;
   if (tried === 0) return 'not shrunk on processes: the search ended early, before any run did; raise --budget';
-  const why = minimal ? 'it is rare, or it has been fixed' : 'the search ended early, and may need a larger --budget';
-  return `not shrunk on processes: the failure did not recur in ${pluralize(tried, 'run')}; ${why}`;
+  const runs = pluralize(tried, 'run');
+  const found = recurred
+    ? `in ${runs}, the failure recurred only with all its faults and most of its load`
+    : `the failure did not recur in ${runs}${minimal ? '; it is rare, or it has been fixed' : ''}`;
+  return `not shrunk on processes: ${found}${minimal ? '' : '; the search ended early, and may need a larger --budget'}`;
 }
 
 function buildProcessShrinkJson({ found, ...effort }: ProcessShrinkResult): object {

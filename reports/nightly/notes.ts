@@ -65,7 +65,7 @@ function describeUnshrunk(failures: NightlyPage['failures']): string[] {
     .filter((failure) => !isExcused(failure) && describeFailure(failure).example.isShrunk === false)
     .map(({ fingerprint }) => fingerprint.id);
   const subject = `${keepFirst(ids, NAMES_MAX).join(', ')} ${ids.length === 1 ? 'is' : 'are'}`;
-  return ids.length === 0 ? [] : [`${subject} still at full size: run the command with “shrink” in place of “repro”`];
+  return ids.length === 0 ? [] : [`${subject} still at full size`];
 }
 
 const formatId = ({ id, isStackUnread }: Fingerprint): string =>

@@ -18,6 +18,7 @@ import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
+import type { Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { reviseStoredTrial } from '../confirm/revise.ts';
 import { describeShrunkTrial, describeStoredResult, type ShrunkDescription } from '../describe-failure.ts';
@@ -57,13 +58,15 @@ export interface KeptFind {
   /** False if a simulated program behaved differently when its seed ran again. */
   readonly isReproduced: boolean;
   readonly shrunk: ShrunkFind | null;
+  /** Shrinking was tried, and found no smaller trial that fails. */
+  readonly gainedNothing?: true;
 }
 
 export interface ShrunkFind extends ShrunkDescription, SearchEnd {
   readonly trial: KeptTrial;
   readonly before: TrialSize;
   readonly after: TrialSize;
-  /** On processes: the steps that reproduce the failure, and how often they do. */
+  /** On processes: the steps that reproduce the failure, and how often they do, one to a line. */
   readonly scenario?: string;
 }
 
@@ -166,22 +169,22 @@ async function storeTrial(find: TrialSummary, options: KeepOptions): Promise<Kep
 
 /** Shrinking may also revise the faults that the original needs. */
 export async function shrinkFind(kept: KeptFind, spec: CompleteSpec, options: ShrinkFindOptions): Promise<KeptFind> {
-  const shrunk = await findSmaller(kept, spec, options);
+  const { oracle } = kept.find;
+  if (options.shrinkMs <= 0 || oracle === null || !kept.isReproduced) return kept;
+  const shrunk = await findSmaller(kept, spec, { ...options, oracle });
   return shrunk === null
-    ? kept
+    ? { ...kept, gainedNothing: true }
     : { ...readKeptFind(kept.find, kept.trial, options.store), experiment: kept.experiment, shrunk };
 }
 
-/** Null if the failure does not recur. */
+/** Null if no smaller trial fails. */
 async function findSmaller(
-  { find, trial, isReproduced, experiment }: KeptFind,
+  { find, trial, experiment }: KeptFind,
   spec: CompleteSpec,
-  options: ShrinkFindOptions,
+  options: ShrinkFindOptions & { readonly oracle: Oracle },
 ): Promise<ShrunkFind | null> {
   const { store: database, definitions, shrinkMs: budgetMs } = options;
-  const { oracle } = find;
-  if (budgetMs <= 0 || oracle === null || !isReproduced) return null;
-  const shrinking = { ...options, oracle, budgetMs };
+  const shrinking = { ...options, budgetMs };
   if (traitsOf(find).isDeterministic) {
     const shrunk = await shrinkAndStore(spec, trial.id, { ...shrinking, failed: find, experiment });
     return shrunk === null || 'problem' in shrunk ? null : shrunk;

@@ -14,11 +14,13 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/default-out.ts';
 import { computeChartSeries } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { BRIEF_STEPS_MAX, formatScriptSteps } from '../../reports/trial/script-steps.ts';
+import { formatShrunkSteps } from '../../reports/trial/scenario-steps.ts';
+import { BRIEF_STEPS_MAX } from '../../reports/trial/script-steps.ts';
 import { summarizeAnomaly, summarizeVerdict } from '../../reports/trial/sentence/short-verdict.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
+import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
+import { formatNextStep } from '../../trial/next-step.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
 import { filesOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
@@ -84,7 +86,7 @@ export function exportTrialResult(
             file,
           ),
     bundle,
-    again: bundle === null ? rerunCommand : ordealCommand('repro', bundle, ...fileFlags),
+    again: bundle === null ? rerunCommand : formatNextStep('found', bundle, ...fileFlags),
     measures: computeMeasures(data),
   };
 }
@@ -99,13 +101,13 @@ export function exportEarlierTrial(
   const file = fileNameOf(id);
   const bundle = exportBundle(database, trial, paths, file);
   const data = loadTrialData(database, trial, `${DEFAULT_OUT}/${bundle}`);
-  const [, fileFlags = ''] = earlier.again?.split(ordealCommand('repro', earlier.bundle ?? '')) ?? [];
+  const [, fileFlags = ''] = earlier.again?.split(formatNextStep('found', earlier.bundle ?? '')) ?? [];
   return {
     ...exportNodeOutput(database, trial, paths.out, `reports/${file}`),
     trial,
     report: exportReport(withFileFlags(data, fileFlags), paths, file),
     bundle,
-    again: ordealCommand('repro', bundle) + fileFlags,
+    again: formatNextStep('found', bundle) + fileFlags,
   };
 }
 
@@ -117,7 +119,7 @@ export function listFaultsBeforeFailure({ faults, verdict }: TrialData): string[
 
 function buildFinding(data: TrialData): ItemResult['finding'] {
   const { title, sentence } = summarizeVerdict(data);
-  const steps = formatScriptSteps(data, BRIEF_STEPS_MAX);
+  const steps = formatShrunkSteps(data, BRIEF_STEPS_MAX);
   return { name: title ?? undefined, headline: sentence.slice(0, SENTENCE_CHARS_MAX), steps };
 }
 

@@ -23,7 +23,7 @@ const LIMITS = {
 const STAGE = 'measuring the failure rate';
 const NO_RUNS: FailureRate = { same: 0, tries: 0 };
 
-type RateOptions = Pick<RepeatOptions, 'runner' | 'signal' | 'budgetMs' | 'atOnce' | 'onTry'>;
+type RateOptions = Pick<RepeatOptions, 'runner' | 'signal' | 'budgetMs' | 'atOnce' | 'onTry' | 'failFast'>;
 
 const sampleLimitsOf = ({ spec }: RecordedFailure) => (runsSlowly(spec) ? LIMITS.slow : LIMITS.quick);
 

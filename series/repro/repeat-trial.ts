@@ -33,6 +33,8 @@ export interface RepeatOptions extends Pick<SeriesOptions, 'signal'> {
   readonly sampleSize?: number | undefined;
   /** Ends the series, in place of its first failure. The runs are then made one at a time. */
   readonly isEnough?: (counts: FailureRate) => boolean;
+  /** Whether a run on processes that is not stored stops at its first wrong answer. Default: true. */
+  readonly failFast?: boolean | undefined;
   /** How many stored runs at once. Default: 1. */
   readonly atOnce?: number | undefined;
   /** Default: 'repeat'. A variant lacks some of the recorded faults. */
@@ -117,7 +119,7 @@ export async function repeatTrial(
     first.world,
     isStored && options.database
       ? { purpose, examines, store: options.database(), origin, failFast }
-      : { purpose, examines, withExecution: isTraced && isRepeat },
+      : { purpose, examines, failFast: options.failFast, withExecution: isTraced && isRepeat },
     isStored || options.isEnough ? () => atOnce : undefined,
   );
   await runSeries(generateSpecs(), executor, {

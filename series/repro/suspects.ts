@@ -1,13 +1,16 @@
 /**
  * Ranks the faults of a recorded trial by how likely each is to have caused its failure, so that shrinking tries the
  * likeliest first. The measure is the distance in time from the anomaly's core, the few operations that contradict each
- * other.
+ * other. What came after the anomaly cannot have caused it.
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
+import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { keepFaults, TAIL_NS } from '../schedules.ts';
 
 /** Measured durations are rounded up to a tenth of a second. */
 const DURATION_STEP_NS = 1e8;
@@ -22,11 +25,7 @@ export function rankSuspectFaults(
   anomalies: readonly Anomaly[],
   operations: readonly Operation[],
 ): ScheduledFault[] {
-  const listAnomalyTimes = ({ at, core }: Anomaly): number[] => [
-    at,
-    ...core.map((index) => operations[index]?.completedAt ?? at),
-  ];
-  const [anomalyTimes = []] = anomalies.map(listAnomalyTimes).sort((a, b) => Math.max(...a) - Math.max(...b));
+  const anomalyTimes = listFirstAnomalyTimes(anomalies, operations);
   // Time 0 of the schedule, on the clock of the records.
   const scheduleStartNs = Math.min(...records.map(({ index, startedAt }) => startedAt - (schedule[index]?.at ?? 0)));
   return records
@@ -44,4 +43,35 @@ export function rankSuspectFaults(
     })
     .sort((a, b) => a.distance - b.distance || b.fault.durationNs - a.fault.durationNs)
     .map(({ fault }) => fault);
+}
+
+/** When the first of the anomalies was complete, on the clock of the records. Infinity if there is none. */
+export function findAnomalyEndNs(anomalies: readonly Anomaly[], operations: readonly Operation[]): number {
+  return anomalies.length === 0 ? Infinity : Math.max(...listFirstAnomalyTimes(anomalies, operations));
+}
+
+/** Drops the faults that began after the anomaly, and ends the trial soon after it. All else stays as it was. */
+export function cutAfterAnomaly(
+  spec: CompleteSpec,
+  records: readonly FaultRecord[],
+  anomalyEndNs: number,
+): CompleteSpec {
+  const scheduled = records.filter(({ index }) => index < spec.schedule.length);
+  const lastIndex = Math.max(
+    -1,
+    ...scheduled.flatMap(({ index, startedAt }) => (startedAt <= anomalyEndNs ? index : [])),
+  );
+  // Waits delay a schedule, so the nearest fault tells how its clock relates to that of the records.
+  const nearest = scheduled.find(({ index }) => index === lastIndex) ?? scheduled[0];
+  const delayNs = nearest ? nearest.startedAt - (spec.schedule[nearest.index]?.at ?? 0) : 0;
+  const timeMs = Math.min(spec.timeMs, Math.ceil((Math.max(0, anomalyEndNs - delayNs) + TAIL_NS) / MS));
+  return keepFaults({ ...spec, timeMs }, spec.schedule.slice(0, lastIndex + 1));
+}
+
+function listFirstAnomalyTimes(anomalies: readonly Anomaly[], operations: readonly Operation[]): number[] {
+  const listTimes = ({ at, core }: Anomaly): number[] => [
+    at,
+    ...core.map((index) => operations[index]?.completedAt ?? at),
+  ];
+  return anomalies.map(listTimes).sort((a, b) => Math.max(...a) - Math.max(...b))[0] ?? [];
 }

@@ -12,6 +12,7 @@ import { judgeOrError, rewriteAssumedAnswers } from '../../checker/judge.ts';
 import { rewriteAsAddAndGet } from '../../checker/models/totals.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';
+import { diagnose } from '../../diagnosis/diagnose.ts';
 import { normaliseAsJudged } from '../../diagnosis/record.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { HistoryError } from '../../history/formats/format.ts';
@@ -23,7 +24,7 @@ import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { parseStoredVerdict } from '../../trial/stored.ts';
-import { writeReport } from '../../trial/trial-report.ts';
+import { listedTitle, loadTrialHistory, writeReport } from '../../trial/trial-report.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
 import { isWithinOutput, writeAtomically } from '../../trial/write-file.ts';
 import { addSourcesToCore } from './core-sources.ts';
@@ -49,11 +50,13 @@ export interface ShrunkFile extends OperationCounts {
   readonly notes: readonly string[];
 }
 
+const findAnomalyWithCore = ({ anomalies }: Verdict) => anomalies.find(({ core }) => core.length > 0);
+
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
 function extractCore(verdict: Verdict, recorded: readonly Operation[]): Operation[] | null {
   // Apply the checker's own rewrites first, because the core refers to the operations as it saw them.
   const operations = rewriteAsAddAndGet(normaliseAsJudged(rewriteAssumedAnswers(recorded, verdict), verdict), verdict);
-  const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
+  const anomaly = findAnomalyWithCore(verdict);
   if (anomaly === undefined) return null;
   // For transactions, `facts.example` is an index into the isolation checker's anomalies.
   const example = verdict.isolation?.anomalies[anomaly.facts.example ?? -1];
@@ -89,7 +92,17 @@ export async function shrinkHistory(
     throw new InputError(`the core of trial ${trial.id} is not a violation by itself, so the verdict may be wrong`);
   const source = historySourceOf(trial);
   const spec = source === null ? trial.spec : { ...source, operations: operations.length };
-  const id = database.createTrial({ ...trial, spec, provenance: { ...trial.provenance, historyOf: trial.id } });
+  // The steps of a shrunk trial are about faults, which the core does not have.
+  const { scenario: _, scenarioSteps: __, anomalyName: ___, ...provenance } = trial.provenance;
+  // The core alone cannot show what became of a missed write, and would get another name.
+  const { primary } = diagnose(loadTrialHistory(database, trial));
+  const isPrimary = primary !== undefined && primary.core.join() === findAnomalyWithCore(verdict)?.core.join();
+  const anomalyName = isPrimary ? listedTitle(database, trial) : null;
+  const id = database.createTrial({
+    ...trial,
+    spec,
+    provenance: { ...provenance, historyOf: trial.id, ...(anomalyName !== null && { anomalyName }) },
+  });
   database.writeOperations(id, operations);
   database.saveVerdict(id, coreVerdict.outcome, coreVerdict);
   database.finishTrial(id, { durationNs: trial.durationNs ?? 0, outcome: coreVerdict.outcome });

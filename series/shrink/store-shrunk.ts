@@ -12,6 +12,7 @@ import { reviseStoredTrial } from '../confirm/revise.ts';
 import { describeShrunkTrial, type ShrunkDescription } from '../describe-failure.ts';
 import type { KeptTrial } from '../import-bundle.ts';
 import type { FailureRate } from '../repro/certainty.ts';
+import { keepAnomalyName } from '../repro/keep-anomaly-name.ts';
 import { completeStoredRate } from '../repro/measure-rate.ts';
 import { readRecordedFailure, readSymptoms } from '../repro/recorded-failure.ts';
 import type { Tally } from '../tally.ts';
@@ -71,6 +72,7 @@ export async function shrinkAndStore(
   const { blame } = shrunk;
   if (blame !== undefined) reviseStoredTrial(database, kept.stored.id, { blame: blame.smallest });
   if (originalId !== null) {
+    keepAnomalyName(database, kept.stored.id, originalId);
     // A failure of processes may have become another one in the simulator.
     const isSimulated = traitsOf(database.getTrial(originalId)).isDeterministic;
     if (blame !== undefined && isSimulated) reviseStoredTrial(database, originalId, { blame: blame.original });

@@ -80,6 +80,35 @@ it('a failure that stays larger in the simulator is shrunk on processes', async 
   expect(processes?.tried).toBeGreaterThan(0);
 });
 
+describe('the next step after a violation', () => {
+  const inOwnStore = ['--store', join(directory, 'steps'), '--quiet'];
+  const lastCommand = ({ out }: CommandResult) => /npx ordeal (\w+) (\S+).*\n$/.exec(out)?.slice(1) ?? [];
+  const readReport = ({ out }: CommandResult) => readFileSync(/ report +(.*)/.exec(out)?.[1] ?? '', 'utf8');
+
+  it('leads from run to repro, shrink, repro and the logs, under one name', async () => {
+    const file = join(directory, 'steps.json');
+    writeFileSync(file, JSON.stringify({ ...fields, world: 'simulator' }));
+    const results = [await ordeal('run', '--spec', file, ...inOwnStore)];
+    for (const extra of [[], ['--threads', '1', '--budget', '1h'], []])
+      results.push(await ordeal(...lastCommand(results.at(-1)!), ...extra, ...inOwnStore));
+    expect(results.map((result) => lastCommand(result)[0])).toEqual(['repro', 'shrink', 'repro', 'logs']);
+    for (const { out } of results) expect(out).toMatch(/^VIOLATION {2}/);
+    const names = results.map((result) => /<span class="shape">([^<]+)/.exec(readReport(result))?.[1]);
+    expect(names).toEqual(Array(4).fill(expect.stringContaining(names[0] ?? 'a name')));
+    for (const result of [results[0]!, results[2]!])
+      expect(/npx ordeal (\w+) (\S+)/.exec(readReport(result))?.slice(1)).toEqual(lastCommand(result));
+  });
+
+  it('is none after a fix, whose verdict comes first', async () => {
+    const file = join(directory, 'fixed.json');
+    const spec = parseSpec({ ...fields, bugs: [], timeMs: 500, faults: [], world: 'simulator' });
+    writeFileSync(file, JSON.stringify({ spec, oracle: { violation: 'linearizability', invariant: null } }));
+    const { code, out } = await ordeal('repro', file, ...inOwnStore);
+    expect({ code, out }).toEqual({ code: 0, out: expect.stringMatching(/^PASS {2}No violation any more/) });
+    expect(out).not.toMatch(/^ {2}(next|hint) /m);
+  });
+});
+
 describe('shrink and repro', () => {
   it('reduce a trial on processes to a small history and a small, deterministic simulated trial', async () => {
     const shrunk = await ordeal('shrink', recorded, '--budget', '1h', ...inStore);

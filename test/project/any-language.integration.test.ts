@@ -61,7 +61,7 @@ it.skipIf(lacks('python3'))(
     const bundle = `ordeal-nightly/${nightIn(laptop).items[0]?.bundle}`;
     expect(await ordeal(`repro ${bundle}`, 64)).toContain('a bundle or a spec alone may not run code');
     cpSync(path.join(server, 'ordeal.yaml'), path.join(laptop, 'ordeal.yaml'));
-    expect(await ordeal(`repro ${bundle} --tries 1`, 1)).toContain('violation, the same as before');
+    expect(await ordeal(`repro ${bundle} --tries 1`, 1)).toContain('VIOLATION  The same as before');
     expect(await shrinkForOneRun(laptop)).toMatch(/Fails in \d+ of \d+ run/);
 
     // A failure that is known to recur needs half as many clean replays.

@@ -51,7 +51,7 @@ for (const { kind, target, world = 'processes', bug = '', nodes = 3, files = {},
     const [failure] = nightIn(root).items;
     expect(failure?.system).toBe(target.system ?? 'maelstrom');
     const bundle = path.join(root, 'ordeal-nightly', String(failure?.bundle));
-    expect(await elsewhere('repro --tries 1', 1, bundle)).toContain('violation, the same as before');
+    expect(await elsewhere('repro --tries 1', 1, bundle)).toContain('VIOLATION  The same as before');
     await elsewhere(`shrink --world ${world} --threads 1 --budget ${world === 'simulator' ? '2s' : '1s'}`, 1, bundle);
     await elsewhere('corpus add --budget 100ms', 0, bundle);
     // A planted bug must go on failing.

@@ -47,7 +47,7 @@ it.skipIf(lacks('git'))('a bug goes from a red night to a laptop, is fixed, and 
   const laptop = inProcessShellIn(clone);
   cpSync(path.join(server, 'ordeal-nightly'), path.join(clone, 'ordeal-nightly'), { recursive: true });
   const bundle = `ordeal-nightly/${nightIn(clone).items[0]?.bundle}`;
-  expect(await laptop('repro ordeal-nightly', 1)).toContain('violation, the same as before');
+  expect(await laptop('repro ordeal-nightly', 1)).toContain('VIOLATION  The same as before');
   await laptop(`corpus add ${bundle} --name hidden-values --tries 2`, 0);
   await laptop(`shrink ${bundle} --threads 1 --budget 2s`, 1);
   await laptop(

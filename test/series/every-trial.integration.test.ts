@@ -28,6 +28,6 @@ it('a repro of a spec fails if only its baseline does', async () => {
   const { code, out } = await ordealInProcess(folder, 'repro', 'spec.json', '--tries', '1');
   expect({ code, out }).toEqual({
     code: 1,
-    out: expect.stringMatching(/violation in a baseline trial.*report.*ordeal repro/s),
+    out: expect.stringMatching(/VIOLATION +In a baseline trial.*report.*ordeal repro/s),
   });
 });

@@ -14,6 +14,7 @@ import { formatSystemLabel } from '../../tested-system.ts';
 import { formatDuration, hasTimeUnit } from '../../times.ts';
 import { capitalize } from '../../wording.ts';
 import { describeUnusedLinks } from '../coverage.ts';
+import { readScenarioSteps } from '../scenario-steps.ts';
 import { summarizeVerdict } from '../sentence/short-verdict.ts';
 import { listMissedSites } from '../sentence/verdict.ts';
 import { renderConsistencyLevels } from '../transaction-levels.ts';
@@ -23,11 +24,10 @@ import { renderNextCommand, renderOtherCommands } from './commands.ts';
 import { renderGaps } from './non-violation.ts';
 
 export function renderHeader(data: TrialData): Markup {
-  const { outcome, provenance } = data.trial;
+  const { outcome } = data.trial;
   const { title: anomalyTitle, sentence } = summarizeVerdict(data);
   const title = listMissedSites(data).length > 0 ? 'Crash site missed' : anomalyTitle;
   const { lead, details } = outcome === 'broken' ? buildBrokenHeadline(data) : { lead: sentence, details: [] };
-  const { scenario } = provenance;
   const related = (data.related ?? []).map(({ text, href }) =>
     href === null ? html`<span>${text}</span>` : html`<a href="${href}">${text}</a>`,
   );
@@ -35,12 +35,20 @@ export function renderHeader(data: TrialData): Markup {
 <div class="verdict-line">${renderOutcomeBadge(outcome)}${title && html`<span class="shape">${title}</span>`}<span class="brand">Ordeal</span></div>
 <h1>${renderWithAsides(lead)}</h1>
 ${renderParagraph(details.join(' '), 'circumstances')}
-${typeof scenario === 'string' ? renderParagraph(html`<strong>To reproduce:</strong> ${truncate(scenario, 1500)}`, 'scenario') : null}
+${renderScenario(data)}
 ${outcome === 'violation' && data.verdict.isolation === undefined ? null : renderConsistencyLevels(data)}
 ${renderCaveats(data)}${outcome === 'pass' ? renderGaps(data) : null}
 ${renderNextCommand(data)}
 <div class="asides">${renderSettings(data)}${renderOtherCommands(data)}${renderParagraph(related, 'related')}</div>
 </header>`;
+}
+
+/** For a trial that was shrunk on processes. Earlier versions stored its steps in the same text as its rate. */
+function renderScenario(data: TrialData): Markup | null {
+  const { scenario } = data.trial.provenance;
+  if (typeof scenario !== 'string') return null;
+  const steps = readScenarioSteps(data).map((step) => html`<li>${step}</li>`);
+  return html`<div class="scenario"><p><strong>To reproduce:</strong> ${truncate(scenario, 1500)}</p>${steps.length > 0 ? html`<ol>${steps}</ol>` : null}</div>`;
 }
 
 /** Renders reasons to doubt a violation: signs that the history or the setup is at fault, and not the system. */

@@ -14,7 +14,7 @@ import { ANOMALY_KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { isLostElement } from '../../../checker/loss/fate.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
+import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { findInAnomaly, findOperation } from '../../../diagnosis/record.ts';
 import { findMissedAcknowledgedWrite, isWrongAnswer, type StaleAnswer } from '../../../diagnosis/stale-answer.ts';
 import { isPlainRead } from '../../../history/declarations/questions.ts';
@@ -78,6 +78,9 @@ export const LOSS_TITLES = [LOST_WRITE.title, WRITE_NOT_FOUND.title, ANOMALY_KIN
 
 /** The anomaly's name in every output. */
 export function anomalyTitleOf(data: TrialData, anomaly: Anomaly): string {
+  // A shrunk trial or a rerun keeps the name under which its failure was found.
+  const { anomalyName } = data.trial.provenance;
+  if (typeof anomalyName === 'string' && anomaly === diagnose(data).primary) return truncate(anomalyName, 120);
   const stale = diagnoseAnomaly(data, anomaly).staleAnswer;
   if (stale !== null && isWrongAnswer(stale)) return 'Stale read';
   return displayedKindOf(data, anomaly).title;

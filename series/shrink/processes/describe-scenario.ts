@@ -1,6 +1,6 @@
 /**
- * Describes a trial that was shrunk on real processes as steps that a maintainer can follow: "Cut n1 off for 6 s. Fails
- * in 9 of 10 runs; without the cut in 0 of 10."
+ * Describes a trial that was shrunk on real processes: numbered steps that a maintainer can follow, and how often they
+ * fail. The steps come from the record of the stored run, so their times are those of its report's picture.
  */
 
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
@@ -15,51 +15,71 @@ import {
   stopsCleanly,
 } from '../../../nemesis/lookup.ts';
 import { paramsOf } from '../../../nemesis/scheduling/params.ts';
-import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { capitalize } from '../../../reports/wording.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { formatTime } from '../../../reports/times.ts';
 import { joinWithAnd, pluralize } from '../../../runtime/text.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { FailureRate } from '../../repro/certainty.ts';
 import type { CandidateRuns } from './repeated-test.ts';
 
-const STEPS_MAX = 6;
+const FAULTS_MAX = 6;
 
-/**
- * `control` holds the runs without faults. `records` are the faults of one failing run, which name the nodes that were
- * hit, and `periods` have that run's restarts.
- */
-export function describeShrunkScenario(
-  { spec, same: failures, tries }: CandidateRuns,
+/** One failing run. Its records name the nodes that were hit, and its periods have the restarts. */
+export interface FailedRun {
+  readonly faults: readonly FaultRecord[];
+  readonly periods?: readonly FaultPeriod[];
+  /** When the anomaly was complete. */
+  readonly anomalyEndNs: number;
+}
+
+const listFaultsBefore = ({ faults, anomalyEndNs }: FailedRun): FaultRecord[] =>
+  faults.filter(({ startedAt }) => startedAt <= anomalyEndNs).sort((a, b) => a.startedAt - b.startedAt);
+
+/** Of many faults, only the last are spelled out. */
+export function listScenarioSteps({ schedule, clients }: CompleteSpec, run: FailedRun): string[] {
+  const { periods = [], anomalyEndNs } = run;
+  const faults = listFaultsBefore(run);
+  const folded = faults.length > FAULTS_MAX ? faults.splice(0, faults.length - FAULTS_MAX + 1) : [];
+  const exits = periods.filter(
+    ({ restart, startedAt }) => restart?.partOf === null && !restart.wasKilled && startedAt <= anomalyEndNs,
+  );
+  const steps = [
+    { at: 0, text: `start the nodes, and then ${pluralize(clients, 'client')}` },
+    ...folded.slice(0, 1).map(({ startedAt }) => ({
+      at: startedAt,
+      text: `${pluralize(folded.length, 'earlier fault')}, which the timeline shows`,
+    })),
+    ...faults.map((record) => {
+      const planned = record.facts.isFinal ? undefined : schedule[record.index];
+      return {
+        at: record.startedAt,
+        text: describeFaultStep(record, planned) + describeRestarts(periods, record.index),
+      };
+    }),
+    ...exits
+      .slice(0, 1)
+      .map(({ startedAt }) => ({ at: startedAt, text: `restart ${listTargets(exits)} after each exit` })),
+    ...(Number.isFinite(anomalyEndNs) ? [{ at: anomalyEndNs, text: 'the anomaly shows' }] : []),
+  ].sort((a, b) => a.at - b.at);
+  const timeWidth = formatTime(steps.at(-1)?.at ?? 0).length;
+  return steps.map(({ at, text }, position) => `${position + 1}. ${formatTime(at).padStart(timeWidth)}  ${text}`);
+}
+
+/** `control` holds the runs without faults. It is null if the trial has none. */
+export function describeFailureRate(
+  { same, tries }: CandidateRuns,
   control: FailureRate | null,
-  records: readonly FaultRecord[],
-  periods: readonly FaultPeriod[] = [],
+  run: FailedRun,
 ): string {
-  const { schedule, clients, timeMs } = spec;
-  const rate = `Fails in ${failures} of ${pluralize(tries, 'run')}`;
-  const [first, second] = schedule;
-  const finalKills = records.filter(({ facts }) => facts.isFinal);
-  const load = `${pluralize(clients, 'client')} for ${formatTime(timeMs * 1e6)}`;
-  if (first === undefined && finalKills.length === 0) return `No fault is needed: run ${load}. ${rate}.`;
-  const steps = schedule.slice(0, STEPS_MAX).map((fault, position) => {
-    const record = records.find(({ index }) => index === position);
-    const step = `${describeFaultStep(fault, record)}${qualifiedFaultName(fault).includes(':') ? ` (${qualifiedFaultName(fault)})` : ''}${describeRestarts(periods, position)}`;
-    const when =
-      position > 0 && fault.awaitServiceNs !== undefined
-        ? 'Once the system serves again'
-        : `At ${formatTime(fault.at)}`;
-    return second === undefined ? `${capitalize(step)}.` : `${when}, ${step}.`;
-  });
-  if (first === undefined) steps.push(`Run ${load}.`);
-  if (schedule.length > STEPS_MAX)
-    steps.push(`The timeline shows ${pluralize(schedule.length - STEPS_MAX, 'more fault')}.`);
-  for (const { targets } of finalKills) steps.push(`At the end, kill and restart ${joinWithAnd([...targets])}.`);
-  const exited = periods.filter(({ restart }) => restart?.partOf === null && !restart.wasKilled);
-  if (exited.length > 0) steps.push(`Restart ${listTargets(exited)} after each exit.`);
-  const [onlyFault, otherFault] = [...schedule, ...finalKills];
+  const rate = `in ${same} of ${pluralize(tries, 'run')}`;
+  if (control === null) return `Fails ${rate}. No fault is needed.`;
+  const later = run.faults.length - listFaultsBefore(run).length;
+  const [onlyFault, otherFault] = run.faults;
   const cause = onlyFault !== undefined && otherFault === undefined ? nounOf(onlyFault) : 'faults';
-  const controlText = control?.tries
+  const controlText = control.tries
     ? `without the ${cause} in ${control.same} of ${control.tries}`
     : `no time was left to try without the ${cause}`;
-  return `${steps.join(' ')} ${rate}; ${controlText}.`;
+  return `Fails ${rate}${later === 0 ? '' : `, which have ${pluralize(later, 'later fault')} too`}; ${controlText}.`;
 }
 
 const listTargets = (periods: readonly FaultPeriod[]): string =>
@@ -84,13 +104,16 @@ function nameByRole(node: string, { facts: { leaders = [] } }: FaultRecord): str
   return `${leaders.length === 1 ? 'the' : 'a'} leader (${node})`;
 }
 
-function describeFaultStep(fault: ScheduledFault, record: FaultRecord | undefined): string {
-  const { kind, durationNs, until, lingerNs } = fault;
-  const linger = lingerNs ? `${formatTime(lingerNs)} after ` : '';
-  const length = until === undefined ? `for ${formatTime(durationNs)}` : `until ${linger}another node leads`;
-  const summary = record?.facts.summary;
-  if (record === undefined || summary === undefined) return `apply the fault "${kind}" ${length}`;
+function describeFaultStep(record: FaultRecord, planned: ScheduledFault | undefined): string {
+  const { kind, startedAt, endedAt, facts } = record;
   const nodes = joinWithAnd(record.targets.map((node) => nameByRole(node, record)));
+  if (facts.isFinal) return `kill and restart ${nodes}`;
+  const linger = planned?.lingerNs ? `${formatLength(planned.lingerNs)} after ` : '';
+  const lengthNs = endedAt === null ? planned?.durationNs : endedAt - startedAt;
+  const fixedLength = lengthNs === undefined ? 'until the end' : `for ${formatLength(lengthNs)}`;
+  const length = planned?.until === undefined ? fixedLength : `until ${linger}another node leads`;
+  const { summary } = facts;
+  if (summary === undefined) return `apply the fault "${kind}" ${length}`;
   const { words } = faultTraits(record);
   if (words !== null) {
     const downtime =
@@ -104,11 +127,11 @@ function describeFaultStep(fault: ScheduledFault, record: FaultRecord | undefine
   if (!blocksLinks(record)) return `apply the fault "${kind}" ${length} (${summary})`;
   // `aim` is set if the partition targeted a role or the clients. The summary then names them.
   if (record.facts.aim !== undefined) return `partition ${summary} ${length}`;
-  return /^(ring|bridge|one-way)/.test(paramsOf(fault).shape ?? '')
+  return /^(ring|bridge|one-way)/.test((planned && paramsOf(planned).shape) ?? '')
     ? `partition the network ${length} (${summary})`
     : `cut ${nodes} off ${length}`;
 }
 
-function formatTime(ns: number): string {
-  return ns > 0 && ns < 1e8 ? `${Math.round(ns / 1e6)} ms` : `${Number((ns / 1e9).toFixed(1))} s`;
+function formatLength(ns: number): string {
+  return ns > 0 && ns < 1e9 ? `${Math.round(ns / 1e6)} ms` : `${Number((ns / 1e9).toFixed(1))} s`;
 }

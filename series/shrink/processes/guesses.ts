@@ -9,25 +9,27 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 import { faultsOf, listRoleFaultNames } from '../../../trial/spec/system-faults.ts';
 import { roundDurationNs, trimToFaults } from '../../schedules.ts';
-
-const SINGLES_MAX = 4;
+import { groupByKind } from '../steps/fewer-kinds.ts';
 
 /**
- * No fault, single faults, then the 2, 4, 8, … likeliest, and last the unchanged trial.
+ * No fault, each kind of fault alone, and then the 2, 4, 8, … likeliest kinds.
  * `suspects` has the likeliest cause first.
  */
 export function listFirstGuesses(spec: CompleteSpec, suspects: readonly ScheduledFault[]): CompleteSpec[] {
-  const singles = suspects.slice(0, SINGLES_MAX).toSpliced(1, 0, ...listRetargetedFaults(spec, suspects));
-  const groups = [[], ...singles.map((fault) => [fault])];
-  for (let count = 2; count < 2 * suspects.length; count *= 2) groups.push(suspects.slice(0, count));
-  return [...groups.map((faults) => trimToFaults(spec, faults)), spec];
+  const kinds = groupByKind(suspects);
+  const groups = [[], ...kinds];
+  for (let count = 2; count < 2 * kinds.length; count *= 2) groups.push(kinds.slice(0, count).flat());
+  return groups.map((faults) => trimToFaults(spec, faults));
 }
+
+export const listRetargetedGuesses = (spec: CompleteSpec, faults: readonly ScheduledFault[]): CompleteSpec[] =>
+  listRetargetedFaults(spec, faults).map((fault) => trimToFaults(spec, [fault]));
 
 /**
  * Faults to try alone. Earlier faults often matter only because they made some node the leader, or began a
  * timeout. So each kind is also tried alone on the leader, and for longer.
  */
-export function listRetargetedFaults(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[] {
+function listRetargetedFaults(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[] {
   const { hasStatus, failoverMs = 0, roles } = systemOf(spec);
   const onePerKind = faults.filter(
     (fault, index) => faults.map(qualifiedFaultName).indexOf(qualifiedFaultName(fault)) === index,

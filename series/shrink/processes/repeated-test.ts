@@ -7,10 +7,18 @@
 import { setMaxListeners } from 'node:events';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { whyInconclusive } from '../../evidence.ts';
-import { isSameFailure, needsFinalReads } from '../../identity/compare.ts';
+import { isSameFailure } from '../../identity/compare.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
 import type { ShrinkOptions } from '../shrink.ts';
+
+export interface ProcessShrinkOptions extends ShrinkOptions {
+  /**
+   * Runs stop at their first wrong answer only if the original did. A missed write that a whole run sees again later
+   * looks lost in one that stops, and would pass for another failure.
+   */
+  readonly failFast?: boolean;
+}
 
 /** The statistics of one candidate. `tries` counts only conclusive runs. */
 export interface CandidateRuns {
@@ -31,15 +39,18 @@ interface AcceptanceThreshold {
   readonly failures: number;
 }
 
+const hasOnlyIdleFaults = ({ outcome, reasons }: TrialSummary): boolean =>
+  outcome === 'vacuous' && reasons.every(({ code }) => code === 'fault-without-effect');
+
 export class RepeatedTest {
   tried = 0;
   /** Why the latest inconclusive run proved nothing. */
   problem: string | null = null;
-  readonly #options: ShrinkOptions;
+  readonly #options: ProcessShrinkOptions;
   readonly #runs = new Map<string, CandidateRuns>();
   #stepName = '';
 
-  constructor(options: ShrinkOptions) {
+  constructor(options: ProcessShrinkOptions) {
     this.#options = options;
   }
 
@@ -63,9 +74,11 @@ export class RepeatedTest {
     }
   }
 
-  /** The candidate that failed most often, if any did. */
-  findMostFailing(): CandidateRuns | null {
-    return [...this.#runs.values()].filter(({ same }) => same > 0).sort((a, b) => b.same - a.same)[0] ?? null;
+  /** The candidates that failed at all: the most often first, and then those with the fewest faults. */
+  listFailing(): CandidateRuns[] {
+    return [...this.#runs.values()]
+      .filter(({ same }) => same > 0)
+      .sort((a, b) => b.same - a.same || a.spec.schedule.length - b.spec.schedule.length);
   }
 
   async #meetsThreshold(
@@ -89,13 +102,12 @@ export class RepeatedTest {
   }
 
   async #run(runs: CandidateRuns, rank: number, signal: AbortSignal): Promise<void> {
-    const { runner, onProgress, tally = new Tally() } = this.#options;
-    const failFast = !needsFinalReads(this.#options);
+    const { runner, onProgress, failFast = false, tally = new Tally() } = this.#options;
     const trial = await runner.run(runs.spec, { purpose: 'shrinking', tally, signal, rank, failFast });
     if (trial === null || signal.aborted) return;
     // A run whose faults missed their recorded targets (`differences`) is normally inconclusive. Here it counts, so
-    // that unreliable candidates lose.
-    if (whyInconclusive(trial, { mayFaultsDiffer: true }) !== null) {
+    // that unreliable candidates lose. So does a run with a fault that had no effect, which a failure may not need.
+    if (whyInconclusive(trial, { mayFaultsDiffer: true }) !== null && !hasOnlyIdleFaults(trial)) {
       this.problem = trial.summary;
       runs.wasted++;
       return;

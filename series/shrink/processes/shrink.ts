@@ -12,19 +12,20 @@ import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
 import { withOriginal } from '../../../trial/spec/original.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
-import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
+import { describeOracle, isSameOracle, type Oracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
 import { importTrialBundle, type KeptTrial } from '../../import-bundle.ts';
+import { keepAnomalyName } from '../../repro/keep-anomaly-name.ts';
 import { readSymptoms } from '../../repro/recorded-failure.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
-import { rankSuspectFaults } from '../../repro/suspects.ts';
+import { cutAfterAnomaly, findAnomalyEndNs, rankSuspectFaults } from '../../repro/suspects.ts';
 import type { ShrinkOptions } from '../shrink.ts';
 import { isSmaller, sizeOf, sizeOfStored, type TrialSize } from '../size.ts';
-import { describeShrunkScenario } from './describe-scenario.ts';
+import { describeFailureRate, listScenarioSteps } from './describe-scenario.ts';
 import { type ProcessSearchResult, searchSmallerTrial } from './search.ts';
 
 export interface ShrunkScenario {
   readonly trial: KeptTrial;
-  /** The steps that reproduce the failure, in sentences. */
+  /** The steps that reproduce the failure and their rate, one to a line. */
   readonly scenario: string;
   readonly before: TrialSize;
   readonly after: TrialSize;
@@ -34,7 +35,7 @@ export interface ShrunkScenario {
 }
 
 export interface ProcessShrinkResult extends Omit<ProcessSearchResult, 'smallest' | 'control'> {
-  /** Null if the failure never recurred, or its trial is no smaller than `sizeToBeat`. */
+  /** Null if no smaller trial failed, or it is no smaller than `sizeToBeat`. */
   readonly found: ShrunkScenario | null;
 }
 
@@ -45,24 +46,30 @@ export async function shrinkByRerunning(
   sizeToBeat?: TrialSize,
 ): Promise<ProcessShrinkResult> {
   const spec = buildRerunSpec(database, original);
-  const anomalies = parseStoredVerdict(original).anomalies.filter((anomaly) =>
-    isSameOracle(oracleOfAnomaly(anomaly), options.oracle),
-  );
-  const operations = [...database.readOperations(original.id)];
-  const suspects = rankSuspectFaults(spec.schedule, database.readFaults(original.id), anomalies, operations);
-  const { smallest, control, ...effort } = await searchSmallerTrial(withOriginal(spec, spec), suspects, {
+  const { anomalies, operations, faults, anomalyEndNs } = readFailure(database, original.id, options.oracle);
+  const whole = withOriginal(spec, spec);
+  const start = {
+    spec: whole,
+    cut: cutAfterAnomaly(whole, faults, anomalyEndNs),
+    suspects: rankSuspectFaults(spec.schedule, faults, anomalies, operations),
+  };
+  const { smallest, control, ...effort } = await searchSmallerTrial(start, {
     ...options,
     symptoms: readSymptoms(database, original),
+    failFast: parseStoredVerdict(original).judging?.cutShort === true,
   });
   if (smallest?.failed?.bundle === undefined) return { ...effort, found: null };
   if (sizeToBeat && !isSmaller(sizeOf(smallest.spec, smallest.failed), sizeToBeat)) return { ...effort, found: null };
   const { tries, same, other } = smallest;
   let scenario = '';
   const trial = importTrialBundle(database, smallest.failed.bundle, spec, (id) => {
-    const faults = database.readFaults(id);
-    const periods = findFaultPeriods({ trial: database.getTrial(id), faults, nodeEvents: database.readNodeEvents(id) });
-    scenario = describeShrunkScenario(smallest, control, faults, periods);
-    database.addProvenance(id, { scenario, shrunkFrom: original.id });
+    const run = readFailure(database, id, options.oracle);
+    const nodeEvents = database.readNodeEvents(id);
+    const periods = findFaultPeriods({ trial: database.getTrial(id), faults: run.faults, nodeEvents });
+    const scenarioSteps = listScenarioSteps(smallest.spec, { ...run, periods });
+    const rate = describeFailureRate(smallest, control, run);
+    scenario = [...scenarioSteps, rate].join('\n');
+    database.addProvenance(id, { scenarioSteps, scenario: rate, shrunkFrom: original.id });
     saveReproCount(database.directory, id, {
       commit: testedCommit(database.getTrial(id).provenance),
       at: Date.now(),
@@ -72,9 +79,23 @@ export async function shrinkByRerunning(
       other,
     });
   });
+  keepAnomalyName(database, trial.id, original.id);
   // The original's report links to the new trial.
   writeReport(database, original.id);
   const before = sizeOfStored(database, spec, original.id);
   const after = sizeOfStored(database, smallest.spec, trial.id);
   return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults: control } };
+}
+
+function readFailure(database: ResultsDatabase, id: string, oracle: Oracle) {
+  const anomalies = parseStoredVerdict(database.getTrial(id)).anomalies.filter((anomaly) =>
+    isSameOracle(oracleOfAnomaly(anomaly), oracle),
+  );
+  const operations = [...database.readOperations(id)];
+  return {
+    anomalies,
+    operations,
+    faults: database.readFaults(id),
+    anomalyEndNs: findAnomalyEndNs(anomalies, operations),
+  };
 }

@@ -5,7 +5,7 @@ import { isRoundStep, qualifiedFaultName } from '../../../nemesis/scheduling/sch
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { FrozenFault } from '../../observed/freeze.ts';
 import { endOf, keepFaults, trimToFaults, withSchedule } from '../../schedules.ts';
-import { listRetargetedFaults } from '../processes/guesses.ts';
+import { listRetargetedGuesses } from '../processes/guesses.ts';
 import { buildScript } from '../servers/build-script.ts';
 import { keepRoundSteps } from './fewer-rounds.ts';
 import { type FailingRun, removeChunks } from './step.ts';
@@ -15,9 +15,8 @@ export function* proposeFewerFaults(failing: FailingRun): Iterable<CompleteSpec>
   for (const kept of listSubsets(failing)) {
     // For a slow trial, the experiment has tried no faults at all, and that is not worth many seeds.
     if (kept.length > 0 || form !== 'load') yield* buildTrials(failing, kept);
-    if (form === 'flaky' && kept.length === 0)
-      yield* listRetargetedFaults(spec, spec.schedule).map((fault) => trimToFaults(spec, [fault]));
   }
+  if (form === 'flaky') yield* listRetargetedGuesses(spec, spec.schedule);
 }
 
 export function proposeLikeliestFault(failing: FailingRun): CompleteSpec[] {

@@ -4,6 +4,7 @@ import { proposeDistinctiveValues } from './distinctive-values.ts';
 import { proposeEarlierCrashes } from './earlier-crash.ts';
 import { proposeEarlierEnds } from './earlier-end.ts';
 import { proposeFewerFaults, proposeLikeliestFault } from './fewer-faults.ts';
+import { proposeFewerKinds } from './fewer-kinds.ts';
 import { proposeEndOfProof, proposeFewerOperations, proposeHalves } from './fewer-operations.ts';
 import { proposeFewerRounds } from './fewer-rounds.ts';
 import { proposeFirstScripts } from './first-script.ts';
@@ -82,6 +83,9 @@ export const listBlameSteps = (variations: StepEffort): ShrinkStep[] => [
 ];
 
 export const SHRINK_STEPS: readonly ShrinkStep[] = [
+  // On processes, the budget may end after a few steps.
+  step('fewer kinds of fault', proposeFewerKinds, { flaky: OFTEN }),
+  step('fewer faults', proposeFewerFaults, { flaky: OFTEN }),
   step('named message types', proposeNamedMessageTypes, { quick: ONCE }),
   step('fewer rounds', proposeFewerRounds, { load: ONCE }),
   step('plain data', proposePlainData, { quick: ONCE, load: { seeds: 1 }, script: { shifts: 1 }, flaky: TWICE }),
@@ -96,7 +100,6 @@ export const SHRINK_STEPS: readonly ShrinkStep[] = [
     quick: ONCE,
     load: { limit: 5, seeds: 5 },
     script: { limit: 12 },
-    flaky: OFTEN,
   }),
   // A failure that needs a torn write depends on each byte before it, so its script fails only with some seeds.
   step('a script, with other seeds', proposeFirstScripts, { load: { limit: 1, seeds: 10 } }),

@@ -31,7 +31,7 @@ it('a failure takes six lines, and keeps its name from the hunt to the regressio
   const bug = '--bug follower-read --no-invariants --workload register';
   const [, found] = /seed \d+: (.*?): /.exec(await ordeal(`${HUNT} ${bug} --no-shrink`, 1)) ?? [];
   expect(await ordeal('repro latest', 1)).toMatch(
-    new RegExp(`as before: ${found}\\..*event by event.*ordeal logs \\S+\n$`, 's'),
+    new RegExp(`as before: ${found}\\..*event by event.*ordeal shrink \\S+\n$`, 's'),
   );
   expect(await ordeal('repro latest --bisect', 1)).toContain(`bad: ${found}: `);
   const [, shrunk] = /^VIOLATION {2}(.*?): /.exec(await ordeal('shrink latest --threads 1 --budget 1s', 1)) ?? [];

@@ -62,7 +62,7 @@ it.skipIf(lacks('git')).each(['committed', 'uncommitted', 'untracked'])(
     if (state === 'uncommitted') writeFileSync(join(cwd, 'store.py'), 'bug');
     await ordeal(RUN, 1);
     writeFileSync(join(cwd, luck), 'export const isUnlucky = false;');
-    if (state === 'committed') expect(await ordeal(REPRO, 2)).toMatch(/UNKNOWN: .* still the one that failed/);
+    if (state === 'committed') expect(await ordeal(REPRO, 2)).toMatch(/UNKNOWN .* still the one that failed/);
     await ordeal(`${REPRO} --bisect --tries 2`, 125);
     writeFileSync(join(cwd, 'store.py'), 'fix');
     await ordeal(`${REPRO} --bisect --tries 2`, 0);

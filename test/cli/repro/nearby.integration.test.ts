@@ -40,10 +40,10 @@ it('repro says when it needed another seed or more operations to find the failur
     db.close();
     return ordealInProcess(directory, 'repro', id, '--threads', '1', '--store', directory, ...flags);
   };
-  expect((await repro({ seed })).out).toContain(`${id}: violation, the same as before`);
+  expect((await repro({ seed })).out).toContain('VIOLATION  The same as before');
   expect(await repro({ seed: seed - 1 })).toMatchObject({
     code: 1,
-    out: expect.stringContaining('still fails, in a nearby seed though not as recorded: the same violation'),
+    out: expect.stringContaining('VIOLATION  Still fails, in a nearby seed though not as recorded: the same violation'),
   });
   const { runs } = JSON.parse((await repro({ seed, operations: [] }, '--json')).out);
   expect(runs).toMatchObject([{ nearby: { seed, operationsRestored: true } }]);

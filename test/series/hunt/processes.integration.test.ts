@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -69,6 +69,13 @@ describe('a hunt of a system file', () => {
     expect(
       (await hunt('--set', 'store=amnesia', '--workload', 'register', '--seeds', '20', '--threads', '1')).code,
     ).toBe(1);
+    // The trial that was found may have nothing to remove. This one has a pause.
+    const spec = JSON.parse((await ordeal('export', 'latest', '--format', 'spec', '--store', store)).out);
+    const pause = { kind: 'pause', at: 0, durationNs: 5e7, asked: { target: 'one', order: ['n1'] } };
+    const file = join(store, 'paused.json');
+    writeFileSync(file, JSON.stringify({ ...spec, faults: ['pause', 'kill'], schedule: [pause, ...spec.schedule] }));
+    const system = ['--system', './test/trial/stores/system.mjs'];
+    expect((await ordeal('run', '--spec', file, ...system, '--store', store)).code).toBe(1);
     skipTrialsAfterViolation();
     const { out } = await ordeal(
       'shrink',
@@ -82,7 +89,8 @@ describe('a hunt of a system file', () => {
       store,
     );
     const { scenario, report } = JSON.parse(out).processes;
-    expect(scenario).toMatch(/kill n1 and keep it down for .* Fails in \d+ of/i);
-    expect(readFileSync(report, 'utf8').split('</header>')[0]).toContain(scenario);
+    expect(scenario).toMatch(/kill n1 and keep it down for .*\nFails in \d+ of/s);
+    const [header] = readFileSync(report, 'utf8').split('</header>');
+    for (const line of scenario.split('\n')) expect(header).toContain(line);
   });
 });

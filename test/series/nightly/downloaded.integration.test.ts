@@ -43,7 +43,7 @@ it('every page of a downloaded night says how to repeat a failure outside a proj
     expect(page).toContain(again);
     expect(page).toContain('replace “npx ordeal” with “node DIR/bin/ordeal.mjs”');
   }
-  expect(type(again, join(folder, '..'))).toMatch(/violation, the same as before.*event by event/s);
+  expect(type(again, join(folder, '..'))).toMatch(/VIOLATION +The same as before.*event by event/s);
   const project = scratchDirectory();
   cpSync(folder, join(project, 'night'), { recursive: true });
   const bundle = again.split(' ').at(-1);
@@ -61,7 +61,7 @@ it('a failure of a user’s own system is repeated by a command that names its f
   const { again, outcome, pages } = await download(project, '--system', './crashing.mjs', '--shard', '1/1');
   for (const page of pages) expect(page).toContain(again);
   writeFileSync(join(project, 'package.json'), '{}');
-  expect(type(again, project)).toContain(`${outcome}, the same as before`);
+  expect(type(again, project)).toMatch(new RegExp(`^${outcome} .*the same as before`, 'i'));
   await ordealInProcess(project, 'merge', 'ordeal-nightly', '--out', 'merged');
   expect(readFileSync(join(project, 'merged/summary.md'), 'utf8')).toContain(
     again.replace('ordeal-nightly/bundles/', 'merged/shards/1/bundles/'),

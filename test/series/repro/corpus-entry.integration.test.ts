@@ -22,8 +22,8 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
   const folder = createTemporaryFolder();
 
   it.each([
-    { bugs: ['ack-at-append'], code: 1, says: 'still fails, in a nearby seed' },
-    { bugs: [], code: 0, says: 'no violation any more, nor on nearby seeds' },
+    { bugs: ['ack-at-append'], code: 1, says: 'VIOLATION  Still fails, in a nearby seed' },
+    { bugs: [], code: 0, says: 'PASS  No violation any more, nor on nearby seeds' },
   ])('tries nearby seeds, with the bugs $bugs', async ({ bugs, code, says }) => {
     const entry = { name: 'entry', oracle: ORACLE, commit: null, spec: { ...SHRUNK, bugs } };
     writeFileSync(join(folder, 'entry.json'), JSON.stringify(entry));

@@ -59,7 +59,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     );
     skipTrialsAfterViolation();
     const shrunk = JSON.parse(await here('shrink latest --budget 1h --threads 1 --json --quiet', 1));
-    expect(shrunk).toMatchObject({ simulated: null, processes: { problem: null, trial: expect.any(String) } });
+    expect(shrunk).toMatchObject({ simulated: null, processes: { problem: null, recurred: true } });
     expect(await here(`${RUN} --world simulator`, 1)).toMatch(/^VIOLATION.*note .*ran differently/ms);
   });
 });

@@ -4,7 +4,7 @@ import { because } from '../../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../../history/trial-records.ts';
 import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../../seed/draw.ts';
-import { describeShrunkScenario } from '../../../../series/shrink/processes/describe-scenario.ts';
+import { describeFailureRate, listScenarioSteps } from '../../../../series/shrink/processes/describe-scenario.ts';
 import { searchSmallerTrial } from '../../../../series/shrink/processes/search.ts';
 import { sizeOf } from '../../../../series/shrink/size.ts';
 import { summarizeWithoutVerdict } from '../../../../series/summary.ts';
@@ -25,6 +25,7 @@ function shrink(
   failsPercent: (spec: CompleteSpec) => number,
   otherwise: TrialOutcome = 'pass',
   first = original(seed),
+  { before = first.schedule.length, signal }: { before?: number; signal?: AbortSignal } = {},
 ) {
   let runs = 0;
   const run = (spec: CompleteSpec) => {
@@ -35,11 +36,16 @@ function shrink(
       overloaded: false,
     };
   };
-  return searchSmallerTrial(first, first.schedule, {
-    runner: Object.assign(createScriptedRunner(run), { capacity: () => 8 }),
-    oracle,
-    budgetMs: 600_000,
-  });
+  const suspects = first.schedule.slice(0, before);
+  return searchSmallerTrial(
+    { spec: first, cut: { ...first, schedule: suspects }, suspects },
+    {
+      signal,
+      runner: Object.assign(createScriptedRunner(run), { capacity: () => 8 }),
+      oracle,
+      budgetMs: 600_000,
+    },
+  );
 }
 
 const seeds = Array.from({ length: 20 }, (_, at) => at);
@@ -57,15 +63,16 @@ describe('shrinking on processes', () => {
       kind,
       targets: ['n1'],
       startedAt: 0,
-      endedAt: 1,
+      endedAt: 1e9,
       asked: { summary: '' },
       effect: null,
       bit: true,
     });
     expect(smallest?.spec.schedule).toHaveLength(1);
-    expect(
-      describeShrunkScenario({ ...smallest!, spec: { ...smallest!.spec, schedule: [cut] } }, control, [record]),
-    ).toMatch(/^Cut n1 off for 1(\.[1-3])? s\. Fails in 10 of 10 runs; without the cut in 0 of 10\.$/);
+    expect(cut.durationNs).toBeLessThanOrEqual(1.3e9);
+    const run = { faults: [record], anomalyEndNs: 2e9 };
+    expect(listScenarioSteps({ ...smallest!.spec, schedule: [cut] }, run)[1]).toBe('2. 0.000 s  cut n1 off for 1 s');
+    expect(describeFailureRate(smallest!, control, run)).toBe('Fails in 10 of 10 runs; without the cut in 0 of 10.');
   });
 
   it('names the kill after the final reads, if a failure needs only that', async () => {
@@ -73,9 +80,9 @@ describe('shrinking on processes', () => {
     const { smallest, control } = await shrink(1, (spec) => (mayHaveFinalFaults(spec) ? 100 : 0), 'pass', first);
     const kill = { index: 0, kind: 'kill', targets: ['n1'], startedAt: 0, endedAt: 1, effect: null, bit: true };
     const record = parseFault({ ...kill, asked: { isFinal: true } });
-    expect(describeShrunkScenario(smallest!, control, [record])).toMatch(
-      /^Run .* At the end, kill and restart n1\. Fails in 10 of 10 runs; without the kill in 0 of 10\.$/,
-    );
+    const run = { faults: [record], anomalyEndNs: 2e9 };
+    expect(listScenarioSteps(smallest!.spec, run)[1]).toContain('kill and restart n1');
+    expect(describeFailureRate(smallest!, control, run)).toBe('Fails in 10 of 10 runs; without the kill in 0 of 10.');
     expect(sizeOf(smallest!.spec, smallest!.failed!).faults).toBe(1);
   });
 
@@ -91,8 +98,40 @@ describe('shrinking on processes', () => {
       expect((await shrink(seed, (spec) => (has(spec, 'kill') ? 95 : 3))).smallest?.spec.faults).toEqual(['kill']);
   });
 
+  it('first drops what came after the anomaly, which is the result if it gets no further', async () => {
+    const stop = new AbortController();
+    const sizes: number[] = [];
+    const failsPercent = ({ schedule }: CompleteSpec) => {
+      sizes.push(schedule.length);
+      if (schedule.length !== 3) stop.abort();
+      return 100;
+    };
+    const { smallest } = await shrink(1, failsPercent, 'pass', original(1), { before: 3, signal: stop.signal });
+    expect(original(1).schedule.length).toBeGreaterThan(3);
+    expect({ first: sizes[0], result: smallest?.spec.schedule.length }).toEqual({ first: 3, result: 3 });
+  });
+
+  it('drops whole kinds of fault before single faults', async () => {
+    const pauses = original(1).schedule.filter(({ kind }) => kind === 'pause').length;
+    const failed: number[] = [];
+    await shrink(1, (spec) => {
+      if (has(spec, 'pause') && spec.faults.length === 1) failed.push(spec.schedule.length);
+      return has(spec, 'pause') ? 100 : 0;
+    });
+    expect(pauses).toBeGreaterThan(1);
+    expect([failed[0], failed.at(-1)]).toEqual([pauses, 1]);
+  });
+
+  it('has no result if the failure needs all its faults, clients and time', async () => {
+    const { schedule, clients, timeMs } = original(1);
+    const result = await shrink(1, (spec) =>
+      spec.schedule.length === schedule.length && spec.clients === clients && spec.timeMs === timeMs ? 100 : 0,
+    );
+    expect(result).toMatchObject({ smallest: null, recurred: true, minimal: true });
+  });
+
   it('tells a failure that is gone from runs that prove nothing', async () => {
-    expect(await shrink(1, () => 0)).toMatchObject({ smallest: null, problem: null });
+    expect(await shrink(1, () => 0)).toMatchObject({ smallest: null, recurred: false, problem: null });
     for (const outcome of ['broken', 'unknown', 'vacuous'] as const)
       expect(await shrink(1, () => 0, outcome)).toMatchObject({ smallest: null, tried: 0, problem: 'why' });
   });
