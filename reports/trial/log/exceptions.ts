@@ -98,7 +98,10 @@ export function findLoggedExceptions(data: TrialData, until = Infinity): LoggedE
 export function describeRelatedExceptions(data: TrialData, anomaly: Anomaly): string[] {
   const { violation, facts } = anomaly;
   if (violation === 'liveness') return findLoggedExceptions(data).slice(0, SENTENCES_MAX).map(describeException);
-  if (violation !== 'crash') return describeUncaughtException(data, anomaly.at);
+  if (violation !== 'crash') {
+    const uncaught = findUncaughtException(data, anomaly.at);
+    return uncaught === undefined ? [] : [describeException(uncaught)];
+  }
   const [node] = listFailingNodes(anomaly);
   const last = findAllThrown(data).findLast((thrown) => thrown.node === node && thrown.isOfLastIncarnation);
   // The reason quotes the exception already, unless many lines followed it.
@@ -106,11 +109,9 @@ export function describeRelatedExceptions(data: TrialData, anomaly: Anomaly): st
   return [describeException({ ...last, times: 1, nodes: [last.node] })];
 }
 
-/** One sentence, or none if no node logged a panic or an uncaught exception until then. */
-export function describeUncaughtException(data: TrialData, until = Infinity): string[] {
-  const first = findLoggedExceptions(data, until).find(({ isUncaught }) => isUncaught);
-  return first === undefined ? [] : [describeException(first)];
-}
+/** The likeliest cause among the panics and uncaught exceptions until then. */
+export const findUncaughtException = (data: TrialData, until = Infinity): LoggedException | undefined =>
+  findLoggedExceptions(data, until).find(({ isUncaught }) => isUncaught);
 
 export function describeException({ at, node, error, place: sourceLocation, times, nodes }: LoggedException): string {
   const others = sortNodeNames(nodes.filter((other) => other !== node));

@@ -11,7 +11,7 @@ import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/
 import { formatTime } from '../../times.ts';
 import { capitalize, formatKeyName, nameProcessesAsClients } from '../../wording.ts';
 import { describeAnomalyCrashPoint } from '../faults/crash-points.ts';
-import { describeRelatedExceptions, describeUncaughtException } from '../log/exceptions.ts';
+import { describeException, describeRelatedExceptions, findUncaughtException } from '../log/exceptions.ts';
 import { describeLossCount } from '../loss/describe.ts';
 import type { TrialData } from '../trial-data.ts';
 import { anomalyTitleOf, describeAnomaly, type VerdictText } from './anomaly-sentence.ts';
@@ -86,12 +86,11 @@ export function buildHeadedVerdict(data: TrialData): HeadedSentence {
   }
 }
 
-/** A panic often explains why a trial has no verdict. The reason for a node's exit already quotes it. */
+/** A panic often explains why a trial has no verdict. The reason for a node's exit may quote it already. */
 function describePanic(data: TrialData): string {
-  if (reasonsOf(data.verdict).some((reason) => 'frame' in reason.data)) return '';
-  return describeUncaughtException(data)
-    .map((sentence) => ` ${sentence}`)
-    .join('');
+  const panic = findUncaughtException(data);
+  const isQuoted = panic !== undefined && data.verdict.reasons.some((reason) => reason.includes(panic.error));
+  return panic === undefined || isQuoted ? '' : ` ${describeException(panic)}`;
 }
 
 /** A bad answer may be the store's own, so it must not be played down as a mistake in the test. */

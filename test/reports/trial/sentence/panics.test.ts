@@ -49,6 +49,12 @@ it('a handled error is in the headline of an outage only, and a later panic is n
   expect(summarizeVerdict(await buildStaleRead(...logLines(9, PANICS.Go))).sentence).not.toContain('logged');
 });
 
+it('a panic that the reason for an exit quotes is not repeated', async () => {
+  const data = withOutcome(await buildStaleRead(...logLines(3, PANICS.Rust)), 'broken');
+  const { sentence } = summarizeVerdict(withVerdict(data, { ...data.verdict, reasons: ['n1 exited; it says: boom'] }));
+  expect(sentence.match(/boom/g)).toHaveLength(1);
+});
+
 it('the first screen of a report quotes a panic once', async () => {
   const report = renderReport(asOutage(await buildStaleRead(...logLines(3, PANICS.Go))));
   const [firstScreen = ''] = /<h1.*?<\/section>/s.exec(report) ?? [];
