@@ -9,6 +9,8 @@ const flawKind = z.enum([
   'invents',
   'reads-stale',
   'forgets',
+  // A power cut then shows it in several ways: to reads, and to compare-and-sets.
+  'skips-sync',
   'overflows',
   'overflows-log',
   'asserts',

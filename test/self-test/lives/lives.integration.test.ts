@@ -47,6 +47,7 @@ const SHORT_LIVES: Lives = {
   'a rare flaw has a regression that is split over nightly runs': {
     steps: [FIND, { do: 'keep', isSlow: true }, { do: 'fix-partly', leaves: 'the found seed' }, NIGHTLY],
   },
+  'an expected loss has several symptoms': { flaw: 'skips-sync', steps: [FIND_NIGHTLY, { do: 'expect' }, NIGHTLY] },
   'a flaw shows in one run of 30': { isRare: true, steps: [FIND_NIGHTLY, NIGHTLY] },
 };
 

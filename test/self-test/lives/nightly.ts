@@ -44,6 +44,7 @@ function prepareNightly(project: Project, { life, past, code }: Model, options: 
       ...TRIAL,
       ...MATRICES[name],
       ...(life.isRare && { world: 'processes' }),
+      ...(life.flaw === 'skips-sync' && { ...MATRICES.durable, faults: [['power']], seeds: 5 }),
       ...(isLong && { time: LONG_TIME }),
     })),
     hunt: hunts ? { share: 0.9, time: TRIAL.time, finds: 1 } : { share: 0 },

@@ -131,6 +131,17 @@ export const PROPERTIES: Record<string, (observation: Observation) => string | n
       : null;
   },
 
+  'one loss has one id'({ nightly, life, code }) {
+    const symptoms = nightly?.night.items.flatMap((item) => item.symptoms ?? []) ?? [];
+    const titles = [...new Map(symptoms.map(({ id, title }) => [id, title])).values()];
+    return life.flaw === 'skips-sync' && code.second === null && titles.length > 1 ? `it has ids for ${titles}` : null;
+  },
+
+  'a night with only an expected loss has no violation'({ step, run, life, code, past }) {
+    const isExpected = life.flaw === 'skips-sync' && code.second === null && past.some((one) => one.do === 'expect');
+    return isExpected && step.do === 'nightly' && run.exitCode === EXIT.violation ? 'the loss was not excused' : null;
+  },
+
   'the order of matrices changes nothing'({ plans = [] }) {
     return new Set(plans).size > 1 ? `the plans differ: ${plans.join(' | ')}` : null;
   },

@@ -35,6 +35,7 @@ function appendToLog(error: string): never {
 /** The last one is the operation without which the first flaw cannot show. */
 function listOperations() {
   if (SETTINGS.workload === 'list-append') return ['txn'] as const;
+  if (SETTINGS.flaw === 'skips-sync') return ['read', 'cas', 'write'] as const;
   if (SETTINGS.flaw === 'ignores-deletes') return ['read', 'write', 'delete'] as const;
   return ['invents', 'reads-stale'].includes(SETTINGS.flaw)
     ? (['write', 'read'] as const)
@@ -126,6 +127,12 @@ export default defineNode({
       unlogged.push([key, value]);
     }
 
+    function compareAndSet(key: Json, [expected, value = null]: Json[]): boolean {
+      const matches = read(key) === expected;
+      if (matches) write(key, value);
+      return matches;
+    }
+
     function applyMicroOperation([f, key, value]: MicroOperation): MicroOperation {
       const list = (values.get(key) ?? []) as Json[];
       if (f === 'r') return [f, key, inventsValue(key) ? [...list, INVENTED_VALUE] : list];
@@ -136,6 +143,7 @@ export default defineNode({
     function apply(f: string, key: Json, value: Json): Json | undefined {
       if (f === 'txn') return (value as MicroOperation[]).map(applyMicroOperation);
       if (f === 'read') return inventsValue(key) ? INVENTED_VALUE : read(key);
+      if (f === 'cas') return compareAndSet(key, value as Json[]);
       write(key, f === 'delete' ? null : value);
       return undefined;
     }
@@ -158,7 +166,8 @@ export default defineNode({
         if (host.options.storage === 'memory') return answer();
         // A read waits for the disk too, because it may have seen a write that is not yet durable.
         host.disk.append(LOG, Buffer.from(`${JSON.stringify(changes)}\n`));
-        host.disk.sync(LOG, answer);
+        if (isActive('skips-sync')) answer();
+        else host.disk.sync(LOG, answer);
       },
     };
   },
