@@ -24,8 +24,8 @@ export function attributeToLaggingReplicas(record: TrialRecord, identified: Iden
   const isOnlyOnReplicas = ({ anomaly }: IdentifiedAnomaly): boolean => {
     const { fate, missing, witnesses } = diagnoseAnomaly(record, anomaly);
     const write = missing?.write ?? witnesses?.contradicted;
-    if (fate === 'lost' || !write || !witnesses) return false;
-    const misses = listMissesOf(write, byKey.get(write.key) ?? []).map(({ reader }) => reader);
+    if (fate === 'lost' || witnesses === null) return false;
+    const misses = write ? listMissesOf(write, byKey.get(write.key) ?? []).map(({ reader }) => reader) : [];
     return [witnesses.impossible, ...misses].every(({ node }) => !writingNodes.has(node));
   };
   // Beside a real loss, replicas miss writes for that reason.
