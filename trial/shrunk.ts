@@ -55,7 +55,11 @@ function describeChange(database: ResultsDatabase, original: TrialRow, shrunkTri
   const count = ({ id }: TrialRow): number =>
     countStoredScript(database, id)?.operations ?? countMainOperations(database, id);
   const sizes = `${formatCount(count(original))} → ${pluralize(count(shrunkTrial), 'operation')}`;
-  return [sizes, describeAnomalyChange(original, shrunkTrial) ?? []].flat().join('; ');
+  // On processes, the gain is in the faults.
+  const countFaults = ({ id }: TrialRow): number => database.readFaults(id).length;
+  const hasScenario = shrunkTrial.provenance.scenario !== undefined;
+  const faults = hasScenario ? `, ${countFaults(original)} → ${pluralize(countFaults(shrunkTrial), 'fault')}` : '';
+  return [sizes + faults, describeAnomalyChange(original, shrunkTrial) ?? []].flat().join('; ');
 }
 
 function describeAnomalyChange({ anomaly: before }: TrialRow, { anomaly: after }: TrialRow): string | null {

@@ -20,5 +20,7 @@ export function keepAnomalyName(database: ResultsDatabase, id: string, originalI
   };
   if (!opensWithFailure(readFailure(id), readFailure(originalId))) return;
   database.addProvenance(id, { anomalyName: name });
+  // The report compares the stored names.
+  database.saveAnomaly(id, name);
   writeReport(database, id);
 }

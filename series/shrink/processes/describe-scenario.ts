@@ -3,7 +3,7 @@
  * fail. The steps come from the record of the stored run, so their times are those of its report's picture.
  */
 
-import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
+import { type FaultPeriod, isStall } from '../../../diagnosis/faults/periods.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import {
   blocksLinks,
@@ -35,10 +35,19 @@ export interface FailedRun {
 const listFaultsBefore = ({ faults, anomalyEndNs }: FailedRun): FaultRecord[] =>
   faults.filter(({ startedAt }) => startedAt <= anomalyEndNs).sort((a, b) => a.startedAt - b.startedAt);
 
+/** A record also spans the waits around its fault. The picture shows when the fault acted. */
+function withPicturedTimes(record: FaultRecord, periods: readonly FaultPeriod[]): FaultRecord {
+  const own = periods.filter((period) => period.index === record.index && !period.restart && !isStall(period));
+  const [first] = own;
+  if (first === undefined) return record;
+  const endedAt = Math.max(...own.map((period) => period.endedAt ?? Infinity));
+  return { ...record, startedAt: first.startedAt, endedAt: Number.isFinite(endedAt) ? endedAt : null };
+}
+
 /** Of many faults, only the last are spelled out. */
 export function listScenarioSteps({ schedule, clients }: CompleteSpec, run: FailedRun): string[] {
   const { periods = [], anomalyEndNs } = run;
-  const faults = listFaultsBefore(run);
+  const faults = listFaultsBefore(run).map((record) => withPicturedTimes(record, periods));
   const folded = faults.length > FAULTS_MAX ? faults.splice(0, faults.length - FAULTS_MAX + 1) : [];
   const exits = periods.filter(
     ({ restart, startedAt }) => restart?.partOf === null && !restart.wasKilled && startedAt <= anomalyEndNs,

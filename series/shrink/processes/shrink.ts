@@ -3,7 +3,7 @@
  * that still fails (search.ts), and stores one failing run of that with a description and its failure rate.
  */
 
-import { findFaultPeriods } from '../../../diagnosis/faults/find-periods.ts';
+import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
@@ -11,8 +11,8 @@ import { testedCommit } from '../../../trial/provenance.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
 import { withOriginal } from '../../../trial/spec/original.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
-import { writeReport } from '../../../trial/trial-report.ts';
-import { describeOracle, isSameOracle, type Oracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
+import { loadTrialHistory, writeReport } from '../../../trial/trial-report.ts';
+import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
 import { importTrialBundle, type KeptTrial } from '../../import-bundle.ts';
 import { keepAnomalyName } from '../../repro/keep-anomaly-name.ts';
 import { readSymptoms } from '../../repro/recorded-failure.ts';
@@ -46,11 +46,15 @@ export async function shrinkByRerunning(
   sizeToBeat?: TrialSize,
 ): Promise<ProcessShrinkResult> {
   const spec = buildRerunSpec(database, original);
-  const { anomalies, operations, faults, anomalyEndNs } = readFailure(database, original.id, options.oracle);
+  const anomalies = parseStoredVerdict(original).anomalies.filter((anomaly) =>
+    isSameOracle(oracleOfAnomaly(anomaly), options.oracle),
+  );
+  const operations = [...database.readOperations(original.id)];
+  const faults = database.readFaults(original.id);
   const whole = withOriginal(spec, spec);
   const start = {
     spec: whole,
-    cut: cutAfterAnomaly(whole, faults, anomalyEndNs),
+    cut: cutAfterAnomaly(whole, faults, findAnomalyEndNs(anomalies, operations)),
     suspects: rankSuspectFaults(spec.schedule, faults, anomalies, operations),
   };
   const { smallest, control, ...effort } = await searchSmallerTrial(start, {
@@ -63,10 +67,12 @@ export async function shrinkByRerunning(
   const { tries, same, other } = smallest;
   let scenario = '';
   const trial = importTrialBundle(database, smallest.failed.bundle, spec, (id) => {
-    const run = readFailure(database, id, options.oracle);
-    const nodeEvents = database.readNodeEvents(id);
-    const periods = findFaultPeriods({ trial: database.getTrial(id), faults: run.faults, nodeEvents });
-    const scenarioSteps = listScenarioSteps(smallest.spec, { ...run, periods });
+    const data = loadTrialHistory(database, database.getTrial(id));
+    // The steps lead to the anomaly in the picture, which need not be the earliest.
+    const { primary, periods } = diagnose(data);
+    const anomalyEndNs = findAnomalyEndNs(primary ? [primary] : [], data.operations);
+    const run = { faults: data.faults, periods, anomalyEndNs };
+    const scenarioSteps = listScenarioSteps(smallest.spec, run);
     const rate = describeFailureRate(smallest, control, run);
     scenario = [...scenarioSteps, rate].join('\n');
     database.addProvenance(id, { scenarioSteps, scenario: rate, shrunkFrom: original.id });
@@ -85,17 +91,4 @@ export async function shrinkByRerunning(
   const before = sizeOfStored(database, spec, original.id);
   const after = sizeOfStored(database, smallest.spec, trial.id);
   return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults: control } };
-}
-
-function readFailure(database: ResultsDatabase, id: string, oracle: Oracle) {
-  const anomalies = parseStoredVerdict(database.getTrial(id)).anomalies.filter((anomaly) =>
-    isSameOracle(oracleOfAnomaly(anomaly), oracle),
-  );
-  const operations = [...database.readOperations(id)];
-  return {
-    anomalies,
-    operations,
-    faults: database.readFaults(id),
-    anomalyEndNs: findAnomalyEndNs(anomalies, operations),
-  };
 }

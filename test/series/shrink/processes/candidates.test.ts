@@ -94,6 +94,15 @@ it('the steps have the times of the record, and leave out the faults after the a
   expect(describeFailureRate(runs, { same: 0, tries: 0 }, run)).toContain('no time was left');
 });
 
+it('a kill has the times at which its node was really down', () => {
+  const faults = [recordFault('kill', 5, 9.2, { asked: { summary: 'n1' } })];
+  const nodeEvents = [event(5.05, 'n1', 'exited', { asked: true }), event(8.05, 'n1', 'started')];
+  const periods = findFaultPeriods({ faults, nodeEvents, trial: { nodes: ['n1'], world: 'processes' } });
+  expect(listScenarioSteps(spec, { faults, periods, anomalyEndNs: 9.5e9 })[1]).toBe(
+    '2. 5.050 s  kill n1 and keep it down for 3 s',
+  );
+});
+
 it('of many faults, the steps spell out those nearest to the anomaly', () => {
   const many = Array.from({ length: 9 }, (_, index) => buildFault('pause', 1000 * (index + 1), 250));
   const steps = listScenarioSteps({ ...spec, schedule: many }, { faults: recordFaults(many), anomalyEndNs: 9.5e9 });
