@@ -46,10 +46,16 @@ export async function replayForStacks(
   });
   const kill = (): void => child.stop(0);
   signal.addEventListener('abort', kill);
+  let hasGdbFailed = false;
   try {
     const end = await child.run({ spec, files: filesOf(spec), inherited, isPreflight, points }, Infinity, (stopped) => {
-      reader.read(stopped).catch(kill);
+      reader.read(stopped).catch(() => {
+        hasGdbFailed = true;
+        kill();
+      });
     });
+    // A failed read lets the process go on, so a short replay may reach its end before it is killed.
+    if (hasGdbFailed && !signal.aborted) return failWith('gdb-failed');
     const stacks = end.result === traceHash ? await reader.finish(signal) : undefined;
     // A stop during `finish` leaves lines uncorrected, and those are part of a crash's id.
     if (signal.aborted) return failWith('stopped');
