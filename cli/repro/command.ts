@@ -18,6 +18,7 @@ import { type RecordedFailure, readRecordedFailure, saveFailureRate } from '../.
 import { requireDebuggable } from '../../series/repro/replay-under-debugger.ts';
 import { reproduceTrial } from '../../series/repro/reproduce.ts';
 import { isCodeUnchanged } from '../../series/repro/unchanged-code.ts';
+import { withZipUnpacked } from '../../series/repro/zip.ts';
 import { isHistoryFile, resolveInput } from '../../series/resolve-input.ts';
 import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
@@ -75,7 +76,7 @@ const EXAMPLES: readonly HelpExample[] = [
   },
   { command: 'ordeal repro failure.ordeal', explanation: 'Reproduce the failure in a bundle that somebody sent' },
   {
-    command: 'ordeal repro ~/Downloads/ordeal-nightly',
+    command: 'ordeal repro ~/Downloads/ordeal-nightly-1.zip',
     explanation: 'Reproduce each violation of a nightly run with this copy of the project',
   },
   { command: 'ordeal repro spec.json', explanation: 'Run a spec once as a baseline, then compare reruns with it' },
@@ -101,7 +102,7 @@ export function createReproCommand(setExitCode: (exitCode: number) => void): Com
     )
     .argument(
       '<trial>',
-      'name of a trial, "latest", a bundle, the folder of a nightly run, a spec file, or a history file',
+      'name of a trial, "latest", a bundle, the folder of a nightly run, a zip of either, a spec file, or a history file',
     )
     .option(
       '--tries <n>',
@@ -144,7 +145,10 @@ async function runRepro(reference: string, flags: ReproFlags): Promise<number> {
   const { tries = 1 } = flags;
   if (tries < 1 || tries > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   if (typeof flags.debug === 'number' && flags.debug < 1) throw new InputError('--debug: events are numbered from 1');
-  if (flags.bisect) return reproForBisect(reference, flags);
+  return withZipUnpacked(reference, (unpacked) => (flags.bisect ? reproForBisect : reproduceAll)(unpacked, flags));
+}
+
+async function reproduceAll(reference: string, flags: ReproFlags): Promise<number> {
   if (!isHistoryFile(reference)) await buildStore(flags);
   const bundles = listViolationBundles(reference);
   if (bundles === null) return reproduceInput(reference, flags);

@@ -18,7 +18,7 @@ import { isStaticPage } from '../../reports/static-page.ts';
 import { tryReadText } from '../../runtime/optional-files.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { createWriteError } from '../../trial/write-file.ts';
-import { RESULT_FILE } from '../night-result.ts';
+import { PREVIOUS_RUN_FOLDER, RESULT_FILE } from '../night-result.ts';
 
 export const INDEX_FROM_REPORT = '../index.html';
 /** The files at the top of the directory, and how to tell them from other tools' files of the same name. */
@@ -30,8 +30,6 @@ const TOP_FILES: { readonly [name: string]: (text: string) => boolean } = {
 };
 /** A report or a bundle in the result of any release. The groups are its shard's folder and its trial's name. */
 const LISTED_TRIAL = /"(shards\/\d+\/)?(?:reports|bundles)\/(\w[\w+.-]*)\.(?:html|ordeal)"/g;
-/** Where a nightly run that cannot start puts the earlier results, so that nobody takes them for its own. */
-const PREVIOUS_RUN_FOLDER = 'previous-night';
 /** Names the process that uses the directory. Otherwise one run's pass could overwrite another's violation. */
 const LOCK_FILE = '.lock.tmp';
 

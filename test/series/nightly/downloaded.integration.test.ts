@@ -6,6 +6,7 @@ import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { COMMAND } from '../../cli/command.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
+import { buildZip } from '../repro/zip-file.ts';
 
 const CHECKOUT = resolve(COMMAND, '../..');
 const CONFIG = `corpus: null
@@ -44,6 +45,10 @@ it('every page of a downloaded night says how to repeat a failure outside a proj
     expect(page).toContain('replace “npx ordeal” with “node DIR/bin/ordeal.mjs”');
   }
   expect(type(again, join(folder, '..'))).toMatch(/VIOLATION +The same as before.*event by event/s);
+  const names = ['result.json', again.split('ordeal-nightly/').at(-1)];
+  const zip = join(scratchDirectory(), 'ordeal-nightly-1.zip');
+  writeFileSync(zip, buildZip(names.map((name) => ({ name, data: readFileSync(join(folder, name)) }))));
+  expect((await ordealInProcess(scratchDirectory(), 'repro', zip)).out).toMatch(/^VIOLATION +The same as before/);
   const project = scratchDirectory();
   cpSync(folder, join(project, 'night'), { recursive: true });
   const bundle = again.split(' ').at(-1);
