@@ -159,7 +159,7 @@ function recordAbsence(history: FailureHistory, run: NightlyRun): FailureHistory
     cleanRuns: isFailedCode || replay?.failedRuns ? 0 : history.cleanRuns + cleanRuns,
     isGone,
     closedBy: isGone ? (history.closedBy ?? (isComplete(run) ? run : undefined)) : undefined,
-    stalledRuns: cleanRuns > 0 || isFailedCode ? 0 : history.stalledRuns + Number(isStalled),
+    stalledRuns: (cleanRuns > 0 && !replay?.failedRuns) || isFailedCode ? 0 : history.stalledRuns + Number(isStalled),
     isSetAside: replay === undefined ? history.isSetAside : replay.isSetAside === true,
     idleRuns: isActive ? 0 : history.idleRuns + Number(isIdle),
   };

@@ -3,7 +3,7 @@
  *
  * 1. Required work: regressions, canaries, trials with a number of `seeds`, and at least one trial or hunt.
  * 2. Core trials: the first to partition and the first to kill each system.
- * 3. Shrinking a new failure.
+ * 3. Shrinking a new failure, or measuring its rate.
  * 4. The hunt's share. The hunt runs last, so it also gets whatever is left over.
  * 5. Optional trials: the other combinations, and then further seeds.
  *

@@ -8,6 +8,7 @@ import { currentCommit, testedCommit } from '../../trial/provenance.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { loadTrialHistory } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { EvidenceRule } from '../evidence.ts';
 import { type FailureSignature, listMatchingIds } from '../identity/compare.ts';
 import { buildFingerprintContext, fingerprintOfAnomaly } from '../identity/fingerprint.ts';
@@ -61,7 +62,7 @@ export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, 
     oracle: oracleOfAnomaly(anomalies[0]),
     symptoms: listSymptoms(identified),
     methods: [...new Set(proof.filter(({ outcome }) => outcome === 'ok').map(({ f }) => f))].sort(),
-    rate: readFailureRate(database, trial) ?? (bundle ? findNightlyFailureRate(bundle) : undefined),
+    rate: readFailureRate(database, trial, bundle),
   } satisfies RecordedFailure;
 }
 
@@ -70,13 +71,17 @@ export const readSymptoms = (database: ResultsDatabase, trial: TrialRow): Identi
   listSymptoms(identifyAnomalies(loadTrialHistory(database, trial)));
 
 /** Sums the reruns of code that had the bug: series that failed, and series at the recorded commit. */
-function readFailureRate(database: ResultsDatabase, trial: TrialRow): FailureRate | undefined {
+function readFailureRate(database: ResultsDatabase, trial: TrialRow, bundle?: string): FailureRate | undefined {
   const recordedCommit = testedCommit(trial.provenance);
   const counts = readReproCounts(database.directory, trial.id).filter(
     ({ same, commit }) => same > 0 || (commit !== null && commit === recordedCommit && !commit.endsWith('-dirty')),
   );
   const rate = sumRates(counts);
-  return rate.same === 0 ? undefined : rate;
+  if (rate.same > 0) return rate;
+  const nightlyRate = bundle ? findNightlyFailureRate(bundle) : undefined;
+  if (traitsOf(trial).isDeterministic || rate.tries <= (nightlyRate?.tries ?? 0)) return nightlyRate;
+  // If no repeat has failed, the find is the only failure among them. An unknown rate would take far fewer tries.
+  return { same: 1, tries: rate.tries + 1 };
 }
 
 /** Stores how often repeats on processes, or simulated neighbours, ended as a trial did. Null if none counted. */

@@ -26,6 +26,7 @@ import { restartsNodes } from '../../identity/cause.ts';
 import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../../identity/fingerprint.ts';
 import { formatTrialName, isCounted, publicNameOf, purposeOf } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
+import { measureFind } from '../failures/measure-find.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
 import { exportTrialResult, type ItemNames } from '../trial-result.ts';
@@ -91,7 +92,9 @@ export class HuntFinds {
     if (this.#isKnown(symptomsOf(loadTrialData(database, trial.id)).slice(0, 1))) return kept;
     const options = { ...this.#context, definitions: parts.main.target.definitions, shrinkMs: this.#shrinkMs(find) };
     // The violation stands even if shrinking fails.
-    return shrinkFind(kept, specOf(find, parts), options).catch(() => kept);
+    const result = await shrinkFind(kept, specOf(find, parts), options).catch(() => kept);
+    await measureFind(result, this.#shrinkMs(find), options);
+    return result;
   }
 
   #isKnown(symptoms: readonly Fingerprint[] = []): boolean {

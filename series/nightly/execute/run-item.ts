@@ -18,6 +18,7 @@ import { runExperiment } from '../../shrink/blame/run-experiment.ts';
 import { runsSlowly } from '../../slow-trials.ts';
 import type { RecordedTrial, TrialEvent } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
+import { measureFind } from '../failures/measure-find.ts';
 import { buildFailedResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { PlanItem, TrialItem } from '../plan-item.ts';
 import { runCanaryItem } from './canary.ts';
@@ -89,7 +90,7 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
   };
 }
 
-/** Finds out which faults a simulated failure needs, since its id depends on that, and shrinks a new failure. */
+/** Finds out which faults a simulated failure needs, since its id depends on that, and studies a new failure. */
 async function examineViolation(
   item: TrialItem,
   spec: CompleteSpec,
@@ -104,13 +105,15 @@ async function examineViolation(
       ? await runExperiment(spec, trial, { ...context, examines: context.known?.expectsAny })
       : undefined;
   const kept = addExperiment(stored, experiment, database);
-  if (!shouldShrink(item, trial.stored.id, context)) return kept;
-  const shrinkMs = Math.min(
-    runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick,
-    budgetMs - shrinking.tally.effort.wallMs,
-  );
+  if (!isFirstOfNewFailure(item, trial.stored.id, context)) return kept;
+  const allotMs = (): number =>
+    Math.min(runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick, budgetMs - shrinking.tally.effort.wallMs);
+  // A matrix with a number of `seeds` is not shrunk.
+  const shrinkMs = item.priority === 'required' ? 0 : allotMs();
   // The violation stands even if shrinking fails. The run then lists it as not shrunk.
-  return shrinkFind(kept, spec, { ...shrinking, shrinkMs }).catch(() => kept);
+  const result = await shrinkFind(kept, spec, { ...shrinking, shrinkMs }).catch(() => kept);
+  await measureFind(result, allotMs(), context);
+  return result;
 }
 
 /** A matrix may fail hundreds of times in the same way. But to look like an expected failure is no excuse. */
@@ -122,13 +125,8 @@ function shouldExperiment(trial: RecordedTrial, { store, known, finished = [] }:
   return !finished.some(({ symptoms = [] }) => symptoms.some(({ id }) => likeliestIds.includes(id)));
 }
 
-/** Only the first trial with a new failure is shrunk. A matrix with a number of `seeds` runs just those trials. */
-function shouldShrink(
-  { priority, system }: TrialItem,
-  trial: string,
-  { store, known, finished }: ItemContext,
-): boolean {
-  if (priority === 'required' || finished === undefined) return false;
+function isFirstOfNewFailure({ system }: TrialItem, trial: string, { store, known, finished }: ItemContext): boolean {
+  if (finished === undefined) return false;
   const [first] = symptomsOf(loadTrialData(store, trial));
   if (first === undefined || known?.isKnown([first], system)) return false;
   return !finished.some(({ symptoms = [] }) => symptoms.some(({ id }) => id === first.id));

@@ -26,7 +26,8 @@ export function sumFailedCodeRuns(
   const measured = occurrences.flatMap(({ run, items }) =>
     [...new Set(items.filter(({ kind }) => kind !== 'replay').map(({ trial }) => trial))]
       .flatMap((trial) => (trial !== null && stored.has(trial) ? readReproCounts(directory, trial) : []))
-      .filter(({ same, commit }) => same > 0 || isSameCommit(commit, run.commit)),
+      // What the nightly run itself has measured counts also for uncommitted code, and without git.
+      .filter(({ same, commit, at }) => same > 0 || isSameCommit(commit, run.commit) || at <= (run.endedAt ?? 0)),
   );
   const sum = sumRates([rate, ...measured]);
   return inherited !== undefined && inherited.tries > sum.tries ? inherited : sum;

@@ -24,7 +24,7 @@ import { resolveMatrices } from '../defaults.ts';
 import { expandMatrix } from '../matrix.ts';
 import type { NightlyPlan, Shard } from '../plan.ts';
 import { storeKeyOfItem } from '../plan-item.ts';
-import { isOpenOn } from './tested-code.ts';
+import { isOpenOn, withoutReplaysOfOlderCode } from './tested-code.ts';
 
 export interface FailureMemory {
   readonly histories: readonly FailureHistory[];
@@ -71,7 +71,8 @@ export function recallFailures(
 ): FailureMemory {
   if (plan.bugs.length > 0) return NO_MEMORY;
   const storeKeys = plan.items.map((item) => storeKeyOfItem(item, plan));
-  const histories = buildFailureHistories(selectRunsOfStores(storeKeys, earlier), config.memory.nights).filter(
+  const runs = withoutReplaysOfOlderCode(selectRunsOfStores(storeKeys, earlier), code);
+  const histories = buildFailureHistories(runs, config.memory.nights).filter(
     ({ system, fingerprint }) =>
       fingerprint.outcome === 'violation' &&
       plan.items.some((item) => item.kind !== 'canary' && item.system === system),

@@ -99,7 +99,7 @@ export function carryUnreplayedFailures(
   const open = histories.filter(
     (history) =>
       isOpenOn(history, run) &&
-      !history.isSetAside &&
+      (!history.isSetAside || hasFailedOn(history, run)) &&
       systemsOf(run).some((system) => system === history.system) &&
       !replays.some(({ failure }) => failure === history.fingerprint.id),
   );

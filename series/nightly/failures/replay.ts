@@ -173,18 +173,21 @@ async function replayExample(
     spec: isOriginalTested ? spec : { ...spec, original: undefined },
   };
   const timeUp = abortAfter(context.limitMs, context.signal);
-  const { answer, outcome, isClean, why, decisiveRun, stage, tally, cleanTries } = await decideRecurrence(failure, {
-    ...plan,
-    runner,
-    budgetMs,
-    database: () => database,
-    repeatOf: trial.id,
-    isExcused,
-    atOnce: CONCURRENCY_MAX,
-    signal: timeUp,
-    isCodeUnchanged: isFailedCode,
-    onProgress: (text) => context.onProgress(text),
-  });
+  const { answer, outcome, isClean, why, decisiveRun, stage, tally, cleanTries, recorded } = await decideRecurrence(
+    failure,
+    {
+      ...plan,
+      runner,
+      budgetMs,
+      database: () => database,
+      repeatOf: trial.id,
+      isExcused,
+      atOnce: CONCURRENCY_MAX,
+      signal: timeUp,
+      isCodeUnchanged: isFailedCode,
+      onProgress: (text) => context.onProgress(text),
+    },
+  );
 
   if (outcome === 'violation' && decisiveRun?.stored !== undefined) {
     const isSame = answer === 'recurs';
@@ -210,10 +213,18 @@ async function replayExample(
     );
     const result = { ...exported, tested: decisiveRun.tested };
     const sentence = isSame ? 'its replay failed' : 'its replay failed in another way';
-    const counts = { isGone: false, cleanRuns, failedRuns, isFailedCode };
-    // The other failure may be an expected one, which would hide this one for good.
-    const obstacle = isSame ? undefined : 'unreplayable';
-    return { ...counts, obstacle, sentence, violation: { result, finder, isSame } };
+    const violation = { result, finder, isSame };
+    const isExpected = context.known?.excuses(result.symptoms ?? [], spec.system) === true;
+    if (isExpected && !isSame && !isDeterministic && !isFailedCode) {
+      // An expected failure that shows now and then must not undo the clean repeats beside it.
+      const repeatsMissing = plan.tries - (plan.nearbyTries ?? 1) - cleanBefore;
+      const passes = Math.min(recorded.tries - recorded.same - recorded.other, repeatsMissing);
+      if (passes > 0) return { ...leaveOpen(passes, 'the others showed an expected failure'), violation };
+    }
+    // An expected failure may hide this one for good, even if it looks the same: its id can differ.
+    const isHidden = !isSame || (isExpected && !context.known?.excuses([history.fingerprint], spec.system));
+    const obstacle = isHidden ? 'unreplayable' : undefined;
+    return { isGone: false, cleanRuns, failedRuns, isFailedCode, obstacle, sentence, violation };
   }
   if (decisiveRun?.stored !== undefined) discardTrials(database, [decisiveRun.stored.id]);
 

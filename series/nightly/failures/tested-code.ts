@@ -3,6 +3,7 @@
 import { spawnSync } from 'node:child_process';
 import { lstatSync } from 'node:fs';
 import path from 'node:path';
+import { isCarried, type NightlyRun } from '../../../history/store/nightly-run.ts';
 import { type FailureHistory, isCommit, type TestedCode } from '../../../reports/nightly/failure-history.ts';
 import { projectRoot } from '../../../trial/project/root.ts';
 import { readGitCommit } from '../../../trial/provenance.ts';
@@ -60,4 +61,22 @@ export function isOpenOn(history: FailureHistory, code: TestedCode): boolean {
   const { fingerprint, isGone, fixedCode } = history;
   if (fingerprint.outcome !== 'violation') return false;
   return !isGone || (hasFailedOn(history, code) && !(fixedCode && isSameCode(fixedCode, code)));
+}
+
+/**
+ * A run may go back to a commit that was tested before a failure showed, as when an old CI job is started again. That
+ * commit may precede the bug, so its clean replays say nothing about other code. Pass the oldest run first.
+ */
+export function withoutReplaysOfOlderCode(runs: readonly NightlyRun[], code: TestedCode): NightlyRun[] {
+  const lastSeenAt = new Map<string, number>();
+  return runs.map((run, index) => {
+    for (const item of run.items) if (item.fingerprint && !isCarried(item)) lastSeenAt.set(item.fingerprint.id, index);
+    if (run.replays === undefined || !isCommit(run.commit) || isSameCode(run, code)) return run;
+    const firstTestedAt = runs.findIndex(({ commit }) => commit === run.commit);
+    const replays = run.replays.filter(({ failure, isFailedCode }) => {
+      const seenAt = lastSeenAt.get(failure) ?? -1;
+      return isFailedCode || seenAt <= firstTestedAt || runs[seenAt]?.commit === run.commit;
+    });
+    return { ...run, replays };
+  });
 }

@@ -212,6 +212,24 @@ it('the open violations of tonight’s systems are replayed on one shard each, t
   expect(openOn(null, ['no-dedupe'])).toEqual([]);
 });
 
+it('a failure that a rerun of an older commit has closed stays open on other code', () => {
+  const config = parseConfig('budget: 10m', 'a test');
+  const plan = planNightlyRun(config, { date: '2026-11-04', bugs: [] });
+  const countOpen = (closedAt: string, commit: string) => {
+    const earlier = [
+      buildNightlyRun(1, [buildItem()], { commit: 'aa' }),
+      buildNightlyRun(2, [showing(stale)], { commit: 'bb' }),
+      buildNightlyRun(3, [buildItem()], { commit: closedAt, ...buildReplays(showing(stale)) }),
+    ];
+    return recallFailures(plan, { config, earlier, shard: null, code: { commit }, today: plan.date }).open.length;
+  };
+  expect({ later: countOpen('aa', 'dd'), rolledBack: countOpen('aa', 'aa'), fixed: countOpen('cc', 'dd') }).toEqual({
+    later: 1,
+    rolledBack: 0,
+    fixed: 0,
+  });
+});
+
 it('a failure is not known once it is gone, nor on its first night', () => {
   const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [showing(stale)])]));
   known.markGone(stale.id);

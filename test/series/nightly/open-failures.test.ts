@@ -144,6 +144,17 @@ describe('an open violation', () => {
     expect(merge(FAILED).items[0]?.bundle).toMatch(/^bundles\/open-/);
   });
 
+  it('that was set aside fails a merged run of the code that failed', async () => {
+    const { runs, paths } = await playNights(repeat(4, LOST));
+    const merge = (code: TestedCode) => carryUnreplayedFailures(buildNightlyRun(9, [buildItem()], code), runs, paths);
+    expect([FAILED, CHANGED].map(merge).map(nightlyOutcomeOf)).toEqual(['violation', 'pass']);
+  });
+
+  it('is set aside if its replays keep failing under an expected id, whatever passes in between', async () => {
+    const { outcomes } = await playNights(repeat(4, { ...LOST, cleanRuns: 2, failedRuns: 1 }));
+    expect(outcomes).toBe('unknown unknown unknown pass');
+  });
+
   it('outlives the record of the night that found it', async () => {
     const { runs } = await playNights([{ code: CHANGED }]);
     expect(buildFailureHistories(runs.slice(1))).toMatchObject([{ isGone: false, failedCode: [] }]);

@@ -1,11 +1,15 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
+import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
+import { measureFind } from '../../../series/nightly/failures/measure-find.ts';
 import {
   type FailureReplayResult,
   type ReplayContext,
   replayFailure,
 } from '../../../series/nightly/failures/replay.ts';
+import { readRecordedFailure } from '../../../series/repro/recorded-failure.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { type ScriptedResult, storeScriptedTrial } from '../scripted-trial.ts';
@@ -14,18 +18,31 @@ import { buildFailedItem, buildNightlyRun } from './records.ts';
 
 /** Replays a failure of one trial on processes, which was found at the commit aa. */
 async function replayAs(
-  result: ScriptedResult,
+  result: ScriptedResult | ((run: number) => ScriptedResult),
   change: Partial<ReplayContext> = {},
   earlier: Partial<FailureHistory> = {},
+  measuredAs?: ScriptedResult,
 ) {
   const out = scratchDirectory();
   const store = openResultsDatabase(out, 'write');
   onTestFinished(() => store.close());
-  const { stored } = await storeScriptedTrial(parseSpec({ seed: 1, faults: [], timeMs: 1000 }), 'wrong', { store });
+  const find = await storeScriptedTrial(parseSpec({ seed: 1, faults: [], timeMs: 1000 }), 'wrong', { store });
+  const { stored } = find;
+  const signal = new AbortController().signal;
+  if (measuredAs !== undefined) {
+    const runner = scriptRunner((spec) => storeScriptedTrial(spec, measuredAs, { store }));
+    await measureFind({ find, trial: stored, shrunk: null }, 600_000, { store, runner, signal, onProgress() {} });
+  }
   const [history] = buildFailureHistories([
-    buildNightlyRun(1, [buildFailedItem('violation', 'stale', { trial: stored.id })], { commit: 'aa' }),
+    buildNightlyRun(1, [buildFailedItem('violation', 'stale', { trial: stored.id })], {
+      commit: 'aa',
+      endedAt: Date.now(),
+    }),
   ]);
-  const runner = scriptRunner((spec) => storeScriptedTrial(spec, result, { store }));
+  let runs = 0;
+  const runner = scriptRunner((spec) =>
+    storeScriptedTrial(spec, typeof result === 'string' ? result : result(runs++), { store }),
+  );
   const replayed = await replayFailure(
     { ...history!, ...earlier },
     {
@@ -36,7 +53,7 @@ async function replayAs(
       limitMs: 600_000,
       code: { commit: 'bb' },
       config: undefined,
-      signal: new AbortController().signal,
+      signal,
       isStillTested: () => true,
       onProgress() {},
       ...change,
@@ -86,4 +103,42 @@ it('a replay that fails keeps its trial, with a bundle and a log', async () => {
     isSame: true,
     result: { again: expect.stringContaining('repro bundles/'), log: expect.stringContaining('log.txt') },
   });
+});
+
+it.each<[ScriptedResult, number]>([
+  ['pass', 102],
+  ['wrong', 9],
+])('if the repeats in the night of the find end as "%s", closing takes %i runs', async (measuredAs, cleanRuns) => {
+  expect(await replayAs('pass', {}, {}, measuredAs)).toMatchObject({ isGone: true, cleanRuns });
+});
+
+it('clean repeats of the commit that failed also give repro a rate', async () => {
+  const store = openResultsDatabase(scratchDirectory(), 'write');
+  onTestFinished(() => store.close());
+  const { stored } = await storeScriptedTrial(parseSpec({ seed: 1, faults: [], timeMs: 1000 }), 'wrong', { store });
+  store.addProvenance(stored.id, { projectCommit: 'aa' });
+  for (const commit of ['aa', 'bb'])
+    saveReproCount(store.directory, stored.id, { at: 0, commit, oracle: null, tries: 10, same: 0, other: 0 });
+  expect(readRecordedFailure(store, store.getTrial(stored.id)).rate).toEqual({ same: 1, tries: 11 });
+});
+
+/** Expects the failure that a replay with this result shows. */
+async function expectFailureOf(result: ScriptedResult): Promise<KnownFailures> {
+  const symptoms = (await replayAs(result)).violation?.result.symptoms ?? [];
+  const entry = { reason: 'later', until: '2999-01-01', hasExpired: false };
+  return new KnownFailures(
+    [],
+    symptoms.map(({ id }) => ({ ...entry, failure: id })),
+  );
+}
+
+it('an expected failure that shows in a few replays leaves the clean ones counted', async () => {
+  const known = await expectFailureOf('late');
+  const replayed = await replayAs((run) => (run === 4 ? 'late' : 'pass'), { known });
+  expect(replayed).toMatchObject({ isGone: false, cleanRuns: 19, missingRuns: 3, obstacle: undefined });
+});
+
+it('a failure whose replays now show it under an expected id does not keep nights from passing for good', async () => {
+  const known = await expectFailureOf('wrong');
+  expect(await replayAs('wrong', { known })).toMatchObject({ violation: { isSame: true }, obstacle: 'unreplayable' });
 });
