@@ -100,10 +100,11 @@ export function carryUnreplayedFailures(
     (history) =>
       isOpenOn(history, run) &&
       (!history.isSetAside || hasFailedOn(history, run)) &&
-      systemsOf(run).some((system) => system === history.system) &&
-      !replays.some(({ failure }) => failure === history.fingerprint.id),
+      systemsOf(run).some((system) => system === history.system),
   );
-  const missing = open.map((history) => {
+  // A shard that was killed may have replayed a failure without carrying it.
+  const unreplayed = open.filter(({ fingerprint }) => !replays.some(({ failure }) => failure === fingerprint.id));
+  const missing = unreplayed.map((history) => {
     const sentence = 'no shard replayed it: give each shard the results folder of the last merge';
     const result = { isGone: false, cleanRuns: 0, isFailedCode: hasFailedOn(history, run), sentence };
     return buildReplayRecord(history, { ...result, obstacle: 'unreplayable' }, DEFAULT_LOOKBACK_RUNS);

@@ -144,6 +144,16 @@ describe('an open violation', () => {
     expect(merge(FAILED).items[0]?.bundle).toMatch(/^bundles\/open-/);
   });
 
+  it('has one item in a merged run, also if its shard was killed after the replay', async () => {
+    const { runs, paths } = await playNights([{ code: FAILED }]);
+    const whole = runs[1] as NightlyRun;
+    for (const run of [whole, { ...whole, items: [buildItem()] }]) {
+      const { items, replays } = carryUnreplayedFailures(run, runs.slice(0, 1), paths);
+      expect(items).toMatchObject([{ outcome: 'violation', bundle: expect.any(String) }, { outcome: 'pass' }]);
+      expect(replays).toHaveLength(1);
+    }
+  });
+
   it('that was set aside fails a merged run of the code that failed', async () => {
     const { runs, paths } = await playNights(repeat(4, LOST));
     const merge = (code: TestedCode) => carryUnreplayedFailures(buildNightlyRun(9, [buildItem()], code), runs, paths);
