@@ -40,6 +40,8 @@ export const fingerprintSchema = z
     code: name.optional(),
     /** For a violation: the ids that earlier releases gave it, oldest first. Records up to 0.3.0 lack this field. */
     formerIds: z.array(name).optional(),
+    /** If they took it for several symptoms: the `formerIds` of each. These excuse it only if each is expected. */
+    formerIdGroups: z.array(z.array(name)).optional(),
     /** The class of fault that an experiment has shown it to need, such as "power-loss". It is part of the id. */
     cause: name.optional(),
     /** Without such an experiment: the ids that one could give it. */

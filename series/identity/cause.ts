@@ -124,12 +124,22 @@ function shareAmongWrongAnswers(each: readonly CauseEvidence[], blamed: Cause | 
  */
 function shareAmongLosses(each: readonly CauseEvidence[], blamed: Cause | undefined, isFirst: boolean) {
   const proved = blamed !== undefined && isFirst ? [proveCause(blamed)] : [];
-  const choices = [...proved, ...sortMildestFirst(each)];
-  const explains = ({ cause }: CauseEvidence, loss: CauseEvidence): boolean =>
-    !restartsNodes(cause) || !restartsNodes(loss.cause) || loss.possible.includes(cause);
-  const shared = each.map((loss) => choices.find((choice) => explains(choice, loss)));
   // The experiment was about one of them, even if the needed fault came before its write.
-  return proved[0] === undefined || shared.includes(proved[0]) ? shared : shared.with(0, proved[0]);
+  const earlierCause = each.some(({ possible }) => blamed && possible.includes(blamed)) ? undefined : proved[0]?.cause;
+  const explains = (cause: Cause, loss: CauseEvidence): boolean =>
+    !restartsNodes(cause) || loss.possible.includes(cause) || (!restartsNodes(loss.cause) && cause === earlierCause);
+  const choices = [...proved, ...sortMildestFirst(each)];
+  const chosen = each.map((loss) => choices.find(({ cause }) => explains(cause, loss)) ?? loss);
+  if (proved[0] !== undefined && !chosen.includes(proved[0])) chosen[0] = proved[0];
+  // Losses with one cause get one id, which may match only what is possible for all of them.
+  const narrowed = new Map(
+    [...new Set(chosen)].map((choice) => {
+      const sharing = each.filter((_, index) => chosen[index]?.cause === choice.cause);
+      const isPossible = (cause: Cause) => cause === choice.cause || sharing.every((loss) => explains(cause, loss));
+      return [choice, { ...choice, possible: choice.possible.filter(isPossible) }];
+    }),
+  );
+  return chosen.map((choice) => narrowed.get(choice));
 }
 
 /** Goes by the faults during the span. */

@@ -23,7 +23,7 @@ import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
 import { type CauseEvidence, causeOfBlame, findCauses, isToldApartByCause, proveCause } from './cause.ts';
-import { isLoss, standsAlone } from './compare.ts';
+import { dedupeIdentities, isIdentical, isLoss, standsAlone } from './compare.ts';
 import { crashReasonOf } from './crash.ts';
 import { computeFormerId } from './former.ts';
 import { identifyAnomalies, identifyAnomaly } from './identify.ts';
@@ -87,16 +87,23 @@ export function symptomsOf(data: TrialData, identified = identifyAnomalies(data)
   const context = buildFingerprintContext(data, identified);
   const all = identified.map((one, index) => {
     const title = index === 0 || isLoss(one.identity) ? anomalyTitleOf(data, one.anomaly) : null;
-    return { fingerprint: fingerprintOfAnomaly(one, { ...context, title }), wasRenamed: 'formerIdentity' in one };
+    return { ...one, fingerprint: fingerprintOfAnomaly(one, { ...context, title }) };
   });
   return [...groupBy(all, ({ fingerprint }) => fingerprint.id).values()].map((same) => {
     // The former id of a refused compare-and-set still excuses one that follows from a loss,
     // but not a read that shows the loss, which it never excused.
-    const unchanged = same.filter(({ wasRenamed }) => !wasRenamed);
-    const formerIds = (unchanged.length > 0 ? unchanged : same).flatMap(
-      ({ fingerprint }) => fingerprint.formerIds ?? [],
+    const unchanged = same.filter(({ formerIdentity }) => formerIdentity === undefined);
+    const renamed = dedupeIdentities(same.flatMap(({ formerIdentity }) => formerIdentity ?? [])).map((former) =>
+      same.filter(({ formerIdentity }) => isIdentical(formerIdentity, former)),
     );
-    return { ...(same[0]?.fingerprint as Fingerprint), formerIds: [...new Set(formerIds)] };
+    const groups = (unchanged.length > 0 ? [unchanged] : renamed).map((group) => [
+      ...new Set(group.flatMap(({ fingerprint }) => fingerprint.formerIds ?? [])),
+    ]);
+    return {
+      ...(same[0]?.fingerprint as Fingerprint),
+      formerIds: [...new Set(groups.flat())],
+      ...(groups.length > 1 && { formerIdGroups: groups }),
+    };
   });
 }
 

@@ -63,6 +63,7 @@ export const fingerprintSchema = z
     titleParts: z.strictObject({ name: z.string(), message: z.string(), system: z.string() }).optional(),
     code: z.string().optional(),
     formerIds: z.array(z.string()).optional(),
+    formerIdGroups: z.array(z.array(z.string())).optional(),
     cause: z.string().optional(),
     possibleIds: z.array(z.string()).optional(),
     standsAlone: z.boolean().optional(),

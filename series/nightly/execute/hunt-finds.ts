@@ -110,7 +110,9 @@ export class HuntFinds {
 const kindOfFind = ({ fingerprints, symptoms = [], tested }: TrialSummary): string =>
   JSON.stringify([
     tested[0],
-    (fingerprints?.map(({ id, possibleIds }) => `${id} ${possibleIds}`) ?? symptoms).toSorted(),
+    (fingerprints?.map(({ id, possibleIds }) => [id, possibleIds]) ?? symptoms)
+      .map((one) => JSON.stringify(one))
+      .sort(),
   ]);
 
 /** For a trial that belongs to no group, such as a broken one. */

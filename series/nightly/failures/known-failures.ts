@@ -1,7 +1,7 @@
 /**
  * Deduplicates violations across nightly runs: decides whether each belongs to a known failure or is a new one.
  *
- * A symptom is the fingerprint of one anomaly (see ../fingerprint.ts). One bug may have several, so a failure owns a
+ * A symptom is the fingerprint of one anomaly (see series/identity/). One bug may have several, so a failure owns a
  * set of them, collected from the trial that first showed it, from its shrunk trial, and from its replays. A violation
  * belongs to the failure that owns its primary symptom.
  *
@@ -169,8 +169,11 @@ export class KnownFailures {
 
   /** Prefers a failure that is expected, then one that is not gone, and then the one named after the symptom. */
   #findOwner(symptom: Fingerprint, system: string): TrackedFailure | undefined {
+    const excusable = this.#hasUnexpectedFormerPart(symptom, system) ? { ...symptom, formerIds: [] } : symptom;
     const all = [...this.#failures.values()].filter(
-      (failure) => includesSymptom(failure.symptoms, symptom, system) && !this.#hasOtherCause(failure, symptom),
+      (failure) =>
+        includesSymptom(failure.symptoms, this.#expected.has(failure.id) ? excusable : symptom, system) &&
+        !this.#hasOtherCause(failure, symptom),
     );
     const present = all.filter(({ state }) => state !== 'gone');
     const expected = all.filter((failure) => this.#isExpected(failure, symptom));
@@ -180,6 +183,11 @@ export class KnownFailures {
       owners.find(({ id }) => includesSymptom([id], symptom, system)) ??
       owners[0]
     );
+  }
+
+  /** The id of one wrong answer, which may be that of another bug, must not excuse a loss that shows in others too. */
+  #hasUnexpectedFormerPart({ formerIdGroups = [], ...symptom }: Fingerprint, system: string): boolean {
+    return formerIdGroups.some((formerIds) => !this.excuses([{ ...symptom, formerIds }], system));
   }
 
   /** A failure whose id names no cause stands for only one bug, unless the configuration has that id. */

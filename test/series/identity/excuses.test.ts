@@ -77,11 +77,13 @@ async function examine(script: string, needs?: string) {
   };
 }
 
-async function isExcusedBy(failure: string, script: string, needs?: string): Promise<boolean> {
+async function isExcusedBy(ids: string | string[], script: string, needs?: string): Promise<boolean> {
   const { fingerprints } = await examine(script, needs);
   expect(fingerprints).not.toEqual([]);
-  const known = new KnownFailures([], [{ failure, reason: 'known', until: '2099-01-01', hasExpired: false }]);
-  return known.excuses(fingerprints, 'store');
+  const expected = [ids]
+    .flat()
+    .map((failure) => ({ failure, reason: 'known', until: '2099-01-01', hasExpired: false }));
+  return new KnownFailures([], expected).excuses(fingerprints, 'store');
 }
 
 const findId = async (script: string, needs?: string): Promise<string> =>
@@ -119,6 +121,30 @@ it.each([
 ])('an expected loss at $expected does not excuse "$script", whatever an experiment shows', async (given) => {
   const { expected, script, needs } = { needs: undefined, ...given };
   expect(await isExcusedBy(await findId(lossAt(expected)), script, needs)).toBe(false);
+});
+
+it.each([
+  { expected: 'POWER', needs: 'POWER', script: `${lossAt('POWER')}, w1 w2 r1 r1` },
+  { expected: 'STOP', needs: 'STOP', script: `${lossAt('STOP')}, w1 w2 r1 r1` },
+  { expected: 'STOP', needs: undefined, script: `${lossAt('KILL STOP')}, ${lossAt('POWER')}` },
+  { expected: 'STOP', needs: undefined, script: `${lossAt('KILL')}, ${lossAt('KILL STOP')}` },
+  { expected: 'STOP', needs: undefined, script: `${lossAt('KILL STOP')}, ${lossAt('KILL')}` },
+])('an expected loss at $expected does not excuse the other loss in "$script"', async ({ expected, needs, script }) => {
+  expect(await isExcusedBy(await findId(lossAt(expected)), script, needs)).toBe(false);
+});
+
+it('losses whose fault came before their writes share the cause that an experiment proves', async () => {
+  expect(await isExcusedBy(await findId(lossAt('POWER')), 'POWER w1 w2 r1 r1, w1 w2 r1 r1', 'POWER')).toBe(true);
+});
+
+it('the ids of wrong answers excuse a loss only if all its wrong answers are expected', async () => {
+  const refusal = await findId('w1 w2 x23 w4 r4');
+  const double = (await examine('w1 c12 c13 r3')).fingerprints.map(({ id }) => id);
+  const script = 'w1 w2 POWER x23 w4 r4, w1 c12 POWER c13 r3';
+  expect(await isExcusedBy(refusal, script)).toBe(false);
+  expect(await isExcusedBy(double, script)).toBe(false);
+  expect(await isExcusedBy([refusal, ...double], script)).toBe(true);
+  expect(await isExcusedBy(await findId(lossAt('POWER')), script)).toBe(true);
 });
 
 it('a loss at a stop is no other bug if a kill came first', async () => {
