@@ -3,6 +3,7 @@
  * only in an exit handler of the program that hosts the store, and a node that seems to hang may only be slow.
  */
 
+import { isObservedMismatch } from '../../checker/models/mismatch.ts';
 import type { Operation } from '../../history/operation.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -24,6 +25,8 @@ export function findClosingTrouble(
   return hang && because('hung-while-closing', { node: String(hang.node), how: String(hang.note) });
 }
 
+const wasServed = (call: Operation): boolean => call.outcome === 'ok' || isObservedMismatch(call);
+
 /**
  * A server may ignore SIGTERM, or wait for its clients to leave, but then it goes on serving them. This one failed
  * the later calls of its wait, although it had served such calls before, and no other node had gone.
@@ -39,11 +42,13 @@ function hasHung(
   const earlier = faults.filter((other) => other !== stop && other.targets.length > 0 && other.startedAt < killedAt);
   const calmSince = Math.max(0, ...earlier.map(({ endedAt }) => endedAt ?? Infinity));
   const calls = operations.filter((call) => call.node === node && call.invokedAt < killedAt);
-  const served = calls.filter(({ outcome, invokedAt }) => outcome === 'ok' && invokedAt >= calmSince);
+  const served = calls.filter((call) => wasServed(call) && call.invokedAt >= calmSince);
   const servedKinds = new Set(served.map(({ f }) => f));
   const endOf = ({ completedAt }: Operation): number => Math.min(completedAt ?? Infinity, killedAt);
   // The clients may have finished long before the kill.
   const calledUntil = calls.reduce((latest, call) => Math.max(latest, endOf(call)), stop.startedAt);
   const lastCalls = calls.filter((call) => endOf(call) > (stop.startedAt + calledUntil) / 2);
-  return lastCalls.every(({ outcome }) => outcome !== 'ok') && lastCalls.some(({ f }) => servedKinds.has(f));
+  // The kill itself ends a call that had only just begun.
+  const hasFailed = (call: Operation): boolean => endOf(call) < killedAt || call.invokedAt < killedAt - waitedNs / 4;
+  return !lastCalls.some(wasServed) && lastCalls.some((call) => servedKinds.has(call.f) && hasFailed(call));
 }

@@ -155,7 +155,8 @@ const PRECEDENCE: readonly Rule[] = [
   // This follows the trial's own trouble, which must be on record when a longer search decides the history.
   {
     outcome: 'unknown',
-    applies: ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && [],
+    applies: ({ judged, doubt }) =>
+      judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && (doubt ? [doubt] : []),
   },
   { outcome: 'vacuous', applies: ({ spec }) => spec.idle && [because('no-operations')] },
   { outcome: 'vacuous', applies: ({ doubt }) => doubt && [doubt] },

@@ -60,8 +60,7 @@ function concludeAgain(
       oldVerdict?.outcome === 'broken' ? reasonsOf(oldVerdict).map((reason) => ({ at: 0, reason, detail: null })) : [],
     anomalies: oldVerdict?.anomalies.filter(({ violation }) => violation !== 'linearizability') ?? [],
     drive: null,
-    interrupted:
-      oldVerdict === null ? trial.state === 'unfinished' : hasReason(oldVerdict, 'interrupted', 'ended-early'),
+    interrupted: oldVerdict === null ? trial.state === 'unfinished' : hasEndedEarly(oldVerdict),
   });
   const staysInconclusive =
     oldVerdict !== null && isInconclusiveByTrial(oldVerdict) && newVerdict.outcome !== 'violation';
@@ -77,6 +76,11 @@ function concludeAgain(
         ...(oldVerdict?.shapes && { shapes: oldVerdict.shapes }),
       };
 }
+
+/** A trial may stop at a violation, and then lacks its final reads even if its history is accepted later. */
+const hasEndedEarly = (verdict: Verdict): boolean =>
+  hasReason(verdict, 'interrupted', 'ended-early') ||
+  (verdict.outcome === 'violation' && verdict.judging?.cutShort === true);
 
 /** Whether the running trial found a gap or had trouble, neither of which can be derived from its record. */
 const isInconclusiveByTrial = (verdict: Verdict): boolean =>

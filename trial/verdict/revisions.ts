@@ -6,6 +6,7 @@
 import type { Blame, CrossWorldResult, SentShapes, Verdict } from '../../checker/verdict.ts';
 import { createGap } from '../../history/gaps/gap.ts';
 import { buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
+import { UNDECIDED_CODES } from './conclude.ts';
 import { addAllowedGaps } from './gaps.ts';
 import { hasOnlySanitizerReports, markAlsoVacuous } from './sanitizer-reports.ts';
 
@@ -35,9 +36,15 @@ export interface Revision {
 
 type Changes = Partial<Omit<Verdict, 'outcome'>> & { readonly outcome?: 'unknown' };
 
-/** A series can pass beside a vacuous trial, so that becomes unknown too. */
-const preventPass = ({ outcome }: Verdict, doubt: Reason | undefined): Changes | false | undefined =>
-  doubt && (outcome === 'pass' || outcome === 'vacuous') && { outcome: 'unknown', ...buildVerdictReasons([doubt]) };
+function preventPass(verdict: Verdict, doubt: Reason | undefined): Changes | false {
+  if (doubt === undefined) return false;
+  const { outcome } = verdict;
+  // A series can pass beside a vacuous trial, so that becomes unknown too.
+  if (outcome === 'pass' || outcome === 'vacuous') return { outcome: 'unknown', ...buildVerdictReasons([doubt]) };
+  // Judging the record again may decide its history, and must then find the doubt.
+  const isUndecided = outcome === 'unknown' && hasReason(verdict, ...UNDECIDED_CODES);
+  return isUndecided && buildVerdictReasons([...reasonsOf(verdict), doubt]);
+}
 
 /** Each rule returns its changes, or a falsy value if it does not apply. */
 const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | false | null | undefined)[] = [

@@ -58,6 +58,24 @@ describe('judging a record again', () => {
     store.close();
     expect(again).toMatchObject({ ...first, outcome });
   });
+
+  it('decides an undecided history, but passes it only if the trial had no trouble', async () => {
+    const store = openResultsDatabase(scratchDirectory(), 'write');
+    const { id, verdict } = await runTrial(parseSpec(SPEC), { store });
+    const judgeAgain = async (first: Verdict) => {
+      store.saveVerdict(id, first.outcome, first);
+      return (await judgeRecord(store, store.getTrial(id))).outcome;
+    };
+    const reasons = buildVerdictReasons([{ code: 'search-undecided', data: {}, text: 'the search gave up' }]);
+    const undecided: Verdict = { ...verdict, outcome: 'unknown', ...reasons };
+    expect(await judgeAgain(undecided)).toBe('pass');
+    expect(await judgeAgain(reviseVerdict(undecided, { preflightDoubt: because('shapes-stopped-store') }))).toBe(
+      'unknown',
+    );
+    const judging = { ...verdict.judging!, cutShort: true } as const;
+    expect(await judgeAgain({ ...verdict, outcome: 'violation', judging })).toBe('unknown');
+    store.close();
+  });
 });
 
 describe("a trial that a user's model rejected", () => {
