@@ -1,7 +1,7 @@
 import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { assert, expect, it } from 'vitest';
-import { saveReproCount } from '../../history/store/repro-counts.ts';
+import { readReproCounts } from '../../history/store/repro-counts.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { withRunner } from '../../series/runner.ts';
 import { shrinkByRerunning } from '../../series/shrink/processes/shrink.ts';
@@ -64,9 +64,9 @@ it.skipIf(lacks('python3'))(
     expect(await ordeal(`repro ${bundle} --tries 1`, 1)).toContain('VIOLATION  The same as before');
     expect(await shrinkForOneRun(laptop)).toMatch(/Fails in \d+ of \d+ run/);
 
-    // A failure that is known to recur needs half as many clean replays.
-    const rate = { at: Date.now(), commit: null, oracle: 'linearizability', tries: 3, same: 3, other: 0 };
-    saveReproCount(path.join(server, 'ordeal-data'), String(nightIn(server).items[0]?.trial), rate);
+    // The night has measured the failure, and one that is known to recur needs half as many clean replays.
+    const [rate] = readReproCounts(path.join(server, 'ordeal-data'), String(nightIn(server).items[0]?.trial));
+    expect(rate?.same).toBeGreaterThan(0);
     edit(server, 'store.py', WRONG, RIGHT);
     expect(await inProcessShellIn(server)('nightly --seed-of 2026-11-21', 0)).toContain('  closed ');
     expect(readdirSync(server).filter((name) => /\.[cm]?[jt]s$/.test(name))).toEqual([]);
