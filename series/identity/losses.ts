@@ -84,7 +84,10 @@ function findLostPremise({ record }: ExaminedTrial, { anomaly }: IdentifiedAnoma
   if (update === undefined || isReadOnlyOperation(update) || !isSignOfLoss(record, anomaly)) return null;
   const { lost, notFound } = diagnose(record).losses;
   const write = core.find((call) => endTimeOf(call) < update.invokedAt && (lost.has(call) || notFound.has(call)));
-  return write === undefined ? null : [write.invokedAt, endTimeOf(update)];
+  if (write === undefined) return null;
+  // The update may have been right at its time, and be contradicted only by answers after the loss.
+  const answered = core.filter(({ outcome }) => outcome !== 'info');
+  return [write.invokedAt, answered.reduce((last, call) => Math.max(last, endTimeOf(call)), endTimeOf(update))];
 }
 
 /** Every node restarted, and the store then answered from an earlier state. */
