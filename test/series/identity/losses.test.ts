@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import { markIndeterminate } from '../../../checker/malformed.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
+import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { NO_FAULT_DETAILS } from '../../../history/trial-records.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
@@ -53,7 +54,10 @@ const SHOWING_LOSS = [...WORKLOADS.values()].filter(({ name }) => name !== 'echo
 it.each(SHOWING_LOSS)('one loss has one id in the workload $name', async (workload) => {
   const lossIds = new Set<string>();
   for (let seed = 0; seed < SEEDS; seed++) {
-    const symptoms = await examineLoss(workload, seed);
+    // If an unanswered dequeue is undone, its element comes late, just as in a queue that mixes up its order.
+    const mayBeOtherBug = ({ titleParts, standsAlone }: Fingerprint): boolean =>
+      workload.name === 'queue' && !standsAlone && titleParts?.name === 'No possible order';
+    const symptoms = (await examineLoss(workload, seed)).filter((symptom) => !mayBeOtherBug(symptom));
     const losses = symptoms.filter(({ standsAlone }) => standsAlone);
     // A trial may show only a side effect, such as an element that is delivered again.
     if (losses.length > 0) expect(symptoms.map(({ title }) => `${seed}: ${title}`)).toHaveLength(1);
