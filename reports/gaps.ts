@@ -9,13 +9,19 @@ import { capitalize } from './wording.ts';
 export const describeGap = ({ text, remedy }: Gap): string =>
   [text, remedy].flatMap((sentence) => (sentence === '' ? [] : `${capitalize(sentence)}.`)).join(' ');
 
+/** Commands and keys stand between backticks. */
+const renderGap = (gap: Gap): Markup =>
+  html`${describeGap(gap)
+    .split(/`([^`]+)`/)
+    .map((part, position) => (position % 2 === 1 ? html`<code>${part}</code>` : part))}`;
+
 /** The most important ones are open, and the rest is folded, together with `details`. */
 export function renderRankedGaps(gaps: readonly Gap[], details: readonly string[] = []): Markup | null {
   const { shown, rest } = rankGaps(gaps);
   if (shown.length === 0) return null;
   const fold = renderCollapsed(
     rest.length > 0 ? `${rest.length} more` : 'Details',
-    renderList([...rest.map(describeGap), ...details]),
+    renderList([...rest.map(renderGap), ...details]),
   );
-  return html`<div class="gaps"><b>Not tested:</b> ${renderList(shown.map(describeGap))}${fold}</div>`;
+  return html`<div class="gaps"><b>Not tested:</b> ${renderList(shown.map(renderGap))}${fold}</div>`;
 }

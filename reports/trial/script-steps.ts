@@ -43,19 +43,20 @@ export function formatScriptSteps(data: TrialData, max = Infinity): readonly str
   const [anomaly] = diagnose(data).anomalies;
   const calls = script.calls.map((operation) => ({
     ...describeCall(operation),
+    isEssential: anomaly?.core.includes(operation.index) === true,
     note: `${isScriptedCall(data, operation.index) ? '' : ' (added by Ordeal)'}${operation.index === anomaly?.culprit ? '  ← wrong' : ''}`,
   }));
   const finding = anomaly?.core.length === 0 ? String(anomaly.facts.summary ?? anomaly.argument[0]?.text) : null;
   const padding = listShapeSteps(data.verdict)
     .map((step) => `; ${step}`)
     .join('');
-  const steps: (TimedStep & { readonly note?: string; readonly isFault?: boolean })[] = [
+  const steps: (TimedStep & { readonly note?: string; readonly isEssential?: boolean })[] = [
     {
       at: 0,
       text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}${padding}`,
     },
     ...calls,
-    ...script.periods.flatMap((period) => describeFault(period, data)).map((step) => ({ ...step, isFault: true })),
+    ...script.periods.flatMap((period) => describeFault(period, data)).map((step) => ({ ...step, isEssential: true })),
     ...(anomaly && finding ? [{ at: anomaly.at, text: truncate(finding, 200), note: '  ← wrong' }] : []),
   ].sort((a, b) => a.at - b.at);
   const shown = steps.filter(({ at }) => at <= script.until);
@@ -65,8 +66,8 @@ export function formatScriptSteps(data: TrialData, max = Infinity): readonly str
     const overlap = answeredAt > (shown[position + 1]?.at ?? Infinity) ? ` at ${formatTime(answeredAt)}` : '';
     return `${number}. ${formatTime(at).padStart(timeWidth)}  ${escapeToOneLine(text)}${overlap}${note}`;
   });
-  const faultPositions = shown.flatMap(({ isFault }, position) => (isFault ? position : []));
-  return abridgeSteps(lines, faultPositions, max);
+  const essential = shown.flatMap(({ isEssential }, position) => (isEssential ? position : []));
+  return abridgeSteps(lines, essential, max);
 }
 
 function describeCall(operation: Operation): TimedStep {
@@ -110,13 +111,16 @@ function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
   ];
 }
 
-/** Replaces runs of calls with their counts. It keeps the first step, the faults, and the steps before the failure. */
-function abridgeSteps(lines: readonly string[], faultPositions: readonly number[], max: number): readonly string[] {
+/**
+ * Replaces runs of calls with their counts. It keeps the first step, the steps before the failure, and those at the
+ * `essential` positions: the faults and the calls of the proof.
+ */
+function abridgeSteps(lines: readonly string[], essential: readonly number[], max: number): readonly string[] {
   if (lines.length <= max) return lines;
-  // Each fault may add a count to its own line.
-  const tailLength = Math.max(Math.ceil(max / 3), max - 2 - 2 * faultPositions.length);
+  // Each of those may add a count to its own line.
+  const tailLength = Math.max(Math.ceil(max / 3), max - 2 - 2 * essential.length);
   const tailStart = lines.length - tailLength;
-  const kept = [0, ...faultPositions.filter((position) => position < tailStart).slice(-max), tailStart];
+  const kept = [0, ...essential.filter((position) => position < tailStart).slice(-max), tailStart];
   const head = kept.slice(0, -1).flatMap((position, index) => {
     const next = kept[index + 1] as number;
     const foldedCount = next - position - 1;

@@ -192,8 +192,12 @@ export class KnownFailures {
 
   /** A failure whose id names no cause stands for only one bug, unless the configuration has that id. */
   #hasOtherCause({ id, cause, state }: TrackedFailure, symptom: Fingerprint): boolean {
-    // A loss in a kill that has been fixed no longer explains a loss in a power cut.
-    if (state === 'gone' && standsAlone(symptom) && id !== symptom.id && symptom.possibleIds?.includes(id)) return true;
+    if (standsAlone(symptom) && id !== symptom.id && symptom.possibleIds?.includes(id)) {
+      // A loss in a kill may be the cause of one in a power cut. It is not once it has been fixed, and expecting it
+      // says nothing about a loss that is open under its own id.
+      const isOpenItself = this.#failures.get(symptom.id)?.state === 'open' && !this.#configured.has(symptom.id);
+      if (state === 'gone' || (isOpenItself && this.#expected.has(id))) return true;
+    }
     const differs = cause !== undefined && symptom.cause !== undefined && cause !== symptom.cause;
     return differs && id !== symptom.id && !this.#configured.has(id);
   }

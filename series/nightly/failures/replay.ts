@@ -13,13 +13,16 @@ import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
+import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import { type FailureHistory, rankExamples, type TestedCode } from '../../../reports/nightly/failure-history.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
-import { pluralize, truncate } from '../../../runtime/text.ts';
+import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { type LoadedTrial, loadTrial } from '../../../trial/project/recorded.ts';
+import { withoutFinalFaults } from '../../../trial/spec/final-faults.ts';
 import { buildOriginalSpec } from '../../../trial/spec/original.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { storeKeyOf } from '../../../trial/spec/store-key.ts';
+import { hasBackgroundFaults } from '../../../trial/spec/traits.ts';
 import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { describeOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
@@ -30,6 +33,7 @@ import { readRecordedFailure } from '../../repro/recorded-failure.ts';
 import { decideRecurrence } from '../../repro/recurrence.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
 import { hasChangedFiles } from '../../repro/unchanged-code.ts';
+import { keepFaults } from '../../schedules.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { exportRerunResult } from '../execute/rerun-result.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
@@ -52,6 +56,8 @@ export interface FailureReplayResult extends ReplayVerdict {
 interface FailureExample extends LoadedTrial {
   readonly finder: NightlyItem;
   readonly spec: CompleteSpec;
+  /** Set if the spec lacks these faults of the trial. Its clean runs then close nothing. */
+  readonly droppedFaults?: readonly string[];
 }
 
 /** The most concurrent runs. The runner allows fewer on a busy machine. */
@@ -80,19 +86,27 @@ export async function replayFailure(failure: FailureHistory, context: ReplayCont
     const example = await findExample(failure, context);
     if ('why' in example) return refuse(example);
     isFailedCode &&= !hasChangedFiles(example);
-    return await replayExample(failure, example, { ...context, isFailedCode });
+    const result = await replayExample(failure, example, { ...context, isFailedCode });
+    if (example.droppedFaults === undefined || result.violation !== undefined) return result;
+    const dropped = joinWithAnd(example.droppedFaults);
+    const sentence = `the configuration no longer has ${dropped}, and the failure did not show with its other faults`;
+    return { isGone: false, cleanRuns: 0, isFailedCode, obstacle: 'unconfigured', sentence };
   } catch (error) {
     return refuse({ why: truncate(reasonFor(error).text, CAUSE_CHARS_MAX), obstacle: 'unreplayable' });
   }
 }
 
 /** Returns the best stored trial of the latest nightly run that has one. Runs of the present code come first. */
-async function findExample({ occurrences }: FailureHistory, context: ReplayContext): Promise<FailureExample | Refusal> {
+async function findExample(
+  { occurrences, isSetAside }: FailureHistory,
+  context: ReplayContext,
+): Promise<FailureExample | Refusal> {
   const { store: database, config, definitions, code } = context;
   const stored = listStoredViolations(database);
   const sightings = occurrences
     .toReversed()
     .sort((a, b) => Number(isSameCode(b.run, code)) - Number(isSameCode(a.run, code)));
+  let fallback: FailureExample | undefined;
   let refusal: Refusal = { why: 'its trial is not in the results folder', obstacle: 'unreplayable' };
   for (const finder of sightings.flatMap(({ items }) => rankExamples(items))) {
     if (finder.trial === null || !stored.has(finder.trial)) continue;
@@ -102,12 +116,25 @@ async function findExample({ occurrences }: FailureHistory, context: ReplayConte
     if (storeKey !== undefined && storeKey !== storeKeyOf(spec))
       return { why: `it is a failure of another store, ${storeKey}`, obstacle: 'other-store' };
     if (context.isStillTested(finder, spec)) return { finder, trial, changes, spec };
+    const reduced = isSetAside ? undefined : keepConfiguredFaults(spec, (one) => context.isStillTested(finder, one));
+    fallback ??= reduced && { finder, trial, changes, ...reduced };
     refusal = {
       why: 'the configuration no longer has its options, workload, consistency model or faults',
       obstacle: 'unconfigured',
     };
   }
-  return refusal;
+  return fallback ?? refusal;
+}
+
+/** The fault that has left the configuration may be one that the failure never needed. */
+function keepConfiguredFaults(spec: CompleteSpec, isConfigured: (spec: CompleteSpec) => boolean) {
+  const droppedFaults = spec.faults.filter((name) => !isConfigured({ ...spec, faults: [name] }));
+  const kept = spec.schedule.filter((fault) =>
+    [fault.kind, qualifiedFaultName(fault)].every((name) => !droppedFaults.includes(name)),
+  );
+  const reduced = keepFaults({ ...withoutFinalFaults(spec), original: undefined }, kept);
+  const isPossible = kept.length > 0 && droppedFaults.length > 0 && !hasBackgroundFaults(spec) && isConfigured(reduced);
+  return isPossible ? { spec: reduced, droppedFaults } : undefined;
 }
 
 /** Unlike a crash, wrong answers after the preflight let a trial run to its end. */

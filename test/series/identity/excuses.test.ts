@@ -5,6 +5,7 @@ import { judge } from '../../../checker/judge.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { computeFailureId } from '../../../history/reasons/failure-id.ts';
 import { NO_FAULT_DETAILS, type NodeEvent } from '../../../history/trial-records.ts';
+import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { isSameFailure } from '../../../series/identity/compare.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
@@ -12,6 +13,7 @@ import { identifyAnomalies, listFormerSymptoms, listSymptoms } from '../../../se
 import { formatIdentity, parseIdentity } from '../../../series/identity/text.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
+import { buildFailedItem, buildNightlyRun } from '../nightly/records.ts';
 
 const NO_STATUS = { role: null, term: null, commitIndex: null, appliedIndex: null };
 const FAULTS: { readonly [word: string]: string } = { POWER: 'power', KILL: 'kill', STOP: 'clean-stop' };
@@ -131,6 +133,15 @@ it.each([
   { expected: 'STOP', needs: undefined, script: `${lossAt('KILL STOP')}, ${lossAt('KILL')}` },
 ])('an expected loss at $expected does not excuse the other loss in "$script"', async ({ expected, needs, script }) => {
   expect(await isExcusedBy(await findId(lossAt(expected)), script, needs)).toBe(false);
+});
+
+it('an expected loss in a kill does not excuse a loss in a power cut that is open under its own id', async () => {
+  const { fingerprints } = await examine(lossAt('POWER'));
+  const item = buildFailedItem('violation', 'lost', { fingerprint: fingerprints[0]!, symptoms: fingerprints });
+  const open = buildFailureHistories([buildNightlyRun(1, [item])]);
+  const expected = [{ failure: await findId(lossAt('KILL')), reason: 'known', until: '2099-01-01', hasExpired: false }];
+  const excuses = (histories: typeof open) => new KnownFailures(histories, expected).excuses(fingerprints, 'store');
+  expect({ unseen: excuses([]), open: excuses(open) }).toEqual({ unseen: true, open: false });
 });
 
 it('losses whose fault came before their writes share the cause that an experiment proves', async () => {

@@ -22,11 +22,13 @@ async function replayAs(
   change: Partial<ReplayContext> = {},
   earlier: Partial<FailureHistory> = {},
   measuredAs?: ScriptedResult,
+  faults: string[] = [],
 ) {
   const out = scratchDirectory();
   const store = openResultsDatabase(out, 'write');
   onTestFinished(() => store.close());
-  const find = await storeScriptedTrial(parseSpec({ seed: 1, faults: [], timeMs: 1000 }), 'wrong', { store });
+  const timeMs = faults.length === 0 ? 1000 : 10_000;
+  const find = await storeScriptedTrial(parseSpec({ seed: 1, faults, timeMs }), 'wrong', { store });
   const { stored } = find;
   const signal = new AbortController().signal;
   if (measuredAs !== undefined) {
@@ -94,6 +96,14 @@ it.each<[string, ScriptedResult, Partial<ReplayContext>, Partial<FailureReplayRe
     isGone: false,
     sentence: expect.stringContaining(words),
   });
+});
+
+it.each<[ScriptedResult, object]>([
+  ['wrong', { violation: { isSame: true } }],
+  ['pass', { isGone: false, obstacle: 'unconfigured', sentence: expect.stringContaining('no longer has pause') }],
+])('a failure is replayed without a fault that has left the configuration: %s', async (result, expected) => {
+  const isStillTested: ReplayContext['isStillTested'] = (_, { faults }) => !faults.includes('pause');
+  expect(await replayAs(result, { isStillTested }, {}, undefined, ['kill', 'pause'])).toMatchObject(expected);
 });
 
 it('a replay that fails keeps its trial, with a bundle and a log', async () => {
