@@ -18,26 +18,32 @@ export function findClosingTrouble(
   const closings = faults.flatMap((stop) => (stop.evidence.closings ?? []).map((closing) => ({ stop, ...closing })));
   const crash = closings.find(({ hasCrashed }) => hasCrashed);
   if (crash) return because('crashed-while-closing', { node: String(crash.node), how: String(crash.note) });
-  // After one full wait, a node gets less time. A user may also cut a stop short on purpose.
-  const hasHadFullWait = ({ node }: RecordedClosing): boolean =>
-    closings.some((other) => other.node === node && (other.waitedNs ?? 0) >= CLOSING_LIMIT_NS);
-  const hang = closings.find((one) => hasHadFullWait(one) && hasHung(one.stop, one, faults, operations));
+  const late = closings.map((one) => ({ ...one, conduct: findConduct(one.stop, one, faults, operations) }));
+  const hang = late.find(({ stop, node, conduct }) => {
+    const ofNode = late.filter((other) => other.node === node);
+    // After one full wait, a node gets less time. A user may also cut a stop short on purpose.
+    if (conduct !== 'silent' || !ofNode.some(({ waitedNs = 0 }) => waitedNs >= CLOSING_LIMIT_NS)) return false;
+    // A node that is known to stay for its clients cannot serve them once its peers have gone.
+    const hasLostPeers = stop.evidence.closings?.some(({ outcome }) => outcome !== 'late');
+    return !(hasLostPeers && ofNode.some((other) => other.conduct === 'served'));
+  });
   return hang && because('hung-while-closing', { node: String(hang.node), how: String(hang.note) });
 }
 
 const wasServed = (call: Operation): boolean => call.outcome === 'ok' || isObservedMismatch(call);
 
 /**
- * A server may ignore SIGTERM, or wait for its clients to leave, but then it goes on serving them. This one failed
- * the later calls of its wait, although it had served such calls before, and no other node had gone.
+ * A server may ignore SIGTERM, or wait for its clients to leave, but then it goes on serving them. It is 'silent' if it
+ * failed the later calls of its wait, although it had served such calls since the last fault. Undefined if it was not
+ * late, or had no such call.
  */
-function hasHung(
+function findConduct(
   stop: FaultRecord,
   { node, waitedNs }: RecordedClosing,
   faults: readonly FaultRecord[],
   operations: readonly Operation[],
-): boolean {
-  if (waitedNs === undefined || stop.evidence.closings?.some(({ outcome }) => outcome !== 'late')) return false;
+): 'served' | 'silent' | undefined {
+  if (waitedNs === undefined) return undefined;
   const killedAt = stop.startedAt + waitedNs;
   const earlier = faults.filter((other) => other !== stop && other.targets.length > 0 && other.startedAt < killedAt);
   const calmSince = Math.max(0, ...earlier.map(({ endedAt }) => endedAt ?? Infinity));
@@ -50,5 +56,6 @@ function hasHung(
   const lastCalls = calls.filter((call) => endOf(call) > (stop.startedAt + calledUntil) / 2);
   // The kill itself ends a call that had only just begun.
   const hasFailed = (call: Operation): boolean => endOf(call) < killedAt || call.invokedAt < killedAt - waitedNs / 4;
-  return !lastCalls.some(wasServed) && lastCalls.some((call) => servedKinds.has(call.f) && hasFailed(call));
+  if (lastCalls.some(wasServed)) return 'served';
+  return lastCalls.some((call) => servedKinds.has(call.f) && hasFailed(call)) ? 'silent' : undefined;
 }

@@ -34,3 +34,12 @@ it.each([
   const trouble = findClosingTrouble([STOP], [cas(500, 501, 'ok'), call]);
   expect(trouble?.code).toBe(hasHung ? 'hung-while-closing' : undefined);
 });
+
+it('a node that falls silent as its peers exit has hung, unless it serves on when it is stopped alone', () => {
+  const closings = [...(STOP.evidence.closings ?? []), { node: 'n2', outcome: 'closed' }];
+  const together = { ...STOP, evidence: { closings } };
+  const alone = { ...STOP, index: 1, startedAt: 20_000 * MS, endedAt: 31_000 * MS };
+  const calls = [cas(500, 501, 'ok'), cas(8000, 9000, 'info'), cas(28_000, 28_001, 'ok')];
+  expect(findClosingTrouble([together], calls)?.code).toBe('hung-while-closing');
+  expect(findClosingTrouble([together, alone], calls)).toBeUndefined();
+});
