@@ -117,8 +117,10 @@ function describeFault(period: FaultPeriod, data: TrialData): TimedStep[] {
  */
 function abridgeSteps(lines: readonly string[], essential: readonly number[], max: number): readonly string[] {
   if (lines.length <= max) return lines;
-  // Each of those may add a count to its own line.
-  const tailLength = Math.max(Math.ceil(max / 3), max - 2 - 2 * essential.length);
+  // Each of those may add a count to its own line, unless it is among the last steps anyway.
+  const tailLengthMin = Math.ceil(max / 3);
+  const earlier = essential.filter((position) => position < lines.length - tailLengthMin);
+  const tailLength = Math.max(tailLengthMin, max - 2 - 2 * earlier.length);
   const tailStart = lines.length - tailLength;
   const kept = [0, ...essential.filter((position) => position < tailStart).slice(-max), tailStart];
   const head = kept.slice(0, -1).flatMap((position, index) => {

@@ -106,3 +106,18 @@ it('an abridged script keeps its faults, and counts the calls that it leaves out
   const counts = lines.map((line) => Number(/^… (\d+)/.exec(line)?.[1] ?? 1));
   expect(counts.reduce((sum, count) => sum + count)).toBe(formatScriptSteps(data).length);
 });
+
+it('an abridged script keeps the write that was lost', async () => {
+  const others = Array.from({ length: 60 }, (_, index) => ({
+    ...operation(3 + index / 4, 'write', index),
+    key: 'other',
+  }));
+  const operations = [
+    ...others.slice(0, 5).map((one) => ({ ...one, invokedAt: 0, completedAt: 1 })),
+    operation(1, 'write', 77),
+    ...others,
+    read(20, null),
+  ];
+  const lines = formatScriptSteps(withScript(await trialWith({ operations }), 0, operations.length), 25);
+  expect(lines.join('\n')).toMatch(/more steps\n.*write\(.*77\) succeeds\n… \d+ more steps/);
+});

@@ -19,8 +19,9 @@ const base = { seed: 1, world: 'simulator', nodes: 3, spares: 1, keys: 1, timeMs
 const simulatable = listPossibleFaults(parseSpec(base), [...registry.keys()]);
 
 describe.each(originals)('a copy of $name', (original) => {
-  // The length of a name decides the layout of pictures.
-  const copy = { ...original, name: `zq${original.name.slice(2)}` };
+  // The width of a name decides the layout of pictures, so the copy has the same letters.
+  const [initial, ...letters] = original.name;
+  const copy = { ...original, name: initial + letters.reverse().join('') };
   const register = () => registry.set(copy.name, copy);
   const renameBack = (text: string) => text.toLowerCase().replaceAll(copy.name, original.name);
   afterEach(() => void registry.delete(copy.name));
