@@ -20,7 +20,7 @@ import type { NightlyPage } from './page-data.ts';
 import { type EarlierFailure, isExcused } from './trends.ts';
 
 export interface NightlyNote {
-  readonly label: 'no verdict' | 'not finished' | 'not shrunk' | 'expected' | 'set aside' | 'closed';
+  readonly label: 'no verdict' | 'not finished' | 'not shrunk' | 'expected' | 'left open' | 'set aside' | 'closed';
   /** It counts the entries for which it has no room. */
   readonly line: string;
   /** Everything in full. Empty if that would only repeat the line. */
@@ -45,6 +45,13 @@ export function listNightlyNotes({ run, failures, open, closed }: NightlyPage): 
   const setAside = open.filter(({ fingerprint }) =>
     run.replays?.some(({ failure, isSetAside }) => isSetAside && failure === fingerprint.id),
   );
+  // Only the stored runs of earlier releases leave a violation open without listing it among their failures.
+  const unlisted = open.filter(
+    (one) =>
+      run.shard === null &&
+      !setAside.includes(one) &&
+      !failures.some(({ fingerprint }) => fingerprint.id === one.fingerprint.id),
+  );
   return [
     buildNote(run.interrupted ? 'not finished' : 'no verdict', withoutVerdict),
     buildNote('not shrunk', describeUnshrunk(failures)),
@@ -55,6 +62,7 @@ export function listNightlyNotes({ run, failures, open, closed }: NightlyPage): 
       ...excused,
       ...describeUnusedExpectations(run),
     ]),
+    buildNote('left open', unlisted.map(describeEarlierFailure)),
     buildNote('set aside', setAside.map(describeEarlierFailure)),
     buildNote('closed', closed.map(describeEarlierFailure)),
   ].filter(({ line }) => line !== '');
