@@ -178,7 +178,10 @@ export const PROPERTIES = {
 
   'a program that behaves alike in both worlds is simulated'(run) {
     const isAlike = shouldPass(run) && run.attempt.whenSimulated === null;
-    return isAlike && /not simulated|"unsimulated"/i.test(run.out) ? 'the hunt fell back to processes' : null;
+    const isTooShort = /the hunt has (fewer|less) than/.test(run.out);
+    return isAlike && !isTooShort && /not simulated|"unsimulated"/i.test(run.out)
+      ? 'the hunt fell back to processes'
+      : null;
   },
 
   'simulated servers that behave alike in every trial repeat exactly'({ attempt, stored }) {

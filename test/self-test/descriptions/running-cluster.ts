@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { defineSystem, type Node } from 'ordeal';
-import { serve } from '../store/http.ts';
+import { HEADER_LIMIT, serve } from '../store/http.ts';
 import type { LogEntry } from '../store/machine.ts';
 import { Replica } from '../store/replica.ts';
 import { thisCase } from '../store/this-case.ts';
@@ -21,7 +21,9 @@ let starts = 0;
 
 class Server {
   readonly #id: string;
-  readonly #http = createServer((request, response) => this.#act((replica) => serve(replica, request, response)));
+  readonly #http = createServer(HEADER_LIMIT, (request, response) =>
+    this.#act((replica) => serve(replica, request, response)),
+  );
   #log: LogEntry[] = [];
   #replica: Replica | null = null;
   /** What the node does once it is resumed; null unless it is paused. */

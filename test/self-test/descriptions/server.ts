@@ -10,7 +10,7 @@ import { createConnection } from 'node:net';
 import { hostname } from 'node:os';
 import { createInterface } from 'node:readline';
 import { needsOwnHost } from '../case.ts';
-import { serve } from '../store/http.ts';
+import { HEADER_LIMIT, serve } from '../store/http.ts';
 import { note } from '../store/journal.ts';
 import { isSimulatedServer, writeDiagnostics } from '../store/log-files.ts';
 import { replicaInOwnProcess } from '../store/own-process.ts';
@@ -140,7 +140,7 @@ const replica = replicaInOwnProcess({
   infersPauses: isSimulatedServer,
   send: (to, message) => send(to, `${JSON.stringify(message)}\n`),
 });
-createServer({ requestTimeout: 0 }, (incoming, response) => {
+createServer({ ...HEADER_LIMIT, requestTimeout: 0 }, (incoming, response) => {
   if (needsOwnHost(thisCase)) requireOwnHost();
   if (answersAsMember(id, nodes, incoming, response)) return;
   if (incoming.url !== '/peer') return serve(replica, incoming, response);

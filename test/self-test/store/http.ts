@@ -6,6 +6,8 @@ import type { Replica } from './replica.ts';
 import { thisCase } from './this-case.ts';
 
 export const REFUSED = 503;
+/** A path may hold two of a hunt's longest values. Node's own limit is 16 KB. */
+export const HEADER_LIMIT = { maxHeaderSize: 2 ** 20 };
 
 export function serve(replica: Replica, { url = '' }: IncomingMessage, response: ServerResponse): void {
   if (url === '/jam') replica.feel('jam');

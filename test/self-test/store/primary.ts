@@ -6,7 +6,7 @@
 import type { Json } from '../../../history/operation.ts';
 import { CRITICAL_SIZES, type Flaw, LARGE_VALUE_BYTES, SIZE_LIMITS } from '../case.ts';
 import { apply, GARBAGE, listIn, showsData, withInvented, workloadOf } from './data-types.ts';
-import { fromLastEvent, includingEnd, withOwnRevisions } from './feed.ts';
+import { fromLastEvent, includingEnd, isFeedRequest, withOwnRevisions } from './feed.ts';
 import { claimTrialNumber, note, type Request, recordAnswer, type Status, TRIAL_ZERO } from './journal.ts';
 import { freed } from './lease.ts';
 import type { Log, LogEntry, Reply } from './machine.ts';
@@ -248,7 +248,8 @@ export class Primary {
     const reads = ++this.#reads;
     if (reads === GARBAGE_EVERY && this.#misbehaves('garbage-once')) return GARBAGE;
     if (reads % GARBAGE_EVERY === 0 && this.#misbehaves('garbage')) return GARBAGE;
-    if (reads % 3 === 1 && this.#misbehaves('invents')) return apply(withInvented(state), request)[1];
+    const hasNoEvent = isFeedRequest(request) && listIn(state).length === 0;
+    if (reads % 3 === 1 && !hasNoEvent && this.#misbehaves('invents')) return apply(withInvented(state), request)[1];
     const isStale = reads % 2 === 0 && this.#misbehaves('stale');
     return apply(isStale ? (this.#snapshot?.get(request.key) ?? null) : state, request)[1];
   }
