@@ -11,8 +11,8 @@ import { WORKLOADS } from '../../workload/registry.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import { computeStandardCoverage } from './processes/standard/progress.ts';
+import { listShapedWorkloads } from './scenarios/shapes.ts';
 import { computeSiteCoverage } from './servers/site-coverage.ts';
-import { listShapedWorkloads } from './templates/shapes.ts';
 import { findOmissions } from './untested.ts';
 import type { HuntParts } from './worlds.ts';
 

@@ -5,8 +5,8 @@
  *
  * Three terms, from general to specific:
  * - A plan is made once for a hunt. It lists what the seeds may choose from, such as faults and workloads.
- * - A scenario is what one seed draws from those choices.
- * - A spec is that scenario as the complete settings of a trial, ready to run.
+ * - A scenario is a way to draw a trial from those choices: a load, and a generator of faults.
+ * - A spec is what one seed has drawn: the complete settings of a trial, ready to run.
  */
 
 import { z } from 'zod';
@@ -17,12 +17,12 @@ import { formatFlags, type SpecFields } from '../../trial/spec/fields.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
 import { type ProcessPlan, planSchema } from './processes/plan.ts';
-import { buildProcessSpec } from './processes/scenario.ts';
+import { buildProcessSpec } from './processes/seed-spec.ts';
 import { programPlanSchema } from './programs/plan.ts';
-import { buildProgramSpec } from './programs/scenario.ts';
+import { buildProgramSpec } from './programs/seed-spec.ts';
 import { buildScenarioSpec } from './scenario-spec.ts';
 import { countSeedsToLearnFrom, NOTHING_LEARNED } from './servers/learned.ts';
-import { buildServerSpec } from './servers/scenario.ts';
+import { buildServerSpec } from './servers/seed-spec.ts';
 import type { HuntTarget } from './target.ts';
 import { chooseHostedWorkloads } from './workloads.ts';
 

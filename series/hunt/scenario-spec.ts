@@ -1,6 +1,6 @@
 /**
  * Turns a seed of a hunt into the spec of a simulated trial of hosted nodes: the built-in Raft cluster, or a user's
- * node that does all I/O through Ordeal. It draws a scenario (scenarios/), adapts it to the system and the user's
+ * node that does all I/O through Ordeal. It draws a scenario (hosted/), adapts it to the system and the user's
  * settings, and copies it into a spec.
  */
 
@@ -9,18 +9,18 @@ import { namedSystem, workloadOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
-import { adaptToUserNode, avoidVacuousTrial } from './scenarios/adapt.ts';
+import { adaptToUserNode, avoidVacuousTrial } from './hosted/adapt.ts';
 import {
   drawBatching,
   drawClientCrashes,
   drawLearners,
   drawScenario,
   drawsStrayRequests,
-} from './scenarios/draw-scenario.ts';
-import { drawScenarioSchedule } from './scenarios/schedule.ts';
-import { drawLimits, drawPadding } from './scenarios/sizes.ts';
+} from './hosted/draw-scenario.ts';
+import { drawScenarioSchedule } from './hosted/schedule.ts';
+import { drawLimits, drawPadding } from './hosted/sizes.ts';
+import { drawHostedFailover } from './scenarios/examination.ts';
 import type { HuntTarget } from './target.ts';
-import { drawHostedFailover } from './templates/examination.ts';
 import { chooseHostedWorkloads, drawWorkload } from './workloads.ts';
 
 /** Indeterminate operations pile up on a key that lives longer, and its check may then run out of time. */

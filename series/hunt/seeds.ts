@@ -18,7 +18,7 @@ import { computePlannedMs } from './processes/trial-length.ts';
 import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
 import { type Learned, NOTHING_LEARNED } from './servers/learned.ts';
 import { withLearning } from './servers/learning.ts';
-import { hasPlainRounds } from './servers/scenario.ts';
+import { hasPlainRounds } from './servers/seed-spec.ts';
 
 export interface HuntLimits
   extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless' | 'followUp'> {

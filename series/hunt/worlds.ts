@@ -23,7 +23,7 @@ import { GRACE_MS } from './budget.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
-import { defaultProgramTimeMs } from './programs/scenario.ts';
+import { defaultProgramTimeMs } from './programs/seed-spec.ts';
 import { planServerHunt, type ServerPlanOptions } from './servers/plan.ts';
 import type { HuntTarget } from './target.ts';
 

@@ -5,7 +5,7 @@ import type { Verdict } from '../../checker/verdict.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { describeShapes } from '../../reports/trial/sentence/shapes.ts';
-import { drawShapes } from '../../series/hunt/templates/shapes.ts';
+import { drawShapes } from '../../series/hunt/scenarios/shapes.ts';
 import { searchSmallest } from '../../series/shrink/search.ts';
 import type { ClientAnswer, Connection } from '../../systems/running-system.ts';
 import type { DriveResult } from '../../trial/phases/driver.ts';

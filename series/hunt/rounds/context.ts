@@ -6,8 +6,18 @@ import { holdMsOf } from '../../../trial/spec/hold-time.ts';
 import { capabilitiesOf } from '../../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
-import type { FailoverInfo } from '../templates/template.ts';
+import type { FailoverInfo } from '../scenarios/generator.ts';
 import type { RoundFaults } from './faults.ts';
+
+export interface RoundSeries {
+  readonly count: number;
+  /** Up to two further kinds of fault happen during some of the outages. */
+  readonly hasExtra?: boolean;
+  /** How many extra crashes a node gets while it catches up. Each round draws from this list. */
+  readonly repeats?: readonly number[] | undefined;
+  /** In the last round, the others take one of these numbers of writes while the node is away. */
+  readonly writes?: readonly number[];
+}
 
 export interface RoundContext {
   readonly seed: number;

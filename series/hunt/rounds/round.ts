@@ -7,8 +7,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
-import type { RoundSeries } from '../templates/template.ts';
-import type { RoundContext } from './context.ts';
+import type { RoundContext, RoundSeries } from './context.ts';
 import type { Departure } from './faults.ts';
 import { type Hits, RoundSteps } from './steps.ts';
 import type { OpenFault, RoundTimeline } from './timeline.ts';

@@ -9,7 +9,7 @@ import { buildAimParams, canAim, drawSeedParams, nodeOrderOf } from '../../../ne
 import type { RoundStep } from '../../../nemesis/scheduling/schedule.ts';
 import { below, type Draw, draws, pick } from '../../../seed/draw.ts';
 import { allLinks } from '../../../world/world.ts';
-import { drawLogUniform } from '../scenarios/ranges.ts';
+import { drawLogUniform } from '../hosted/ranges.ts';
 import type { RoundContext } from './context.ts';
 import type { OpenFault, RoundTimeline } from './timeline.ts';
 

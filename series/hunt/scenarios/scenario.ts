@@ -1,60 +1,47 @@
 /**
- * The random settings of one trial in a simulated hunt, as plain data. draw-scenario.ts draws them from a seed, and
- * ../scenario-spec.ts turns them into the trial's spec.
+ * A scenario is a name, a load and a generator of faults. Hunts on real processes, of simulated servers and of
+ * Maelstrom programs each have a table of them, which consecutive seeds take in rotation. A seed draws one value from
+ * each list, so a value that is listed twice is twice as likely. Names that end in `Ppm` are parts per million.
  */
 
-import type { ClockOptions, DiskOptions, NetworkOptions, ProcessOptions } from '../../../world/simulator/options.ts';
+import type { ProcessPlan } from '../processes/plan.ts';
+import type { FaultGenerator } from './generator.ts';
+import type { LoadChoices } from './load.ts';
 
-export interface Scenario {
-  readonly seed: number;
-  /** 'broad' is drawn from the full range of scenarios; the other kinds are described with their generators. */
-  readonly kind:
-    | 'broad'
-    | 'chased'
-    | 'gentle'
-    | 'lagging'
-    | 'installs'
-    | 'changes'
-    | 'retries'
-    | 'restarts'
-    | 'message-types';
-  /** The trial's virtual duration, as a fraction of the usual one. */
-  readonly timeShare: number;
-  /**
-   * If set, faults start as soon as the nodes do, and clients start after this delay. If null, faults wait until
-   * clients are served.
-   */
-  readonly clientsAfterMs: number | null;
-  /** Whether a client that is refused moves on to the next node. */
-  readonly clientsMoveOn?: boolean;
-  /** The numbers of initial members and of spare nodes that may be added later. */
-  readonly memberCount: number;
-  readonly spares: number;
-  readonly clients: number;
-  readonly keys: number;
-  readonly ratePerSecond: number;
-  readonly operationTimeoutMs: number;
-  readonly attemptTimeoutMs: number;
-  /** Names of the nemesis' faults that are on. */
-  readonly faults: readonly string[];
-  /** Speed-up factor for starting and healing faults. */
-  readonly pace: number;
-  /** For a user's node, which ignores `replica`: the election timeout that it is assumed to have. */
-  readonly electionNs?: number;
-  /** The Raft settings of each node. */
-  readonly replica: {
-    readonly tickNs: number;
-    readonly heartbeatTicks: number;
-    readonly electionTicks: number;
-    readonly reads: 'read-index' | 'lease';
-    readonly maxClockDriftPpm: number;
-    readonly snapshotThresholdBytes: number;
-    readonly snapshotChunkBytes: number;
-    readonly appendEntriesMax: number;
-    readonly inflightMax: number;
-  };
-  readonly network: NetworkOptions;
-  readonly disk: DiskOptions;
-  readonly process: ProcessOptions;
-  readonly clock: ClockOptions;
+export interface ScenarioLoad extends LoadChoices {
+  /** A short timeout frees the clients of a lost node. A long one lets them see its late answers. */
+  readonly timeoutsMs: readonly number[];
+}
+
+export interface Scenario<Load extends ScenarioLoad = ScenarioLoad> {
+  readonly name: string;
+  /** Whether a hunt can have it. Default: always. */
+  readonly suits?: (plan: ProcessPlan) => boolean;
+  readonly load: Load;
+  readonly faults: FaultGenerator;
+}
+
+export const hasPeers = ({ sizes }: ProcessPlan): boolean => sizes[0] !== 1;
+
+export interface ScenarioTurn<Chosen = Scenario> {
+  readonly scenario: Chosen;
+  /** The seed whose turn it is. A trial of simulated servers may take that of an earlier seed again. */
+  readonly turnSeed: number;
+  /** The number of lower seeds that have pairs of faults. */
+  readonly pairTurn: number;
+}
+
+/** `reserved` names seeds that do not count as having pairs. They must repeat after `period` seeds. */
+export function chooseScenario<Chosen extends Scenario>(
+  seed: number,
+  rotation: readonly Chosen[],
+  reserved?: { readonly period: number; has(seed: number): boolean },
+): ScenarioTurn<Chosen> {
+  const scenarioOf = (anySeed: number) => rotation[anySeed % rotation.length] as Chosen;
+  const period = rotation.length * (reserved?.period ?? 1);
+  const slots = Array.from({ length: period }, (_, slot) => slot);
+  const withPairs = slots.filter((slot) => scenarioOf(slot).faults.traits.hasPairs && !reserved?.has(slot));
+  const pairTurn =
+    Math.floor(seed / period) * withPairs.length + withPairs.filter((slot) => slot < seed % period).length;
+  return { scenario: scenarioOf(seed), turnSeed: seed, pairTurn };
 }

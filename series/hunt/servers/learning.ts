@@ -5,10 +5,10 @@ import { isCounted } from '../../purposes.ts';
 import type { JobExecutor } from '../../series.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
+import type { PlannedHunt } from '../scenarios/generator.ts';
 import type { SeedBatch } from '../seed-executor.ts';
-import type { PlannedHunt } from '../templates/draw-spec.ts';
 import { countSeedsToLearnFrom, type Learned, learnFromTrial } from './learned.ts';
-import { chooseTemplateSeed } from './scenario.ts';
+import { chooseTurnSeed } from './seed-spec.ts';
 
 /** Wraps an executor whose jobs are single seeds, in order. */
 export function withLearning(
@@ -17,7 +17,7 @@ export function withLearning(
   initial: Learned,
 ): JobExecutor<SeedBatch> {
   /** By position, the trials that have ended and are not yet part of `learned`. */
-  const ended = new Map<number, { readonly trial: TrialSummary | undefined; readonly templateSeed: number }>();
+  const ended = new Map<number, { readonly trial: TrialSummary | undefined; readonly turnSeed: number }>();
   let learned = initial;
   let learnedCount = 0;
   let startedCount = 0;
@@ -25,7 +25,7 @@ export function withLearning(
     while (learnedCount < countSeedsToLearnFrom(startedCount)) {
       const next = ended.get(learnedCount);
       if (next === undefined) return false;
-      learned = learnFromTrial(learned, next.trial, next.templateSeed);
+      learned = learnFromTrial(learned, next.trial, next.turnSeed);
       ended.delete(learnedCount++);
     }
     return true;
@@ -35,9 +35,9 @@ export function withLearning(
     async run(seeds, signals) {
       const position = startedCount++;
       const job = { ...seeds, learned };
-      const templateSeed = chooseTemplateSeed(seeds.from, hunt, learned);
+      const turnSeed = chooseTurnSeed(seeds.from, hunt, learned);
       const trials = await executor.run(job, signals);
-      ended.set(position, { trial: trials.findLast(isCounted), templateSeed });
+      ended.set(position, { trial: trials.findLast(isCounted), turnSeed });
       return trials.map((trial) => addSpec(trial, hunt, job.learned));
     },
   };

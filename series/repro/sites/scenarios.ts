@@ -15,7 +15,7 @@ import { trialTraits } from '../../../trial/spec/traits.ts';
 import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
 import type { SiteCrash } from '../../observed/reached.ts';
 
-/** Enough for each template of a hunt to have had its turn. */
+/** Enough for each scenario of a hunt to have had its turn. */
 const HUNT_SEEDS = { singleNode: 15, cluster: 40 };
 /** Just over ten minutes, a common period of timers. */
 const LONG_WAIT_NS = 660 * SECOND;

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
+import { drawScenario } from '../../../series/hunt/hosted/draw-scenario.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
-import { drawScenario } from '../../../series/hunt/scenarios/draw-scenario.ts';
 import { chooseHostedWorkloads } from '../../../series/hunt/workloads.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';
 import { seriesLength } from '../../series-length.ts';

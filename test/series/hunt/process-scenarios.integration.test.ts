@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { planHunt } from '../../../series/hunt/processes/plan.ts';
-import { buildProcessSpec } from '../../../series/hunt/processes/scenario.ts';
+import { buildProcessSpec } from '../../../series/hunt/processes/seed-spec.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import type { HuntTarget } from '../../../series/hunt/target.ts';
 import { chooseClaimedWorkloads } from '../../../series/hunt/workloads.ts';

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { Calibration, CannotSimulateError } from '../../../series/confirm/calibration.ts';
 import { buildCalibrationSpec } from '../../../series/hunt/programs/plan.ts';
-import { buildProgramSpec } from '../../../series/hunt/programs/scenario.ts';
+import { buildProgramSpec } from '../../../series/hunt/programs/seed-spec.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../../trial/spec/definitions.ts';

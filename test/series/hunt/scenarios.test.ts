@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { adaptToUserNode } from '../../../series/hunt/scenarios/adapt.ts';
-import { drawScenario } from '../../../series/hunt/scenarios/draw-scenario.ts';
+import { adaptToUserNode } from '../../../series/hunt/hosted/adapt.ts';
+import { drawScenario } from '../../../series/hunt/hosted/draw-scenario.ts';
 
 const MS = 1_000_000;
 

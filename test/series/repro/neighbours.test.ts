@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { buildProgramSpec, defaultProgramTimeMs } from '../../../series/hunt/programs/scenario.ts';
+import { buildProgramSpec, defaultProgramTimeMs } from '../../../series/hunt/programs/seed-spec.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { buildNeighbourSpec, findRecordedFailoverMs, fitSpecToFailover } from '../../../series/repro/neighbours.ts';
 import { BUILT_IN_DEFINITIONS, withProgram } from '../../../trial/spec/definitions.ts';

@@ -26,7 +26,7 @@ import { draws } from '../../../../seed/draw.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { holdLimitMs } from '../../../../trial/spec/timing.ts';
 import { listAppend } from '../../../../workload/list-append.ts';
-import { type LoadChoices, SPARSE_LOAD } from '../../templates/load.ts';
+import { type LoadChoices, SPARSE_LOAD } from '../../scenarios/load.ts';
 
 export const STANDARD_SCENARIO_NAMES = [
   'full speed',

@@ -9,14 +9,14 @@ import { systemOf } from '../../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../../trial/spec/system-faults.ts';
+import { drawLoad } from '../../scenarios/load.ts';
 import type { HuntTarget } from '../../target.ts';
-import { drawLoad } from '../../templates/load.ts';
 import type { ProcessPlan } from '../plan.ts';
 import { STANDARD_SCENARIOS, type StandardScenarioName } from './scenarios.ts';
 
 /**
- * The period is coprime to the number of templates in ../templates.ts, so standard scenarios displace each template
- * equally often.
+ * The period is coprime to the length of the rotation in ../scenarios.ts, so standard scenarios displace each of the
+ * others equally often.
  */
 export const STANDARD_SEED_PERIOD = 24;
 

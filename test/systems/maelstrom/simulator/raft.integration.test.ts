@@ -5,7 +5,7 @@ import { trial } from '../../../../library/trial.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../../../reports/trial/trial-data.ts';
 import { quoteForPosixShell } from '../../../../runtime/shell-quoting.ts';
-import { buildProgramSpec, defaultProgramTimeMs } from '../../../../series/hunt/programs/scenario.ts';
+import { buildProgramSpec, defaultProgramTimeMs } from '../../../../series/hunt/programs/seed-spec.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
 import { ordealInProcess } from '../../../cli/in-process.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';

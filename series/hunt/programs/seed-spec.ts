@@ -1,26 +1,17 @@
 /**
  * Turns a seed of a hunt into the spec of a simulated trial of Maelstrom node programs. Their events cost far more than
  * those of the built-in cluster, so trials are short and dense, and all times are multiples of the nodes' measured
- * election timeout. The spec is drawn from a template (templates.ts), and then gets a simulated network and disk.
+ * election timeout. The spec is drawn from a scenario (scenarios.ts), and then gets a simulated network and disk.
  * Probabilities are in parts per million.
  */
 
 import { MS } from '../../../history/time-units.ts';
-import { drawForeignChase } from '../../../nemesis/faults/chase/foreign.ts';
-import {
-  blocksLinks,
-  crashesOnly,
-  findBuiltInFault,
-  losesMessages,
-  strikesRepeatedly,
-} from '../../../nemesis/lookup.ts';
-import { planFault } from '../../../nemesis/scheduling/params.ts';
-import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { blocksLinks, crashesOnly, losesMessages } from '../../../nemesis/lookup.ts';
 import { between, chance, namedDraws, pick } from '../../../seed/draw.ts';
 import { DEFAULT_TUNING } from '../../../systems/raft/raft.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
 import {
   EXACT_CLOCKS,
   FAULT_FREE_DISK,
@@ -28,12 +19,12 @@ import {
   FAULT_FREE_PROCESS,
   type NetworkOptions,
 } from '../../../world/simulator/options.ts';
-import { drawLogUniform } from '../scenarios/ranges.ts';
+import { drawLogUniform } from '../hosted/ranges.ts';
+import { drawScenarioSpec } from '../scenarios/draw-spec.ts';
+import { chooseScenario } from '../scenarios/scenario.ts';
 import type { HuntTarget } from '../target.ts';
-import { drawSpecFromTemplate } from '../templates/draw-spec.ts';
-import { chooseTemplate } from '../templates/template.ts';
 import type { ProgramHuntPlan } from './plan.ts';
-import { ELECTIONS_PER_TRIAL, listProgramTemplates, type MaelstromTemplate } from './templates.ts';
+import { ELECTIONS_PER_TRIAL, listProgramScenarios } from './scenarios.ts';
 
 /**
  * Nodes that are not known to be a Raft get these in place of an election timeout. Some gossip only every few seconds.
@@ -65,11 +56,11 @@ export function buildProgramSpec(
   const usualMs = isRaft ? timeMaxMs : Math.min(timeMaxMs, ELECTIONS_PER_TRIAL * electionMs);
   const { traits, agreesInMs } = workloadOf({ ...target, workload: plan.workload });
   const choices = { ...plan, workloads: [plan.workload], timeMs: usualMs };
-  const turn = chooseTemplate(
+  const turn = chooseScenario(
     seed,
-    listProgramTemplates(choices, isRaft, traits.isAdjustable && agreesInMs === undefined),
+    listProgramScenarios(choices, isRaft, traits.isAdjustable && agreesInMs === undefined),
   );
-  const { window, hasChase, chaseScenarios, hasReliableNetwork, lengthFactor = 1, prefersLargeCluster } = turn.template;
+  const { window, hasReliableNetwork, lengthFactor = 1, prefersLargeCluster } = turn.scenario.trial;
   // Another length is the user's choice.
   const timeMs = usualMs === defaultProgramTimeMs(plan) ? lengthFactor * usualMs : usualMs;
   const sizes = prefersLargeCluster ? [Math.max(...plan.sizes)] : plan.sizes;
@@ -78,10 +69,7 @@ export function buildProgramSpec(
   const windowMs = Math.max(SPEC_MIN_MS.trial, Math.floor((window[1] - window[0]) * timeMs));
   const offsetMs = Math.min(Math.floor(window[0] * timeMs), timeMs - windowMs);
   const hunt = { target, bugs: [], world: 'simulator', electionMs } as const;
-  const spec = drawSpecFromTemplate(seed, turn, { ...hunt, plan: { ...choices, sizes, timeMs: windowMs } });
-  const schedule = hasChase
-    ? [drawChase(spec, plan.faults, electionMs, chaseScenarios), ...spec.schedule]
-    : spec.schedule;
+  const spec = drawScenarioSpec(seed, turn, { ...hunt, plan: { ...choices, sizes, timeMs: windowMs } });
 
   const network = drawNetwork(seed, hasReliableNetwork ? [] : plan.faults, electionMs * MS);
   const isHarsh = network.lossPpm + network.veryLatePpm >= HARSH_NETWORK.fromPpm;
@@ -93,7 +81,7 @@ export function buildProgramSpec(
     ...spec,
     timeMs,
     faults: undefined,
-    schedule: schedule.map((planned) => ({ ...planned, at: planned.at + offsetMs * MS })),
+    schedule: spec.schedule.map((planned) => ({ ...planned, at: planned.at + offsetMs * MS })),
     // Clients that have gathered at a stranded leader would leave nobody to write.
     clientsMoveOn: !spec.targetsOnlyRead && chance(draw('clientsMoveOn'), 850_000),
     ...(chance(draw('lateReplies'), LATE_REPLIES.ppm) && { lateRepliesMs: LATE_REPLIES.waitMs }),
@@ -106,21 +94,6 @@ export function buildProgramSpec(
       clock: EXACT_CLOCKS,
     },
   });
-}
-
-function drawChase(
-  spec: CompleteSpec,
-  faults: readonly string[],
-  electionMs: number,
-  scenarios: MaelstromTemplate['chaseScenarios'],
-): ScheduledFault {
-  const name = faults.find(strikesRepeatedly) ?? findBuiltInFault(strikesRepeatedly).name;
-  return planFault(
-    name,
-    0,
-    spec.timeMs * MS,
-    drawForeignChase(spec.seed, faults, nodesOf(spec), electionMs, scenarios),
-  );
 }
 
 function drawMachine(seed: number, mayCrash: boolean, electionNs: number) {

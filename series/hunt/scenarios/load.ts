@@ -1,7 +1,7 @@
 /**
- * Draws the client load for one trial of a template or of a standard scenario: the numbers of keys and
- * clients, the rate, and the share of reads. The scenario supplies the choices, and the workload's own settings limit
- * them. A workload `isAdjustable` if its clients have no roles and its keys no meaning.
+ * Draws the client load for one trial: the numbers of keys and clients, the rate, and the share of reads.
+ * The scenario supplies the choices, and the workload's own settings limit them. A workload `isAdjustable` if its
+ * clients have no roles and its keys no meaning.
  */
 
 import { namedDraws, pick } from '../../../seed/draw.ts';

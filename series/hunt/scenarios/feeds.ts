@@ -7,7 +7,7 @@ import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, draws } from '../../../seed/draw.ts';
 import { WORKLOADS } from '../../../workload/registry.ts';
-import type { ScheduleContext } from './schedule.ts';
+import type { ScheduleContext } from '../sequences/schedule.ts';
 
 const FEED_WEIGHT = 3;
 const COMPACTIONS = 6;

@@ -1,5 +1,5 @@
 /**
- * Draws the nemesis schedule for one trial of a template: a sequence of faults, and background network delays. A
+ * Draws the nemesis schedule for one trial: a sequence of faults, and background network delays. A
  * `movable` fault may switch to other links if its own carry no traffic.
  *
  * `draw(index, n)` is a pure function of the seed and its arguments, so each independent choice needs its own n.
@@ -15,7 +15,7 @@ import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { isNetworkFault } from '../../../nemesis/targets/roles/aims.ts';
 import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
-import { drawLogUniform } from '../scenarios/ranges.ts';
+import { drawLogUniform } from '../hosted/ranges.ts';
 
 export interface ScheduleContext {
   readonly seed: number;

@@ -1,0 +1,21 @@
+/**
+ * The generator of rounds. It does not fit a single node, nor if none of the hunt's faults takes a node away, or its
+ * `--time` is too short for a round.
+ */
+
+import type { FaultGenerator } from '../scenarios/generator.ts';
+import { buildRoundContext, type RoundSeries } from './context.ts';
+import { drawRoundFaults, drawRoundSchedule } from './schedule.ts';
+
+export const rounds = (series: RoundSeries): FaultGenerator => ({
+  traits: { hasRounds: true, hasManyWrites: series.writes !== undefined },
+  draw({ seed, plan, possible, failover, clientTimeoutMs, faultFree, specWith }) {
+    if (faultFree.nodes === 1) return null;
+    const faults = drawRoundFaults(seed, possible, series);
+    const spec = specWith(faults.extra);
+    const recoveryMs = plan.timeMs === null ? spec.recoveryMs : null;
+    const context = buildRoundContext(spec, failover, { faults, clientTimeoutMs, recoveryMs });
+    const drawn = drawRoundSchedule(series, context, plan.timeMs);
+    return drawn && { ...drawn, spares: spec.spares };
+  },
+});

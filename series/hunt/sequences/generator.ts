@@ -1,0 +1,83 @@
+/** The generators of one fault after another, and of network delays alone. Both always fit. */
+
+import type { Fault } from '../../../nemesis/fault.ts';
+import { delaysAnyLink, resizesCluster } from '../../../nemesis/lookup.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { chance, pick } from '../../../seed/draw.ts';
+import { nodesOf } from '../../../trial/spec/spec.ts';
+import { drawCompactions, followsFeed } from '../scenarios/feeds.ts';
+import {
+  createScenarioDraw,
+  type DrawnFaults,
+  type FailoverInfo,
+  type FaultContext,
+  type FaultGenerator,
+} from '../scenarios/generator.ts';
+import type { KindChoice } from './kinds.ts';
+import { drawFaultSequence, type drawUnevenDelays, type FaultTiming, type ScheduleContext } from './schedule.ts';
+
+export const BASE_TRIAL_MS = 5000;
+/** A change of members comes late in a trial, which then lasts this much longer. */
+const MEMBERSHIP_EXTRA_MS = 2000;
+
+export interface Delays {
+  readonly draw: typeof drawUnevenDelays;
+  readonly maxMs: readonly number[];
+}
+
+export interface Sequence {
+  readonly kinds: KindChoice;
+  /** The lengths of the faults and of the gaps between them. `trialMs` is the length of the trial. */
+  timing(failover: FailoverInfo): FaultTiming & { readonly trialMs: number };
+  /** Network delays in the background, and how often a trial has them. */
+  readonly delays?: Delays & { readonly ppm: number };
+}
+
+export const sequence = ({ kinds: chooseKinds, timing: timingOf, delays }: Sequence): FaultGenerator => ({
+  traits: {},
+  draw(context) {
+    const { seed, possible, failover } = context;
+    const kinds = chooseKinds(seed, possible);
+    const timing = timingOf(failover);
+    // If the hunt allows no faults, the trial need not be as long as they would make it.
+    const usualMs = kinds.length === 0 ? BASE_TRIAL_MS : timing.trialMs;
+    const trialMs = usualMs + (kinds.some(resizesCluster) ? MEMBERSHIP_EXTRA_MS : 0);
+    const isDelayed = delays !== undefined && chance(createScenarioDraw(seed)('hasDelays'), delays.ppm);
+    return drawTrial(context, { kinds, trialMs, delays: isDelayed ? delays : undefined }, (trial) =>
+      drawFaultSequence(trial, kinds, timing),
+    );
+  },
+});
+
+export const onlyDelays = (delays: Delays, trialMs: number): FaultGenerator => ({
+  traits: { hasOnlyDelays: true },
+  draw: (context) => drawTrial(context, { kinds: [], trialMs, delays }, () => []),
+});
+
+interface TrialOutline {
+  readonly kinds: readonly Fault[];
+  readonly trialMs: number;
+  readonly delays: Delays | undefined;
+}
+
+/** Adds the background to the faults: the delays, and compactions for a change feed. */
+function drawTrial(
+  { seed, plan, possible, specWith }: FaultContext,
+  { kinds, trialMs, delays }: TrialOutline,
+  drawFaults: (trial: ScheduleContext) => ScheduledFault[],
+): DrawnFaults {
+  const spec = specWith(kinds);
+  const timeMs = plan.timeMs ?? trialMs;
+  const trial = { seed, nodes: nodesOf({ ...spec, schedule: null }), timeMs };
+  const kind = plan.faults.find(delaysAnyLink);
+  const hasDelays = delays !== undefined && kind !== undefined && spec.nodes > 1;
+  const delayMaxMs = hasDelays ? pick(createScenarioDraw(seed)('delay'), delays.maxMs) : 0;
+  // The pattern of delays changes from one period of the trial to the next.
+  const periods = kinds.length === 0 ? 5 : 2;
+  const schedule = [
+    ...(hasDelays ? delays.draw({ ...trial, kind, periods, delayMaxMs }) : []),
+    ...(followsFeed(spec.workload) ? drawCompactions(trial, possible, kinds) : []),
+    ...drawFaults(trial),
+  ];
+  return { schedule: schedule.sort((a, b) => a.at - b.at), timeMs, spares: spec.spares, delayMaxMs };
+}

@@ -1,0 +1,76 @@
+/** Turns a seed of a hunt into the spec of a trial of simulated servers, by one of the scenarios in scenarios.ts. */
+
+import { isRecoverySite } from '../../../history/crash-sites.ts';
+import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
+import { chance, draws, pick } from '../../../seed/draw.ts';
+import { namedSystem } from '../../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { allowsDelaysOnly, drawScenarioSpec } from '../scenarios/draw-spec.ts';
+import type { PlannedHunt } from '../scenarios/generator.ts';
+import { chooseScenario, hasPeers } from '../scenarios/scenario.ts';
+import { drawShapes, listShapedWorkloads } from '../scenarios/shapes.ts';
+import { isRegister } from '../workloads.ts';
+import type { Learned } from './learned.ts';
+import { CLUSTER_ROTATION, plainRounds, type ServerScenario, SINGLE_NODE_ROTATION } from './scenarios.ts';
+
+const REVISIT = { belowTries: 4, ppm: 667_000 };
+
+export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learned): CompleteSpec {
+  const turn = chooseScenario(chooseTurnSeed(seed, hunt, learned), listScenarios(hunt));
+  const { load, faults } = turn.scenario;
+  const isFirstTurn = learned.trials === 0;
+  // Only registers take large values.
+  const registers = load.valueBytes ? hunt.plan.workloads.filter(isRegister) : [];
+  const shaped = load.shapes ? listShapedWorkloads(load.shapes, hunt.target, hunt.plan) : [];
+  const plan = {
+    ...hunt.plan,
+    ...(registers.length > 0 && { workloads: registers }),
+    ...(shaped.length > 0 && { workloads: shaped }),
+    ...(faults.traits.hasRounds && isFirstTurn && { sizes: hunt.plan.sizes.slice(0, 1) }),
+  };
+  const spec = drawScenarioSpec(seed, turn, { ...hunt, plan }, learned);
+  return parseSpec({
+    ...spec,
+    ...(registers.length > 0 && { valueBytes: load.valueBytes }),
+    ...(load.shapes && shaped.length > 0 && drawShapes(load.shapes, spec, plan, isFirstTurn)),
+    ...(!isFirstTurn && { crashCounts: learned.crashCounts }),
+    stopsEarly: true,
+  });
+}
+
+export const hasPlainRounds = (seed: number, hunt: PlannedHunt): boolean =>
+  chooseScenario(seed, listScenarios(hunt)).scenario === plainRounds;
+
+function listScenarios(hunt: PlannedHunt): ServerScenario[] {
+  const isUsable = (scenario: ServerScenario): boolean => isApplicable(scenario, hunt);
+  if (!hasPeers(hunt.plan)) return SINGLE_NODE_ROTATION.filter(isUsable);
+  return CLUSTER_ROTATION.filter(isUsable)
+    .flatMap((other) => [other, plainRounds])
+    .filter(isUsable);
+}
+
+/**
+ * The seed whose scenario this one takes, which is usually itself. But often only one scenario reaches a site. So while
+ * sites have had few tries, most series of crashes follow the seed that first reached the one with the fewest.
+ */
+export function chooseTurnSeed(seed: number, hunt: PlannedHunt, { crashCounts, firstSeeds }: Learned): number {
+  const draw = draws(seed, 'hunt.revisit');
+  const scenarios = listScenarios(hunt);
+  const hasSeries = (anySeed: number) => chooseScenario(anySeed, scenarios).scenario.faults.traits.hasCrashSeries;
+  const countTries = (site: string): number => countCrashes(crashCounts[site]) + (crashCounts[site]?.missed ?? 0);
+  const sites = Object.entries(firstSeeds).filter(([site, first]) => !isRecoverySite(site) && hasSeries(first));
+  const fewest = Math.min(...sites.map(([site]) => countTries(site)));
+  const candidates = sites.filter(([site]) => countTries(site) === fewest).map(([, first]) => first);
+  const revisits = hasSeries(seed) && fewest < REVISIT.belowTries && chance(draw(0), REVISIT.ppm);
+  return revisits ? pick(draw(1), candidates) : seed;
+}
+
+function isApplicable({ faults, suits }: ServerScenario, { target, plan }: PlannedHunt): boolean {
+  // A custom fault has no traits, even if it has the name of a built-in one.
+  const { ownFaults = {} } = namedSystem(target);
+  if (suits?.({ ...plan, faults: plan.faults.filter((name) => !(name.replace(/:.*/, '') in ownFaults)) }) === false)
+    return false;
+  const hasFaults = plan.faults.length > 0;
+  return faults.traits.hasOnlyDelays ? !hasFaults || allowsDelaysOnly(target, plan) : hasFaults;
+}
