@@ -3,17 +3,9 @@
  * changed. A field keeps its old value if the scaled one would exceed the limits of a spec.
  */
 
-import { hopsOf, paramsOf, withParams } from '../../nemesis/scheduling/params.ts';
-import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { scaleFaultTimes } from '../../nemesis/scheduling/times.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
 import type { InclusiveRange } from '../../world/simulator/options.ts';
-
-/** Scales the parameters that are waits. Others, such as a clock's offset, set the fault's strength, and stay. */
-function scaleWaits(fault: ScheduledFault, scaleNs: (ns: number) => number): ScheduledFault {
-  const { holdNs } = paramsOf(fault);
-  const hops = hopsOf(fault).map((hop) => ({ ...hop, patienceNs: scaleNs(hop.patienceNs) }));
-  return withParams(fault, { ...(holdNs && { holdNs: scaleNs(holdNs) }), ...(hops.length > 0 && { hops }) });
-}
 
 function scaleField(spec: CompleteSpec, name: 'timeMs' | 'operationTimeoutMs' | 'ratePerSecond', factor: number) {
   return specSchema.shape[name].safeParse(Math.ceil(spec[name] * factor)).data ?? spec[name];
@@ -23,14 +15,7 @@ function scaleField(spec: CompleteSpec, name: 'timeMs' | 'operationTimeoutMs' | 
 export function stretchSchedule(spec: CompleteSpec, factor: number): CompleteSpec {
   const timeMs = scaleField(spec, 'timeMs', factor);
   const scaleNs = (ns: number): number => Math.round(ns * (timeMs / spec.timeMs));
-  const schedule = spec.schedule.map(
-    (fault): ScheduledFault => ({
-      ...scaleWaits(fault, scaleNs),
-      at: scaleNs(fault.at),
-      durationNs: scaleNs(fault.at + fault.durationNs) - scaleNs(fault.at),
-      ...(fault.lingerNs !== undefined && { lingerNs: scaleNs(fault.lingerNs) }),
-    }),
-  );
+  const schedule = spec.schedule.map((fault) => scaleFaultTimes(fault, scaleNs));
   const script = spec.script?.map((call) => ({ ...call, at: scaleNs(call.at) }));
   const stretched = { ...spec, timeMs, schedule, ...(script && { script }) };
   const { simulation } = spec;

@@ -72,3 +72,12 @@ it('on processes, neighbours hit the recorded nodes for longer', () => {
     [1.5e9, 2e9].map((durationNs) => ({ durationNs, recorded })),
   );
 });
+
+it('the waits of a round grow with the failover time', () => {
+  const pause = { kind: 'pause', at: 1e9, durationNs: 2e8, asked: { target: 'one', order: ['n1'] }, rushNs: 1e7 };
+  const schedule = [{ ...pause, round: { number: 1, waitAfterBeginNs: 3e9 } }];
+  const spec = parseSpec({ seed: 1, system: 'etcd', timeMs: 5000, schedule });
+  expect(fitSpecToFailover({ spec, failoverMs: 500 }).schedule).toMatchObject([
+    { durationNs: 4e8, rushNs: 1e7, round: { waitAfterBeginNs: 6e9 } },
+  ]);
+});
