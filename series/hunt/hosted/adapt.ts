@@ -10,7 +10,7 @@ import { MS } from '../../../history/time-units.ts';
 import { changesMembers } from '../../../nemesis/lookup.ts';
 import { between, chance, draws, pick } from '../../../seed/draw.ts';
 import { roundTripNs } from './ranges.ts';
-import type { Scenario } from './scenario.ts';
+import type { HostedScenario } from './scenario.ts';
 
 /** A user's node sets its own timeouts. Scenarios assume the election timeout that the Raft paper suggests. */
 const ELECTION_MS = 150;
@@ -20,7 +20,7 @@ const NODE_RATE_MAX = 100;
  * Adapts a scenario to a user's node, whose timing, message names and members Ordeal does not control. `usualSize` is
  * from its file.
  */
-export function adaptToUserNode(scenario: Scenario, usualSize: number): Scenario {
+export function adaptToUserNode(scenario: HostedScenario, usualSize: number): HostedScenario {
   const { seed, kind, network, replica } = scenario;
   const draw = draws(seed, 'swarm.user node');
   // All kinds but 'broad' assume very short election timeouts, so their late messages are scaled to the node's.
@@ -57,7 +57,7 @@ const OVERLAPS_WANTED = 50;
 const CLIENT_TRIP_NS = MS / 2;
 
 /** Removes two usual causes of a vacuous trial: faults that block each other, and operations too sparse to overlap. */
-export function avoidVacuousTrial(scenario: Scenario, timeMs: number): Scenario {
+export function avoidVacuousTrial(scenario: HostedScenario, timeMs: number): HostedScenario {
   const { seed, faults, network, disk, clients } = scenario;
   const draw = draws(seed, 'swarm.effective');
   // Each holds the lock on membership changes until it has healed, so in a short trial one starves the others.

@@ -30,7 +30,7 @@ import {
   roundTripNs,
   typicalLatencyMaxNs,
 } from './ranges.ts';
-import type { Scenario } from './scenario.ts';
+import type { HostedScenario } from './scenario.ts';
 import { drawRestarts, drawRetries } from './stale-messages.ts';
 import {
   drawChased,
@@ -64,7 +64,7 @@ const USER_NODE_SUBSTITUTES = new Map([
 ]);
 
 /** Draws the scenario of a seed. `allowed`: names of the nemesis' faults to choose from. */
-export function drawScenario(seed: number, allowed: readonly string[], isBuiltIn = true): Scenario {
+export function drawScenario(seed: number, allowed: readonly string[], isBuiltIn = true): HostedScenario {
   // Faults on one type of message have seeds of their own: as large a share as they have among the allowed faults.
   const filter = allowed.filter(filtersMessages)[below(draws(seed, 'swarm.has message types')(), allowed.length)];
   if (filter !== undefined) return drawMessageTypes(seed, filter, allowed);
@@ -86,7 +86,7 @@ export function drawLearners(seed: number, nodes: readonly string[]): string[] |
 export const drawsStrayRequests = (seed: number): boolean => chance(draws(seed, 'swarm.strays')(), 100_000);
 
 /** The built-in cluster's clients crash and resume in one seed out of five, and whenever retries are the subject. */
-export function drawClientCrashes(seed: number, kind?: Scenario['kind']): { readonly clientCrashPpm?: number } {
+export function drawClientCrashes(seed: number, kind?: HostedScenario['kind']): { readonly clientCrashPpm?: number } {
   const draw = namedDraws(seed, 'swarm.client crashes', ['hasCrashes', 'rate']);
   const hasCrashes = kind === 'retries' || chance(draw('hasCrashes'), 200_000);
   return hasCrashes ? { clientCrashPpm: pick(draw('rate'), [20_000, 100_000]) } : {};
@@ -102,7 +102,7 @@ export function drawBatching(seed: number): { readonly batching?: true; readonly
 }
 
 /** Draws every setting from its full range, without targeting any situation. */
-function drawBroad(seed: number, faults: readonly string[]): Scenario {
+function drawBroad(seed: number, faults: readonly string[]): HostedScenario {
   const draw = namedDraws(seed, 'swarm.size', [
     'clients',
     'keys',
@@ -165,7 +165,7 @@ function drawFaults(seed: number, faults: readonly string[]): string[] {
   return faults.filter((_, index) => chance(draw('isEnabled', index), 500_000));
 }
 
-function drawReplica(seed: number, latencyMaxNs: number): Scenario['replica'] {
+function drawReplica(seed: number, latencyMaxNs: number): HostedScenario['replica'] {
   const draw = namedDraws(seed, 'swarm.replica', [
     'electionScale',
     'electionTicks',

@@ -10,7 +10,7 @@ import { blocksLinks, crashesOnly, filtersMessages, handsOver, resizesCluster } 
 import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { chance, draws, pick, shuffle } from '../../../seed/draw.ts';
-import type { Scenario } from './scenario.ts';
+import type { HostedScenario } from './scenario.ts';
 import { drawGentle } from './targeted.ts';
 
 /** These make nodes elect a leader, hand over, change members or catch up. */
@@ -21,7 +21,7 @@ const ROUNDS_MIN = TRIGGER_FAULTS.length;
 const FIRST_ROUND_AT_NS = 50 * MS;
 
 /** `filter` is the name of the fault on one type of message. */
-export function drawMessageTypes(seed: number, filter: string, faults: readonly string[]): Scenario {
+export function drawMessageTypes(seed: number, filter: string, faults: readonly string[]): HostedScenario {
   const base = drawGentle(seed, faults);
   const draw = draws(seed, 'swarm.message types');
   const allowed = TRIGGER_FAULTS.flatMap((does) => faults.filter(does));
@@ -49,7 +49,7 @@ export function drawMessageTypes(seed: number, filter: string, faults: readonly 
 
 /** Fills the window with rounds, in which the other `kinds` take turns as the trigger. */
 export function drawMessageTypeRounds(
-  { seed, replica, electionNs = replica.tickNs * replica.electionTicks }: Scenario,
+  { seed, replica, electionNs = replica.tickNs * replica.electionTicks }: HostedScenario,
   kinds: readonly Fault[],
   nodes: readonly string[],
   windowNs: number,

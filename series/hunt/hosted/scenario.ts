@@ -5,7 +5,7 @@
 
 import type { ClockOptions, DiskOptions, NetworkOptions, ProcessOptions } from '../../../world/simulator/options.ts';
 
-export interface Scenario {
+export interface HostedScenario {
   readonly seed: number;
   /** 'broad' is drawn from the full range of scenarios; the other kinds are described with their generators. */
   readonly kind:

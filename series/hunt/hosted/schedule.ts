@@ -15,7 +15,7 @@ import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/s
 import { below, draws } from '../../../seed/draw.ts';
 import { nodeNames } from '../../../trial/spec/spec.ts';
 import { drawMessageTypeRounds } from './message-types.ts';
-import type { Scenario } from './scenario.ts';
+import type { HostedScenario } from './scenario.ts';
 
 /**
  * The shares of the trial after which the chase and the other faults end. A chase can keep a cluster from serving at
@@ -25,7 +25,7 @@ const CHASE_ENDS_AT = 0.75;
 const OTHERS_END_AT = 0.85;
 
 /** The scenario's `pace` sets how often faults occur. */
-export function drawScenarioSchedule(scenario: Scenario, timeMs: number): ScheduledFault[] {
+export function drawScenarioSchedule(scenario: HostedScenario, timeMs: number): ScheduledFault[] {
   const { seed, faults, memberCount, spares, pace, kind } = scenario;
   const nodes = nodeNames(memberCount + spares);
   const windowNs = timeMs * 1_000_000;

@@ -5,7 +5,7 @@
 
 import { chance, draws, pick } from '../../../seed/draw.ts';
 import type { Padding } from '../../../systems/raft/settings.ts';
-import type { Scenario } from './scenario.ts';
+import type { HostedScenario } from './scenario.ts';
 
 type Limits = { readonly [limit: string]: number };
 
@@ -13,7 +13,7 @@ type Limits = { readonly [limit: string]: number };
 const COMMAND_BYTES = 1_500;
 
 /** Makes each limit small in one seed out of ten, and some as small as they can be in a few more. */
-export function drawLimits({ seed, clients, kind }: Scenario, padding: Padding | undefined): Limits {
+export function drawLimits({ seed, clients, kind }: HostedScenario, padding: Padding | undefined): Limits {
   const drawSubset = (limits: Limits, purpose: string, ppm: number): Limits => {
     const draw = draws(seed, purpose);
     return Object.fromEntries(Object.entries(limits).filter((_, index) => chance(draw(index), ppm)));
@@ -31,7 +31,7 @@ export function drawLimits({ seed, clients, kind }: Scenario, padding: Padding |
 }
 
 /** In one seed out of five, some entries exceed a sector, a message, the snapshot threshold or the log's buffer. */
-export function drawPadding({ seed, replica, kind }: Scenario): Padding | undefined {
+export function drawPadding({ seed, replica, kind }: HostedScenario): Padding | undefined {
   // Only a write of several sectors can be torn in its middle.
   if (kind === 'restarts') return { keyLength: 600, bytesMax: 0 };
   const draw = draws(seed, 'swarm.padding');

@@ -10,11 +10,11 @@
 import { MS } from '../../../history/time-units.ts';
 import { compactsLogs } from '../../../nemesis/lookup.ts';
 import { between, draws, pick } from '../../../seed/draw.ts';
-import type { Scenario } from './scenario.ts';
+import type { HostedScenario } from './scenario.ts';
 import { drawGentle } from './targeted.ts';
 
 /** Clients lose many replies. sizes.ts allows fewer sessions than clients, so a retry may find its session evicted. */
-export function drawRetries(seed: number, faults: readonly string[]): Scenario {
+export function drawRetries(seed: number, faults: readonly string[]): HostedScenario {
   const base = drawGentle(seed, faults);
   const clientLossPpm = between(draws(seed, 'swarm.retries')(), 50_000, 200_000);
   return {
@@ -30,7 +30,7 @@ export function drawRetries(seed: number, faults: readonly string[]): Scenario {
 }
 
 /** Nodes crash often and restart immediately, and then get messages that were meant for their previous incarnation. */
-export function drawRestarts(seed: number, faults: readonly string[]): Scenario {
+export function drawRestarts(seed: number, faults: readonly string[]): HostedScenario {
   const base = drawGentle(seed, faults);
   const draw = draws(seed, 'swarm.restarts');
   const electionNs = base.replica.tickNs * base.replica.electionTicks;

@@ -28,7 +28,7 @@ import {
   type NetworkOptions,
 } from '../../../world/simulator/options.ts';
 import { drawHeartbeatTicks, drawLogUniform, minAttemptTimeoutMs, roundTripNs } from './ranges.ts';
-import type { Scenario } from './scenario.ts';
+import type { HostedScenario } from './scenario.ts';
 
 /** The frame types that network faults may target. */
 const FRAME_TYPES = [
@@ -54,7 +54,7 @@ const GENTLE_FAULTS = [blocksLinks, crashesOnly, freezesNodes, shiftsClocks, res
  * Scenarios in which single nodes are isolated, stopped or removed for a long time and then return. This must not
  * disrupt the other nodes, so the liveness checks apply.
  */
-export function drawGentle(seed: number, faults: readonly string[]): Scenario {
+export function drawGentle(seed: number, faults: readonly string[]): HostedScenario {
   const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.gentle');
   const chosen = faults.filter(
@@ -81,7 +81,7 @@ export function drawGentle(seed: number, faults: readonly string[]): Scenario {
  * with a lot of unsynced data. Snapshots are frequent and leave almost no trailing entries, while appends and their
  * acknowledgements are reordered.
  */
-export function drawLagging(seed: number, faults: readonly string[]): Scenario {
+export function drawLagging(seed: number, faults: readonly string[]): HostedScenario {
   const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.lagging');
   const isBusy = chance(draw(0), 500_000);
@@ -123,7 +123,7 @@ export function drawLagging(seed: number, faults: readonly string[]): Scenario {
  * Scenarios in which whole snapshots arrive late and twice, at nodes that have moved on or are writing a snapshot of
  * their own.
  */
-export function drawLateSnapshots(seed: number, faults: readonly string[]): Scenario {
+export function drawLateSnapshots(seed: number, faults: readonly string[]): HostedScenario {
   const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.late snapshots');
   const { latencyNs } = base.network;
@@ -149,7 +149,7 @@ export function drawLateSnapshots(seed: number, faults: readonly string[]): Scen
  * Scenarios in which snapshots replace longer or conflicting logs, and nodes crash between the disk operations of an
  * install.
  */
-export function drawSnapshotInstalls(seed: number, faults: readonly string[]): Scenario {
+export function drawSnapshotInstalls(seed: number, faults: readonly string[]): HostedScenario {
   const base = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.installs');
   // Clients that wait long at the old leader add nothing to the log of the new one.
@@ -181,7 +181,7 @@ export function drawSnapshotInstalls(seed: number, faults: readonly string[]): S
  * Scenarios in which leaders fail at each step of a membership change. Busy clients and one entry per round trip keep
  * the steps apart: otherwise a single message commits one step and carries the next.
  */
-export function drawMembershipChanges(seed: number, faults: readonly string[]): Scenario {
+export function drawMembershipChanges(seed: number, faults: readonly string[]): HostedScenario {
   const base = drawChased(seed, faults);
   if (!faults.some(resizesCluster)) return base;
   return {
@@ -210,7 +210,7 @@ export function drawMembershipChanges(seed: number, faults: readonly string[]): 
 /**
  * The base of all targeted scenarios. `draw(n)` is the seed's n-th random number, so a new setting needs an unused n.
  */
-export function drawChased(seed: number, faults: readonly string[]): Scenario {
+export function drawChased(seed: number, faults: readonly string[]): HostedScenario {
   const drawsFor = (purpose: string): Draw => draws(seed, `swarm.aimed.${purpose}`);
   const draw = drawsFor('size');
   const memberCount = pick(draw(0), [3, 3, 4, 4, 5, 5]);

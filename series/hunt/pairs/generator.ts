@@ -1,4 +1,4 @@
-/** The generator of pairs of faults. It does not fit if the hunt's faults form no pair, or its `--time` is too short. */
+/** The generator of pairs. It does not fit if the hunt's faults form no pair, or its `--time` is too short. */
 
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
