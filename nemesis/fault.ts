@@ -29,6 +29,8 @@ export interface NemesisContext extends ClusterView {
   readonly keepsWriteOrder?: boolean;
   /** A node that met a disk error is restarted even if it serves, as in the specs before version 3. */
   readonly restartsAfterDiskErrors?: boolean;
+  /** A node that has stopped serving gets no more time to close than any other, as in the specs before version 3. */
+  readonly killsSlowClosers?: boolean;
   readonly lastWriteTimes?: LastWriteTimes;
   /** If set, a network fault has no target unless this holds for one of its links. */
   readonly isLinkUsed?: (link: DirectedLink) => boolean;

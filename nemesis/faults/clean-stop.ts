@@ -9,13 +9,22 @@
 import { z } from 'zod';
 import { SECOND } from '../../history/time-units.ts';
 import { shuffle } from '../../seed/draw.ts';
-import { type Closing, type Done, type NodeId, requireControl, type World } from '../../world/world.ts';
-import { type Fault, toFaultEffect } from '../fault.ts';
+import {
+  type Closing,
+  type ClosingLimit,
+  type Done,
+  type NodeId,
+  requireControl,
+  type World,
+} from '../../world/world.ts';
+import { type Fault, type NemesisContext, toFaultEffect } from '../fault.ts';
 import { actualTargetKind, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 import { NO_TRAITS } from '../traits.ts';
 
 /** As in `docker stop`. */
 export const CLOSING_LIMIT_NS = 10 * SECOND;
+/** As in Kubernetes. A node that has stopped serving may be waiting out a timeout or two, as etcd does. */
+export const SLOW_CLOSING_LIMIT_NS = 30 * SECOND;
 
 const schema = targetSchema.extend({
   /** How long a node may take to exit. */
@@ -24,7 +33,7 @@ const schema = targetSchema.extend({
     .int()
     .min(0)
     .max(120 * SECOND)
-    .default(CLOSING_LIMIT_NS),
+    .optional(),
 });
 
 export const cleanStop: Fault = {
@@ -62,7 +71,7 @@ export const cleanStop: Fault = {
     const targetKind = actualTargetKind(context, target, nodes);
     mapConcurrently(
       nodes,
-      (node, stopped: Done<NodeClosing>) => stopNode(world, node, limitNs, stopped),
+      (node, stopped: Done<NodeClosing>) => stopNode(world, node, chooseLimit(context, node, limitNs), stopped),
       (closings) => {
         const effect = judgeClosings(closings);
         done({
@@ -79,8 +88,16 @@ export const cleanStop: Fault = {
 
 type NodeClosing = Closing & { readonly node: NodeId };
 
-function stopNode(world: World, node: NodeId, limitNs: number, done: Done<NodeClosing>): void {
-  requireControl(world, 'cleanStops').terminate(node, limitNs, (closing) => {
+/** A node that serves on will not exit however long it gets, so only one that has stopped gets more time. */
+function chooseLimit(context: NemesisContext, node: NodeId, limitNs: number | undefined): ClosingLimit {
+  if (limitNs !== undefined || context.killsSlowClosers) return { limitNs: limitNs ?? CLOSING_LIMIT_NS };
+  const halfwayAt = context.world.clock.now() + CLOSING_LIMIT_NS / 2;
+  const servesOn = () => (context.lastWriteTimes?.get(node) ?? -1) >= halfwayAt;
+  return { limitNs: CLOSING_LIMIT_NS, extendNs: () => (servesOn() ? 0 : SLOW_CLOSING_LIMIT_NS - CLOSING_LIMIT_NS) };
+}
+
+function stopNode(world: World, node: NodeId, limit: ClosingLimit, done: Done<NodeClosing>): void {
+  requireControl(world, 'cleanStops').terminate(node, limit, (closing) => {
     if (closing.outcome === 'late') requireControl(world, 'crashes').kill(node, () => done({ node, ...closing }));
     else done({ node, ...closing });
   });

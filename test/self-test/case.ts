@@ -70,6 +70,7 @@ export const STEADY_FLAWS = [
   'writes-need-all-nodes',
   'hangs-after-one-restart',
   'hangs-while-closing',
+  'hangs-with-port-closed',
 ] as const;
 export type SteadyFlaw = (typeof STEADY_FLAWS)[number];
 

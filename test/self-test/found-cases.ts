@@ -274,6 +274,11 @@ export const SIMULATED_PROGRAMS: FoundCases = {
     outcome: 'unknown',
     says: /n2 stopped serving/,
   },
+  'a node that hangs while it closes, and whose clients turn to another': {
+    fields: { flaws: ['hangs-with-port-closed'] },
+    outcome: 'unknown',
+    says: /n2 stopped serving/,
+  },
   'deletes that hang in the bulk load': {
     fields: { ...SIMULATED, flaws: ['hangs-on-long-deletes'] },
     outcome: 'unknown',

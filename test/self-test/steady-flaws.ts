@@ -32,6 +32,12 @@ const offering = (alsoOffers: Case['workload']): Setup => ({
   fields: { command: 'hunt', alsoOffers, faults: [], world: 'processes' },
 });
 
+/** The primary's stop counts, so the trial is not vacuous. */
+const TWO_STOPS = scheduled(2, 4, [
+  buildFault('clean-stop', 0.5, 0.25, 'n1'),
+  buildFault('clean-stop', 2.5, 0.25, 'n2'),
+]);
+
 const SETUPS: Readonly<Record<SteadyFlaw, Setup>> = {
   'hides-long-values': { fields: {} },
   'miscompares-long-values': { fields: {} },
@@ -61,11 +67,8 @@ const SETUPS: Readonly<Record<SteadyFlaw, Setup>> = {
     buildFault('kill', 1, 0.25, 'n2'),
     { ...buildFault('kill', 2, 0.25, 'n2'), awaitServiceNs: 3 * SECOND },
   ]),
-  // The primary's stop counts, so the trial is not vacuous.
-  'hangs-while-closing': scheduled(2, 4, [
-    buildFault('clean-stop', 0.5, 0.25, 'n1'),
-    buildFault('clean-stop', 2.5, 0.25, 'n2'),
-  ]),
+  'hangs-while-closing': TWO_STOPS,
+  'hangs-with-port-closed': { ...TWO_STOPS, fields: { ...TWO_STOPS.fields, description: 'javascript' } },
 };
 
 export const steadyFlawOf = ({ flaws }: Case): SteadyFlaw | undefined =>

@@ -106,6 +106,7 @@ export class MainPhase {
         lostNodes: this.lostNodes,
         keepsWriteOrder: spec.version === 1,
         restartsAfterDiskErrors: spec.version < 3,
+        killsSlowClosers: spec.version < 3,
         lastWriteTimes: clients.changedAt,
         guessLeader: this.#createLeaderGuesser(),
       };

@@ -9,6 +9,9 @@ import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { CLOSING_LIMIT_NS } from '../../nemesis/faults/clean-stop.ts';
 
+/** So many calls do not all go to other nodes by chance. A client that turns to another node records no failure. */
+const DIVERTED_CALLS_MIN = 30;
+
 type RecordedClosing = NonNullable<FaultRecord['evidence']['closings']>[number];
 
 export function findClosingTrouble(
@@ -34,8 +37,8 @@ const wasServed = (call: Operation): boolean => call.outcome === 'ok' || isObser
 
 /**
  * A server may ignore SIGTERM, or wait for its clients to leave, but then it goes on serving them. It is 'silent' if it
- * failed the later calls of its wait, although it had served such calls since the last fault. Undefined if it was not
- * late, or had no such call.
+ * had served calls since the last fault, but in the later half of its wait such calls failed or all went to other
+ * nodes. Undefined if it was not late, or no client needed it.
  */
 function findConduct(
   stop: FaultRecord,
@@ -47,8 +50,9 @@ function findConduct(
   const killedAt = stop.startedAt + waitedNs;
   const earlier = faults.filter((other) => other !== stop && other.targets.length > 0 && other.startedAt < killedAt);
   const calmSince = Math.max(0, ...earlier.map(({ endedAt }) => endedAt ?? Infinity));
-  const calls = operations.filter((call) => call.node === node && call.invokedAt < killedAt);
-  const served = calls.filter((call) => wasServed(call) && call.invokedAt >= calmSince);
+  const calls = operations.filter((call) => call.invokedAt < killedAt);
+  const wasServedHere = (call: Operation): boolean => call.node === node && wasServed(call);
+  const served = calls.filter((call) => wasServedHere(call) && call.invokedAt >= calmSince);
   const servedKinds = new Set(served.map(({ f }) => f));
   const endOf = ({ completedAt }: Operation): number => Math.min(completedAt ?? Infinity, killedAt);
   // The clients may have finished long before the kill.
@@ -56,6 +60,8 @@ function findConduct(
   const lastCalls = calls.filter((call) => endOf(call) > (stop.startedAt + calledUntil) / 2);
   // The kill itself ends a call that had only just begun.
   const hasFailed = (call: Operation): boolean => endOf(call) < killedAt || call.invokedAt < killedAt - waitedNs / 4;
-  if (lastCalls.some(wasServed)) return 'served';
-  return lastCalls.some((call) => servedKinds.has(call.f) && hasFailed(call)) ? 'silent' : undefined;
+  if (lastCalls.some(wasServedHere)) return 'served';
+  const unserved = lastCalls.filter(({ f }) => servedKinds.has(f));
+  const hasRefused = unserved.some((call) => call.node === node && hasFailed(call));
+  return hasRefused || unserved.length >= DIVERTED_CALLS_MIN ? 'silent' : undefined;
 }

@@ -3,7 +3,7 @@
 import { SECOND } from '../../history/time-units.ts';
 import { describeExit } from '../processes/supervisor/exit-output.ts';
 import type { ExitStatus } from '../processes/supervisor/node-process.ts';
-import type { Closing, NodeState } from '../world.ts';
+import type { Closing, ClosingLimit, NodeState } from '../world.ts';
 
 /** A server that ignores the signal, or waits for its clients to leave, does so each time. */
 const LIMIT_AFTER_LATE_NS = SECOND;
@@ -51,8 +51,8 @@ export function addCrash(closing: Closing, exits: readonly ClosingExit[]): Closi
 export class ClosingHistory {
   #wasLate = false;
 
-  chooseLimitNs(requestedNs: number): number {
-    return this.#wasLate ? Math.min(requestedNs, LIMIT_AFTER_LATE_NS) : requestedNs;
+  chooseLimit(requested: ClosingLimit): ClosingLimit {
+    return this.#wasLate ? { limitNs: Math.min(requested.limitNs, LIMIT_AFTER_LATE_NS) } : requested;
   }
 
   /** `exits` begins with one entry for each program. */

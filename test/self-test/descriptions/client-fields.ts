@@ -9,13 +9,27 @@ import { makes } from './mistakes.ts';
 
 let connections = 0;
 
-export function client({ url, urls, options }: Node & { readonly urls: readonly string[] }) {
+type ClientNode = Node & { readonly urls: readonly string[]; turnsTo(node: string): void };
+
+export function client({ id, url, urls, options, turnsTo }: ClientNode) {
   note(`label ${options.label}`);
   const connection = String(++connections);
+  const callWithFailover = (f: string, given: Json[]) => {
+    turnsTo(id);
+    return call(url, connection, f, given).catch((error) => {
+      if (!(error instanceof Refusal)) throw error;
+      turnsTo('n1');
+      return call(urls[0] ?? url, connection, f, given);
+    });
+  };
+  const send = (f: string, given: Json[]) =>
+    thisCase.flaws.includes('hangs-with-port-closed')
+      ? callWithFailover(f, given)
+      : call(serverFor(url, urls), connection, f, given);
   const methodFor =
     (f: string) =>
     (...given: Json[]) =>
-      call(serverFor(url, urls), connection, f, given).catch((error) => {
+      send(f, given).catch((error) => {
         throw error instanceof Refusal ? new NotDone(error.message) : error;
       });
   const foreign = thisCase.quirks.includes('watch-takes-callback') ? [['watch', subscribe]] : [];

@@ -140,7 +140,7 @@ const replica = replicaInOwnProcess({
   infersPauses: isSimulatedServer,
   send: (to, message) => send(to, `${JSON.stringify(message)}\n`),
 });
-createServer({ ...HEADER_LIMIT, requestTimeout: 0 }, (incoming, response) => {
+const server = createServer({ ...HEADER_LIMIT, requestTimeout: 0 }, (incoming, response) => {
   if (needsOwnHost(thisCase)) requireOwnHost();
   if (answersAsMember(id, nodes, incoming, response)) return;
   if (incoming.url !== '/peer') return serve(replica, incoming, response);
@@ -148,3 +148,8 @@ createServer({ ...HEADER_LIMIT, requestTimeout: 0 }, (incoming, response) => {
     .on('line', (line) => replica.message(JSON.parse(line)))
     .on('error', () => {});
 }).listen(makes('wrong-port') ? 0 : Number(port), listenHost);
+if (thisCase.flaws.includes('hangs-with-port-closed'))
+  process.on('SIGTERM', () => {
+    server.close().closeAllConnections();
+    setInterval(() => {}, 1000);
+  });

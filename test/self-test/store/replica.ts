@@ -91,7 +91,8 @@ export class Replica {
   }
 
   hangsWhileClosing(): boolean {
-    this.#isHanging = this.#primary === null && actsOnFlaw('hangs-while-closing');
+    this.#isHanging =
+      this.#primary === null && (actsOnFlaw('hangs-while-closing') || actsOnFlaw('hangs-with-port-closed'));
     return this.#isHanging;
   }
 

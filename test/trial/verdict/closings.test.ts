@@ -43,3 +43,11 @@ it('a node that falls silent as its peers exit has hung, unless it serves on whe
   expect(findClosingTrouble([together], calls)?.code).toBe('hung-while-closing');
   expect(findClosingTrouble([together, alone], calls)).toBeUndefined();
 });
+
+it('a node has hung if its clients have turned to other nodes, but not if a few calls happened to miss it', () => {
+  const judge = (count: number) => {
+    const elsewhere = Array.from({ length: count }, (_, ms) => ({ ...cas(8000 + ms, 8001 + ms, 'ok'), node: 'n2' }));
+    return findClosingTrouble([STOP], [cas(500, 501, 'ok'), ...elsewhere])?.code;
+  };
+  expect({ many: judge(100), few: judge(3) }).toEqual({ many: 'hung-while-closing', few: undefined });
+});

@@ -118,6 +118,6 @@ export class MachineWorld extends ProcessesWorld {
 class ServerMachineWorld extends MachineWorld {
   readonly cleanStops: CleanStops = {
     // This bypasses the machine's queue, so that a power cut can strike while the node closes.
-    terminate: (node, limitNs, done) => void this.supervisor(node).terminate(limitNs).then(done),
+    terminate: (node, limit, done) => void this.supervisor(node).terminate(limit).then(done),
   };
 }

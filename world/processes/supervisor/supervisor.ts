@@ -13,7 +13,7 @@ import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
 import { LogLimit } from '../../log-limit.ts';
-import type { BitChoice, Closing, Evidence, NodeId, NodeState } from '../../world.ts';
+import type { BitChoice, Closing, ClosingLimit, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
 import { portNamesOf } from '../network/control.ts';
 import { buildNodeLocation, type NodeCommand, type NodeCommands, type NodeLocation } from '../node-commands.ts';
@@ -127,12 +127,12 @@ export class Supervisor {
     return incarnation.killing;
   }
 
-  async terminate(limitNs: number): Promise<Closing> {
+  async terminate(limit: ClosingLimit): Promise<Closing> {
     const incarnation = this.lifecycle.beginKill();
     if (incarnation === null) return INTERRUPTED_CLOSING;
     // A crash just before the signal is still a crash.
     if (this.#isAlive(incarnation) && !this.pids.some(hasEnded))
-      incarnation.closing ??= this.#close(incarnation, this.lifecycle.closings.chooseLimitNs(limitNs)).then((closing) =>
+      incarnation.closing ??= this.#close(incarnation, this.lifecycle.closings.chooseLimit(limit)).then((closing) =>
         addCrash(closing, [...incarnation.closedPrograms, ...incarnation.processExits.judge()]),
       );
     return incarnation.closing ?? INTERRUPTED_CLOSING;
@@ -297,10 +297,11 @@ export class Supervisor {
     this.lifecycle.onReady(incarnation, { pids: this.pids });
   }
 
-  async #close(incarnation: ProcessIncarnation, limitNs: number): Promise<Closing> {
+  async #close(incarnation: ProcessIncarnation, limit: ClosingLimit): Promise<Closing> {
     const { clock } = this.#testbed;
     const { closings } = this.lifecycle;
-    const deadline = clock.now() + limitNs;
+    const startedAt = clock.now();
+    let extraNs: number | undefined;
     const { processes, closedPrograms, processExits } = incarnation;
     this.lifecycle.markOutputs();
     while (!incarnation.killing && !incarnation.ended) {
@@ -309,7 +310,9 @@ export class Supervisor {
         incarnation.killing = this.#kill(incarnation, exit);
         return (await incarnation.killing).gone === true ? closing : INTERRUPTED_CLOSING;
       }
-      if (clock.now() >= deadline) return closings.noteLate(limitNs, this.state);
+      const overdueNs = clock.now() - startedAt - limit.limitNs;
+      if (overdueNs >= 0) extraNs ??= limit.extendNs?.() ?? 0;
+      if (extraNs !== undefined && overdueNs >= extraNs) return closings.noteLate(limit.limitNs + extraNs, this.state);
       await sleep(CLOSING_POLL_MS);
     }
     await incarnation.killing;

@@ -25,6 +25,8 @@ def close():
     print("closing", flush=True)
     if closing == "aborts":
         os.abort()
+    elif closing == "dawdles":
+        time.sleep(13)
     elif closing == "hangs":
         time.sleep(600)
     elif closing == "segfaults":

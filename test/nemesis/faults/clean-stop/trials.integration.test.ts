@@ -21,8 +21,8 @@ const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
 const isUntraceable = await lacksPtrace();
 
 describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s', (world) => {
-  const runTrial = async (options: object, limitNs = 60_000 * MS) => {
-    const asked = { target: 'all', order: ['n1'], limitNs };
+  const runTrial = async (options: object, limitNs: number | null = 60_000 * MS) => {
+    const asked = { target: 'all', order: ['n1'], ...(limitNs !== null && { limitNs }) };
     const schedule = [{ kind: 'clean-stop', at: 500 * MS, durationNs: 50 * MS, asked }];
     const load = { timeMs: 1500, ratePerSecond: 150, keys: 40, clients: 6 };
     const spec = parseSpec({ system, definitions, world, seed: 1, options, schedule, ...load });
@@ -55,7 +55,14 @@ describe.each(['processes', 'simulator'] as const)('a clean stop in the world %s
     });
   });
 
-  test('tells that from a server that serves on for the whole wait', async () => {
+  test('gives more time to a server that has stopped serving', async () => {
+    expect(await runTrial({ closing: 'dawdles' }, null)).toMatchObject({
+      outcome: 'pass',
+      tested: expect.arrayContaining(['clean-stop']),
+    });
+  });
+
+  test('tells a hang from a server that serves on for the whole wait', async () => {
     expect(await runTrial({ closing: 'ignores' }, 10_000 * MS)).toMatchObject({ outcome: 'vacuous' });
   });
 

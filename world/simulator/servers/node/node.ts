@@ -12,6 +12,7 @@ import { ProgramOutput } from '../../../lifecycle/program-output.ts';
 import type { NodeCommand } from '../../../processes/node-commands.ts';
 import type {
   Closing,
+  ClosingLimit,
   DiskCounts,
   Done,
   Evidence,
@@ -114,15 +115,21 @@ export class ServerNode {
   }
 
   /** Only the first call of `done` counts. */
-  terminate(requestedLimitNs: number, done: Done<Closing>): void {
+  terminate(requested: ClosingLimit, done: Done<Closing>): void {
     const { lifecycle } = this;
     const incarnation = lifecycle.beginKill();
     if (incarnation === null) return void done(INTERRUPTED_CLOSING);
     if (incarnation.closing !== undefined) return void incarnation.closing.listeners.push(done);
-    const limitNs = lifecycle.closings.chooseLimitNs(requestedLimitNs);
-    const cancelTimer = this.#site.clock.after(limitNs, () =>
-      endClosing(incarnation, lifecycle.closings.noteLate(limitNs, lifecycle.state)),
-    );
+    const { clock } = this.#site;
+    const { limitNs, extendNs } = lifecycle.closings.chooseLimit(requested);
+    const giveUp = (waitedNs: number) =>
+      endClosing(incarnation, lifecycle.closings.noteLate(waitedNs, lifecycle.state));
+    let cancel = clock.after(limitNs, () => {
+      const extraNs = extendNs?.() ?? 0;
+      if (extraNs === 0) giveUp(limitNs);
+      else cancel = clock.after(extraNs, () => giveUp(limitNs + extraNs));
+    });
+    const cancelTimer = () => cancel();
     incarnation.closing = { exits: [], processExits: new ProcessExits(), listeners: [done], cancelTimer };
     lifecycle.markOutputs();
     this.machine.terminatePrograms();
