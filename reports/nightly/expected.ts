@@ -43,8 +43,6 @@ export function describeWideExpectations({ expected = [], items }: NightlyRun): 
     const excused = items
       .filter(({ fingerprint, isExpected }) => isExpected && fingerprint?.id === failure)
       .flatMap(({ symptoms = [] }) => symptoms.filter(({ formerIds, isStackUnread }) => formerIds && !isStackUnread));
-    if (excused.length > 0 && excused.every((symptom) => isLossAtHarsherFault(failure, symptom)))
-      return `${failure} has excused only losses at other faults than its own, which may be another bug: remove it from "expectedFailures" if it is fixed`;
     if (excused.every((symptom) => isNarrow(failure, symptom))) return [];
     if (excused.some(({ identifiedBy }) => identifiedBy === 'exit'))
       return `${failure} is an id of an earlier release, and excuses unrelated crashes too: ${STACK_ADVICE}`;
@@ -56,9 +54,6 @@ export function describeWideExpectations({ expected = [], items }: NightlyRun): 
     return `${failure} ${flaw}, and may excuse other failures too: in "expectedFailures", replace it with ${[...choices.values()].join(' or ')}`;
   });
 }
-
-const isLossAtHarsherFault = (failure: string, { id, standsAlone, possibleIds = [] }: Fingerprint): boolean =>
-  standsAlone === true && id !== failure && possibleIds.includes(failure);
 
 /** 0.4.0 made its id, which follows that of 0.3.0, from the message too. */
 const isNarrow = (failure: string, { id, identifiedBy, formerIds = [], possibleIds = [] }: Fingerprint): boolean =>

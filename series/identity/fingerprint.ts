@@ -22,7 +22,7 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
-import { type CauseEvidence, causeOfBlame, findCauses, isToldApartByCause, proveCause } from './cause.ts';
+import { CAUSES, type Cause, type CauseEvidence, causeOfBlame, findCauses, isToldApartByCause, proveCause } from './cause.ts';
 import { dedupeIdentities, isIdentical, isLoss, standsAlone } from './compare.ts';
 import { crashReasonOf } from './crash.ts';
 import { computeFormerId } from './former.ts';
@@ -118,6 +118,15 @@ export function buildFingerprintContext(data: TrialData, identified: readonly Id
     operation: (index) => findOperation(data, index),
     causeOf: (one) => causes?.get(one),
   };
+}
+
+/** The cause with which one of the trial's anomalies would have this id. */
+export function findCauseOfId(data: TrialData, id: string): Cause | undefined {
+  const identified = identifyAnomalies(data);
+  const context = buildFingerprintContext(data, identified);
+  return CAUSES.find((cause) =>
+    identified.some((one) => findIds(one, { ...context, causeOf: () => proveCause(cause) }).id === id),
+  );
 }
 
 /** Keeps the first of each id. */

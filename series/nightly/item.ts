@@ -78,7 +78,7 @@ export interface ItemResult
   readonly outcome: TrialOutcome;
   readonly sentence: string;
   readonly fingerprint: Fingerprint | null;
-  /** Why a matrix trial cannot pass even if its failure is expected. It is not stored. */
+  /** Why a trial cannot pass even if its failure is expected. It is not stored. */
   readonly reservation?: Fingerprint | undefined;
   /** Set if a hunt is vacuous after too few seeds to blame the system. It is not stored. */
   readonly isTooShort?: boolean;

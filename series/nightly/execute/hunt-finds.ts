@@ -7,7 +7,6 @@ import { because } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { formatCount, pluralize } from '../../../runtime/text.ts';
 import { loadTrialData } from '../../../trial/trial-report.ts';
-import { traitsOf } from '../../../world/traits.ts';
 import type { FindGroup } from '../../finds/groups.ts';
 import { FindKeeper, type KeeperOptions } from '../../finds/keeper.ts';
 import {
@@ -22,7 +21,6 @@ import {
 } from '../../finds/kept-find.ts';
 import { formatSeedRerun } from '../../hunt/hunt.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
-import { restartsNodes } from '../../identity/cause.ts';
 import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../../identity/fingerprint.ts';
 import { formatTrialName, isCounted, publicNameOf, purposeOf } from '../../purposes.ts';
 import type { TrialSummary } from '../../summary.ts';
@@ -30,6 +28,7 @@ import { measureFind } from '../failures/measure-find.ts';
 import { buildBareResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { HuntItem } from '../plan-item.ts';
 import { exportTrialResult, type ItemNames } from '../trial-result.ts';
+import { keepCausesShownEarlier, withoutAssumedCauses } from './assumed-causes.ts';
 
 /** The most time for shrinking one failure, by the speed of its trials. */
 export const SHRINK_MS = { quick: 20_000, slow: 120_000 };
@@ -71,10 +70,12 @@ export class HuntFinds {
   }
 
   async #add(find: TrialSummary, group: FindGroup, kept: KeptFind | Error | null): Promise<void> {
+    const earlier = [...(this.#context.finished ?? []), ...this.results];
     // A find without a record still has its ids, if it was examined.
-    if (kept !== null && !(kept instanceof Error && !canBeKept(find) && this.#isExpected(find.fingerprints))) {
+    const isExcusedByIds = !canBeKept(find) && this.#isExpected(keepCausesShownEarlier(find.fingerprints ?? [], earlier));
+    if (kept !== null && !(kept instanceof Error && isExcusedByIds)) {
       const shrunk = kept === group.example && isCounted(find) ? await this.#shrinkIfNew(kept) : kept;
-      const result = describeFind(find, shrunk, this.#item, this.#context);
+      const result = await describeFind(find, shrunk, this.#item, this.#context, earlier);
       this.results.push(result);
       if (!this.#isKnown(result.symptoms)) this.#newGroups.add(group);
       const isExpected = this.#isExpected(result.symptoms);
@@ -121,12 +122,13 @@ export async function keepFind(find: TrialSummary, item: HuntItem, context: Keep
   return describeFind(find, await tryStoreFind(find, context), item, context);
 }
 
-function describeFind(
+async function describeFind(
   find: TrialSummary,
   keptFind: KeptFind | Error,
   item: HuntItem,
   context: KeepContext,
-): ItemResult {
+  earlier?: readonly Pick<ItemResult, 'symptoms'>[],
+): Promise<ItemResult> {
   const { seed, outcome, summary } = find;
   // Planning trials all have the same seed, on every shard, so their ids need the hunt's seed and a number.
   const number = [...context.tally.finds.keys()].indexOf(find) + 1;
@@ -146,7 +148,7 @@ function describeFind(
       fingerprint,
     };
   }
-  const result = withoutAssumedCauses(buildFindResult(names, keptFind, context), keptFind, context);
+  const result = await withoutAssumedCauses(buildFindResult(names, keptFind, context), keptFind, context, earlier);
   return {
     ...result,
     sentence: keptFind.isReproduced ? result.sentence : `${result.sentence} But ${NOT_REPRODUCED_MESSAGE}.`,
@@ -155,31 +157,6 @@ function describeFind(
     measures: { ...result.measures, seeds: 0, operations: 0 },
   };
 }
-
-/**
- * A loss at a power cut might need only a kill. On processes nobody can tell. In the simulator, an expected loss in a
- * kill excuses it only if a rerun has shown as much.
- */
-export function withoutAssumedCauses(
-  result: ItemResult,
-  { find, experiment }: KeptFind,
-  { known }: ItemContext,
-): ItemResult {
-  const [first, ...others] = result.symptoms ?? [];
-  if (!known?.expectsAny || first === undefined || !traitsOf(find).isDeterministic) return result;
-  const { cause = 'none', possible = [] } = find.cause ?? {};
-  const shown = experiment?.reduced.trial.cause?.cause ?? cause;
-  const shownId = shown === cause ? undefined : first.possibleIds?.[possible.indexOf(shown)];
-  const fingerprint = first.standsAlone && restartsNodes(cause) ? keepPossibleId(first, shownId) : first;
-  // The experiment is about the first symptom only.
-  const behind = others.map((symptom) => (symptom.standsAlone ? keepPossibleId(symptom, undefined) : symptom));
-  return { ...result, ...(fingerprint !== first && { fingerprint }), symptoms: [fingerprint, ...behind] };
-}
-
-const keepPossibleId = ({ possibleIds: _, ...symptom }: Fingerprint, id: string | undefined): Fingerprint => ({
-  ...symptom,
-  ...(id !== undefined && { possibleIds: [id] }),
-});
 
 /**
  * The fingerprint comes from the original trial: a shrunk one may show another anomaly, and depends on the time that

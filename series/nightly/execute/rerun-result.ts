@@ -13,7 +13,7 @@ import type { RecordedTrial } from '../../summary.ts';
 import { Tally } from '../../tally.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
 import { exportTrialResult, type ItemNames } from '../trial-result.ts';
-import { withoutAssumedCauses } from './hunt-finds.ts';
+import { withoutAssumedCauses } from './assumed-causes.ts';
 
 interface RerunContext extends ItemContext {
   /** The run repeats an expected failure, so it stays excused if the experiment proves nothing. */
@@ -28,8 +28,10 @@ export async function exportRerunResult(
   const { store: database, known } = context;
   const { spec } = run;
   const hasCauseInId = run.cause !== undefined && (known?.expectsAny || isLoss(run.symptoms?.[0]));
-  if (spec === undefined || !traitsOf(run).isDeterministic || !hasCauseInId)
-    return exportTrialResult(names, run.stored, context);
+  if (spec === undefined || !traitsOf(run).isDeterministic || !hasCauseInId) {
+    const result = exportTrialResult(names, run.stored, context);
+    return traitsOf(run).isDeterministic ? result : withoutAssumedCauses(result, { find: run, trial: run.stored }, context);
+  }
   const stored = readKeptFind(run, run.stored, database);
   const tally = new Tally({ isExcused: known?.createExcuseTest(spec.system) });
   tally.add(run);
@@ -42,7 +44,7 @@ export async function exportRerunResult(
   const result = exportTrialResult(names, kept.trial, context);
   const doubt = tally.doubts[0]?.reasons[0];
   return {
-    ...(context.isOfExpectedFailure ? result : withoutAssumedCauses(result, kept, context)),
+    ...(context.isOfExpectedFailure ? result : await withoutAssumedCauses(result, kept, context)),
     ...(doubt && { reservation: fingerprintOfReason('unknown', doubt, spec.system) }),
   };
 }

@@ -21,10 +21,11 @@ import { Tally } from '../../tally.ts';
 import { measureFind } from '../failures/measure-find.ts';
 import { buildFailedResult, type ItemContext, type ItemResult } from '../item.ts';
 import type { PlanItem, TrialItem } from '../plan-item.ts';
+import { withoutAssumedCauses } from './assumed-causes.ts';
 import { runCanaryItem } from './canary.ts';
 import { runCorpusItem } from './corpus.ts';
 import { runHuntItem } from './hunt.ts';
-import { buildFindResult, SHRINK_MS, withoutAssumedCauses } from './hunt-finds.ts';
+import { buildFindResult, SHRINK_MS } from './hunt-finds.ts';
 
 /** Never rejects. Trials run in the runner's threads and child processes, so none can crash the nightly run. */
 export async function runPlanItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
@@ -75,7 +76,7 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
         })
       : { trial: trial.stored, shrunk: null };
   const exported = buildFindResult({ ...item, again: formatRunCommand(spec) }, find, context);
-  const result = 'find' in find ? withoutAssumedCauses(exported, find, context) : exported;
+  const result = 'find' in find ? await withoutAssumedCauses(exported, find, context) : exported;
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
   const doubt = single.tally.doubts[0]?.reasons[0];
   const reservation = doubt

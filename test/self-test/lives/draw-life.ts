@@ -34,6 +34,7 @@ const WEIGHTED_STEPS: readonly (readonly [weight: number, Step])[] = [
   [2, { do: 'add-flaw', kind: 'asserts', shows: 'in some seeds' }],
   [15, { do: 'add-flaw', kind: 'overflows-log', shows: 'soon' }],
   [15, { do: 'add-flaw', kind: 'forgets', shows: 'soon' }],
+  [15, { do: 'add-flaw', kind: 'skips-sync', shows: 'soon' }],
   [4, { do: 'repro', from: 'store' }],
   [2, { do: 'repro', from: 'bundle' }],
   [7, { do: 'bisect' }],
@@ -53,11 +54,14 @@ const steps = fc.oneof(
   ...WEIGHTED_STEPS.map(([weight, step]) => ({ weight, arbitrary: fc.constant(step) })),
 );
 
-const subjects = fc.constantFrom<Pick<Life, 'workload' | 'flaw'>>(
+const subjects = fc.constantFrom<Pick<Life, 'workload' | 'flaw' | 'isRare'>>(
   { workload: 'register', flaw: 'loses-writes' },
   { workload: 'register', flaw: 'ignores-deletes' },
   { workload: 'register', flaw: 'invents' },
   { workload: 'register', flaw: 'reads-stale' },
+  { workload: 'register', flaw: 'loses-writes', isRare: true },
+  { workload: 'register', flaw: 'skips-sync' },
+  { workload: 'register', flaw: 'ignores-log' },
   { workload: 'register', flaw: 'overflows' },
   { workload: 'register', flaw: 'checkpoint-loses' },
   { workload: 'register', flaw: 'checkpoint-omits' },
@@ -85,7 +89,7 @@ function isWorthwhile(model: Model, step: Step): boolean {
   if (last === undefined) return true;
   if (past.filter(isQuestion).length === QUESTIONS_MAX.perLife) return false;
   // Only a second flaw and a nightly run test an expected failure, and only a hunt tries many seeds.
-  if (hasDone(model, 'expect')) {
+  if (hasDone(model, 'expect') && model.life.flaw !== 'skips-sync') {
     if (isEdit(step) && !hasDone(model, 'add-flaw')) return step.do === 'add-flaw';
     if (last.do === 'add-flaw') return step.do === 'nightly' && step.hunts === (last.shows === 'in some seeds');
   }

@@ -57,6 +57,16 @@ const LONG_LIVES: Lives = {
     isRare: true,
     steps: [FIND_NIGHTLY, NIGHTLY, { do: 'refactor' }, NIGHTLY],
   },
+  'on processes, an expected loss at a kill gives way to one that needs a power cut': {
+    flaw: 'ignores-log',
+    steps: [
+      FIND_NIGHTLY,
+      { do: 'expect' },
+      NIGHTLY,
+      { do: 'add-flaw', kind: 'skips-sync', shows: 'soon' },
+      { ...NIGHTLY, remembers: false },
+    ],
+  },
   'an expected crash moves, and then gives way to one with the same error': {
     flaw: 'overflows',
     steps: [

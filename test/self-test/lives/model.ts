@@ -1,7 +1,7 @@
 /** What is known about a project without asking Ordeal: which steps are possible, and what they do to its code. */
 
 import type { Code, Flaw } from './code.ts';
-import { hasCheckpoints, hasServer, type Life, type Step } from './life.ts';
+import { hasCheckpoints, hasServer, type Life, needsMatrix, type Step } from './life.ts';
 
 /**
  * In requests, of which a usual trial has 200. `delayed` lies beyond the end of a shrunk trial. Before `late`, more
@@ -36,7 +36,16 @@ const editsSite = (step: Step): boolean => step.do === 'move-site' || step.do ==
 export const isEdit = (step: Step): boolean =>
   editsSite(step) || ['refactor', 'delay-flaw', 'fix-partly', 'fix', 'botch-fix', 'add-flaw'].includes(step.do);
 
+function suitsMatrix(life: Model['life'], step: Step): boolean {
+  if (step.do === 'find') return step.by === 'nightly';
+  if (step.do === 'nightly') return !step.hunts && step.matrices.join() === 'plain';
+  if (step.do === 'add-flaw') return step.kind === 'skips-sync';
+  // To close a rare flaw takes a hundred replays.
+  return step.do === 'refactor' || (!life.isRare && (step.do === 'expect' || step.do === 'fix'));
+}
+
 function suitsStore({ life }: Model, step: Step): boolean {
+  if (needsMatrix(life)) return suitsMatrix(life, step);
   if (editsSite(step)) return hasCheckpoints(life);
   if (!hasServer(life)) return step.do !== 'find' || step.by !== 'hunt';
   // A hunt chooses its own kills and values.
@@ -69,6 +78,7 @@ export function isPossible(model: Model, step: Step): boolean {
       // No history tells this loss from another flaw that loses writes.
       if (step.kind === 'forgets' && life.flaw !== 'reads-stale') return false;
       if (step.kind === 'overflows-log' && life.flaw !== 'overflows') return false;
+      if (step.kind === 'skips-sync' && life.flaw !== 'ignores-log') return false;
       return step.kind !== life.flaw && code.obstacle === null;
     case 'corpus':
       return hasDone(model, 'keep') && canTest;
@@ -105,8 +115,8 @@ function describeEdit({ life, code }: Model, step: Step): Partial<Code> {
     case 'add-flaw': {
       const onset = step.shows === 'late' ? ONSETS.late : ONSETS.soon;
       const second: Flaw = { kind: step.kind, onset, seeds: step.shows === 'in some seeds' ? 'a quarter' : 'all' };
-      // The first crash would end every trial before this one.
-      return step.kind === 'overflows-log' ? { first: null, second } : { second };
+      // The first crash would end every trial before this one, and the first loss would take all data.
+      return ['overflows-log', 'skips-sync'].includes(step.kind) ? { first: null, second } : { second };
     }
     default:
       return {};

@@ -14,6 +14,7 @@ const MATRICES: Record<MatrixName, object> = {
   paused: { faults: [['pause']], time: '3s' },
   durable: { faults: [['kill']], time: '3s', set: { storage: 'disk' } },
 };
+const buildRestartMatrix = (fault: string) => ({ ...MATRICES.durable, world: 'processes', faults: [[fault]], seeds: 3 });
 const LONG_TIME = `${Math.ceil(ONSETS.late / REQUESTS_PER_SECOND) + 1}s`;
 /** A hunt uses up its budget. Any other run ends when its items are done, so the machine's load cannot matter. */
 const BUDGETS = { withHunt: '4s', withoutHunt: '10m' };
@@ -45,6 +46,7 @@ function prepareNightly(project: Project, { life, past, code }: Model, options: 
       ...MATRICES[name],
       ...(life.isRare && { world: 'processes' }),
       ...(life.flaw === 'skips-sync' && { ...MATRICES.durable, faults: [['power']], seeds: 5 }),
+      ...(life.flaw === 'ignores-log' && buildRestartMatrix(past.length === 1 ? 'kill' : 'power')),
       ...(isLong && { time: LONG_TIME }),
     })),
     hunt: hunts ? { share: 0.9, time: TRIAL.time, finds: 1 } : { share: 0 },

@@ -138,8 +138,14 @@ export const PROPERTIES: Record<string, (observation: Observation) => string | n
   },
 
   'a night with only an expected loss has no violation'({ step, run, life, code, past }) {
-    const isExpected = life.flaw === 'skips-sync' && code.second === null && past.some((one) => one.do === 'expect');
+    const isLoss = life.flaw === 'skips-sync' || life.flaw === 'ignores-log';
+    const isExpected = isLoss && code.second === null && past.some((one) => one.do === 'expect');
     return isExpected && step.do === 'nightly' && run.exitCode === EXIT.violation ? 'the loss was not excused' : null;
+  },
+
+  'a loss at a kill does not excuse one that needs a power cut'({ step, run, code }) {
+    const isNew = step.do === 'nightly' && code.second?.kind === 'skips-sync';
+    return isNew && run.exitCode === EXIT.pass ? 'the night passed' : null;
   },
 
   'the order of matrices changes nothing'({ plans = [] }) {

@@ -82,7 +82,8 @@ export default defineNode({
     if (SETTINGS.obstacle === 'cannot-start') throw new Error('a typo');
     const seedTag = host.random('seed tag', 0);
     const flaws = [SETTINGS.first, SETTINGS.second].flatMap((flaw) => (flaw && affectsSeed(flaw, seedTag) ? flaw : []));
-    const values = new Map(recoverChanges(host.disk));
+    const recovered = recoverChanges(host.disk);
+    const values = new Map(flaws.some(({ kind }) => kind === 'ignores-log') ? [] : recovered);
     const unlogged: Change[] = [];
     /** Each is served at most once, so that a stale read never looks like a loss. */
     const previousValues = new Map<Json, Json>();
