@@ -23,8 +23,8 @@ export interface NodeStatus {
 
 /** An administrative request to a node: change the membership, transfer leadership, or compact the log. */
 export type AdminOrder =
-  /** Replaces the set of voters. */
-  | { readonly order: 'voters'; readonly voters: readonly NodeId[] }
+  /** Replaces the set of voters. If `isHurried`, a store that takes one change at a time gets all removals at once. */
+  | { readonly order: 'voters'; readonly voters: readonly NodeId[]; readonly isHurried?: boolean }
   | { readonly order: 'transfer'; readonly to: NodeId }
   | { readonly order: 'compact' };
 

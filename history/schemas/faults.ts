@@ -37,9 +37,11 @@ export const faultParamsSchema = someOf({
   // Chases.
   hops: z.array(z.json()),
   lookNs: z.number(),
-  // Membership changes.
+  // An operator's requests.
   size: z.number(),
   via: z.string(),
+  to: z.string(),
+  hurried: z.boolean(),
   // Wall clocks.
   pattern: z.string(),
   offsetMs: z.number(),

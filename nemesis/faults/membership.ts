@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import type { Done, Evidence, NodeId } from '../../world/world.ts';
-import { type AdminResult, watchAdminChange } from '../admin.ts';
+import { type AdminResult, askNode, watchAdminChange } from '../admin.ts';
 import type { Fault, FaultEffect, NemesisContext } from '../fault.ts';
 import { currentLeader, currentMembers, currentVoters } from '../targets/targets.ts';
 import { changeVoters, formatNodeSet } from '../targets/voters.ts';
@@ -18,9 +18,13 @@ const schema = z.object({
   order: z.array(z.string()),
   /** The node that is asked first, such as a leader that is cut off. Default: the leader. */
   via: z.string().optional(),
+  /** Only `via` is asked, once, and for each removal without waiting for the one before. A store may refuse. */
+  hurried: z.boolean().optional(),
 });
 
 const CHANGE_TIMEOUT_NS = 4_000_000_000;
+const HURRIED_TIMEOUT_NS = 300_000_000;
+/** For two nodes that join. A store may make each wait until the one before has settled. */
 const RESTORE_TIMEOUT_NS = 15_000_000_000;
 const RESTORE_TRIES = 3;
 
@@ -38,7 +42,7 @@ export const membership: Fault = {
     order: shuffle(draw, occurrence, nodes),
   }),
   begin(context, params, done) {
-    const { size, order, via } = schema.parse(params);
+    const { size, order, via, hurried } = schema.parse(params);
     const { lostNodes } = context;
     const before = [...currentMembers(context)].sort();
     const hadLeader = currentVoters(context).length > 0;
@@ -70,19 +74,16 @@ export const membership: Fault = {
       const refusal = context.operator.usesHooks && !answer.accepted ? { noEffect: answer.message } : null;
       done({
         targets: order.filter((node) => !voters.includes(node)),
-        summary: `voters ${formatNodeSet(before)} → ${formatNodeSet(voters)}`,
+        summary: `voters ${formatNodeSet(before)} → ${formatNodeSet(voters)}${hurried ? `, asked of ${via}` : ''}`,
         evidence: { ...answer, votersBefore: before },
         heal: (onHealed) =>
           confirm((unconfirmed) => restore(answer.accepted && unconfirmed === null, unconfirmed ?? refusal, onHealed)),
       });
     };
-    changeVoters(
-      context,
-      voters,
-      CHANGE_TIMEOUT_NS,
-      onAnswer,
-      context.world.nodes.find((node) => node === via),
-    );
+    const asked = context.world.nodes.find((node) => node === via);
+    if (hurried && asked !== undefined)
+      askNode(context, asked, { order: 'voters', voters, isHurried: true }, HURRIED_TIMEOUT_NS, onAnswer);
+    else changeVoters(context, voters, CHANGE_TIMEOUT_NS, onAnswer, asked);
   },
 };
 
@@ -94,7 +95,9 @@ function restoreVoters(context: NemesisContext, tries: number, done: (answer: Ad
     return leader && `${leader} ${operator.status(leader)?.term}`;
   };
   const before = leadership();
-  changeVoters(context, lostNodes.votersToRestore(world, initialMembers), RESTORE_TIMEOUT_NS, (answer) => {
+  const voters = lostNodes.votersToRestore(world, initialMembers);
+  const joining = voters.filter((node) => !currentMembers(context).includes(node));
+  changeVoters(context, voters, Math.max(1, joining.length - 1) * RESTORE_TIMEOUT_NS, (answer) => {
     if (tries > 1 && operator.unfinishedChange?.() && leadership() !== before) restoreVoters(context, tries - 1, done);
     else done(answer);
   });

@@ -1,4 +1,4 @@
-/** Lists the times of a scheduled fault that follow the system's timers, and scales them. */
+/** Lists the times of a scheduled fault that follow the system's timers, and scales or drops them. */
 
 import { hopsOf, paramsOf, withParams } from './params.ts';
 import { type RoundStep, type ScheduledFault, SERVICE_WAIT_MAX_NS } from './schedule.ts';
@@ -50,4 +50,13 @@ export function scaleFaultTimes(fault: ScheduledFault, scaleNs: ScaleNs): Schedu
     durationNs: scaleNs(at + durationNs) - scaleNs(at),
     ...(round && { round: scaleFields(round, ROUND_TIMES, scaleNs) }),
   };
+}
+
+function dropWaits<Fields extends object>(fields: Fields, times: Readonly<Record<string, Scaling>>): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => (times[name] ?? 'fixed') === 'fixed')) as Fields;
+}
+
+/** For a fault that gets the time and length that it had in a trial. Those already include its waits. */
+export function withoutWaits({ optional: _, round, ...fault }: ScheduledFault): ScheduledFault {
+  return { ...dropWaits(fault, FAULT_TIMES), ...(round && { round: dropWaits(round, ROUND_TIMES) }) };
 }

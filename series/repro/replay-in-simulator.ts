@@ -7,6 +7,7 @@
  * may be enough. Every second candidate also shifts the faults' start and end times.
  */
 
+import { withoutWaits } from '../../nemesis/scheduling/times.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
@@ -83,14 +84,14 @@ export function planReplay(
 ): ReplayPlan {
   const { beganAtNs } = moments;
   const recordsByIndex = new Map(faults.map((fault) => [fault.index, fault]));
-  // The recorded times already include the waits for service, and those of a lingering fault.
   const schedule = spec.schedule
     .map(dropRecordedTargets)
-    .flatMap(({ awaitServiceNs, optional: _, lingerNs, ...planned }, index) => {
-      if (lingerNs !== undefined) delete planned.until;
+    .flatMap((fault, index) => {
+      const planned = withoutWaits(fault);
+      if (fault.lingerNs !== undefined) delete planned.until;
       const record = recordsByIndex.get(index);
       // A fault that never began keeps its planned time, unless that time depended on a wait.
-      if (record === undefined) return awaitServiceNs === undefined ? planned : [];
+      if (record === undefined) return fault.awaitServiceNs === undefined ? planned : [];
       const at = Math.max(0, record.startedAt - beganAtNs);
       return { ...planned, at, durationNs: Math.max(0, (record.endedAt ?? record.startedAt) - record.startedAt) };
     });

@@ -4,6 +4,7 @@
  * other. What came after the anomaly cannot have caused it.
  */
 
+import { withoutWaits } from '../../nemesis/scheduling/times.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -32,7 +33,10 @@ export function rankSuspectFaults(
     .flatMap(({ index, startedAt, endedAt }) => {
       const planned = schedule[index];
       if (planned === undefined || startedAt > Math.max(...anomalyTimes)) return [];
-      const { until, round, withoutStatusNs: _, lingerNs: __, ...fault } = planned;
+      const { until, round, ...frozen } = withoutWaits(planned);
+      // The caller may shorten the gaps, so a fault still waits until the store is back.
+      const { awaitServiceNs } = planned;
+      const fault = { ...frozen, ...(awaitServiceNs !== undefined && { awaitServiceNs }) };
       const end = endedAt ?? startedAt + fault.durationNs;
       const durationNs =
         (until ?? round) === undefined

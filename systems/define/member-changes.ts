@@ -7,6 +7,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
+import type { AdminOrder } from '../../world/operator.ts';
 import { type Evidence, type NodeAction, type NodeId, requireControl } from '../../world/world.ts';
 import { isNotDone } from './client/call-outcome.ts';
 import type { NodeControl, RejoiningNodes } from './started-nodes.ts';
@@ -16,6 +17,10 @@ import type { AnySystem, Node } from './system.ts';
 const ATTEMPT_TIMEOUT_MS = 12_000;
 const CONFIRM_TIMEOUT_MS = 1500;
 const POLL_INTERVAL_MS = 100;
+/** Keeps hurried requests in order. */
+const HURRIED_GAP_MS = 20;
+
+type WantedMembers = Omit<Extract<AdminOrder, { order: 'voters' }>, 'order'>;
 
 interface ClusterAccess {
   readonly world: NodeControl;
@@ -56,10 +61,10 @@ export class MemberChanges {
    * Makes `voters` the members. Attempts run one at a time. An attempt stops early once `isWanted` is false, because
    * the next may ask for other members.
    */
-  change(leader: Node, voters: readonly NodeId[], isWanted: () => boolean): Promise<void> {
+  change(leader: Node, wanted: WantedMembers, isWanted: () => boolean): Promise<void> {
     const changing = this.#lastAttempt.then(() =>
       isWanted()
-        ? withTimeout(this.#change(leader, voters, isWanted), ATTEMPT_TIMEOUT_MS, 'no answer in time')
+        ? withTimeout(this.#change(leader, wanted, isWanted), ATTEMPT_TIMEOUT_MS, 'no answer in time')
         : undefined,
     );
     this.#lastAttempt = changing.catch(() => {});
@@ -89,7 +94,7 @@ export class MemberChanges {
     return `${id} did not become a member (${problem})`;
   }
 
-  async #change(leader: Node, voters: readonly NodeId[], isWanted: () => boolean): Promise<void> {
+  async #change(leader: Node, { voters, isHurried }: WantedMembers, isWanted: () => boolean): Promise<void> {
     const { world, node, membersSeenBy } = this.#access;
     const initialMembers = await membersSeenBy(leader);
     if (initialMembers.length === 0) throw new Error(`the status of ${leader.id} names no members`);
@@ -100,7 +105,9 @@ export class MemberChanges {
       );
     this.onMembersReported(initialMembers);
     let members = initialMembers;
-    for (const id of voters.filter((voter) => !initialMembers.includes(voter) || this.#pendingJoins.has(voter))) {
+    // A hurried request goes to a node that may be out of date, whose word must never get another node emptied.
+    const joining = isHurried ? [] : voters.filter((id) => !initialMembers.includes(id) || this.#pendingJoins.has(id));
+    for (const id of joining) {
       if (!isWanted()) return;
       const progress = this.#pendingJoins.get(id) ?? { problem: 'adding it took too long' };
       this.#pendingJoins.set(id, progress);
@@ -117,10 +124,15 @@ export class MemberChanges {
     const leaving = initialMembers
       .filter((id) => !voters.includes(id))
       .sort((a, b) => Number(a === leader.id) - Number(b === leader.id));
+    const removals: Promise<void>[] = [];
     for (const id of leaving) {
-      if (!isWanted()) return;
-      await this.#remove(leader, node(id));
+      if (!isWanted()) break;
+      const removal = this.#remove(leader, node(id));
+      removals.push(removal);
+      await (isHurried ? Promise.race([removal.catch(() => {}), sleep(HURRIED_GAP_MS)]) : removal);
     }
+    // No later attempt may begin while a request is under way.
+    if (isHurried) await Promise.allSettled(removals).then(() => Promise.all(removals));
   }
 
   /** The node may exit before the request returns, so it may do so from the request on, unless that is refused. */

@@ -260,7 +260,7 @@ export class UserOperator implements Operator {
         await admin.transfer?.(node, this.#node(request.to));
         return;
       case 'voters':
-        await this.#members.change(node, request.voters, isWanted);
+        await this.#members.change(node, request, isWanted);
     }
   }
 

@@ -5,13 +5,16 @@
 
 import type { FaultGenerator } from '../scenarios/generator.ts';
 import { buildRoundContext, type RoundSeries } from './context.ts';
-import { drawRoundFaults, drawRoundSchedule } from './schedule.ts';
+import { dealRoundFaults } from './faults.ts';
+import { drawRoundSchedule } from './schedule.ts';
 
 export const rounds = (series: RoundSeries): FaultGenerator => ({
   traits: { hasRounds: true, hasManyWrites: series.writes !== undefined },
-  draw({ seed, plan, possible, failover, clientTimeoutMs, faultFree, specWith }) {
+  draw({ seed, target, plan, possible, failover, clientTimeoutMs, faultFree, specWith }) {
     if (faultFree.nodes === 1) return null;
-    const faults = drawRoundFaults(seed, possible, series);
+    const dealt = dealRoundFaults(possible, { seed, isBrief: series.isBrief ?? false, areNamed: target.faults !== undefined });
+    // These could keep the others from writing enough.
+    const faults = series.writes ? { ...dealt, extra: [] } : dealt;
     const spec = specWith(faults.extra);
     const recoveryMs = plan.timeMs === null ? spec.recoveryMs : null;
     const context = buildRoundContext(spec, failover, { faults, clientTimeoutMs, recoveryMs });

@@ -9,13 +9,16 @@ import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
 import type { RoundContext, RoundSeries } from './context.ts';
 import type { Departure } from './faults.ts';
-import { type Hits, RoundSteps } from './steps.ts';
+import { askAwayNode, askOthers, type OperatorRequest } from './operator.ts';
+import { DOWNTIME_MS, type Hits, RoundSteps } from './steps.ts';
 import type { OpenFault, RoundTimeline } from './timeline.ts';
 
 export interface RoundPlan {
   readonly departure: Departure;
   /** A further fault that happens during the outage. */
-  readonly extra: Fault | undefined;
+  readonly extra?: Fault | undefined;
+  /** What an operator asks for during the outage. */
+  readonly request?: OperatorRequest | undefined;
   /** The others take this many writes meanwhile, so that the node needs a snapshot. */
   readonly writes?: number | undefined;
   readonly repeats?: RoundSeries['repeats'];
@@ -44,6 +47,7 @@ const CHANCES = {
   freeze: { leader: 95, brief: 5, restartAtOnce: 5, compaction: 15, narrowsQuorum: 5, crashInCatchUp: 5, maintenance: 0 },
   stall: { leader: 85, brief: 5, restartAtOnce: 10, compaction: 15, narrowsQuorum: 20, crashInCatchUp: 40, maintenance: 0 },
   delay: { leader: 80, brief: 0, restartAtOnce: 20, compaction: 15, narrowsQuorum: 10, crashInCatchUp: 30, maintenance: 0 },
+  diskError: { leader: 40, brief: 0, restartAtOnce: 0, compaction: 15, narrowsQuorum: 50, crashInCatchUp: 0, maintenance: 0 },
 } satisfies Record<Departure, unknown>;
 
 /** A failover, a restart and a reconnection that each run to their end. */
@@ -59,26 +63,31 @@ const FINDING_SITES = {
 
 /** What a crash has left behind matters only if the quorum then needs that node. */
 const NARROWS_FOR_CRASH = 90;
+/** How often a request goes to the leader that was just cut off. */
+const ASKS_AWAY_NODE = 40;
 const FEW_REPEATS = [0, 0, 0, 0, 2, 4];
-/** A script keeps a crashed node down for at least this long, so a shorter time would change when it is shrunk. */
-const DOWNTIME_MS = 200;
 /** Even a slow store takes a write in this time. */
 const MS_PER_WRITE_MAX = 25;
 
 export function addRound(timeline: RoundTimeline, context: RoundContext, plan: RoundPlan): void {
-  timeline.startRound();
   const steps = new RoundSteps(context, timeline);
-  const chances = { ...CHANCES[plan.departure], ...(plan.findsSites && FINDING_SITES) };
-  const round = { ...context, ...plan, steps, timeline, chances };
+  const { request, findsSites } = plan;
+  const asksAwayNode = request !== undefined && context.faults.isolation.length > 0 && steps.chance(ASKS_AWAY_NODE);
+  const departure = asksAwayNode ? 'isolation' : plan.departure;
+  const chances = { ...CHANCES[departure], ...(findsSites && FINDING_SITES), ...(asksAwayNode && { leader: 100 }) };
+  const round = { ...context, ...plan, departure, steps, timeline, chances };
   const outage = takeNodeAway(round);
+  const earlyChange = asksAwayNode ? askAwayNode(steps, timeline, request) : undefined;
   letNodeFallBehind(round);
-  const isRunning = !['crash', 'crash in maintenance', 'freeze'].includes(plan.departure);
-  const extra = plan.extra && steps.beginExtra(plan.extra, isRunning);
+  const change = request === undefined || asksAwayNode ? earlyChange : askOthers(steps, timeline, request);
+  const extra = steps.beginExtra(plan.extra, !['crash', 'crash in maintenance', 'freeze'].includes(departure));
   if (extra !== undefined) timeline.sleep(context.failoverMs);
   bringNodeBack(round, outage);
+  if (departure === 'diskError') restartAfterErrors(round);
   if (steps.chance(chances.maintenance)) compactAndRestart(round);
-  // The members can be restored only by a cluster that works.
-  timeline.heal(extra);
+  // The members can be restored only by a cluster that works, and whose leader is known.
+  if (change !== undefined) steps.serve();
+  timeline.heal(change, extra);
 }
 
 function takeNodeAway({ steps, timeline, departure, chances, failoverMs, hasSites, findsSites }: Round): Outage {
@@ -117,6 +126,11 @@ function takeNodeAway({ steps, timeline, departure, chances, failoverMs, hasSite
       steps.rushBefore(stall);
       return [stall];
     }
+    case 'diskError': {
+      const errors = steps.failDisk(hits);
+      steps.rushBefore(errors);
+      return [errors];
+    }
     case 'delay':
       return [
         steps.delay(hits, steps.pick(['in', 'out', 'both']), steps.drawLogUniform(failoverMs / 2, 3 * failoverMs)),
@@ -131,7 +145,7 @@ function letNodeFallBehind(round: Round): void {
     // A node that restarts forgets its timers, and so what it has promised a leader.
     if (steps.chance(chances.restartAtOnce)) {
       timeline.sleep(steps.drawLogUniform(1, failoverMs / 20));
-      restart(round, steps.crash('other', 'one'));
+      steps.restart(steps.crash('other', 'one'));
     }
     // Now and then, the node comes back just as another takes over, while its clients still wait.
     if (steps.chance(chances.brief)) {
@@ -148,7 +162,7 @@ function letNodeFallBehind(round: Round): void {
   // A node that is down or cut off then needs a snapshot. One that is only held up has its backlog to catch up from.
   if (writes !== undefined || steps.chance(chances.compaction))
     timeline.heal(steps.compact('same', steps.hasPeers ? 'others' : 'one'));
-  if (departure !== 'freeze' && !round.findsSites && steps.chance(20)) {
+  if (departure !== 'freeze' && departure !== 'diskError' && !round.findsSites && steps.chance(20)) {
     // Either side may forget what has happened since the node left.
     const isOwn = departure === 'isolation' && steps.chance(30);
     const isOfAllPeers = steps.hasPeers && steps.chance(60);
@@ -157,7 +171,7 @@ function letNodeFallBehind(round: Round): void {
       : isOfAllPeers
         ? steps.crashInService('same', 'others')
         : steps.crashInService('leader', 'one');
-    restart(round, crash);
+    steps.restart(crash);
     if (crash !== undefined && steps.chance(40)) steps.serve();
   }
 }
@@ -220,18 +234,23 @@ function takeMinorityAway({ steps, faults }: Round, hits: Hits): OpenFault | und
   return steps.crash(hits, 'minority') ?? steps.pause(hits, 'minority');
 }
 
+/** The node has run on after its errors, and taken more writes. Only a restart shows whether its files have them. */
+function restartAfterErrors(round: Round): void {
+  const { steps, timeline } = round;
+  steps.recover();
+  const crash = steps.crash('same', steps.pick(['one', 'one', 'all']));
+  const leader = crash && steps.chance(50) ? takeMinorityAway(round, 'leader') : undefined;
+  steps.restart(crash);
+  steps.serve();
+  timeline.heal(leader);
+}
+
 /** Maintenance builds on the files that a crash has left, and only a restart shows what it has made of them. */
 function compactAndRestart(round: Round): void {
   const { steps, timeline, faults } = round;
   if (faults.compact.length === 0) return;
   steps.serve();
   timeline.heal(steps.compact('same', 'one'));
-  restart(round, steps.crashInService('same', 'one'));
+  steps.restart(steps.crashInService('same', 'one'));
   steps.serve();
-}
-
-function restart({ timeline }: Round, crash: OpenFault | undefined): void {
-  if (crash === undefined) return;
-  timeline.sleep(DOWNTIME_MS);
-  timeline.heal(crash);
 }

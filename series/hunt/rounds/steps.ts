@@ -4,7 +4,7 @@ import { MS } from '../../../history/time-units.ts';
 import type { FaultParams } from '../../../history/trial-records.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
 import type { PlannedCrashPoint } from '../../../nemesis/faults/at-crash-point.ts';
-import { dropsUnsynced, resizesCluster } from '../../../nemesis/lookup.ts';
+import { dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { buildAimParams, canAim, drawSeedParams, nodeOrderOf } from '../../../nemesis/scheduling/params.ts';
 import type { RoundStep } from '../../../nemesis/scheduling/schedule.ts';
 import { below, type Draw, draws, pick } from '../../../seed/draw.ts';
@@ -20,6 +20,8 @@ type Size = 'one' | 'minority' | 'others' | 'all';
 const OCCURRENCES_PER_FAULT = 17;
 const LINK_GAP_MAX_MS = 500;
 const RUSH_NS = 40 * MS;
+/** A script keeps a crashed node down for at least this long, so a shorter time would change when it is shrunk. */
+export const DOWNTIME_MS = 200;
 
 export class RoundSteps {
   readonly #context: RoundContext;
@@ -57,6 +59,13 @@ export class RoundSteps {
     if (recoveryMs === null) this.#timeline.sleep(1.5 * failoverMs);
     else this.#timeline.awaitService(this.#context.serviceWaitMs);
     this.#timeline.sleep(this.pick(hasSites ? [150, 150, 400] : [300, 600]));
+  }
+
+  /** Waits until the last fault has healed, which may take as long as a recovery, and the system serves. */
+  recover(): void {
+    const { recoveryMs } = this.#context;
+    this.serve();
+    if (recoveryMs !== null) this.#timeline.awaitService(recoveryMs);
   }
 
   /** Lets clients hurry just before the fault, so that it meets calls in flight. */
@@ -130,12 +139,38 @@ export class RoundSteps {
     return this.#begin(this.#context.faults.compact, hits, (fault) => buildAimParams(fault, size));
   }
 
-  /** A change of members may be asked of the node that is away, if that still runs. */
-  beginExtra(fault: Fault, isAwayNodeRunning: boolean): OpenFault | undefined {
+  /** Makes the writes or syncs of one node fail. */
+  failDisk(hits: Hits): OpenFault | undefined {
+    return this.#begin(this.#context.faults.diskError, hits, (fault) => ({
+      ...buildAimParams(fault, 'one'),
+      ...this.pick(fault.errorParams ?? []),
+    }));
+  }
+
+  /** `involve` gives a part in the request to the round's first node. */
+  transfer(involve?: (node: string) => FaultParams): OpenFault | undefined {
+    return this.#begin(this.#context.faults.transfer, involve && 'same', (_, [first = '']) => involve?.(first) ?? {});
+  }
+
+  /** To any size from one up. The nodes that it `hits` are the last to lose their vote. */
+  resize(hits: Hits | undefined, involve?: (node: string) => FaultParams): OpenFault | undefined {
+    return this.#begin(this.#context.faults.resize, hits, (_, order) => {
+      const sizes = order.map((_node, index) => index + 1);
+      return { size: this.pick(sizes), ...involve?.(order[0] ?? '') };
+    });
+  }
+
+  beginExtra(fault: Fault | undefined, isAwayNodeRunning = false): OpenFault | undefined {
+    if (fault === undefined) return undefined;
+    if (!canAim(fault)) return this.#begin([fault], undefined, () => ({}));
     const hits = isAwayNodeRunning && this.chance(40) ? 'same' : 'leader';
-    if (canAim(fault)) return this.#begin([fault], hits, () => buildAimParams(fault, 'one'));
-    if (resizesCluster(fault) && hits === 'same') return this.#begin([fault], hits, (_, [via = '']) => ({ via }));
-    return this.#begin([fault], undefined, () => ({}));
+    return this.#begin([fault], hits, () => buildAimParams(fault, 'one'));
+  }
+
+  restart(crash: OpenFault | undefined): void {
+    if (crash === undefined) return;
+    this.#timeline.sleep(DOWNTIME_MS);
+    this.#timeline.heal(crash);
   }
 
   /** Begins one of `kinds`, if there is any. In a system with roles, it takes the round's role if it can. */

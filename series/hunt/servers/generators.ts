@@ -80,18 +80,15 @@ export function simulatedRounds(series: RoundSeries): FaultGenerator {
   });
 }
 
-/**
- * A hunt's first trials are shorter, so that they end even within a small budget. And a hunt cannot pass until each
- * fault that the user has named took effect, so those all get a place in the rounds.
- */
-function adaptRounds(series: RoundSeries, { target, learned }: FaultContext): RoundSeries {
+/** A hunt's first trials are shorter, so that they end even within a small budget. */
+function adaptRounds(series: RoundSeries, { learned }: FaultContext): RoundSeries {
   const { count, writes } = series;
   const shorter = {
     count: Math.min(count, FIRST_ROUNDS_MAX),
     repeats: undefined,
     ...(writes && { writes: [Math.min(...writes)] }),
   };
-  return { ...series, ...(learned.trials === 0 && shorter), ...(target.faults && !writes && { hasExtra: true }) };
+  return { ...series, ...(learned.trials === 0 && shorter) };
 }
 
 /** Gives the faults rushes and crash points. */
