@@ -48,6 +48,7 @@ export interface RunnerTrialOptions extends Omit<ChildRunOptions, 'earlier'>, Co
   /** Gets the trial, and its reruns if there are any. */
   readonly tally: Pick<Tally, 'add'>;
   /** Once this is aborted, the trial does not begin any more. */
+  readonly onTaken?: (() => void) | undefined;
   readonly closing?: AbortSignal | undefined;
   /** Waiting trials begin in the order of their rank, lowest first. Default: 0. */
   readonly rank?: number;
@@ -225,6 +226,7 @@ export class Runner {
       this.#admitNext();
     });
     if (!mayRun) return null;
+    if (!isAlone) options.onTaken?.();
     const { store: database } = options;
     const onEvent = (event: TrialEvent): void =>
       'preflightError' in event ? this.notePreflightError(event.preflightError) : options.onEvent?.(event);

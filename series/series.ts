@@ -17,7 +17,7 @@ export interface JobSignals {
   readonly signal: AbortSignal;
   /** Once this is aborted, a job that is still waiting does not begin. */
   readonly closing: AbortSignal;
-  /** A queue calls this when a worker takes the job. */
+  /** Called when a thread or a queue's worker takes the job, which may have had to wait. */
   readonly onTaken?: () => void;
 }
 

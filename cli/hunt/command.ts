@@ -34,7 +34,7 @@ import { collectTypedArgs } from '../flags/typed-args.ts';
 import { withInterruptibleRunner } from '../interruptible.ts';
 import { formatExamples, type HelpExample } from '../output/help-text.ts';
 import { print, printJson, printProblem, printStderr } from '../output/print.ts';
-import { createStatusLine, printPreflightError } from '../output/progress.ts';
+import { createTimedStatusLine, printPreflightError } from '../output/progress.ts';
 import { findFirstSeeds, isRepeatedOnResume, saveNextSeed } from './continue.ts';
 import { CommandFinds } from './finds.ts';
 import {
@@ -54,7 +54,7 @@ const FLAG_GROUPS = {
   'Seeds and time:': 'budget seeds seed continue keep-going no-shrink',
   'What to test:':
     'system node set workload no-deletes no-large-values model expect hold-time no-invariants bug config',
-  'Each trial:': 'faults nodes time world date start-time recovery-time network',
+  'Each trial:': 'scenario faults nodes time world date start-time recovery-time network',
   'Where trials run:': 'threads queue',
   'Output:': 'store json verbose quiet help',
 };
@@ -89,7 +89,7 @@ const EXAMPLES: readonly HelpExample[] = [
 ];
 
 const HELP_NOTES = `
-Each seed picks a random scenario: cluster size, faults, latencies, timeouts, clients and trial length. In the simulator
+Each seed takes a named scenario, and draws the cluster size, faults, latencies, timeouts and clients. In the simulator
 the same seed and --date give the same trial, event by event. In some seeds a fault has no effect; that is normal. The
 hunt is "vacuous" unless each fault that you name took effect in a seed that passed.
 
@@ -142,6 +142,7 @@ export function createHuntCommand(setExitCode: (exitCode: number) => void): Comm
     check: true,
     network: true,
   })
+    .option('--scenario <name>', 'run only this scenario, as a find or --verbose names it', parseScenarioFlag)
     .option('--keep-going', 'do not stop at the first violation, and end with a list of the different failures')
     .addOption(new Option('--learn').hideHelp())
     .option(
@@ -180,12 +181,14 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
     const firstBudget = startBudget();
     const planningSignal = AbortSignal.any([signal, firstBudget.cutoff]);
     setMaxListeners(0, planningSignal);
-    const line = createStatusLine(process.stderr, flags);
+    const line = createTimedStatusLine(process.stderr, flags);
+    const onPlanning = (step: string): void => line.show(() => `planning the hunt: ${step}`, step);
     line.show(() => 'planning the hunt');
     const planning = planHunt({ ...flags, seed: seeds[0] ?? flags.seed }, bugsPerHunt[0] ?? [], {
       runner,
       tally: firstBudget.tally,
       signal: planningSignal,
+      onPlanning,
     });
     const { parts, requested } = await planning.finally(line.clear);
     requireWritableResults(flags.store);
@@ -215,7 +218,12 @@ async function runHunts(parsedFlags: HuntFlags): Promise<number> {
 async function planHunt(
   flags: HuntFlags,
   bugs: readonly string[],
-  { runner, tally, signal }: Pick<HuntCommandContext, 'runner' | 'tally' | 'signal'>,
+  {
+    runner,
+    tally,
+    signal,
+    onPlanning,
+  }: Pick<HuntCommandContext, 'runner' | 'tally' | 'signal'> & { onPlanning(step: string): void },
 ) {
   const { world, timeMs, startMs, recoveryMs, bugs: _, seed: __, faults, ...fields } = readSpecFlags(flags);
   const target: HuntTarget = { ...fields, ...(faults !== undefined && !isAll(faults) && { faults }) };
@@ -227,6 +235,8 @@ async function planHunt(
     timeMs: timeMs ?? null,
     budgetMs: flags.budget,
     seedsMax: flags.seeds,
+    scenario: flags.scenario,
+    onPlanning,
     tally,
     signal,
   });
@@ -292,6 +302,12 @@ async function runAndPrintHunt(parts: HuntParts, context: Omit<HuntCommandContex
     for (const sender of senders) await sender.close(isFinished);
   }
 }
+
+const parseScenarioFlag = (text: string): string =>
+  text
+    .trim()
+    .toLowerCase()
+    .replace(/[\s_]+/g, '-');
 
 const isAll = (names: readonly string[] | undefined): boolean => names?.join() === 'all';
 

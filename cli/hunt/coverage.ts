@@ -21,6 +21,17 @@ export function explainHuntGaps(hunt: Hunt, tally: HuntTally): Row[] {
   ];
 }
 
+export function listScenarioRows({ scenarios }: HuntTally): Row[] {
+  const totalMs = [...scenarios.values()].reduce((sum, { ms }) => sum + ms, 0);
+  const rows = [...scenarios]
+    .sort(([, a], [, b]) => b.ms - a.ms)
+    .map(
+      ([name, { seeds, ms }]) =>
+        `${name}: ${pluralize(seeds, 'seed')}, ${Math.round((100 * ms) / totalMs)}% of the time`,
+    );
+  return labelRows('tried', rows);
+}
+
 export function listPairRows({ pairs }: HuntTally): Row[] {
   return labelRows('pairs', [...pairs].map(([name, seeds]) => `${name}: ${pluralize(seeds, 'seed')}`).sort());
 }

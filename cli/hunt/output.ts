@@ -42,7 +42,7 @@ import { buildStoreArgs, type OutputFlags } from '../flags/parsers.ts';
 import { describeReduction, describeSizeBriefly, linkToTrial, listShrunkSteps } from '../output/failures.ts';
 import { formatResult, labelRows, type Result, type Row } from '../output/result.ts';
 import { validityOf } from '../run/output.ts';
-import { explainHuntGaps, listPairRows, listVacuousCauses } from './coverage.ts';
+import { explainHuntGaps, listPairRows, listScenarioRows, listVacuousCauses } from './coverage.ts';
 
 export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly queue?: string;
@@ -55,6 +55,7 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly time?: number;
   readonly bug?: string[];
   readonly keepGoing?: boolean;
+  readonly scenario?: string;
   readonly learn?: boolean;
   /** False with --no-shrink. */
   readonly shrink: boolean;
@@ -190,11 +191,12 @@ function listSeedDetails({ tally, main, onProcesses, finds, brokenOrUnknown }: H
       `${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass${besides}`,
     ],
     ['worlds', onProcesses && `${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`],
+    ...listScenarioRows(tally),
     ...listPairRows(tally),
     ...tally.stopped.map(
       (seed): Row => [
         'stopped',
-        formatSeedCommand({ seed }, seed < tally.firstProcessSeed ? main : (onProcesses ?? main), flags),
+        formatSeedCommand({ seed }, seed < tally.firstProcessSeed ? main : (onProcesses ?? main), tally, flags),
       ],
     ),
   ];
@@ -257,6 +259,7 @@ function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags):
     headline: `${formatTrialName(find)}: ${sentence}`,
     script: shrunk ? listShrunkSteps(shrunk) : undefined,
     notes: [
+      ['scenario', find.scenario],
       ...describeRefusedCalls(find.reasons).map((text): Row => ['note', !sentence.includes(text) && text]),
       ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],
       ['note', stored?.isReproduced === false && NOT_REPRODUCED_MESSAGE],
@@ -271,7 +274,7 @@ function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags):
     details: [['before', shrunk && `${stored.trial.id}: ${stored.sentence}`]],
     ...(stored
       ? linkToTrial((shrunk ?? stored).trial, flags.store)
-      : { next: [['again', formatSeedCommand(find, huntPartOf(result, find), flags)]] }),
+      : { next: [['again', formatSeedCommand(find, huntPartOf(result, find), result.tally, flags)]] }),
   };
 }
 
@@ -289,6 +292,7 @@ function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, fl
     const othersText = others === 0 ? '' : ` and ${pluralize(others, 'other')}`;
     return {
       headline: `${formatTrialName(example)}${othersText} ended ${example.outcome}: ${example.summary}`,
+      details: [['scenario', example.scenario]],
       ...(storedExample && stored && linkToTrial(stored.trial, flags.store)),
     };
   });
@@ -298,10 +302,11 @@ function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, fl
 function formatSeedCommand(
   { seed }: Pick<TrialSummary, 'seed'>,
   hunt: Hunt,
-  { config, store, seed: firstSeed }: HuntFlags,
+  tally: HuntTally,
+  { config, store }: HuntFlags,
 ): string {
   const extraArgs = config ? ['--config', config] : [];
-  return formatSeedRerun(hunt, firstSeed, seed, ...extraArgs, ...buildStoreArgs(store));
+  return formatSeedRerun(hunt, tally, seed, ...extraArgs, ...buildStoreArgs(store));
 }
 
 function formatReproCommand(trial: string, { store }: HuntFlags): string {
@@ -323,7 +328,7 @@ export function formatBugRow({ main, tally, finds: [find], kept: [stored] }: Hun
     shrunk === null ? '' : `, ${describeSizeBriefly(shrunk.after)}${shrunk.minimal ? '' : ' (shrinking ended early)'}`;
   const rerunCommand =
     stored === undefined
-      ? formatSeedCommand(find, main, flags)
+      ? formatSeedCommand(find, main, tally, flags)
       : formatReproCommand((shrunk ?? stored).trial.id, flags);
   return `${row}${' '.repeat(ROW_INDENT)} again: ${rerunCommand}${size}\n`;
 }
@@ -400,6 +405,9 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     ...findOmissions(main, tally),
     classics: computeStandardCoverage(lastPart, tally),
     crashSites: computeSiteCoverage(main, tally),
+    scenarios: Object.fromEntries(
+      [...tally.scenarios].map(([name, { seeds, ms }]) => [name, { seeds, ms: Math.round(ms) }]),
+    ),
     pairs: Object.fromEntries(tally.pairs),
     silentNodes: tally.gaps.shared.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,
@@ -417,7 +425,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
         report: stored?.trial.reportPath ?? null,
         again:
           stored === undefined
-            ? formatSeedCommand(find, huntPartOf(result, find), flags)
+            ? formatSeedCommand(find, huntPartOf(result, find), result.tally, flags)
             : formatReproCommand(stored.trial.id, flags),
         shrunk: stored === undefined ? null : buildShrunkJson(stored.shrunk),
       };
@@ -449,7 +457,14 @@ function buildSeedJson(trial: TrialSummary): object {
   const { seed, outcome, oracle, shape, summary, reasons, operations, virtualNs, traceHash } = trial;
   const fields = { seed, outcome, oracle, shape, summary, reason: reasons[0], operations, virtualNs, traceHash };
   const purpose = publicNameOf(purposeOf(trial));
-  return { ...fields, worlds: trial.worlds, purpose, batchSeeds: 1, batchVirtualNs: virtualNs };
+  return {
+    ...fields,
+    scenario: trial.scenario ?? null,
+    worlds: trial.worlds,
+    purpose,
+    batchSeeds: 1,
+    batchVirtualNs: virtualNs,
+  };
 }
 
 function buildShrunkJson(shrunk: ShrunkFind | null): object | null {

@@ -27,6 +27,7 @@ export const GAPS = {
   ],
   'no-fault-possible': () => ['no fault can reach this system', 'give it hooks such as kill and restart, or a command'],
   'only-script': () => ['only the calls of a script ran', 'run a workload to test more'],
+  'one-scenario': (name: string) => [`only the scenario ${name} ran`, 'hunt without --scenario'],
   'only-typed': () => ['operations were typed one at a time', 'use `ordeal run` for concurrent clients'],
   'exclusion-unchecked': () => [
     'exclusion was not checked, only the tokens',

@@ -7,6 +7,7 @@ import { json, keepValidFields, someOf } from './fields.ts';
 const storedSpecSchema = someOf({
   options: z.record(z.string(), json),
   bugs: z.array(z.string()).readonly(),
+  scenario: z.string(),
   clients: z.number(),
   ratePerSecond: z.number(),
   timeMs: z.number(),

@@ -5,6 +5,7 @@
  *     <!-- settings of System: name summary -->   generated, with defaults; without names, all fields
  *     <!-- fields of Node -->                     generated, without defaults
  *     <!-- by hand: Verdict -->                   left alone; a test compares its fields with the subject's
+ *     <!-- scenarios of servers -->               generated from that kind of hunt's table
  */
 
 import { fileURLToPath } from 'node:url';
@@ -12,17 +13,13 @@ import { configSchema } from '../../trial/project/config.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
 import type { Declarations } from './declarations.ts';
 import { type DocumentedField, formatFieldTable } from './field.ts';
+import { formatScenarioTable } from './scenarios.ts';
 import { listSchemaFields } from './schema-fields.ts';
 
-export const PAGES = [
-  'library',
-  'system-file',
-  'node-file',
-  'client-protocol',
-  'spec',
-  'ordeal-yaml',
-  'json-output',
-].map((name) => fileURLToPath(new URL(`../../docs/reference/${name}.md`, import.meta.url)));
+export const PAGES = ['library', 'system-file', 'node-file', 'client-protocol', 'spec', 'ordeal-yaml', 'json-output']
+  .map((name) => `reference/${name}`)
+  .concat('internals/scenarios')
+  .map((name) => fileURLToPath(new URL(`../../docs/${name}.md`, import.meta.url)));
 
 export const SCHEMAS: ReadonlyMap<string, readonly DocumentedField[]> = new Map([
   ['spec', listSchemaFields(specSchema)],
@@ -30,6 +27,7 @@ export const SCHEMAS: ReadonlyMap<string, readonly DocumentedField[]> = new Map(
 ]);
 
 const GENERATED_TABLE = /^(<!-- (settings|fields) of ([\w.]+)(?:: (.*))? -->\n)\n?(?:\|.*\n)*\n?/gm;
+const SCENARIO_TABLE = /^(<!-- scenarios of (\w+) -->\n)\n?(?:\|.*\n)*\n?/gm;
 
 /** The page with its generated tables up to date. */
 export function refreshTables(page: string, declarations: Declarations): string {
@@ -49,6 +47,7 @@ export function refreshTables(page: string, declarations: Declarations): string 
       // Without the empty line, Markdown would take the next paragraph for a row.
       return `${comment}\n${formatFieldTable(fields, kind === 'settings')}\n`;
     })
+    .replace(SCENARIO_TABLE, (_, comment: string, kind: string) => `${comment}\n${formatScenarioTable(kind)}\n`)
     .replace(/\n+$/, '\n');
 }
 

@@ -27,6 +27,8 @@ const TIMER_MAX_MS = 2 ** 31 - 1;
 
 export class TrialThreadPool {
   readonly count: number;
+  /** The `onTaken` of each trial that has not ended. The first `count` have a thread, and the others wait in turn. */
+  readonly #underWay: (() => void)[] = [];
   #pool: Promise<Piscina> | null = null;
   readonly #onPreflightError: (error: string) => void;
 
@@ -40,7 +42,11 @@ export class TrialThreadPool {
     spec: CompleteSpec,
     limitMs: number,
     signal: AbortSignal | undefined,
-    { withExecution, examines }: SummaryExtras = {},
+    {
+      withExecution,
+      examines,
+      onTaken = () => {},
+    }: SummaryExtras & { readonly onTaken?: (() => void) | undefined } = {},
   ): Promise<TrialSummary | null> {
     const filename = toImportOnlyPath(compiledPath('trial-thread.mjs'));
     const options = {
@@ -61,6 +67,8 @@ export class TrialThreadPool {
     const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, TIMER_MAX_MS))];
     const stop = (): void => void timers.push(setTimeout(() => termination.abort(), STOP_GRACE_MS));
     signal?.addEventListener('abort', stop);
+    this.#underWay.push(onTaken);
+    if (this.#underWay.length <= this.count) onTaken();
     try {
       return signal?.aborted ? null : await (await this.#pool).run(task, { signal: termination.signal });
     } catch (error) {
@@ -69,6 +77,9 @@ export class TrialThreadPool {
       const hung = because('item-hung', { why: `its time of ${Math.round(limitMs / 1000)} s was over` });
       return summarizeWithoutVerdict(spec, 'broken', termination.signal.aborted ? hung : reasonFor(error));
     } finally {
+      const position = this.#underWay.indexOf(onTaken);
+      this.#underWay.splice(position, 1);
+      if (position < this.count) this.#underWay[this.count - 1]?.();
       signal?.removeEventListener('abort', stop);
       for (const timer of timers) clearTimeout(timer);
     }

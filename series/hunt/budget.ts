@@ -48,7 +48,7 @@ export function withCutoff<Job>(executor: JobExecutor<Job>, options: CutoffOptio
   };
   cutoff.addEventListener('abort', stopAll);
 
-  async function run(job: Job, { signal, closing }: JobSignals): Promise<readonly TrialSummary[]> {
+  async function run(job: Job, { signal, closing, ...given }: JobSignals): Promise<readonly TrialSummary[]> {
     // `AbortSignal.any` would leave a reference in `cutoff` for each of millions of seeds.
     const stop = new AbortController();
     signal.addEventListener('abort', () => stop.abort());
@@ -59,6 +59,7 @@ export function withCutoff<Job>(executor: JobExecutor<Job>, options: CutoffOptio
     });
     const onTaken = (): void => {
       startedAt = performance.now();
+      given.onTaken?.();
     };
     running.add(stop);
     const trials = await executor.run(job, { signal: stop.signal, closing, onTaken });

@@ -7,6 +7,7 @@
 import { chooseFirstProcessSeed, planSimulatorShare } from './handover.ts';
 import { type Hunt, listPlannedFaults } from './hunt.ts';
 import { findNextSeed } from './next-seed.ts';
+import { hyphenate } from './processes/standard/scenarios.ts';
 import type { SeedExecutor } from './seed-executor.ts';
 import { type HuntLimits, runSeeds } from './seeds.ts';
 import type { HuntParts } from './worlds.ts';
@@ -32,7 +33,7 @@ const SEEDS_AFTER_FIND_MAX = 10;
 /** The simulator goes first, so that a failure that both worlds can show is found where it reproduces exactly. */
 export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOptions): Promise<void> {
   const { from, seedsMax, tally, signal, keepGoing, endsAt = () => true } = options;
-  tally.needsFault = listPlannedFaults(main).length > 0;
+  tally.needsFault = listPlannedFaults(main).length > 0 && main.scenario !== hyphenate('full speed');
   if (tally.gaveUp) return;
   if (!keepGoing && [...tally.finds.keys()].some(endsAt)) {
     await runPart(main, { from, seedsMax: Math.min(seedsMax ?? Infinity, SEEDS_AFTER_FIND_MAX) }, 1, options);

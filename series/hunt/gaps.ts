@@ -10,6 +10,7 @@ import { listUnavailableFaults } from '../../trial/spec/possible-faults.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { buildSeedSpec, type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
+import { UNCHECKED_WORKLOAD_REASON } from './processes/plan.ts';
 import { computeStandardCoverage } from './processes/standard/progress.ts';
 import { listShapedWorkloads } from './scenarios/shapes.ts';
 import { computeSiteCoverage } from './servers/site-coverage.ts';
@@ -47,7 +48,8 @@ export function listHuntGaps(parts: HuntParts, tally: HuntTally, limitNames: Lim
   const shapes = listUntriedShapes(parts, tally);
   const methods = untestedMethods.filter(isInNoFailure);
   const workloads = Object.keys(leftOut).filter((name) => WORKLOADS.has(name));
-  const foreign = workloads.filter((name) => name in (slowPlanOf(main)?.leftOut ?? {}));
+  const plannedOut = slowPlanOf(main)?.leftOut ?? {};
+  const foreign = workloads.filter((name) => name in plannedOut && plannedOut[name] !== UNCHECKED_WORKLOAD_REASON);
   const unchosen = workloads.filter((name) => !foreign.includes(name));
   const choosesFaults = main.target.faults === undefined;
   const unavailable = choosesFaults ? listUnavailableFaults(buildSeedSpec(0, main)) : [];
@@ -59,11 +61,13 @@ export function listHuntGaps(parts: HuntParts, tally: HuntTally, limitNames: Lim
     ...[...idleFaults].map(([name, sentence]) =>
       stopsCleanly(name) ? createGap('closing-untested', sentence) : createGap('fault-without-effect', name, sentence),
     ),
-    names.length > 0 && createGap('untested', names),
+    main.scenario === undefined
+      ? names.length > 0 && createGap('untested', names)
+      : createGap('one-scenario', main.scenario),
     budgetMs !== null && createGap('scenarios-missed', scenarios, budgetMs / 1000, limits),
     ...unavailable.map((name) => createGap('fault-unavailable', name)),
     computeSiteCoverage(main, tally)?.onlyAppends === true && createGap('no-checkpoint'),
-    shapes.length > 0 && createGap('shapes-untried', shapes, timeLimit),
+    main.scenario === undefined && shapes.length > 0 && createGap('shapes-untried', shapes, timeLimit),
     unchosen.length > 0 && createGap('workload-unchosen', unchosen),
     methods.length > 0 && createGap('methods-uncalled', methods),
     unsimulated !== undefined && createGap('not-simulated', unsimulated),

@@ -80,7 +80,7 @@ export function planSimulatorShare(
         onStopped: (batch) => tally.stopped.push(batch.from),
         overdue({ from: seed }, overrunSeconds) {
           const seconds = overrunSeconds + Math.round(hungAfterMs / 1000);
-          const reason = because('simulation-overdue', { seconds, command: formatSeedRerun(simulated, from, seed) });
+          const reason = because('simulation-overdue', { seconds, command: formatSeedRerun(simulated, tally, seed) });
           return summarizeWithoutVerdict({ seed, world: simulated.world }, 'unknown', reason);
         },
       });
@@ -111,7 +111,7 @@ export function chooseFirstProcessSeed(onProcesses: Hunt, next: number, seeds: n
 function findFullSpeedSpec(hunt: Hunt, from: number) {
   if (hunt.kind !== 'processes') return undefined;
   for (let seed = from; seed < from + STANDARD_SEED_PERIOD && seed <= SEED_MAX; seed++) {
-    const trial = buildStandardTrial(seed, hunt.target, hunt.plan);
+    const trial = buildStandardTrial(seed, hunt);
     if (trial?.names.includes('full speed')) return trial.spec;
   }
   return undefined;

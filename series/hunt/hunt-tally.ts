@@ -29,6 +29,10 @@ export class HuntTally extends Tally {
   needsFault = false;
   /** The seeds whose trials were stopped at the end of the budget, and do not count. */
   readonly stopped: number[] = [];
+  /** The seeds of simulated servers, in the order in which they began. */
+  readonly serverSeeds: number[] = [];
+  /** For each scenario, how many seeds have ended, and the wall time that they were under way. */
+  readonly scenarios = new Map<string, { readonly seeds: number; readonly ms: number }>();
   /** In both worlds: the lower seeds were simulated. */
   firstProcessSeed = Infinity;
   /** Why the simulator could not run a seed, and so left the rest of the hunt to processes. */
@@ -70,6 +74,11 @@ export class HuntTally extends Tally {
   addEffectiveFaults(names: readonly string[]): void {
     for (const name of names) this.effective.add(name);
     this.#hasTestedFault ||= names.length > 0;
+  }
+
+  addScenarioTime(name: string, ms: number): void {
+    const sum = this.scenarios.get(name) ?? { seeds: 0, ms: 0 };
+    this.scenarios.set(name, { seeds: sum.seeds + 1, ms: sum.ms + ms });
   }
 
   protected override count(trial: TrialSummary): void {

@@ -26,7 +26,9 @@ import { buildServerSpec } from './servers/seed-spec.ts';
 import type { HuntTarget } from './target.ts';
 import { chooseHostedWorkloads } from './workloads.ts';
 
-const simulatedFields = { world: z.literal('simulator'), timeMs: specSchema.shape.timeMs };
+/** `scenario` is set if the user wants only that one. */
+const sharedFields = { scenario: specSchema.shape.scenario };
+const simulatedFields = { ...sharedFields, world: z.literal('simulator'), timeMs: specSchema.shape.timeMs };
 
 /**
  * The kinds of hunt, each with its own generator of scenarios. Three are simulated: hosted nodes (which do all I/O
@@ -35,8 +37,8 @@ const simulatedFields = { world: z.literal('simulator'), timeMs: specSchema.shap
 export const scenariosSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('hosted'), ...simulatedFields }),
   z.object({ kind: z.literal('programs'), ...simulatedFields, plan: programPlanSchema }),
-  z.object({ kind: z.literal('servers'), world: z.literal('simulator'), plan: planSchema }),
-  z.object({ kind: z.literal('processes'), world: z.literal('processes'), plan: planSchema }),
+  z.object({ kind: z.literal('servers'), ...sharedFields, world: z.literal('simulator'), plan: planSchema }),
+  z.object({ kind: z.literal('processes'), ...sharedFields, world: z.literal('processes'), plan: planSchema }),
 ]);
 
 export type Hunt = Readonly<z.output<typeof scenariosSchema>> & {
@@ -61,12 +63,12 @@ export function buildSeedSpec(seed: number, hunt: Hunt, learned = NOTHING_LEARNE
     case 'hosted':
       return buildScenarioSpec(seed, hunt);
     case 'programs':
-      return buildProgramSpec(seed, hunt.target, hunt.plan, hunt.timeMs);
+      return buildProgramSpec(seed, hunt.target, hunt.plan, hunt.timeMs, hunt.scenario);
     case 'servers':
       // An expected failure must not end a trial that may hold another.
       return { ...buildServerSpec(seed, hunt, learned), ...(hunt.examines && { stopsEarly: false }) };
     case 'processes':
-      return buildProcessSpec(seed, hunt.target, hunt.plan, hunt.bugs);
+      return buildProcessSpec(seed, hunt);
   }
 }
 
@@ -100,14 +102,22 @@ export const listRequestedNames = ({ faults = [], workload }: HuntTarget): strin
 export function formatHuntCommand(hunt: Hunt, from: number, seeds: number, ...extraArgs: readonly string[]): string {
   const { target, world, bugs } = hunt;
   const flags = formatFlags({ system: DEFAULT_SYSTEM, ...target, world, ...timeFieldsOf(hunt), bugs: [...bugs] });
-  return ordealCommand('hunt', ...flags, '--seed', from, '--seeds', seeds, ...extraArgs);
+  const named = hunt.scenario === undefined ? [] : ['--scenario', hunt.scenario];
+  return ordealCommand('hunt', ...flags, ...named, '--seed', from, '--seeds', seeds, ...extraArgs);
 }
 
 /** The command that tries one seed again. A seed of simulated servers needs those before it, from which it learned. */
-export function formatSeedRerun(hunt: Hunt, firstSeed: number, seed: number, ...extraArgs: readonly string[]): string {
-  return hunt.kind === 'servers' && countSeedsToLearnFrom(seed - firstSeed) > 0
-    ? formatHuntCommand(hunt, firstSeed, seed - firstSeed + 1, '--keep-going', ...extraArgs)
-    : formatHuntCommand(hunt, seed, 1, ...extraArgs);
+export function formatSeedRerun(
+  hunt: Hunt,
+  { serverSeeds }: { readonly serverSeeds: readonly number[] },
+  seed: number,
+  ...extraArgs: readonly string[]
+): string {
+  const position = hunt.kind === 'servers' ? serverSeeds.indexOf(seed) : 0;
+  if (countSeedsToLearnFrom(position) === 0) return formatHuntCommand(hunt, seed, 1, ...extraArgs);
+  const needed = serverSeeds.slice(0, position + 1).sort((a, b) => a - b);
+  const [from = seed] = needed;
+  return formatHuntCommand(hunt, from, (needed.at(-1) ?? seed) - from + 1, '--keep-going', ...extraArgs);
 }
 
 function timeFieldsOf(hunt: Hunt): SpecFields {

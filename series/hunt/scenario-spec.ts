@@ -10,13 +10,8 @@ import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import { adaptToUserNode, avoidVacuousTrial } from './hosted/adapt.ts';
-import {
-  drawBatching,
-  drawClientCrashes,
-  drawLearners,
-  drawScenario,
-  drawsStrayRequests,
-} from './hosted/draw-scenario.ts';
+import { drawBatching, drawClientCrashes, drawLearners, drawsStrayRequests } from './hosted/draw-scenario.ts';
+import { drawScenario } from './hosted/scenarios.ts';
 import { drawScenarioSchedule } from './hosted/schedule.ts';
 import { drawLimits, drawPadding } from './hosted/sizes.ts';
 import { drawHostedFailover } from './scenarios/examination.ts';
@@ -32,18 +27,18 @@ export interface ScenarioOptions {
   readonly bugs: readonly string[];
   /** How long clients and faults run, in virtual milliseconds. */
   readonly timeMs: number;
+  readonly scenario?: string | undefined;
 }
+
+export const listHostedFaults = (target: HuntTarget): string[] =>
+  listPossibleFaults({ ...target, world: 'simulator', nodes: target.nodes ?? namedSystem(target).size.usual });
 
 export function buildScenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
   const { target = {} } = options;
   const system = namedSystem(target);
-  const supportedFaults = listPossibleFaults({
-    ...target,
-    world: 'simulator',
-    nodes: target.nodes ?? system.size.usual,
-  });
+  const supportedFaults = listHostedFaults(target);
   const isBuiltIn = system.selfTest !== undefined;
-  const general = drawScenario(seed, target.faults ?? supportedFaults, isBuiltIn);
+  const general = drawScenario(seed, target.faults ?? supportedFaults, isBuiltIn, options.scenario);
   // Only the built-in cluster supports membership changes.
   const fitted = supportedFaults.some(resizesCluster) ? general : adaptToUserNode(general, system.size.usual);
   const timeMs = Math.max(100, Math.round(options.timeMs * fitted.timeShare));
@@ -68,6 +63,7 @@ export function buildScenarioSpec(seed: number, options: ScenarioOptions): Compl
     ...(isHardToCheck && { operationsPerKey: workloadDefinition.operationsPerKey ?? OPERATIONS_PER_KEY }),
     deletes: target.deletes ?? true,
     seed,
+    scenario: general.name,
     world: 'simulator',
     nodes: drawn.memberCount,
     spares: drawn.spares,

@@ -1,7 +1,7 @@
 /**
- * Runs a range of a hunt's seeds as one series, until a trial shows a violation or a limit is reached. Simulated seeds
- * run in numerical order, except that a cluster of servers begins with rounds. On real processes, `SeedOrder` chooses
- * the most useful seed next. driver.ts calls this for each world of a hunt.
+ * Runs a range of a hunt's seeds as one series, until a trial shows a violation or a limit is reached. Hosted nodes and
+ * programs take them in numerical order. Simulated servers and real processes each have a seed-order.ts, which puts the
+ * most useful seeds first. driver.ts calls this for each world of a hunt.
  */
 
 import { because } from '../../history/reasons/reason.ts';
@@ -18,7 +18,7 @@ import { computePlannedMs } from './processes/trial-length.ts';
 import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
 import { type Learned, NOTHING_LEARNED } from './servers/learned.ts';
 import { withLearning } from './servers/learning.ts';
-import { hasPlainRounds } from './servers/seed-spec.ts';
+import { orderServerSeeds } from './servers/seed-order.ts';
 
 export interface HuntLimits
   extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless' | 'followUp'> {
@@ -46,15 +46,23 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
   const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
   const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, learned) : executor;
   const limited = cutoff === undefined ? learning : applyCutoff(cutoff, hunt, learning, limits);
-  // On processes, a short budget may skip the lowest seeds.
-  let firstSeed = hasRealTime ? undefined : from;
-  const run: SeedExecutor['run'] = (seeds, signals) => {
-    firstSeed ??= seeds.from;
-    return limited.run(seeds, signals);
+  const firstSeeds: number[] = [];
+  const run: SeedExecutor['run'] = async (seeds, signals) => {
+    for (let offset = 0; offset < seeds.count && firstSeeds.length < BROKEN_SEEDS_MAX[hunt.kind]; offset++)
+      firstSeeds.push(seeds.from + offset);
+    if (hunt.kind === 'servers') tally.serverSeeds.push(seeds.from);
+    let startedAt = performance.now();
+    const onTaken = (): void => {
+      startedAt = performance.now();
+    };
+    const trials = await limited.run(seeds, { ...signals, onTaken });
+    for (const { scenario } of trials.filter(isCounted))
+      if (scenario !== undefined) tally.addScenarioTime(scenario, (performance.now() - startedAt) / seeds.count);
+    return trials;
   };
   const trackingExecutor = { capacity: () => limited.capacity(), run };
   await runSeries(jobs, trackingExecutor, {
-    isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeed ?? from, tally),
+    isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeeds, tally),
     ...limits,
     // An experiment on the last simulated find must not take the processes' share.
     jobsMin: hasRealTime ? 1 : 0,
@@ -67,10 +75,8 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
 }
 
 function* generateSimulatedJobs(hunt: Hunt, from: number, end: number, size: number): Generator<SeedBatch> {
-  const beginsWithSecond = hunt.kind === 'servers' && from + 1 < end && hasPlainRounds(from + 1, hunt);
-  if (beginsWithSecond) yield* [from + 1, from].map((seed) => ({ from: seed, count: 1 }));
-  for (let seed = beginsWithSecond ? from + 2 : from; seed < end; seed += size)
-    yield { from: seed, count: Math.min(size, end - seed) };
+  if (hunt.kind === 'servers') for (const seed of orderServerSeeds(hunt, from, end)) yield { from: seed, count: 1 };
+  else for (let seed = from; seed < end; seed += size) yield { from: seed, count: Math.min(size, end - seed) };
 }
 
 /** Yields seeds in the order that `SeedOrder` chooses, and wraps the executor to report each result back to it. */
@@ -96,7 +102,7 @@ function applyCutoff(
   cutoff: AbortSignal,
   hunt: Hunt,
   executor: JobExecutor<SeedBatch>,
-  { tally, from: firstSeed }: HuntLimits,
+  { tally }: HuntLimits,
 ): JobExecutor<SeedBatch> {
   const { hasRealTime } = traitsOf(hunt);
   const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
@@ -105,7 +111,7 @@ function applyCutoff(
     plannedMs: ({ from }) => (slowPlanOf(hunt) ? computePlannedMs(buildSeedSpec(from, hunt), tally.overheadMs) : 0),
     onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, offset) => from + offset)),
     overdue({ from, count }, seconds) {
-      const command = count === 1 ? formatSeedRerun(hunt, firstSeed, from) : formatHuntCommand(hunt, from, count);
+      const command = count === 1 ? formatSeedRerun(hunt, tally, from) : formatHuntCommand(hunt, from, count);
       const reason = because(code, { seconds, command });
       return summarizeWithoutVerdict({ seed: from, world: hunt.world }, 'unknown', reason);
     },
@@ -119,8 +125,7 @@ const BROKEN_SEEDS_MAX = { hosted: 3, programs: 3, servers: 3, processes: 1 };
  * A system that does not start, or a file with a mistake, would break every further trial. The seeds that began first
  * decide, and not those that ended first, which depend on the number of threads.
  */
-function areFirstSeedsBroken({ kind }: Hunt, from: number, { brokenOrUnknown }: HuntTally): boolean {
-  const needed = BROKEN_SEEDS_MAX[kind];
+function areFirstSeedsBroken({ kind }: Hunt, firstSeeds: readonly number[], { brokenOrUnknown }: HuntTally): boolean {
   const broken = brokenOrUnknown.filter((trial) => trial.outcome === 'broken' && isCounted(trial));
-  return broken.filter(({ seed }) => seed >= from && seed < from + needed).length >= needed;
+  return broken.filter(({ seed }) => firstSeeds.includes(seed)).length >= BROKEN_SEEDS_MAX[kind];
 }

@@ -20,6 +20,7 @@ import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
+import { hasScenario, listScenarioNames, requireKnownScenario, simulatedKindOf } from './catalogue.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
@@ -32,7 +33,8 @@ export interface HuntPartsOptions extends HuntPlanOptions {
   readonly world?: WorldKind | undefined;
   /** The planted bugs to enable. */
   readonly bugs: readonly string[];
-  readonly budgetMs?: number | undefined;
+  /** The value of `--scenario`. */
+  readonly scenario?: string | undefined;
   readonly seedsMax?: number | undefined;
 }
 
@@ -76,6 +78,37 @@ const withParsedOptions = <T extends SpecNames>(target: T) => ({
 
 /** May run a few trials. Throws InputError. */
 export async function planHuntParts(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
+  const { scenario } = options;
+  if (scenario === undefined) return planWorlds(target, runner, options);
+  const world = options.world ?? chooseWorldOfScenario(target, scenario);
+  const kinds = { simulator: simulatedKindOf(target), processes: 'processes' } as const;
+  requireKnownScenario(scenario, world === undefined ? Object.values(kinds) : [kinds[world]]);
+  const { main, onProcesses, unsimulated } = await planWorlds(target, runner, { ...options, world });
+  const planned = [main, ...(onProcesses ? [onProcesses] : [])];
+  const [first, second] = planned.filter((part) => listScenarioNames(part).includes(scenario));
+  if (first === undefined) {
+    const names = [...new Set(planned.flatMap(listScenarioNames))].join(', ');
+    throw new InputError(
+      `--scenario: "${scenario}" does not suit this system, its size or these flags; these do: ${names}`,
+    );
+  }
+  return {
+    main: { ...first, scenario },
+    ...(second && { onProcesses: { ...second, scenario } }),
+    ...(unsimulated !== undefined && { unsimulated }),
+  };
+}
+
+/** Undefined if the hunt may use both worlds, or no world has the scenario. */
+function chooseWorldOfScenario(target: HuntTarget, scenario: string): WorldKind | undefined {
+  const canSimulate = hasBothWorlds(target) || chooseDefaultWorld(target) === 'simulator';
+  if (!canSimulate) return 'processes';
+  const isSimulated = hasScenario(simulatedKindOf(target), scenario);
+  if (isSimulated === hasScenario('processes', scenario)) return undefined;
+  return isSimulated ? 'simulator' : 'processes';
+}
+
+async function planWorlds(target: HuntTarget, runner: Runner, options: HuntPartsOptions): Promise<HuntParts> {
   if (options.world === undefined && hasBothWorlds(target)) return planBothWorlds(target, runner, options);
   const { world = chooseDefaultWorld(target), bugs, timeMs, budgetMs = Infinity } = options;
   if (world === 'processes') return { main: await planOnProcesses(target, runner, options) };
@@ -108,6 +141,7 @@ async function planTraced(
   // All simulated seeds and their planning get one date, however long the hunt takes.
   const target = { ...undated, date: chooseDate(undated.date) };
   const shared = { world: 'simulator', target, bugs: options.bugs } as const;
+  options.onPlanning?.('checking that simulated runs repeat');
   if (namedSystem(target).runsServers) {
     const { plan, refusal } = await planServerHunt(target, runner, options);
     return { hunt: { kind: 'servers', ...shared, plan }, refusal };

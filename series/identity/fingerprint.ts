@@ -22,7 +22,15 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { truncate } from '../../runtime/text.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, loadTrialHistory } from '../../trial/trial-report.ts';
-import { CAUSES, type Cause, type CauseEvidence, causeOfBlame, findCauses, isToldApartByCause, proveCause } from './cause.ts';
+import {
+  CAUSES,
+  type Cause,
+  type CauseEvidence,
+  causeOfBlame,
+  findCauses,
+  isToldApartByCause,
+  proveCause,
+} from './cause.ts';
 import { dedupeIdentities, isIdentical, isLoss, standsAlone } from './compare.ts';
 import { crashReasonOf } from './crash.ts';
 import { computeFormerId } from './former.ts';

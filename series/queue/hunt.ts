@@ -93,6 +93,7 @@ const findingSchema = z.object({
 const summarySchema = z.object({
   seed: countSchema,
   world: z.enum(WORLD_KINDS),
+  scenario: nameSchema.optional(),
   outcome: z.enum(OUTCOMES),
   shape: nameSchema.nullable(),
   ...findingSchema.shape,

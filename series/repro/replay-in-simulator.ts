@@ -7,11 +7,11 @@
  * may be enough. Every second candidate also shifts the faults' start and end times.
  */
 
-import { withoutWaits } from '../../nemesis/scheduling/times.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { withoutWaits } from '../../nemesis/scheduling/times.ts';
 import { below, between, draws, pick } from '../../seed/draw.ts';
 import { DEFAULT_TUNING } from '../../systems/raft/raft.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -84,17 +84,15 @@ export function planReplay(
 ): ReplayPlan {
   const { beganAtNs } = moments;
   const recordsByIndex = new Map(faults.map((fault) => [fault.index, fault]));
-  const schedule = spec.schedule
-    .map(dropRecordedTargets)
-    .flatMap((fault, index) => {
-      const planned = withoutWaits(fault);
-      if (fault.lingerNs !== undefined) delete planned.until;
-      const record = recordsByIndex.get(index);
-      // A fault that never began keeps its planned time, unless that time depended on a wait.
-      if (record === undefined) return fault.awaitServiceNs === undefined ? planned : [];
-      const at = Math.max(0, record.startedAt - beganAtNs);
-      return { ...planned, at, durationNs: Math.max(0, (record.endedAt ?? record.startedAt) - record.startedAt) };
-    });
+  const schedule = spec.schedule.map(dropRecordedTargets).flatMap((fault, index) => {
+    const planned = withoutWaits(fault);
+    if (fault.lingerNs !== undefined) delete planned.until;
+    const record = recordsByIndex.get(index);
+    // A fault that never began keeps its planned time, unless that time depended on a wait.
+    if (record === undefined) return fault.awaitServiceNs === undefined ? planned : [];
+    const at = Math.max(0, record.startedAt - beganAtNs);
+    return { ...planned, at, durationNs: Math.max(0, (record.endedAt ?? record.startedAt) - record.startedAt) };
+  });
   const shownAtNs = moments.shownAtNs === null ? null : Math.max(0, moments.shownAtNs - beganAtNs);
   return { spec, schedule, shownAtNs, oracle };
 }

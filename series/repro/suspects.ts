@@ -4,12 +4,12 @@
  * other. What came after the anomaly cannot have caused it.
  */
 
-import { withoutWaits } from '../../nemesis/scheduling/times.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { withoutWaits } from '../../nemesis/scheduling/times.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { keepFaults, TAIL_NS } from '../schedules.ts';
 

@@ -269,6 +269,17 @@ export const SIMULATED_PROGRAMS: FoundCases = {
     outcome: 'violation',
     says: /succeeded through n2/,
   },
+  'a store that hangs at a long key, and compares its values as numbers': {
+    fields: {
+      ...SIMULATED,
+      command: 'run-spec',
+      description: 'javascript',
+      flaws: ['hangs-at-one-length'],
+      quirks: ['compares-numbers'],
+    },
+    outcome: 'violation',
+    says: /No progress/,
+  },
   'a node that hangs while it closes': {
     fields: { flaws: ['hangs-while-closing'] },
     outcome: 'unknown',

@@ -171,7 +171,9 @@ class LengthProber {
 
   /** If a short `text` comes back, raises the limit through these lengths, until a write fails. */
   *climb(limit: Limit, text: Lengths, steps: readonly number[], toLengths: (bytes: number) => Lengths): Coroutine {
-    if (steps.length > 0 && !this.#findings.isStuck) yield* this.#climb(limit, text, steps, toLengths);
+    // What was never tried must stay plain: the store may not take texts there at all.
+    if (steps.length === 0 || this.#findings.isStuck) return;
+    yield* this.#climb(limit, text, steps, toLengths);
     // A store that stopped serving has refused nothing. The trial should meet that too, so that it can be shrunk.
     if (this.#findings.isStuck) limit.taken = steps.at(-1) ?? 0;
   }

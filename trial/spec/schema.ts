@@ -36,6 +36,8 @@ export const specSchema = z.strictObject({
   version: z.literal([1, 2, SPEC_VERSION]).default(SPEC_VERSION),
   /** Determines every random choice. Default: a new one. */
   seed: z.number().int().min(0).max(SEED_MAX),
+  /** The scenario of the hunt that drew it. It is only a label. */
+  scenario: z.string().max(100).optional(),
   /** Whether the nodes run as real processes or in the simulator. */
   world: z.enum(WORLD_KINDS).default('processes'),
   /** The system under test: a name or a file. */

@@ -6,6 +6,7 @@
 import { diagnose, diagnoseAnomaly } from '../../../diagnosis/diagnose.ts';
 import { reportsFoundValue } from '../../../history/declarations/questions.ts';
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
+import { readSpecSettings } from '../../../history/schemas/spec.ts';
 import { formatCount, joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { html, type Markup } from '../../escape.ts';
 import { renderOutcomeBadge } from '../../outcome-badge.ts';
@@ -104,6 +105,7 @@ function renderSettings(data: TrialData): Markup | null {
       ['Version', formatOptional(systemVersion, 120)],
       ['Settings', truncate(settings.map(([name, value]) => `${name}=${value}`).join(', '), 300)],
       ['Seed', trial.seed],
+      ['Scenario', formatOptional(readSpecSettings(trial.spec)?.scenario, 60)],
       ['Project', formatOptional(projectCommit, 20, 'commit ')],
       ['Ordeal', formatOptional(commit, 20, 'commit ')],
       hasTimeUnit(data)

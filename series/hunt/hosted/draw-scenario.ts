@@ -9,7 +9,7 @@
  */
 
 import { MS, US } from '../../../history/time-units.ts';
-import { changesMembers, filtersMessages, shiftsClocks, strikesRepeatedly } from '../../../nemesis/lookup.ts';
+import { changesMembers, shiftsClocks } from '../../../nemesis/lookup.ts';
 import { below, between, chance, draws, namedDraws, pick } from '../../../seed/draw.ts';
 import {
   type ClockOptions,
@@ -20,7 +20,6 @@ import {
   type NetworkOptions,
   type ProcessOptions,
 } from '../../../world/simulator/options.ts';
-import { drawMessageTypes } from './message-types.ts';
 import {
   COMMON_REORDER_PPM,
   drawHeartbeatTicks,
@@ -31,49 +30,6 @@ import {
   typicalLatencyMaxNs,
 } from './ranges.ts';
 import type { HostedScenario } from './scenario.ts';
-import { drawRestarts, drawRetries } from './stale-messages.ts';
-import {
-  drawChased,
-  drawGentle,
-  drawLagging,
-  drawLateSnapshots,
-  drawMembershipChanges,
-  drawSnapshotInstalls,
-} from './targeted.ts';
-
-/**
- * Each seed picks one of twenty slots. Kinds of scenario that find more planted bugs get more slots, while the rest add
- * variety.
- */
-const GENERATOR_SLOTS = [
-  { generator: drawBroad, slots: 3 },
-  { generator: drawRetries, slots: 1 },
-  { generator: drawChased, slots: 6 },
-  { generator: drawRestarts, slots: 1 },
-  { generator: drawMembershipChanges, slots: 2 },
-  { generator: drawLateSnapshots, slots: 1 },
-  { generator: drawSnapshotInstalls, slots: 2 },
-  { generator: drawGentle, slots: 2 },
-  { generator: drawLagging, slots: 2 },
-].flatMap(({ generator, slots }) => Array.from({ length: slots }, () => generator));
-
-/** These rely on the built-in cluster's sessions and short timeouts, so a user's node gets others. */
-const USER_NODE_SUBSTITUTES = new Map([
-  [drawRetries, drawBroad],
-  [drawRestarts, drawChased],
-]);
-
-/** Draws the scenario of a seed. `allowed`: names of the nemesis' faults to choose from. */
-export function drawScenario(seed: number, allowed: readonly string[], isBuiltIn = true): HostedScenario {
-  // Faults on one type of message have seeds of their own: as large a share as they have among the allowed faults.
-  const filter = allowed.filter(filtersMessages)[below(draws(seed, 'swarm.has message types')(), allowed.length)];
-  if (filter !== undefined) return drawMessageTypes(seed, filter, allowed);
-  const faults = allowed.filter((name) => !filtersMessages(name));
-  // The other kinds need the chase fault, which attacks each new leader in turn.
-  if (!faults.some(strikesRepeatedly)) return drawBroad(seed, faults);
-  const generator = pick(draws(seed, 'swarm.kind')(), GENERATOR_SLOTS);
-  return (isBuiltIn ? generator : (USER_NODE_SUBSTITUTES.get(generator) ?? generator))(seed, faults);
-}
 
 /** In one seed out of four, most nodes stay as learners when they lose their vote, and most spares become learners. */
 export function drawLearners(seed: number, nodes: readonly string[]): string[] | undefined {
@@ -102,7 +58,7 @@ export function drawBatching(seed: number): { readonly batching?: true; readonly
 }
 
 /** Draws every setting from its full range, without targeting any situation. */
-function drawBroad(seed: number, faults: readonly string[]): HostedScenario {
+export function drawBroad(seed: number, faults: readonly string[]): HostedScenario {
   const draw = namedDraws(seed, 'swarm.size', [
     'clients',
     'keys',

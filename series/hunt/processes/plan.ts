@@ -45,6 +45,9 @@ export interface HuntPlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 's
   /** The hunt's tally, which gets the trials of planning too. */
   readonly tally: Tally;
   readonly signal?: AbortSignal;
+  readonly budgetMs?: number | undefined;
+  /** Gets each step of planning that runs the system. */
+  readonly onPlanning?: (step: string) => void;
   /** The client's workloads, if the plan for another world has already found them. */
   readonly workloads?: string[];
   /** Those that it has left out, each with the reason. */
@@ -54,6 +57,12 @@ export interface HuntPlanOptions extends Partial<Pick<ProcessPlan, 'timeMs' | 's
 }
 
 export const OPT_IN_FAULT_REASON = 'this kind of system gets it only if --faults names it';
+
+export const UNCHECKED_WORKLOAD_REASON = 'planning had no time to try it; hunt longer, or name it with --workload';
+
+/** No trial of a further workload begins after this share of the budget. The rest of a fifth is for calibration. */
+const CHECKS_SHARE = 0.1;
+const CHECKS_BUDGET_MIN_MS = 60_000;
 
 /** The simulator if the system is sure to run there, and otherwise real processes. */
 export function chooseDefaultWorld({
@@ -128,7 +137,7 @@ function chooseDefaultFaults(spec: CompleteSpec, leftOut: Record<string, string>
 async function discoverWorkloads(
   baseSpec: CompleteSpec,
   runner: Runner,
-  { tally, signal, testedEarlier = [] }: HuntPlanOptions,
+  { tally, signal, testedEarlier = [], budgetMs = Infinity, onPlanning }: HuntPlanOptions,
   leftOut: Record<string, string>,
 ): Promise<string[]> {
   const { operations } = systemOf(baseSpec);
@@ -140,6 +149,7 @@ async function discoverWorkloads(
     const spec = parseSpec({ ...rest, workload, timeMs: 100, faults: [], schedule: [], ...guess });
     return runner.run(spec, { purpose: 'planning', tally, onlyStart, signal });
   };
+  if (operations === undefined) onPlanning?.('starting the system');
   const methods = operations ?? (await runPlanningTrial(baseSpec.workload, true))?.methods?.offered;
   // The hunt's first trial will show, with a report, why the system does not start.
   if (methods === undefined) return [baseSpec.workload];
@@ -147,21 +157,34 @@ async function discoverWorkloads(
   if (fitting.length === 1) return fitting;
   // A method's name does not prove that it serves a workload: `txn` may know lists but no registers.
   const unfit = new Map<string, TrialSummary>();
+  const unchecked: string[] = [];
+  const checksEndMs = CHECKS_SHARE * Math.max(budgetMs, CHECKS_BUDGET_MIN_MS);
   async function checkWorkload(workload: string): Promise<void> {
+    const mustFit = isRegister(workload) || testedEarlier.includes(workload);
+    if (tally.effort.wallMs > checksEndMs && workload !== fitting[0]) {
+      if (!mustFit) unchecked.push(workload);
+      return;
+    }
+    onPlanning?.(`trying the workload ${workload} (${fitting.indexOf(workload) + 1} of ${fitting.length})`);
     const first = await runPlanningTrial(workload, false);
     if (first === null || classifyResult(first) !== 'unfit') return;
     // A workload that does not fit fails every time. Otherwise the store has given a bad answer.
-    const mustFit = isRegister(workload) || testedEarlier.includes(workload);
     const second = mustFit ? null : await runPlanningTrial(workload, false);
     if (second !== null && classifyResult(second) === 'unfit') unfit.set(workload, first);
     else tally.addSpoiled(first);
   }
-  await Promise.all(fitting.map(checkWorkload));
+  const waiting = fitting.values();
+  const checkWaiting = async (): Promise<void> => {
+    for (const workload of waiting) await checkWorkload(workload);
+  };
+  await Promise.all(Array.from({ length: Math.max(1, runner.capacity(baseSpec.world)) }, checkWaiting));
+  const checked = fitting.filter((name) => !unchecked.includes(name));
+  for (const name of unchecked) leftOut[name] = UNCHECKED_WORKLOAD_REASON;
   // If every workload fails, none is left out, and the failures count against the hunt.
-  if (unfit.size === fitting.length) {
+  if (unfit.size === checked.length) {
     tally.addSpoiled(...unfit.values());
-    return fitting;
+    return checked;
   }
   for (const name of fitting) if (unfit.has(name)) leftOut[name] = unfit.get(name)?.summary ?? '';
-  return fitting.filter((name) => !unfit.has(name));
+  return checked.filter((name) => !unfit.has(name));
 }

@@ -41,9 +41,10 @@ const ROUND_LOAD: ScenarioLoad = {
 
 const UNEVEN_DELAYS = { draw: drawUnevenDelays, maxMs: [20, 60, 60, 120, 250], ppm: 600_000 };
 
-/** Many brief faults, for what goes wrong as one begins or ends. Only a restart shows what a node forgets. */
 const flicker: Scenario = {
   name: 'flicker',
+  happens: 'many faults of 20 to 400 ms',
+  finds: 'what a restart or a reconnection forgets',
   load: VARIED_LOAD,
   faults: sequence({
     kinds: removingKinds({ counts: [1, 2], preferred: [crashesOnly, 500_000], extraPpm: 600_000 }),
@@ -52,12 +53,11 @@ const flicker: Scenario = {
   }),
 };
 
-/**
- * Power cuts while clients write to many keys. A write is acknowledged during a hanging sync only if no other is in its
- * way.
- */
 const blackout: Scenario = {
   name: 'blackout',
+  happens: 'power cuts while clients write to many keys',
+  finds: 'writes that are acknowledged before their sync',
+  // A write is acknowledged during a hanging sync only if no other is in its way.
   load: { ...VARIED_LOAD, rates: [100, 150], registerLoads: [SPARSE_LOAD] },
   faults: sequence({
     kinds: removingKinds({ preferred: [dropsUnsynced, 1_000_000] }),
@@ -71,19 +71,26 @@ const blackout: Scenario = {
   }),
 };
 
-/** Many clients on a hot key, over uneven links. */
-const race: Scenario = { name: 'race', load: RACE_LOAD, faults: onlyDelays(UNEVEN_DELAYS, BASE_TRIAL_MS) };
+const race: Scenario = {
+  name: 'race',
+  happens: 'many clients on one hot key; some links are slow and others are not',
+  finds: 'messages that overtake each other',
+  load: RACE_LOAD,
+  faults: onlyDelays(UNEVEN_DELAYS, BASE_TRIAL_MS),
+};
 
-/** A race in which only one node's messages are late. */
 const straggler: Scenario = {
   name: 'straggler',
+  happens: 'many clients on one hot key; one node’s messages are late',
+  finds: 'reads of a write that has not spread yet',
   load: { ...RACE_LOAD, rates: [800, 1500], registerLoads: [HOT_KEY_LOAD] },
   faults: onlyDelays({ draw: drawStragglerDelays, maxMs: [30, 60] }, BASE_TRIAL_MS),
 };
 
-/** Any faults, some of them while the store recovers from another. */
 export const mixed: Scenario = {
   name: 'mixed',
+  happens: 'two to four kinds of fault, some overlapping',
+  finds: 'faults during recovery',
   load: VARIED_LOAD,
   faults: sequence({
     kinds: anyKinds(),
@@ -112,17 +119,18 @@ const leaderFaults = sequence({
 const roundsOrPairs = (series: RoundSeries): FaultGenerator =>
   firstThatFits(rounds(series), forSingleNode(pairs), leaderFaults);
 
-const plainRounds: Scenario = { name: 'rounds', load: ROUND_LOAD, faults: roundsOrPairs({ count: 3 }) };
-
-const variedRounds: Scenario = {
-  name: 'varied-rounds',
+export const plainRounds: Scenario = {
+  name: 'rounds',
+  happens: 'rounds, or for a single node pairs of faults',
+  finds: 'lost writes, stale leaders, and what a later leader inherits',
   load: ROUND_LOAD,
-  faults: roundsOrPairs({ count: 2, hasExtra: true }),
+  faults: roundsOrPairs({ count: 2, isBrief: true }),
 };
 
-/** The others write so much that a store with default settings sends a snapshot. */
 const longLog: Scenario = {
   name: 'long-log',
+  happens: 'a round in which the others take 1,200 or 11,000 writes',
+  finds: 'the sending and installing of snapshots',
   load: {
     ...ROUND_LOAD,
     hasReaders: false,
@@ -130,12 +138,13 @@ const longLog: Scenario = {
     readPercents: [10],
     registerLoads: [{ ...SPARSE_LOAD, readPercent: 5 }],
   },
-  faults: roundsOrPairs({ count: 1, writes: SNAPSHOT_WRITES }),
+  faults: roundsOrPairs({ count: 1, isBrief: true, writes: SNAPSHOT_WRITES }),
 };
 
-/** Faults that outlast long timeouts and leases. */
 const outage: Scenario = {
   name: 'outage',
+  happens: 'faults of many seconds',
+  finds: 'long timeouts and leases',
   load: { ...VARIED_LOAD, hasReaders: true, rates: [100], registerLoads: [{}, {}, READ_MOSTLY_LOAD] },
   faults: sequence({
     kinds: removingKinds({ counts: [1, 2], preferred: [blocksLinks, 500_000] }),
@@ -156,7 +165,7 @@ export const PROCESS_ROTATION: readonly Scenario[] = [
   mixed,
   plainRounds,
   blackout,
-  variedRounds,
+  plainRounds,
   straggler,
   plainRounds,
   straggler,

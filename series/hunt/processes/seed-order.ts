@@ -4,15 +4,19 @@
  * scenarios (standard/) go first, then a cluster's first rounds, a trial with many keys, and then seeds with a fault or
  * workload that is still untested. A seed is skipped if it cannot end within the budget, or would only wait again for a
  * store to close. After a part in the simulator, what that could not test goes before all these.
+ *
+ * A seed that would take over a quarter of the budget waits while a cheaper scenario is untried. But a standard scenario
+ * waits only for other standard ones, because a short hunt would otherwise never get to it.
  */
 
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { stopsCleanly } from '../../../nemesis/lookup.ts';
-import { isRoundStep, qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
+import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import { SWEEP_KEYS } from '../../../trial/shapes/shapes.ts';
 import { UNTESTED_EXTRA_MS } from '../budget.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
 import type { HuntTally } from '../hunt-tally.ts';
+import { plainRounds } from './scenarios.ts';
 import { chooseStandardTrial } from './standard/progress.ts';
 import { buildStandardTrial, type SeedTrial } from './standard/seeds.ts';
 import { estimateMainPhaseMs } from './trial-length.ts';
@@ -34,6 +38,7 @@ const LOOKAHEAD_SEEDS = 48;
  * over the hunt.
  */
 const PREFERRED_TIMES_MAX = 4;
+const CHEAP_SHARE = 0.25;
 /** The time for starting, recovering and judging, until trials have shown it. */
 const GUESSED_OVERHEAD_MS = 2000;
 /** The overhead is estimated as the median of this many recent trials. */
@@ -47,9 +52,11 @@ export class SeedOrder {
   #nextUndrawnSeed: number;
   readonly #running = new Map<number, RunningTrial>();
   readonly #timesPreferred = new Map<string, number>();
+  /** The scenarios that have had a seed. */
+  readonly #begun = new Set<string | undefined>();
+  readonly #cheapMs: number;
   #overheadsMs: number[] = [];
   #chosenCount = 0;
-  #hasChosenRounds = false;
   #hasChosenShapes = false;
 
   constructor(hunt: Hunt, tally: HuntTally, range: SeedRange) {
@@ -57,6 +64,7 @@ export class SeedOrder {
     this.#tally = tally;
     this.#range = range;
     this.#nextUndrawnSeed = range.from;
+    this.#cheapMs = CHEAP_SHARE * (tally.effort.wallMs + range.endsAt - performance.now());
     tally.planningMs ??= tally.effort.wallMs;
     tally.overheadMs ||= Math.max(GUESSED_OVERHEAD_MS, range.startMs);
   }
@@ -81,16 +89,22 @@ export class SeedOrder {
     this.#waiting.push(...drawn.filter(isWorthRunning));
     // If no seed fits the budget, the shortest still runs, because a hunt without any trial would be useless.
     const isFirst = first === undefined && onProcesses === 0 && this.#running.size === 0;
+    const cheap = this.#waiting.filter((candidate) => lengthOf(candidate) + overheadMs <= this.#cheapMs);
+    const hasCheapUntried = cheap.some(({ names, spec }) => names.length === 0 && !this.#begun.has(spec.scenario));
+    const candidates = hasCheapUntried ? cheap : this.#waiting;
+    const running = [...this.#running.values()];
     const trial =
       this.#chooseAfterSimulator() ??
-      chooseStandardTrial(this.#waiting, [...this.#running.values()], this.#tally) ??
-      this.#chooseFirstRounds() ??
-      this.#chooseFirstShapes() ??
-      this.#chooseUntested((name) => !tested.has(name)) ??
-      this.#waiting[0] ??
+      chooseStandardTrial(cheap, running, this.#tally) ??
+      chooseStandardTrial(this.#waiting, running, this.#tally) ??
+      this.#chooseFirstRounds(candidates) ??
+      this.#chooseFirstShapes(candidates) ??
+      this.#chooseUntested(candidates, (name) => !tested.has(name)) ??
+      candidates[0] ??
       (isFirst ? drawn.sort((a, b) => lengthOf(a) - lengthOf(b))[0] : undefined);
     if (trial === undefined) return null;
     this.#chosenCount++;
+    this.#begun.add(trial.spec.scenario);
     this.#waiting = this.#waiting.filter((candidate) => candidate !== trial);
     this.#running.set(trial.spec.seed, { ...trial, began: performance.now() });
     return trial.spec.seed;
@@ -113,7 +127,7 @@ export class SeedOrder {
 
   #buildTrial(seed: number): SeedTrial {
     const hunt = this.#hunt;
-    const standard = hunt.kind === 'processes' ? buildStandardTrial(seed, hunt.target, hunt.plan, hunt.bugs) : null;
+    const standard = hunt.kind === 'processes' ? buildStandardTrial(seed, hunt) : null;
     return standard ?? { names: [], spec: buildSeedSpec(seed, hunt) };
   }
 
@@ -128,33 +142,31 @@ export class SeedOrder {
   #chooseAfterSimulator(): SeedTrial | undefined {
     const { trials, onProcesses, untested } = this.#tally;
     if (trials === onProcesses || this.#chosenCount === 0) return undefined;
-    const required = this.#chooseUntested((name) => untested.includes(name));
+    const required = this.#chooseUntested(this.#waiting, (name) => untested.includes(name));
     if (required !== undefined || this.#chosenCount % 2 === 0) return required;
     const rateOf = ({ spec }: SeedTrial): number => spec.ratePerSecond || Number.MAX_SAFE_INTEGER;
     return this.#waiting.toSorted((a, b) => rateOf(b) - rateOf(a))[0];
   }
 
-  #chooseFirstRounds(): SeedTrial | undefined {
-    if (this.#hasChosenRounds) return undefined;
-    this.#hasChosenRounds = true;
-    // Rounds with many writes may take up a short budget.
-    return this.#waiting.find(
-      ({ spec: { schedule } }) => schedule.some(isRoundStep) && !schedule.some(({ round }) => round?.writes),
-    );
+  #chooseFirstRounds(candidates: readonly SeedTrial[]): SeedTrial | undefined {
+    if (this.#begun.has(plainRounds.name)) return undefined;
+    return candidates.find(({ spec }) => spec.scenario === plainRounds.name && spec.nodes > 1);
   }
 
-  #chooseFirstShapes(): SeedTrial | undefined {
+  #chooseFirstShapes(candidates: readonly SeedTrial[]): SeedTrial | undefined {
     if (this.#hasChosenShapes) return undefined;
-    this.#hasChosenShapes = true;
-    const shaped = this.#waiting.filter(({ spec }) => spec.shapes !== undefined);
+    const shaped = candidates.filter(({ spec }) => spec.shapes !== undefined);
+    this.#hasChosenShapes = shaped.length > 0;
     return shaped.find(({ spec }) => (spec.shapes?.bulkKeys ?? 0) > SWEEP_KEYS) ?? shaped[0];
   }
 
-  #chooseUntested(isUntested: (name: string) => boolean): SeedTrial | undefined {
+  /** Takes the seed with the most untested faults and workloads. */
+  #chooseUntested(candidates: readonly SeedTrial[], isUntested: (name: string) => boolean): SeedTrial | undefined {
     const underWay = new Set([...this.#running.values()].flatMap(listWorkloadAndFaults));
     const isWanted = (name: string): boolean =>
       isUntested(name) && !underWay.has(name) && (this.#timesPreferred.get(name) ?? 0) < PREFERRED_TIMES_MAX;
-    const trial = this.#waiting.find((candidate) => listWorkloadAndFaults(candidate).some(isWanted));
+    const countWanted = (candidate: SeedTrial): number => listWorkloadAndFaults(candidate).filter(isWanted).length;
+    const [trial] = candidates.filter(countWanted).sort((a, b) => countWanted(b) - countWanted(a));
     for (const name of trial === undefined ? [] : listWorkloadAndFaults(trial).filter(isWanted))
       this.#timesPreferred.set(name, (this.#timesPreferred.get(name) ?? 0) + 1);
     return trial;

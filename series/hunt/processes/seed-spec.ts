@@ -5,10 +5,9 @@
 
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { allowsDelaysOnly, drawScenarioSpec } from '../scenarios/draw-spec.ts';
-import { chooseScenario } from '../scenarios/scenario.ts';
+import type { PlannedHunt } from '../scenarios/generator.ts';
+import { chooseScenario, keepNamed, type Scenario } from '../scenarios/scenario.ts';
 import { drawShapes, listShapedWorkloads, type ShapeKind } from '../scenarios/shapes.ts';
-import type { HuntTarget } from '../target.ts';
-import type { ProcessPlan } from './plan.ts';
 import { mixed, PROCESS_ROTATION } from './scenarios.ts';
 import { buildStandardTrial, isStandardSeed, STANDARD_SEED_PERIOD } from './standard/seeds.ts';
 
@@ -20,28 +19,22 @@ const SHAPES_BY_SLOT = new Map<number, ShapeKind>([
   [23, 'many keys'],
 ]);
 
-export function buildProcessSpec(
-  seed: number,
-  target: HuntTarget,
-  plan: ProcessPlan,
-  bugs: readonly string[] = [],
-): CompleteSpec {
-  const rotation = PROCESS_ROTATION.map((scenario) =>
+/** Without the standard scenarios. */
+export const listProcessScenarios = ({ target, plan }: PlannedHunt): Scenario[] =>
+  PROCESS_ROTATION.map((scenario) =>
     scenario.faults.traits.hasOnlyDelays && !allowsDelaysOnly(target, plan) ? mixed : scenario,
   );
-  const turn = chooseScenario(seed, rotation, { period: STANDARD_SEED_PERIOD, has: isStandardSeed });
-  const standard = buildStandardTrial(seed, target, plan, bugs);
+
+export function buildProcessSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
+  const { target, plan } = hunt;
+  const standard = buildStandardTrial(seed, hunt);
   if (standard !== null) return standard.spec;
+  const rotation = keepNamed(listProcessScenarios(hunt), hunt.scenario);
+  const turn = chooseScenario(seed, rotation, { period: STANDARD_SEED_PERIOD, has: isStandardSeed });
   const kind = SHAPES_BY_SLOT.get(seed % STANDARD_SEED_PERIOD);
   // So many long values would only overload the store.
   const workloads = kind && !turn.scenario.faults.traits.hasManyWrites ? listShapedWorkloads(kind, target, plan) : [];
-  const hunt = {
-    target,
-    plan: workloads.length > 0 ? { ...plan, workloads } : plan,
-    bugs,
-    world: 'processes',
-  } as const;
-  const spec = drawScenarioSpec(seed, turn, hunt);
+  const spec = drawScenarioSpec(seed, turn, workloads.length > 0 ? { ...hunt, plan: { ...plan, workloads } } : hunt);
   return kind && workloads.length > 0
     ? { ...spec, ...drawShapes(kind, spec, plan, seed < STANDARD_SEED_PERIOD) }
     : spec;

@@ -72,10 +72,19 @@ const anyFaults = (counts: readonly number[] = [1, 1, 2]): FaultGenerator =>
 const allowsChase = (plan: ProcessPlan): boolean => hasPeers(plan) && listBasicStrikes(plan.faults).length > 0;
 const strandsLeader: FaultPredicate = (fault) => blocksLinks(fault) || freezesNodes(fault);
 
-const busy: ProgramScenario = { name: 'busy', load: BUSY_LOAD, faults: anyFaults(), trial: { window: USUAL_WINDOW } };
+const busy: ProgramScenario = {
+  name: 'busy',
+  happens: 'one or two kinds of fault at random times',
+  finds: 'lost writes',
+  load: BUSY_LOAD,
+  faults: anyFaults(),
+  trial: { window: USUAL_WINDOW },
+};
 
 const chased: ProgramScenario = {
   name: 'chased',
+  happens: 'each new leader is attacked in turn',
+  finds: 'bugs that need several elections',
   suits: allowsChase,
   load: BUSY_LOAD,
   faults: withChase(anyFaults([0, 0, 0, 1])),
@@ -88,6 +97,8 @@ const chased: ProgramScenario = {
  */
 const backlog: ProgramScenario = {
   name: 'backlog',
+  happens: 'a chased Raft with many writers on many keys',
+  finds: 'bugs in long uncommitted logs',
   suits: allowsChase,
   load: { ...BUSY_LOAD, clients: [16], keys: [32], readPercents: [20], rates: [30], timeoutsMs: [300] },
   faults: chased.faults,
@@ -97,6 +108,8 @@ const backlog: ProgramScenario = {
 /** Under load, a leader always has a write under way, which hides what it does when it is idle. */
 const quiet: ProgramScenario = {
   name: 'quiet',
+  happens: 'faults at random times, with few operations',
+  finds: 'what an idle leader does',
   suits: hasPeers,
   load: QUIET_LOAD,
   faults: anyFaults(),
@@ -109,6 +122,8 @@ const quiet: ProgramScenario = {
  */
 const idleChased: ProgramScenario = {
   name: 'idle-chased',
+  happens: 'a Raft with hardly any load, whose leaders are cut off as soon as they are elected',
+  finds: 'commits of an older term’s entries',
   suits: allowsChase,
   load: { ...BUSY_LOAD, keys: [1], rates: [2] },
   faults: withChase(anyFaults([0]), FIGURE_8_SCENARIOS),
@@ -118,6 +133,8 @@ const idleChased: ProgramScenario = {
 
 const busyPairs: ProgramScenario = {
   name: 'busy-pairs',
+  happens: 'a pair of faults',
+  finds: 'faults during recovery',
   load: { ...BUSY_LOAD, clientSettings: {} },
   faults: firstThatFits(pairs, anyFaults()),
   trial: { window: PAIR_WINDOW },
@@ -125,15 +142,18 @@ const busyPairs: ProgramScenario = {
 
 const quietPairs: ProgramScenario = {
   name: 'quiet-pairs',
+  happens: 'a pair of faults, with few operations',
+  finds: 'what an idle leader does after a recovery',
   suits: hasPeers,
   load: { ...QUIET_LOAD, clientSettings: { writeOnceKeys: false } },
   faults: firstThatFits(pairs, anyFaults()),
   trial: { window: PAIR_WINDOW, hasReliableNetwork: true },
 };
 
-/** Twice, the leader is cut off or paused and gets only reads, while the others write through a new one. */
 const stranded: ProgramScenario = {
   name: 'stranded',
+  happens: 'twice, the leader is cut off or paused and gets only reads',
+  finds: 'stale reads',
   suits: (plan) => hasPeers(plan) && plan.faults.some(strandsLeader),
   load: STRANDED_LOAD,
   faults: sequence({
@@ -143,9 +163,10 @@ const stranded: ProgramScenario = {
   trial: { window: [0.14, 0.95], hasReliableNetwork: true },
 };
 
-/** One long partition. In a large cluster, the leader keeps a follower. */
 const longStranded: ProgramScenario = {
   name: 'long-stranded',
+  happens: 'one long partition of the leader, which keeps a follower in a large cluster',
+  finds: 'stale reads after a long time',
   suits: (plan) => hasPeers(plan) && plan.faults.some(blocksLinks),
   load: STRANDED_LOAD,
   faults: sequence({
@@ -158,7 +179,9 @@ const longStranded: ProgramScenario = {
   trial: { window: [0.26, 0.95], hasReliableNetwork: true },
 };
 
-const UNCHASED_ROTATION = [
+export const CHASED_SCENARIOS = [chased, backlog, idleChased];
+
+export const UNCHASED_ROTATION = [
   longStranded,
   busyPairs,
   stranded,

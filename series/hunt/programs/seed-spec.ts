@@ -21,10 +21,10 @@ import {
 } from '../../../world/simulator/options.ts';
 import { drawLogUniform } from '../hosted/ranges.ts';
 import { drawScenarioSpec } from '../scenarios/draw-spec.ts';
-import { chooseScenario } from '../scenarios/scenario.ts';
+import { chooseScenario, keepNamed } from '../scenarios/scenario.ts';
 import type { HuntTarget } from '../target.ts';
 import type { ProgramHuntPlan } from './plan.ts';
-import { ELECTIONS_PER_TRIAL, listProgramScenarios } from './scenarios.ts';
+import { ELECTIONS_PER_TRIAL, listProgramScenarios, type ProgramScenario } from './scenarios.ts';
 
 /**
  * Nodes that are not known to be a Raft get these in place of an election timeout. Some gossip only every few seconds.
@@ -44,22 +44,25 @@ const LATE_REPLIES = { ppm: 40_000, waitMs: 6000 };
 export const defaultProgramTimeMs = ({ electionMs }: ProgramHuntPlan): number =>
   ELECTIONS_PER_TRIAL * Math.max(ELECTION_MIN_MS, electionMs ?? Math.max(...GUESSED_TIMEOUTS_MS));
 
+export function listProgramRotation(target: HuntTarget, plan: ProgramHuntPlan): ProgramScenario[] {
+  const { traits, agreesInMs } = workloadOf({ ...target, workload: plan.workload });
+  const choices = { ...plan, workloads: [plan.workload], timeMs: null };
+  return listProgramScenarios(choices, plan.electionMs !== null, traits.isAdjustable && agreesInMs === undefined);
+}
+
 export function buildProgramSpec(
   seed: number,
   target: HuntTarget,
   plan: ProgramHuntPlan,
   timeMaxMs: number,
+  scenario?: string,
 ): CompleteSpec {
   const draw = namedDraws(seed, 'hunt.program', ['election', 'clientsMoveOn', 'lateReplies']);
   const isRaft = plan.electionMs !== null;
   const electionMs = Math.max(ELECTION_MIN_MS, plan.electionMs ?? pick(draw('election'), GUESSED_TIMEOUTS_MS));
   const usualMs = isRaft ? timeMaxMs : Math.min(timeMaxMs, ELECTIONS_PER_TRIAL * electionMs);
-  const { traits, agreesInMs } = workloadOf({ ...target, workload: plan.workload });
   const choices = { ...plan, workloads: [plan.workload], timeMs: usualMs };
-  const turn = chooseScenario(
-    seed,
-    listProgramScenarios(choices, isRaft, traits.isAdjustable && agreesInMs === undefined),
-  );
+  const turn = chooseScenario(seed, keepNamed(listProgramRotation(target, plan), scenario));
   const { window, hasReliableNetwork, lengthFactor = 1, prefersLargeCluster } = turn.scenario.trial;
   // Another length is the user's choice.
   const timeMs = usualMs === defaultProgramTimeMs(plan) ? lengthFactor * usualMs : usualMs;

@@ -12,7 +12,11 @@ export const rounds = (series: RoundSeries): FaultGenerator => ({
   traits: { hasRounds: true, hasManyWrites: series.writes !== undefined },
   draw({ seed, target, plan, possible, failover, clientTimeoutMs, faultFree, specWith }) {
     if (faultFree.nodes === 1) return null;
-    const dealt = dealRoundFaults(possible, { seed, isBrief: series.isBrief ?? false, areNamed: target.faults !== undefined });
+    const dealt = dealRoundFaults(possible, {
+      seed,
+      isBrief: series.isBrief ?? false,
+      areNamed: target.faults !== undefined,
+    });
     // These could keep the others from writing enough.
     const faults = series.writes ? { ...dealt, extra: [] } : dealt;
     const spec = specWith(faults.extra);

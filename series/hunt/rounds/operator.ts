@@ -55,7 +55,11 @@ export function addChaseRound(timeline: RoundTimeline, context: RoundContext): v
 }
 
 /** Asks the leader that has just been cut off, and does not know it yet. Returns what heals after the outage. */
-export function askAwayNode(steps: RoundSteps, timeline: RoundTimeline, request: OperatorRequest): OpenFault | undefined {
+export function askAwayNode(
+  steps: RoundSteps,
+  timeline: RoundTimeline,
+  request: OperatorRequest,
+): OpenFault | undefined {
   if (request === 'resize') return steps.resize('same', (via) => ({ via, hurried: true }));
   timeline.heal(steps.transfer((via) => ({ via })));
   return undefined;

@@ -19,7 +19,10 @@ export function* planRounds({ count, writes, repeats }: RoundSeries, context: Ro
   const draw = draws(seed, 'hunt.rounds.plans');
   const departures = listDepartures(faults, hasLeases);
   if (departures.length === 0) return;
-  const outage = (plan: RoundPlan): AddRound => (timeline) => addRound(timeline, context, plan);
+  const outage =
+    (plan: RoundPlan): AddRound =>
+    (timeline) =>
+      addRound(timeline, context, plan);
   // Only a node without its connections cannot catch up from their backlog.
   const forSnapshot = (['crash', 'isolation'] as const).find((way) => departures.includes(way));
   // A first round cannot find the sites of a later snapshot. With `--time`, it might be the only round that fits.

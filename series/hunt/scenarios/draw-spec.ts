@@ -54,6 +54,7 @@ export function drawScenarioSpec(
       ...baseFields,
       ...drawLoad(seed, scenario.load, faultFree),
       ...drawn,
+      scenario: scenario.name,
       ...(systemOf(faultFree).selfTest && drawClientCrashes(seed)),
       ...drawReplicaExamination(faultFree, plan.faults),
       deletes: target.deletes ?? true,

@@ -17,6 +17,8 @@ export interface PlannedHunt {
   readonly plan: ProcessPlan;
   readonly bugs: readonly string[];
   readonly world: WorldKind;
+  /** The only scenario to draw, if the user named one. */
+  readonly scenario?: string | undefined;
   /** The nodes' election timeout. If set, it replaces the system's failover time, and sets the pace of pairs. */
   readonly electionMs?: number;
 }

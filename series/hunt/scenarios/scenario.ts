@@ -13,8 +13,18 @@ export interface ScenarioLoad extends LoadChoices {
   readonly timeoutsMs: readonly number[];
 }
 
-export interface Scenario<Load extends ScenarioLoad = ScenarioLoad> {
+/** What results and the manual say of a scenario. */
+export interface ScenarioInfo {
+  /** As for `--scenario`. */
   readonly name: string;
+  readonly happens: string;
+  /** The kinds of bug that it is for. */
+  readonly finds: string;
+}
+
+export interface Scenario<Load extends ScenarioLoad = ScenarioLoad> extends ScenarioInfo {
+  /** Its trials may take many times as long as others, so a hunt of simulated servers puts them off. */
+  readonly isCostly?: true;
   /** Whether a hunt can have it. Default: always. */
   readonly suits?: (plan: ProcessPlan) => boolean;
   readonly load: Load;
@@ -22,6 +32,10 @@ export interface Scenario<Load extends ScenarioLoad = ScenarioLoad> {
 }
 
 export const hasPeers = ({ sizes }: ProcessPlan): boolean => sizes[0] !== 1;
+
+/** With the name that the user gave, only that scenario stays in the rotation. */
+export const keepNamed = <Chosen extends ScenarioInfo>(rotation: readonly Chosen[], name: string | undefined) =>
+  name === undefined ? rotation : rotation.filter((scenario) => scenario.name === name).slice(0, 1);
 
 export interface ScenarioTurn<Chosen = Scenario> {
   readonly scenario: Chosen;

@@ -1,7 +1,4 @@
-/**
- * The scenarios of a hunt of simulated servers. Simulating one operation costs about as much as a tenth of a second of
- * idle time, so clients are few and slow, and faults may be long.
- */
+/** The scenarios of a hunt of simulated servers. Waiting is cheap there, so faults may be long. */
 
 import { blocksLinks, compactsLogs, crashesAbruptly, losesMessages, stopsCleanly } from '../../../nemesis/lookup.ts';
 import { pairs } from '../pairs/generator.ts';
@@ -9,71 +6,27 @@ import type { ProcessPlan } from '../processes/plan.ts';
 import type { RoundSeries } from '../rounds/context.ts';
 import { SNAPSHOT_WRITES } from '../rounds/schedule.ts';
 import { type FaultGenerator, firstThatFits } from '../scenarios/generator.ts';
-import type { Scenario, ScenarioLoad } from '../scenarios/scenario.ts';
-import type { ShapeKind } from '../scenarios/shapes.ts';
+import type { Scenario } from '../scenarios/scenario.ts';
 import { onlyDelays, sequence } from '../sequences/generator.ts';
 import { anyKinds, removingKinds } from '../sequences/kinds.ts';
 import { drawStragglerDelays, drawUnevenDelays } from '../sequences/schedule.ts';
 import { crashSeries, rushed, rushedAfterService, simulatedRounds } from './generators.ts';
-
-interface ServerLoad extends ScenarioLoad {
-  /** The size to which values are padded. */
-  readonly valueBytes?: number;
-  /** Gives the trial long keys and values, and bulk keys. */
-  readonly shapes?: ShapeKind;
-}
+import { CRASH_LOAD, LARGE_VALUE_BYTES, RACE_LOAD, ROUND_LOAD, type ServerLoad, USUAL_LOAD } from './loads.ts';
 
 export type ServerScenario = Scenario<ServerLoad>;
 
-/** Many protocols end at 64 KB. */
-const LARGE_VALUE_BYTES = 60_000;
 const RACE_MS = 1000;
 const RACE_DELAYS_MAX_MS = [5, 10, 20, 40];
-
-const USUAL_LOAD: ServerLoad = {
-  timeoutsMs: [400, 1000],
-  keys: [1, 2, 4],
-  clients: [6, 9],
-  rates: [20],
-  readPercents: [undefined, 20],
-  registerLoads: [{}],
-};
-
-const CRASH_LOAD: ServerLoad = {
-  ...USUAL_LOAD,
-  keys: [2, 4, 8],
-  clients: [6],
-  rates: [12],
-  // Retired keys keep their values until the final reads, which then show the loss of old data.
-  registerLoads: [
-    { keys: 3, readPercent: 10, operationsPerKey: 30 },
-    { keys: 8, readPercent: 10, operationsPerKey: 20 },
-  ],
-};
-
-const ROUND_LOAD: ServerLoad = {
-  ...USUAL_LOAD,
-  timeoutsMs: [400, 1000, 1000],
-  rates: [12],
-  // A node that returns is then asked about keys of which it has old values. The write-once keys show losses.
-  registerLoads: [{ operationsPerKey: 500 }],
-};
-
-const RACE_LOAD: ServerLoad = {
-  ...USUAL_LOAD,
-  keys: [1, 1, 2],
-  clients: [9, 12],
-  rates: [200],
-  readPercents: [undefined, 75],
-};
 
 const allowsCrashes = ({ faults }: ProcessPlan): boolean => faults.some(crashesAbruptly);
 /** A `--time` leaves no room to wait for rare sites. */
 const mayWaitForSites = (plan: ProcessPlan): boolean => allowsCrashes(plan) && plan.timeMs === null;
 
-/** Crashes in the code that each write takes, and in recovery. A cluster takes longer to restart, so it gets fewer. */
 const crashes: ServerScenario = {
   name: 'crashes',
+  happens:
+    'up to ten kills and power cuts at crash sites, each as soon as the store serves again; a third are followed by another during recovery',
+  finds: 'early acknowledgements, missing barriers, and bugs in recovery',
   suits: allowsCrashes,
   load: CRASH_LOAD,
   faults: crashSeries(({ nodes }) => ({ crashes: nodes === 1 ? 10 : 5, choose: 'frequent', waitMs: 1000 })),
@@ -85,6 +38,9 @@ const crashes: ServerScenario = {
  */
 const timers: ServerScenario = {
   name: 'timers',
+  happens: 'crashes under a trickle of calls, after 340 s without one; a cluster mostly waits 70 s',
+  finds: 'bugs in periodic checkpoints',
+  isCostly: true,
   suits: mayWaitForSites,
   load: { ...CRASH_LOAD, rates: [0.3] },
   faults: crashSeries(({ nodes, isPatient }) =>
@@ -96,14 +52,18 @@ const timers: ServerScenario = {
 
 const shortTimers: ServerScenario = {
   name: 'short-timers',
+  happens: 'more such crashes of a single node, after 70 s',
+  finds: 'bugs in periodic checkpoints',
   suits: mayWaitForSites,
   load: timers.load,
   faults: crashSeries(() => ({ crashes: 8, choose: 'rare', waitMs: 70_000 })),
 };
 
-/** Fills logs and memtables, so that the store rotates and flushes them. */
 const largeValues: ServerScenario = {
   name: 'large-values',
+  happens: 'crashes while clients write values of 60 KB, after 5 s without one',
+  finds: 'bugs in flushes and in the rotation of logs',
+  isCostly: true,
   suits: mayWaitForSites,
   load: { ...CRASH_LOAD, rates: [30], valueBytes: LARGE_VALUE_BYTES },
   faults: crashSeries(({ nodes }) => ({ crashes: nodes === 1 ? 6 : 2, choose: 'rare', waitMs: 5000 })),
@@ -111,6 +71,8 @@ const largeValues: ServerScenario = {
 
 const compactions: ServerScenario = {
   name: 'compactions',
+  happens: 'crashes during calls of `admin.compact`',
+  finds: 'bugs in snapshots',
   suits: (plan) => mayWaitForSites(plan) && plan.faults.some(compactsLogs),
   load: CRASH_LOAD,
   faults: crashSeries(({ nodes }) => ({ crashes: nodes === 1 ? 10 : 4, choose: 'rare', waitMs: 2000, compacts: true })),
@@ -119,6 +81,8 @@ const compactions: ServerScenario = {
 /** Clean stops, and crashes in the code for closing. A `--time` leaves room only for the former. */
 const cleanStops: ServerScenario = {
   name: 'clean-stops',
+  happens: 'all nodes get SIGTERM, and then each in turn; kills and power cuts interrupt further stops',
+  finds: 'code for closing that loses data, or is not safe in a crash',
   suits: ({ faults }) => faults.some(stopsCleanly),
   load: CRASH_LOAD,
   faults: crashSeries(({ nodes }) => ({ crashes: nodes === 1 ? 8 : 3, choose: 'closing', waitMs: 1000 })),
@@ -139,6 +103,8 @@ const leaderFaults = sequence({
 /** Pairs bring their own waits for service. */
 const faultPairs: ServerScenario = {
   name: 'pairs',
+  happens: 'pairs of faults on a single node',
+  finds: 'faults during recovery',
   load: { ...USUAL_LOAD, hasReaders: true },
   faults: rushed(firstThatFits(pairs, leaderFaults)),
 };
@@ -148,27 +114,27 @@ const roundsIfPossible = (series: RoundSeries): FaultGenerator =>
 
 export const plainRounds: ServerScenario = {
   name: 'rounds',
+  happens: 'rounds, in every other seed of a cluster',
+  finds: 'lost writes, stale leaders, and bugs in catching up or in an operator’s requests',
   load: { ...ROUND_LOAD, hasReaders: true },
   faults: roundsIfPossible({ count: 9, repeats: [0, 0, 4, 8, 12] }),
 };
 
-const variedRounds: ServerScenario = {
-  name: 'varied-rounds',
-  load: plainRounds.load,
-  faults: roundsIfPossible({ count: 4, hasExtra: true }),
-};
-
-/** A store that counts bytes sends a snapshot after some megabytes. */
 const largeValueRounds: ServerScenario = {
   name: 'large-value-rounds',
+  happens: 'rounds in which the others take about 6 or 18 MB',
+  finds: 'snapshots of a store that counts bytes',
+  isCostly: true,
   suits: mayWaitForSites,
   load: { ...ROUND_LOAD, readPercents: [10], valueBytes: LARGE_VALUE_BYTES },
-  faults: roundsIfPossible({ count: 2, writes: [100, 300] }),
+  faults: roundsIfPossible({ count: 2, isBrief: true, writes: [100, 300] }),
 };
 
-/** The others write so much that a store with default settings sends a snapshot. */
 const longLog: ServerScenario = {
   name: 'long-log',
+  happens: 'rounds in which the others take 1,200 or 11,000 writes',
+  finds: 'snapshots of a store that counts entries',
+  isCostly: true,
   suits: mayWaitForSites,
   load: {
     ...ROUND_LOAD,
@@ -176,12 +142,13 @@ const longLog: ServerScenario = {
     readPercents: [10],
     registerLoads: [{ keys: 16, readPercent: 2, operationsPerKey: 500 }],
   },
-  faults: roundsIfPossible({ count: 2, writes: SNAPSHOT_WRITES }),
+  faults: roundsIfPossible({ count: 2, isBrief: true, writes: SNAPSHOT_WRITES }),
 };
 
-/** One fault that outlasts long timeouts and leases. */
 const outage: ServerScenario = {
   name: 'outage',
+  happens: 'one fault of many seconds on a single node',
+  finds: 'long timeouts and leases',
   // A shorter fault would be over before the few clients have given up their writes.
   load: { ...USUAL_LOAD, hasReaders: true, timeoutsMs: [1000, 3000], rates: [10] },
   faults: rushedAfterService(
@@ -196,9 +163,10 @@ const outage: ServerScenario = {
   ),
 };
 
-/** Datagrams are lost and duplicated, and often reordered too. It takes seconds, because gossip is sparse. */
 const lossyDatagrams: ServerScenario = {
   name: 'lossy-datagrams',
+  happens: 'seconds of lost, duplicated and reordered datagrams, if the nodes use UDP',
+  finds: 'gossip that misses or repeats an update',
   suits: (plan) => plan.faults.some(losesMessages),
   load: { ...USUAL_LOAD, clients: [6] },
   faults: rushed(
@@ -210,9 +178,10 @@ const lossyDatagrams: ServerScenario = {
   ),
 };
 
-/** Any faults, one after another. */
 const variety: ServerScenario = {
   name: 'variety',
+  happens: 'two to four kinds of fault, one after another',
+  finds: 'what any kind of fault may cause, also the system’s own',
   load: { ...USUAL_LOAD, readPercents: [undefined, undefined, 20, 70] },
   faults: rushedAfterService(
     sequence({
@@ -230,20 +199,24 @@ const variety: ServerScenario = {
 
 const lengths: ServerScenario = {
   name: 'lengths',
+  happens: 'the same, with keys and values of many lengths',
+  finds: 'lengths that are encoded wrongly',
   load: { ...variety.load, shapes: 'lengths' },
   faults: variety.faults,
 };
 
-/** A moment of many clients on a hot key, over uneven links. */
 const race: ServerScenario = {
   name: 'race',
+  happens: 'one second of many clients on a hot key, over uneven links',
+  finds: 'messages that overtake each other',
   load: RACE_LOAD,
   faults: rushed(onlyDelays({ draw: drawUnevenDelays, maxMs: RACE_DELAYS_MAX_MS }, RACE_MS)),
 };
 
-/** A race in which only one node's messages are late. */
 const straggler: ServerScenario = {
   name: 'straggler',
+  happens: 'the same, but only one node’s messages are late',
+  finds: 'reads of a write that has not spread yet',
   load: { ...RACE_LOAD, readPercents: [75, 85] },
   faults: rushed(onlyDelays({ draw: drawStragglerDelays, maxMs: RACE_DELAYS_MAX_MS }, RACE_MS)),
 };
@@ -251,44 +224,48 @@ const straggler: ServerScenario = {
 /** A race has no crashes, so it stays cheap with thousands of keys. The restart at its end recovers them once. */
 const manyKeys: ServerScenario = {
   name: 'many-keys',
+  happens: 'a race beside thousands of keys, and a restart at the end',
+  finds: 'tables that grow wrongly',
+  isCostly: true,
   load: { ...RACE_LOAD, shapes: 'many keys' },
   faults: race.faults,
 };
 
+/** A hunt takes a seed of each of these first, whatever its first seed, as far as it has them. */
+export const OPENING: readonly ServerScenario[] = [plainRounds, crashes, cleanStops];
+
+/** Seed 0 takes the first, so a hunt from seed 1 comes to the costly ones last. */
 export const SINGLE_NODE_ROTATION: readonly ServerScenario[] = [
-  outage,
   manyKeys,
   crashes,
   cleanStops,
-  shortTimers,
-  lossyDatagrams,
   compactions,
-  largeValues,
-  lengths,
-  timers,
-  faultPairs,
-  crashes,
-  shortTimers,
   variety,
+  shortTimers,
+  faultPairs,
+  lengths,
+  lossyDatagrams,
+  crashes,
+  outage,
+  shortTimers,
+  largeValues,
+  timers,
 ];
 
-/** A cluster's even seeds take these. The odd ones have plain rounds, so that every hunt begins with rounds. */
+/** A cluster's even seeds take these. The odd ones have rounds. */
 export const CLUSTER_ROTATION: readonly ServerScenario[] = [
-  variety,
   manyKeys,
+  crashes,
   cleanStops,
-  lossyDatagrams,
-  longLog,
-  variedRounds,
-  crashes,
-  straggler,
-  largeValueRounds,
-  lengths,
-  compactions,
   race,
-  variedRounds,
-  crashes,
+  compactions,
   variety,
-  largeValues,
+  lossyDatagrams,
+  straggler,
+  lengths,
+  crashes,
+  largeValueRounds,
   timers,
+  largeValues,
+  longLog,
 ];

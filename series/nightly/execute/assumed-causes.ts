@@ -93,7 +93,8 @@ async function showsWithMilderFaults(
   { trial }: Find,
   { store: database, runner, signal, definitions, onProgress }: ItemContext,
 ): Promise<boolean | 'no time'> {
-  const { spec } = readRecordedFailure(database, { ...database.getTrial(trial.id), definitions });
+  const row = { ...database.getTrial(trial.id), definitions };
+  const { spec } = readRecordedFailure(database, row);
   const cause = findCauseOfId(loadTrialData(database, trial.id), expectedId);
   if (cause === undefined) return false;
   const milder = limitFaults(spec, cause);
@@ -101,7 +102,7 @@ async function showsWithMilderFaults(
     if (signal.aborted) return 'no time';
     onProgress('trying whether the loss is the expected one');
     const run = await runner.run(milder, { purpose: 'variant', tally: new Tally(), signal, examines: true });
-    if (run.fingerprints?.some(({ id }) => id === expectedId)) return true;
+    if (run?.fingerprints?.some(({ id }) => id === expectedId)) return true;
   }
   return signal.aborted && 'no time';
 }

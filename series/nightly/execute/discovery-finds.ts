@@ -37,7 +37,7 @@ export const listDiscoveryFailures = ({ tally }: WorkloadDiscovery): TrialSummar
 
 export async function keepDiscoveryFinds(discovery: WorkloadDiscovery, context: ItemContext): Promise<ItemResult[]> {
   const { hunt, tally } = discovery;
-  const keeping = { ...context, parts: { main: hunt }, tally };
+  const keeping = { ...context, parts: { main: hunt }, tally, serverSeeds: [] };
   const results: ItemResult[] = [];
   for (const find of listDiscoveryFailures(discovery))
     results.push(await keepFind(find, buildDiscoveryItem(discovery), keeping));

@@ -20,6 +20,7 @@ import {
   tryStoreFind,
 } from '../../finds/kept-find.ts';
 import { formatSeedRerun } from '../../hunt/hunt.ts';
+import type { HuntTally } from '../../hunt/hunt-tally.ts';
 import { huntPartOf, NotRepeatable } from '../../hunt/worlds.ts';
 import { dedupeSymptoms, fingerprintOfReason, symptomsOf } from '../../identity/fingerprint.ts';
 import { formatTrialName, isCounted, publicNameOf, purposeOf } from '../../purposes.ts';
@@ -33,7 +34,7 @@ import { keepCausesShownEarlier, withoutAssumedCauses } from './assumed-causes.t
 /** The most time for shrinking one failure, by the speed of its trials. */
 export const SHRINK_MS = { quick: 20_000, slow: 120_000 };
 
-type KeepContext = ItemContext & KeepOptions;
+type KeepContext = ItemContext & KeepOptions & Pick<HuntTally, 'serverSeeds'>;
 
 export class HuntFinds {
   readonly keeper: FindKeeper;
@@ -72,7 +73,8 @@ export class HuntFinds {
   async #add(find: TrialSummary, group: FindGroup, kept: KeptFind | Error | null): Promise<void> {
     const earlier = [...(this.#context.finished ?? []), ...this.results];
     // A find without a record still has its ids, if it was examined.
-    const isExcusedByIds = !canBeKept(find) && this.#isExpected(keepCausesShownEarlier(find.fingerprints ?? [], earlier));
+    const isExcusedByIds =
+      !canBeKept(find) && this.#isExpected(keepCausesShownEarlier(find.fingerprints ?? [], earlier));
     if (kept !== null && !(kept instanceof Error && isExcusedByIds)) {
       const shrunk = kept === group.example && isCounted(find) ? await this.#shrinkIfNew(kept) : kept;
       const result = await describeFind(find, shrunk, this.#item, this.#context, earlier);
@@ -134,8 +136,8 @@ async function describeFind(
   const number = [...context.tally.finds.keys()].indexOf(find) + 1;
   const names = {
     id: isCounted(find) ? `${item.id}/s${seed}` : `${item.id}/s${item.seed}-${publicNameOf(purposeOf(find))}-${number}`,
-    title: `found by hunting, ${formatTrialName(find)}`,
-    again: formatSeedRerun(huntPartOf(context.parts, find), item.seed, seed),
+    title: `found by hunting, ${formatTrialName(find)}${find.scenario ? `, scenario ${find.scenario}` : ''}`,
+    again: formatSeedRerun(huntPartOf(context.parts, find), context, seed),
   };
   if (keptFind instanceof Error) {
     if (keptFind instanceof NotRepeatable) throw keptFind;

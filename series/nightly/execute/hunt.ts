@@ -70,7 +70,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     main: { ...planned.main, examines },
     ...(planned.onProcesses && { onProcesses: { ...planned.onProcesses, examines } }),
   };
-  const keepContext = { ...context, parts, tally, signal: shrinkingEnds };
+  const keepContext = { ...context, parts, tally, serverSeeds: tally.serverSeeds, signal: shrinkingEnds };
   const shrinkMs = (find: TrialSummary) => (slowPlanOf(huntPartOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
   const shrinkRoomMs = (): number =>
     shrinkingEnds.aborted ? 0 : Math.max(leftMs(), context.limitMs - context.budgetMs);

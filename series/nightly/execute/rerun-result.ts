@@ -30,7 +30,9 @@ export async function exportRerunResult(
   const hasCauseInId = run.cause !== undefined && (known?.expectsAny || isLoss(run.symptoms?.[0]));
   if (spec === undefined || !traitsOf(run).isDeterministic || !hasCauseInId) {
     const result = exportTrialResult(names, run.stored, context);
-    return traitsOf(run).isDeterministic ? result : withoutAssumedCauses(result, { find: run, trial: run.stored }, context);
+    return traitsOf(run).isDeterministic
+      ? result
+      : withoutAssumedCauses(result, { find: run, trial: run.stored }, context);
   }
   const stored = readKeptFind(run, run.stored, database);
   const tally = new Tally({ isExcused: known?.createExcuseTest(spec.system) });

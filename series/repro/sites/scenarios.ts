@@ -12,11 +12,14 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { hasPickedOperations } from '../../../trial/spec/script.ts';
 import { selectTestedFields } from '../../../trial/spec/tested.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
+import { listScenarioNames } from '../../hunt/catalogue.ts';
 import { buildSeedSpec, type Hunt } from '../../hunt/hunt.ts';
 import type { SiteCrash } from '../../observed/reached.ts';
 
-/** Enough for each scenario of a hunt to have had its turn. */
-const HUNT_SEEDS = { singleNode: 15, cluster: 40 };
+/** The scenarios of a hunt that run long enough for a checkpoint. The last costs the most. */
+const LONG_SCENARIOS = ['compactions', 'short-timers', 'timers', 'large-values'];
+/** Those that crash the store at its sites. */
+const CRASHING_SCENARIOS = ['rounds', 'crashes', 'variety', ...LONG_SCENARIOS, 'large-value-rounds', 'long-log'];
 /** Just over ten minutes, a common period of timers. */
 const LONG_WAIT_NS = 660 * SECOND;
 const LONGER_BY = 4;
@@ -29,7 +32,7 @@ export function* generateScenarios(spec: CompleteSpec, crashKind: string): Gener
   if (spec.script !== undefined) yield { ...spec, schedule: spec.schedule.map(withLongWait) };
   const original = buildOriginalSpec(spec);
   if (original !== null && trialTraits(original).simulatesServers) yield original;
-  yield* listHuntScenarios(spec, crashKind);
+  yield* listHuntScenarios(spec, crashKind, CRASHING_SCENARIOS);
 }
 
 /** Trials that may come to a rare checkpoint. They add no kill or power cut, which the store need not survive. */
@@ -38,9 +41,8 @@ export function* generateLongScenarios(spec: CompleteSpec): Generator<CompleteSp
   if (trialTraits(own).simulatesServers && !hasPickedOperations(own))
     yield { ...own, timeMs: Math.max(own.timeMs, Math.min(LONGER_BY * own.timeMs, LONG_WAIT_NS / MS)) };
   const crashKind = listPossibleFaults(spec).find(crashesAbruptly);
-  for (const scenario of crashKind === undefined ? [] : listHuntScenarios(spec, crashKind)) {
-    const { choose, limitNs = 0 } = scenario.schedule.map(crashPointOf).find(Boolean) ?? {};
-    if (choose !== 'rare') continue;
+  for (const scenario of crashKind === undefined ? [] : listHuntScenarios(spec, crashKind, LONG_SCENARIOS)) {
+    const { limitNs = 0 } = scenario.schedule.map(crashPointOf).find(Boolean) ?? {};
     const timeMs = scenario.timeMs + Math.ceil(limitNs / MS);
     yield { ...scenario, timeMs, faults: [], schedule: [], examineReplicas: undefined };
   }
@@ -53,8 +55,8 @@ function withLongWait(fault: ScheduledFault): ScheduledFault {
     : withCrashPoint(fault, { ...point, limitNs: LONG_WAIT_NS });
 }
 
-/** One seed of a hunt for each way to wait for timers, compact or write large values. The last costs the most. */
-function listHuntScenarios(spec: CompleteSpec, crashKind: string): CompleteSpec[] {
+/** One seed of each of these scenarios that suits the store. */
+function listHuntScenarios(spec: CompleteSpec, crashKind: string, names: readonly string[]): CompleteSpec[] {
   const { workload, nodes, check, deletes, largeValues, startMs, recoveryMs, environment } = spec;
   const faults = [crashKind, ...listPossibleFaults(spec).filter(compactsLogs)];
   const hunt: Hunt = {
@@ -64,14 +66,10 @@ function listHuntScenarios(spec: CompleteSpec, crashKind: string): CompleteSpec[
     target: { ...selectTestedFields(spec), check, deletes, largeValues, faults },
     plan: { workloads: [workload], sizes: [nodes], faults, timeMs: null, startMs, recoveryMs, leftOut: {} },
   };
-  const byStyle = new Map<string, CompleteSpec>();
-  for (let seed = 0; seed < HUNT_SEEDS[nodes === 1 ? 'singleNode' : 'cluster']; seed++) {
-    const scenario = buildSeedSpec(seed, hunt);
-    const point = scenario.schedule.map(crashPointOf).find(Boolean);
-    const style = `${point?.choose} ${point?.limitNs} ${scenario.valueBytes}`;
-    if (point !== undefined && !byStyle.has(style)) byStyle.set(style, { ...scenario, environment });
-  }
-  return [...byStyle.values()].sort((a, b) => (a.valueBytes ?? 0) - (b.valueBytes ?? 0));
+  const suitable = listScenarioNames(hunt);
+  return names
+    .filter((name) => suitable.includes(name))
+    .map((scenario, index) => ({ ...buildSeedSpec(index, { ...hunt, scenario }), environment }));
 }
 
 /**

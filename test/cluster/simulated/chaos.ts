@@ -12,7 +12,7 @@ import { Replica } from '../../../cluster/replica/replica.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { drawScenario } from '../../../series/hunt/hosted/draw-scenario.ts';
+import { drawScenario } from '../../../series/hunt/hosted/scenarios.ts';
 import { RaftCluster } from '../../../systems/raft/raft.ts';
 import { type DriveResult, Driver } from '../../../trial/phases/driver.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';

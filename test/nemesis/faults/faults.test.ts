@@ -256,6 +256,14 @@ describe('admin requests', () => {
     },
   );
 
+  it('a transfer to a node that is down is asked for once, and does not count', () => {
+    cluster.states.n2 = 'killed';
+    cluster.accepts = () => false;
+    const active = cluster.begin(transfer, { to: 'n2' }, 100);
+    expect(cluster.orders).toMatchObject([{ to: 'n2' }]);
+    expect(cluster.heal(active)?.tookEffect).toBe(false);
+  });
+
   it.each([true, false])('a membership change excludes others until the members are restored: %s', (isRestored) => {
     const active = cluster.begin(membership, { size: 5 });
     expect(cluster.begin(membership, { size: 3 })).toBeNull();

@@ -14,7 +14,12 @@ const MATRICES: Record<MatrixName, object> = {
   paused: { faults: [['pause']], time: '3s' },
   durable: { faults: [['kill']], time: '3s', set: { storage: 'disk' } },
 };
-const buildRestartMatrix = (fault: string) => ({ ...MATRICES.durable, world: 'processes', faults: [[fault]], seeds: 3 });
+const buildRestartMatrix = (fault: string) => ({
+  ...MATRICES.durable,
+  world: 'processes',
+  faults: [[fault]],
+  seeds: 3,
+});
 const LONG_TIME = `${Math.ceil(ONSETS.late / REQUESTS_PER_SECOND) + 1}s`;
 /** A hunt uses up its budget. Any other run ends when its items are done, so the machine's load cannot matter. */
 const BUDGETS = { withHunt: '4s', withoutHunt: '10m' };

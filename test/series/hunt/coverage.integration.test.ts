@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { drawScenario } from '../../../series/hunt/hosted/draw-scenario.ts';
+import { drawScenario } from '../../../series/hunt/hosted/scenarios.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { chooseHostedWorkloads } from '../../../series/hunt/workloads.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';

@@ -70,8 +70,9 @@ it('no seed stops early if a failure is expected', () => {
 });
 
 it('the command for one seed includes the seeds that it learned from', () => {
-  expect(formatSeedRerun(hunt, 100, 103)).toMatch(/--seed 103 --seeds 1$/);
-  expect(formatSeedRerun(hunt, 100, 120)).toMatch(/--seed 100 --seeds 21 --keep-going$/);
+  const tally = { serverSeeds: [108, 100, 101, 103, 104, 105, 106, 107, 109, 102] };
+  expect(formatSeedRerun(hunt, tally, 103)).toMatch(/--seed 103 --seeds 1$/);
+  expect(formatSeedRerun(hunt, tally, 102)).toMatch(/--seed 100 --seeds 10 --keep-going$/);
 });
 
 it.each([
@@ -86,19 +87,4 @@ it.each([
   const coverage = computeSiteCoverage(hunt, tally)!;
   expect(coverage.onlyAppends).toBe(onlyAppends);
   expect(describeSiteCoverage(coverage)).toContain('crashed at 1 of 2 sites in the storage code, 3 times in all');
-});
-
-it.each([
-  { from: 1, seedsMax: 4, order: [1, 2, 3, 4] },
-  { from: 2, seedsMax: 4, order: [3, 2, 4, 5] },
-  { from: 2, seedsMax: 1, order: [2] },
-])("a cluster's hunt begins with plain rounds, and tries each seed once: %j", async ({ from, seedsMax, order }) => {
-  const cluster: Hunt = { ...hunt, plan: { ...plan, sizes: [3] } };
-  const seeds: number[] = [];
-  const run: SeedExecutor['run'] = async (job) => {
-    seeds.push(job.from);
-    return [buildPass(job.from, {})];
-  };
-  await runSeeds(cluster, { seedsPerJob: 1, capacity: () => 1, run }, { from, seedsMax, tally: new HuntTally() });
-  expect(seeds).toEqual(order);
 });

@@ -15,7 +15,7 @@ const seeds = Array.from({ length: 200 }, (_, at) => at);
 
 async function specsOf(target: HuntTarget, timeMs: number | null = null) {
   const plan = await planHunt(target, runner, { timeMs, tally: new Tally() });
-  return { plan, specs: seeds.map((seed) => buildProcessSpec(seed, target, plan)) };
+  return { plan, specs: seeds.map((seed) => buildProcessSpec(seed, { target, plan, bugs: [], world: 'processes' })) };
 }
 
 describe('scenarios on processes', () => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { adaptToUserNode } from '../../../series/hunt/hosted/adapt.ts';
-import { drawScenario } from '../../../series/hunt/hosted/draw-scenario.ts';
+import { drawScenario } from '../../../series/hunt/hosted/scenarios.ts';
 
 const MS = 1_000_000;
 

@@ -12,7 +12,7 @@ import { seriesLength } from '../../series-length.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
 const POSSIBLE = ['full speed', 'leader cut off', 'restart of all nodes'];
-const namesOf = (seed: number) => buildStandardTrial(seed, hunt.target, plan)?.names ?? [];
+const namesOf = (seed: number) => buildStandardTrial(seed, { ...hunt, plan })?.names ?? [];
 
 describe('a hunt on processes', () => {
   useVirtualTime();
@@ -59,7 +59,7 @@ describe('a hunt on processes', () => {
 
 describe('the standard scenarios', () => {
   const specOf = (seed: number, changes: object = {}) =>
-    buildStandardTrial(seed, hunt.target, { ...plan, ...changes })?.spec;
+    buildStandardTrial(seed, { ...hunt, plan: { ...plan, ...changes } })?.spec;
 
   it('give way to the faults, the size and the time that were asked for', () => {
     expect(specOf(1, { timeMs: 60_000 })).toMatchObject({ faults: ['partition'], timeMs: 60_000 });

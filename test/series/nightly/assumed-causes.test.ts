@@ -16,22 +16,25 @@ it.each<{ expected: Cause; reducedTo: Cause; isExcused: boolean }>([
   { expected: 'process-crash', reducedTo: 'shutdown', isExcused: false },
   { expected: 'process-crash', reducedTo: 'process-crash', isExcused: true },
   { expected: 'shutdown', reducedTo: 'shutdown', isExcused: true },
-])('expecting $expected, a loss at a power cut that reruns reduced to $reducedTo is excused: $isExcused', async (given) => {
-  const entry = { failure: given.expected, reason: '', until: '2099-01-01', hasExpired: false };
-  const known = new KnownFailures([], [entry]);
-  // Each cause stands for the id that it would give.
-  const loss: Fingerprint = {
-    id: 'power-loss',
-    outcome: 'violation',
-    title: 'Loss',
-    standsAlone: true,
-    possibleIds: possible,
-  };
-  const kept = { find: buildLoss('power-loss'), experiment: { reduced: { trial: buildLoss(given.reducedTo) } } };
-  const found: Partial<ItemResult> = { symptoms: [loss] };
-  const result = await withoutAssumedCauses(found as ItemResult, kept as KeptFind, { known } as ItemContext);
-  expect(known.excuses(result.symptoms ?? [], 'store')).toBe(given.isExcused);
-});
+])(
+  'expecting $expected, a loss at a power cut that reruns reduced to $reducedTo is excused: $isExcused',
+  async (given) => {
+    const entry = { failure: given.expected, reason: '', until: '2099-01-01', hasExpired: false };
+    const known = new KnownFailures([], [entry]);
+    // Each cause stands for the id that it would give.
+    const loss: Fingerprint = {
+      id: 'power-loss',
+      outcome: 'violation',
+      title: 'Loss',
+      standsAlone: true,
+      possibleIds: possible,
+    };
+    const kept = { find: buildLoss('power-loss'), experiment: { reduced: { trial: buildLoss(given.reducedTo) } } };
+    const found: Partial<ItemResult> = { symptoms: [loss] };
+    const result = await withoutAssumedCauses(found as ItemResult, kept as KeptFind, { known } as ItemContext);
+    expect(known.excuses(result.symptoms ?? [], 'store')).toBe(given.isExcused);
+  },
+);
 
 it('an expected kill does not excuse a loss at a power cut behind an expected crash', async () => {
   const entries = ['crash', 'process-crash'].map((failure) => ({

@@ -88,6 +88,22 @@ describe('a membership change', () => {
     expect([...mayExit]).toEqual(allowed);
   });
 
+  it('that is hurried asks for the next removal although one hangs, and adds nobody', async () => {
+    const asked: string[] = [];
+    let refuse = (_: Error): void => {};
+    const hanging = new Promise<void>((_, reject) => {
+      refuse = reject;
+    });
+    const remove = (_: unknown, { id }: { id: string }) => {
+      if (asked.push(id) === 2) refuse(new Error('no quorum'));
+      return hanging;
+    };
+    const { calls, operator } = cluster(['n1', 'n2'], { remove });
+    const request = { order: 'voters', voters: ['n3'], isHurried: true } as const;
+    const answer = await new Promise<AdminAnswer>((done) => operator.ask('n1', request, 1, done));
+    expect({ asked, calls, accepted: answer.accepted }).toEqual({ asked: ['n2', 'n1'], calls: [], accepted: false });
+  });
+
   it('empties a returning node before adding it, once, however many attempts overlap', async () => {
     const { calls, joins, operator, change } = cluster(NODES, { startsEmpty: true });
     await Promise.all([change('n1'), change('n1', 'n3'), change('n1', 'n3')]);

@@ -54,13 +54,13 @@ export interface StandardCoverage {
   readonly budgetMs: number | null;
 }
 
-/** Null for a hunt in the simulator. Scenarios that the system or the hunt's faults rule out are in no list. */
+/** Null in the simulator, and with `--scenario`. Those that the system or the hunt's faults rule out are in no list. */
 export function computeStandardCoverage(hunt: Hunt, tally: HuntTally): StandardCoverage | null {
-  if (hunt.kind !== 'processes') return null;
+  if (hunt.kind !== 'processes' || hunt.scenario !== undefined) return null;
   const plan = { ...hunt.plan, timeMs: null };
   const trials = Array.from(
     { length: STANDARD_SEED_PERIOD },
-    (_, seed) => buildStandardTrial(seed, hunt.target, plan) ?? [],
+    (_, seed) => buildStandardTrial(seed, { ...hunt, plan }) ?? [],
   ).flat();
   const singles = STANDARD_SCENARIO_NAMES.flatMap((name) => trials.find(({ names }) => names.join() === name) ?? []);
   const possible = singles.flatMap(({ names }) => names);

@@ -27,6 +27,7 @@ import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { holdLimitMs } from '../../../../trial/spec/timing.ts';
 import { listAppend } from '../../../../workload/list-append.ts';
 import { type LoadChoices, SPARSE_LOAD } from '../../scenarios/load.ts';
+import type { ScenarioInfo } from '../../scenarios/scenario.ts';
 
 export const STANDARD_SCENARIO_NAMES = [
   'full speed',
@@ -45,7 +46,10 @@ export interface ScenarioCluster {
   readonly faults: readonly Fault[];
 }
 
-interface StandardScenario {
+/** For `--scenario` and a spec. The fields of `--json` that list standard scenarios have them with spaces. */
+export const hyphenate = (name: StandardScenarioName): string => name.replaceAll(' ', '-');
+
+interface StandardScenario extends Omit<ScenarioInfo, 'name'> {
   /** Null if the system or the hunt's faults rule the scenario out. */
   buildFaults(cluster: ScenarioCluster): ScheduledFault[] | null;
   readonly load: LoadChoices;
@@ -84,6 +88,8 @@ const RESTART_LOAD: LoadChoices = {
 
 export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardScenario>> = {
   'full speed': {
+    happens: 'no faults and no limit on the rate; transactions use short-lived keys',
+    finds: 'isolation anomalies and races',
     buildFaults: () => [],
     // A database may get one in many thousands of transactions wrong.
     preferred: { workload: listAppend.name, timeMs: 20_000 },
@@ -98,6 +104,8 @@ export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardS
     },
   },
   'leader cut off': {
+    happens: 'a partition isolates the leader until well after a failover',
+    finds: 'lost writes and stale leaders',
     buildFaults: buildLeaderPartition,
     // Keys must outlast the failover, so that the new leader is asked for what the old one acknowledged.
     load: {
@@ -109,14 +117,23 @@ export const STANDARD_SCENARIOS: Readonly<Record<StandardScenarioName, StandardS
     },
   },
   'restart of all nodes': {
+    happens: 'all nodes are killed together, three times, while clients keep reading',
+    finds: 'empty or old state after a start',
     buildFaults: (cluster) => buildTotalOutages(cluster, crashesOnly, {}),
     load: RESTART_LOAD,
   },
   'power cut': {
+    happens: 'all nodes lose power, three times, while clients write to many keys',
+    finds: 'writes that were never synced',
     buildFaults: (cluster) => buildTotalOutages(cluster, dropsUnsynced, { holdNs: SYNCS_HANG_NS, tearSeed: null }),
     load: STEADY_LOAD,
   },
-  'clean stop': { buildFaults: buildCleanStops, load: RESTART_LOAD },
+  'clean stop': {
+    happens: 'all servers get SIGTERM together, and then each in turn, while clients keep reading',
+    finds: 'bugs in the code for closing',
+    buildFaults: buildCleanStops,
+    load: RESTART_LOAD,
+  },
 };
 
 /** Stops all nodes together, and then each in turn. A single node is stopped as often as in other restarts. */

@@ -9,10 +9,10 @@ import { systemOf } from '../../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../../trial/spec/system-faults.ts';
+import type { PlannedHunt } from '../../scenarios/generator.ts';
 import { drawLoad } from '../../scenarios/load.ts';
-import type { HuntTarget } from '../../target.ts';
-import type { ProcessPlan } from '../plan.ts';
-import { STANDARD_SCENARIOS, type StandardScenarioName } from './scenarios.ts';
+import type { ScenarioInfo } from '../../scenarios/scenario.ts';
+import { hyphenate, STANDARD_SCENARIO_NAMES, STANDARD_SCENARIOS, type StandardScenarioName } from './scenarios.ts';
 
 /**
  * The period is coprime to the length of the rotation in ../scenarios.ts, so standard scenarios displace each of the
@@ -20,14 +20,26 @@ import { STANDARD_SCENARIOS, type StandardScenarioName } from './scenarios.ts';
  */
 export const STANDARD_SEED_PERIOD = 24;
 
-/** By the seed modulo the period. The combined trial is for systems that are slow to start. */
+const COMBINED = {
+  name: 'combined',
+  happens: 'the leader is cut off, all nodes restart, and the power is cut, each once',
+  finds: 'the same as those three, in a store that needs 5 s or more to start and end',
+  parts: ['leader cut off', 'restart of all nodes', 'power cut'],
+} as const;
+
+export const STANDARD_CATALOGUE: readonly (ScenarioInfo & { readonly parts: readonly StandardScenarioName[] })[] = [
+  ...STANDARD_SCENARIO_NAMES.map((name) => ({ ...STANDARD_SCENARIOS[name], name: hyphenate(name), parts: [name] })),
+  COMBINED,
+];
+
+/** By the seed modulo the period. */
 const SCENARIOS_BY_SLOT = new Map<number, readonly StandardScenarioName[]>([
   [1, ['leader cut off']],
   [2, ['restart of all nodes']],
   [3, ['power cut']],
   [4, ['full speed']],
   [5, ['clean stop']],
-  [17, ['leader cut off', 'restart of all nodes', 'power cut']],
+  [17, COMBINED.parts],
 ]);
 
 export const isStandardSeed = (seed: number): boolean => SCENARIOS_BY_SLOT.has(seed % STANDARD_SEED_PERIOD);
@@ -44,13 +56,12 @@ export interface SeedTrial {
 }
 
 /** Null for most seeds, and if the system, the hunt's faults or its `--time` rule out the seed's scenarios. */
-export function buildStandardTrial(
-  seed: number,
-  target: HuntTarget,
-  plan: ProcessPlan,
-  bugs: readonly string[] = [],
-): SeedTrial | null {
-  const assigned = SCENARIOS_BY_SLOT.get(seed % STANDARD_SEED_PERIOD);
+export function buildStandardTrial(seed: number, hunt: Omit<PlannedHunt, 'world'>): SeedTrial | null {
+  const { target, plan, bugs, scenario } = hunt;
+  const assigned =
+    scenario === undefined
+      ? SCENARIOS_BY_SLOT.get(seed % STANDARD_SEED_PERIOD)
+      : STANDARD_CATALOGUE.find(({ name }) => name === scenario)?.parts;
   if (assigned === undefined) return null;
   const {
     workloads,
@@ -90,6 +101,7 @@ export function buildStandardTrial(
     operationTimeoutMs: OPERATION_TIMEOUT_MS,
     faults: undefined,
     schedule,
+    scenario: names.length > 1 ? COMBINED.name : hyphenate(first),
   });
   return { names, spec };
 }
