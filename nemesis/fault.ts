@@ -99,7 +99,7 @@ export interface Fault {
   readonly leaderParams?: { readonly [parameter: string]: string };
   /** Overrides drawn parameters so that its nodes keep running, but cannot finish a write until it heals. */
   readonly stallParams?: { readonly [parameter: string]: string };
-  /** Each overrides drawn parameters so that its nodes' writes or syncs return errors. */
+  /** Each overrides drawn parameters so that its nodes' writes or syncs return errors. The first reaches any store. */
   readonly errorParams?: readonly { readonly [parameter: string]: string }[];
   /** If it uses hooks: the parameters whose effect is easiest to see on an external cluster. */
   readonly hookRetryParams?: FaultParams;

@@ -24,7 +24,7 @@ const schema = z.object({
 
 const CHANGE_TIMEOUT_NS = 4_000_000_000;
 const HURRIED_TIMEOUT_NS = 300_000_000;
-/** For two nodes that join. A store may make each wait until the one before has settled. */
+/** For each node that joins. A store may make each wait until the one before has settled. */
 const RESTORE_TIMEOUT_NS = 15_000_000_000;
 const RESTORE_TRIES = 3;
 
@@ -97,7 +97,7 @@ function restoreVoters(context: NemesisContext, tries: number, done: (answer: Ad
   const before = leadership();
   const voters = lostNodes.votersToRestore(world, initialMembers);
   const joining = voters.filter((node) => !currentMembers(context).includes(node));
-  changeVoters(context, voters, Math.max(1, joining.length - 1) * RESTORE_TIMEOUT_NS, (answer) => {
+  changeVoters(context, voters, Math.max(1, joining.length) * RESTORE_TIMEOUT_NS, (answer) => {
     if (tries > 1 && operator.unfinishedChange?.() && leadership() !== before) restoreVoters(context, tries - 1, done);
     else done(answer);
   });

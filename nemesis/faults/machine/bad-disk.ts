@@ -50,8 +50,7 @@ export const badDisk: Fault = {
   uses: 'mount',
   paramsSchema: schema,
   stallParams: { kind: 'stalled' },
-  // Failing writes reach any store.
-  errorParams: [{ kind: 'write-error' }, { kind: 'write-error' }, { kind: 'sync-error' }, { kind: 'full' }],
+  errorParams: [{ kind: 'write-error' }, { kind: 'sync-error' }, { kind: 'full' }],
   draw: (draw, occurrence, nodes) => ({
     ...drawTarget(draw, occurrence, nodes, ['one', 'one', 'minority', 'leader', 'majority']),
     // Failing writes come first: they also reach a store that never syncs, or that preallocates its files. Later

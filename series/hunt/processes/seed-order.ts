@@ -5,8 +5,8 @@
  * workload that is still untested. A seed is skipped if it cannot end within the budget, or would only wait again for a
  * store to close. After a part in the simulator, what that could not test goes before all these.
  *
- * A seed that would take over a quarter of the budget waits while a cheaper scenario is untried. But a standard scenario
- * waits only for other standard ones, because a short hunt would otherwise never get to it.
+ * A seed that would take over a quarter of the budget waits while a cheaper scenario is untried. But a standard
+ * scenario waits only for other standard ones, because a short hunt would otherwise never get to it.
  */
 
 import type { TrialOutcome } from '../../../history/trial-records.ts';
@@ -89,7 +89,8 @@ export class SeedOrder {
     this.#waiting.push(...drawn.filter(isWorthRunning));
     // If no seed fits the budget, the shortest still runs, because a hunt without any trial would be useless.
     const isFirst = first === undefined && onProcesses === 0 && this.#running.size === 0;
-    const cheap = this.#waiting.filter((candidate) => lengthOf(candidate) + overheadMs <= this.#cheapMs);
+    // Several standard scenarios share a trial only where that is the cheapest way to have them.
+    const cheap = this.#waiting.filter((one) => one.names.length > 1 || lengthOf(one) + overheadMs <= this.#cheapMs);
     const hasCheapUntried = cheap.some(({ names, spec }) => names.length === 0 && !this.#begun.has(spec.scenario));
     const candidates = hasCheapUntried ? cheap : this.#waiting;
     const running = [...this.#running.values()];

@@ -22,14 +22,14 @@ export interface RoundFaults {
   readonly delay: readonly Fault[];
   readonly compact: readonly Fault[];
   // The operator's faults.
-  readonly transfer: readonly Fault[];
+  readonly handover: readonly Fault[];
   readonly resize: readonly Fault[];
   readonly diskError: readonly Fault[];
   /** These can only happen meanwhile, such as a shifted clock, the loss of a member or the system's own faults. */
   readonly extra: readonly Fault[];
 }
 
-export const OPERATOR_PARTS = ['transfer', 'resize', 'diskError'] as const;
+export const OPERATOR_PARTS = ['handover', 'resize', 'diskError'] as const;
 
 function sortRoundFaults(faults: readonly Fault[]): RoundFaults {
   const onNodes = faults.filter(({ uses }) => uses !== 'client-proxy');
@@ -39,7 +39,7 @@ function sortRoundFaults(faults: readonly Fault[]): RoundFaults {
     freeze: onNodes.filter(freezesNodes),
     delay: onNodes.filter(delaysMessages),
     compact: onNodes.filter(compactsLogs),
-    transfer: onNodes.filter(handsOver),
+    handover: onNodes.filter(handsOver),
     resize: onNodes.filter(resizesCluster),
     diskError: onNodes.filter(({ errorParams }) => errorParams !== undefined),
   };

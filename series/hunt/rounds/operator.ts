@@ -9,13 +9,13 @@ import type { RoundFaults } from './faults.ts';
 import { RoundSteps } from './steps.ts';
 import type { OpenFault, RoundTimeline } from './timeline.ts';
 
-export type OperatorRequest = 'transfer' | 'resize';
+export type OperatorRequest = 'handover' | 'resize';
 
 /** In failover times. */
 const CHASE_LENGTH = 4;
 
 export const listRequests = (faults: RoundFaults): OperatorRequest[] =>
-  (['transfer', 'resize'] as const).filter((request) => faults[request].length > 0);
+  (['handover', 'resize'] as const).filter((request) => faults[request].length > 0);
 
 /** Several handovers in a row. The last leader may crash as soon as it has taken over. */
 export function addTransferRound(timeline: RoundTimeline, context: RoundContext): void {
@@ -69,7 +69,7 @@ export function askAwayNode(
 export function askOthers(steps: RoundSteps, timeline: RoundTimeline, request: OperatorRequest): OpenFault | undefined {
   // With 'same', the node that is away stays a voter, and the new quorum may need it.
   const change = request === 'resize' ? steps.resize(steps.pick(['leader', 'leader', 'follower', 'same'])) : undefined;
-  if (request === 'transfer') timeline.heal(steps.chance(70) ? steps.transfer((to) => ({ to })) : steps.transfer());
+  if (request === 'handover') timeline.heal(steps.chance(70) ? steps.transfer((to) => ({ to })) : steps.transfer());
   // Otherwise the node returns while the request is still under way.
   if (steps.chance(70)) steps.serve();
   return change;

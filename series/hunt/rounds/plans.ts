@@ -12,6 +12,8 @@ type AddRound = (timeline: RoundTimeline) => void;
 
 /** After the further faults of a trial, so many outages go without one before they come again. */
 const PLAIN_OUTAGES = 5;
+/** A trial with more outages than this has a second disk error. */
+const SHORT_SERIES = 5;
 
 /** The ways to leave are dealt like cards, so that even one trial has most of them. Other rounds come in between. */
 export function* planRounds({ count, writes, repeats }: RoundSeries, context: RoundContext): Generator<AddRound> {
@@ -29,7 +31,7 @@ export function* planRounds({ count, writes, repeats }: RoundSeries, context: Ro
   const findsSites = hasSites && faults.crash.length > 0 && writes === undefined && count < Infinity;
   if (findsSites && departures.includes('isolation')) yield outage({ departure: 'isolation', findsSites });
 
-  const between = shuffle(draws(seed, 'hunt.rounds.between'), 0, listOtherRounds(context, outage));
+  const between = shuffle(draws(seed, 'hunt.rounds.between'), 0, listOtherRounds(context, count, outage));
   const requests = listRequests(faults);
   const extras = faults.extra.filter((fault) => !changesMembers(fault) && !strikesRepeatedly(fault));
   for (let index = 0; index < count; index++) {
@@ -51,12 +53,13 @@ export function* planRounds({ count, writes, repeats }: RoundSeries, context: Ro
 }
 
 /** In these, nothing else stands in the way of a fault, so that it takes effect. */
-function listOtherRounds(context: RoundContext, outage: (plan: RoundPlan) => AddRound): AddRound[] {
-  const { transfer, resize, diskError, extra } = context.faults;
+function listOtherRounds(context: RoundContext, count: number, outage: (plan: RoundPlan) => AddRound): AddRound[] {
+  const { handover, resize, diskError, extra } = context.faults;
   const rounds: (AddRound | false)[] = [
-    transfer.length > 0 && ((timeline) => addTransferRound(timeline, context)),
+    handover.length > 0 && ((timeline) => addTransferRound(timeline, context)),
     resize.length > 0 && ((timeline) => addResizeRound(timeline, context)),
-    diskError.length > 0 && outage({ departure: 'diskError' }),
+    diskError.length > 0 && outage({ departure: 'diskError', mustTakeEffect: true }),
+    diskError.length > 0 && count > SHORT_SERIES && outage({ departure: 'diskError' }),
     extra.some(strikesRepeatedly) && ((timeline) => addChaseRound(timeline, context)),
   ];
   return rounds.filter((round) => round !== false);

@@ -21,6 +21,8 @@ export interface RoundPlan {
   readonly request?: OperatorRequest | undefined;
   /** The others take this many writes meanwhile, so that the node needs a snapshot. */
   readonly writes?: number | undefined;
+  /** Its disk error is of the kind that reaches any store. */
+  readonly mustTakeEffect?: boolean;
   readonly repeats?: RoundSeries['repeats'];
   /** The round shows the crash sites at which the later ones aim. */
   readonly findsSites?: boolean;
@@ -90,7 +92,8 @@ export function addRound(timeline: RoundTimeline, context: RoundContext, plan: R
   timeline.heal(change, extra);
 }
 
-function takeNodeAway({ steps, timeline, departure, chances, failoverMs, hasSites, findsSites }: Round): Outage {
+function takeNodeAway(round: Round): Outage {
+  const { steps, timeline, departure, chances, failoverMs, hasSites, findsSites } = round;
   const hits = steps.chance(chances.leader) ? 'leader' : 'follower';
   switch (departure) {
     case 'crash':
@@ -127,7 +130,7 @@ function takeNodeAway({ steps, timeline, departure, chances, failoverMs, hasSite
       return [stall];
     }
     case 'diskError': {
-      const errors = steps.failDisk(hits);
+      const errors = steps.failDisk(hits, round.mustTakeEffect);
       steps.rushBefore(errors);
       return [errors];
     }

@@ -140,16 +140,16 @@ export class RoundSteps {
   }
 
   /** Makes the writes or syncs of one node fail. */
-  failDisk(hits: Hits): OpenFault | undefined {
+  failDisk(hits: Hits, mustTakeEffect = false): OpenFault | undefined {
     return this.#begin(this.#context.faults.diskError, hits, (fault) => ({
       ...buildAimParams(fault, 'one'),
-      ...this.pick(fault.errorParams ?? []),
+      ...(mustTakeEffect ? fault.errorParams?.[0] : this.pick(fault.errorParams ?? [])),
     }));
   }
 
   /** `involve` gives a part in the request to the round's first node. */
   transfer(involve?: (node: string) => FaultParams): OpenFault | undefined {
-    return this.#begin(this.#context.faults.transfer, involve && 'same', (_, [first = '']) => involve?.(first) ?? {});
+    return this.#begin(this.#context.faults.handover, involve && 'same', (_, [first = '']) => involve?.(first) ?? {});
   }
 
   /** To any size from one up. The nodes that it `hits` are the last to lose their vote. */

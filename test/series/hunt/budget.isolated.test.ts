@@ -5,6 +5,7 @@ import { because } from '../../../history/reasons/reason.ts';
 import { createCutoffSignal } from '../../../series/hunt/budget.ts';
 import { buildSeedSpec, createHostedHunt, type Hunt } from '../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
+import { estimateMainPhaseMs } from '../../../series/hunt/processes/trial-length.ts';
 import type { SeedExecutor } from '../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { summarizeWithoutVerdict } from '../../../series/summary.ts';
@@ -13,7 +14,7 @@ import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 useVirtualTime();
 
 it('seeds go first to what no passing trial has tested', async () => {
-  const { tally, seeds } = await huntFor(50_000, null);
+  const { tally, seeds } = await huntFor(60_000, null);
   const all = [...plan.workloads, ...plan.faults];
   expect([...tally.tested.keys()].sort()).toEqual(all.sort());
   const inOrder = seeds.map((_, at) => buildSeedSpec(1 + at, hunt)).flatMap((spec) => [spec.workload, ...spec.faults]);
@@ -96,4 +97,14 @@ it.each([
     peersConnected,
   });
   expect(tally.outcome).toBe(outcome);
+});
+
+it('a seed that takes over a quarter of the budget waits for the cheaper scenarios', async () => {
+  const { seeds } = await huntFor(50_000, null, { atOnce: 1 });
+  const lengths = seeds
+    .map((seed) => buildSeedSpec(seed, hunt))
+    .filter(({ scenario }) => scenario !== 'leader-cut-off')
+    .map((spec) => estimateMainPhaseMs(spec, 1000));
+  expect(lengths.length).toBeGreaterThan(4);
+  expect(Math.max(...lengths)).toBeLessThan(50_000 / 4);
 });

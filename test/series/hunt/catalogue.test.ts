@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { paramsOf } from '../../../nemesis/scheduling/params.ts';
 import { CATALOGUE, listScenarioNames } from '../../../series/hunt/catalogue.ts';
 import { buildSeedSpec, createHostedHunt, formatHuntCommand, type Hunt } from '../../../series/hunt/hunt.ts';
+import { NOTHING_LEARNED } from '../../../series/hunt/servers/learned.ts';
 import { orderServerSeeds } from '../../../series/hunt/servers/seed-order.ts';
 import { listServerScenarios } from '../../../series/hunt/servers/seed-spec.ts';
 import { planHuntParts } from '../../../series/hunt/worlds.ts';
@@ -76,8 +77,10 @@ describe('a hunt of simulated servers', () => {
       }),
     ));
 
-  it('has every form of an operator’s request among its first trials with rounds', () => {
-    const rounds = Array.from({ length: 24 }, (_, turn) => buildSeedSpec(2 * turn + 1, cluster));
+  it('has every form of an operator’s request within a few dozen seeds', () => {
+    const rounds = Array.from({ length: 24 }, (_, turn) =>
+      buildSeedSpec(2 * turn + 1, cluster, { ...NOTHING_LEARNED, trials: 1 }),
+    );
     const forms = rounds.flatMap(({ schedule }) =>
       schedule.flatMap((fault) => {
         const { size, via, to } = paramsOf(fault);

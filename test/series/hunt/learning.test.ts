@@ -40,7 +40,7 @@ async function listKnownSites(threads: number): Promise<string[][]> {
 
 it('each seed learns from the same earlier seeds, however many threads there are', async () => {
   const known = await listKnownSites(1);
-  expect(known[9]).toEqual(['write 0', 'write 1']);
+  expect(known[9]).toEqual(['write 1', 'write 2']);
   expect(known).toHaveLength(60);
   for (const threads of [2, 5, 100]) expect(await listKnownSites(threads)).toEqual(known);
 });
