@@ -259,7 +259,7 @@ function describeFind(find: TrialSummary, result: HuntResult, flags: HuntFlags):
     headline: `${formatTrialName(find)}: ${sentence}`,
     script: shrunk ? listShrunkSteps(shrunk) : undefined,
     notes: [
-      ['scenario', find.scenario],
+      ['from', find.scenario && `the scenario ${find.scenario}`],
       ...describeRefusedCalls(find.reasons).map((text): Row => ['note', !sentence.includes(text) && text]),
       ['note', find.worlds && !sentence.includes(find.worlds.text) && find.worlds.text],
       ['note', stored?.isReproduced === false && NOT_REPRODUCED_MESSAGE],
@@ -292,7 +292,7 @@ function listBrokenOrUnknown({ brokenOrUnknown, kept: [stored] }: HuntResult, fl
     const othersText = others === 0 ? '' : ` and ${pluralize(others, 'other')}`;
     return {
       headline: `${formatTrialName(example)}${othersText} ended ${example.outcome}: ${example.summary}`,
-      details: [['scenario', example.scenario]],
+      details: [['from', example.scenario && `the scenario ${example.scenario}`]],
       ...(storedExample && stored && linkToTrial(stored.trial, flags.store)),
     };
   });
