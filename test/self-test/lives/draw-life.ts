@@ -61,7 +61,7 @@ const subjects = fc.constantFrom<Pick<Life, 'workload' | 'flaw' | 'isRare'>>(
   { workload: 'register', flaw: 'reads-stale' },
   { workload: 'register', flaw: 'loses-writes', isRare: true },
   { workload: 'register', flaw: 'skips-sync' },
-  { workload: 'register', flaw: 'ignores-log' },
+  { workload: 'register', flaw: 'drops-writes' },
   { workload: 'register', flaw: 'overflows' },
   { workload: 'register', flaw: 'checkpoint-loses' },
   { workload: 'register', flaw: 'checkpoint-omits' },

@@ -11,8 +11,8 @@ const flawKind = z.enum([
   'forgets',
   // A power cut then shows it in several ways: to reads, and to compare-and-sets.
   'skips-sync',
-  // Any restart shows it. Its trials run on processes, where no experiment tells which fault a loss needs.
-  'ignores-log',
+  // As 'loses-writes', but on processes, where no experiment tells that the loss needs no fault.
+  'drops-writes',
   'overflows',
   'overflows-log',
   'asserts',
@@ -90,6 +90,6 @@ export type Life = z.output<typeof lifeSchema>;
 
 /** Only the nightly runs' matrices have the faults and the world that these flaws need. */
 export const needsMatrix = ({ flaw, isRare }: Pick<Life, 'flaw' | 'isRare'>): boolean =>
-  isRare === true || flaw === 'skips-sync' || flaw === 'ignores-log';
+  isRare === true || flaw === 'skips-sync' || flaw === 'drops-writes';
 export const hasCheckpoints = ({ flaw }: Pick<Life, 'flaw'>): boolean => flaw.startsWith('checkpoint-');
 export const hasServer = (life: Pick<Life, 'flaw'>): boolean => hasCheckpoints(life) || life.flaw.startsWith('server-');

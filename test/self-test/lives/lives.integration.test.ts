@@ -57,8 +57,8 @@ const LONG_LIVES: Lives = {
     isRare: true,
     steps: [FIND_NIGHTLY, NIGHTLY, { do: 'refactor' }, NIGHTLY],
   },
-  'on processes, an expected loss at a kill gives way to one that needs a power cut': {
-    flaw: 'ignores-log',
+  'on processes, an expected loss without a fault gives way to one that needs a power cut': {
+    flaw: 'drops-writes',
     steps: [
       FIND_NIGHTLY,
       { do: 'expect' },

@@ -78,7 +78,7 @@ export function isPossible(model: Model, step: Step): boolean {
       // No history tells this loss from another flaw that loses writes.
       if (step.kind === 'forgets' && life.flaw !== 'reads-stale') return false;
       if (step.kind === 'overflows-log' && life.flaw !== 'overflows') return false;
-      if (step.kind === 'skips-sync' && life.flaw !== 'ignores-log') return false;
+      if (step.kind === 'skips-sync' && life.flaw !== 'drops-writes') return false;
       return step.kind !== life.flaw && code.obstacle === null;
     case 'corpus':
       return hasDone(model, 'keep') && canTest;

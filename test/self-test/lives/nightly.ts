@@ -14,10 +14,10 @@ const MATRICES: Record<MatrixName, object> = {
   paused: { faults: [['pause']], time: '3s' },
   durable: { faults: [['kill']], time: '3s', set: { storage: 'disk' } },
 };
-const buildRestartMatrix = (fault: string) => ({
+const buildProcessMatrix = (faults: readonly string[]) => ({
   ...MATRICES.durable,
   world: 'processes',
-  faults: [[fault]],
+  faults: [faults],
   seeds: 3,
 });
 const LONG_TIME = `${Math.ceil(ONSETS.late / REQUESTS_PER_SECOND) + 1}s`;
@@ -51,7 +51,7 @@ function prepareNightly(project: Project, { life, past, code }: Model, options: 
       ...MATRICES[name],
       ...(life.isRare && { world: 'processes' }),
       ...(life.flaw === 'skips-sync' && { ...MATRICES.durable, faults: [['power']], seeds: 5 }),
-      ...(life.flaw === 'ignores-log' && buildRestartMatrix(past.length === 1 ? 'kill' : 'power')),
+      ...(life.flaw === 'drops-writes' && buildProcessMatrix(past.length === 1 ? [] : ['power'])),
       ...(isLong && { time: LONG_TIME }),
     })),
     hunt: hunts ? { share: 0.9, time: TRIAL.time, finds: 1 } : { share: 0 },

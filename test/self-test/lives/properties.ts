@@ -138,12 +138,12 @@ export const PROPERTIES: Record<string, (observation: Observation) => string | n
   },
 
   'a night with only an expected loss has no violation'({ step, run, life, code, past }) {
-    const isLoss = life.flaw === 'skips-sync' || life.flaw === 'ignores-log';
+    const isLoss = life.flaw === 'skips-sync' || life.flaw === 'drops-writes';
     const isExpected = isLoss && code.second === null && past.some((one) => one.do === 'expect');
     return isExpected && step.do === 'nightly' && run.exitCode === EXIT.violation ? 'the loss was not excused' : null;
   },
 
-  'a loss at a kill does not excuse one that needs a power cut'({ step, run, code }) {
+  'a loss without a fault does not excuse one that needs a power cut'({ step, run, code }) {
     const isNew = step.do === 'nightly' && code.second?.kind === 'skips-sync';
     return isNew && run.exitCode === EXIT.pass ? 'the night passed' : null;
   },

@@ -82,8 +82,7 @@ export default defineNode({
     if (SETTINGS.obstacle === 'cannot-start') throw new Error('a typo');
     const seedTag = host.random('seed tag', 0);
     const flaws = [SETTINGS.first, SETTINGS.second].flatMap((flaw) => (flaw && affectsSeed(flaw, seedTag) ? flaw : []));
-    const recovered = recoverChanges(host.disk);
-    const values = new Map(flaws.some(({ kind }) => kind === 'ignores-log') ? [] : recovered);
+    const values = new Map(recoverChanges(host.disk));
     const unlogged: Change[] = [];
     /** Each is served at most once, so that a stale read never looks like a loss. */
     const previousValues = new Map<Json, Json>();
@@ -123,6 +122,7 @@ export default defineNode({
 
     function write(key: Json, value: Json): void {
       if (values.has(key) && isActive(value === null ? 'ignores-deletes' : 'loses-writes')) return;
+      if (values.has(key) && isActive('drops-writes')) return;
       previousValues.set(key, values.get(key) ?? null);
       values.set(key, value);
       unlogged.push([key, value]);
