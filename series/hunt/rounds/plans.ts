@@ -38,7 +38,7 @@ export function* planRounds({ count, writes, repeats }: RoundSeries, context: Ro
     const deck = shuffle(draw, 1 + Math.floor(index / departures.length), departures);
     const isLast = index === count - 1;
     if (isLast) yield* between.splice(0);
-    // After the loss of a member, the members cannot be changed again.
+    // A lost member that is not replaced rules out all later changes of members.
     const loss = isLast || (count === Infinity && index === 0) ? faults.extra.find(changesMembers) : undefined;
     const hasRequest = index % 2 === 1 && loss === undefined && !(writes && isLast);
     yield outage({

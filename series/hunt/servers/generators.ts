@@ -29,7 +29,7 @@ const POLL_MAX_MS = 5000;
 const AFTERMATH_MS = 600;
 /** Only a hunt that has come this far lets a cluster wait for slow timers. */
 const PATIENCE = { afterTrials: 20, ppm: 333_000 };
-const FIRST_ROUNDS_MAX = 5;
+const FIRST_ROUNDS_MAX = 4;
 
 /** A series of crashes at crash sites, or of clean stops. */
 export const crashSeries = (
