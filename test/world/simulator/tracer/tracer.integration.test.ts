@@ -118,6 +118,16 @@ describe.skipIf(await lacksPtrace())('the tracer', () => {
     expect(Number.parseInt(restarted.lines[2] ?? '', 10)).not.toBe(Number.parseInt(first.lines[2] ?? '', 10));
   });
 
+  it.skipIf(process.arch !== 'x64')('answers calls for ids without a stop', () => {
+    expect(run('asks_for_ids 1000').stops).toBe(run('asks_for_ids 0').stops);
+  });
+
+  it('lets as much time pass in a loop of calls for ids as in one of calls that stop', () => {
+    const { lines } = run('asks_for_ids 6000');
+    expect(lines).not.toEqual(['done at 0']);
+    expect(lines).toEqual(run('asks_for_parent 6000').lines);
+  });
+
   it('orders threads by the seed', () => {
     const orders = (): string[] => [1, 2, 3, 4, 5, 6].map((seed) => run('threads', seed).lines.join());
     const first = orders();

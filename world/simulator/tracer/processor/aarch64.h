@@ -18,6 +18,7 @@
 #define HIDDEN_HWCAP2 (1UL << 16)
 /* No patch is needed: on aarch64, libstdc++ gets its random numbers from the kernel. */
 #define RANDOM_FUNCTION ""
+#define VDSO_SYSCALL ""
 
 /* The older calls that aarch64 lacks. They get unused numbers, so that other files can list them all the same. */
 enum {
@@ -106,6 +107,12 @@ static inline bool watch_words(pid_t tid, const uint64_t *addresses, size_t coun
 }
 
 static inline registers rewind_to_trap(registers r) { return r; }
+
+/* Not implemented, so every call for an id stops. */
+static inline size_t redirect_wrapper(char code[PATCH_BYTES_MAX], long number, uint64_t target) {
+  (void)code, (void)number, (void)target;
+  return 0;
+}
 
 static inline long raw_syscall(long number, long first, long second) {
   register long x8 __asm__("x8") = number, x0 __asm__("x0") = first, x1 __asm__("x1") = second;

@@ -11,6 +11,7 @@
  *   HIDDEN_HWCAP2          the features that programs are not told of in their auxiliary vector
  *   CPU_SETUP_CALLS        made after each exec, they hide what differs between runs, if the machine can do that
  *   RANDOM_FUNCTION        the code of a function that returns four bytes from getrandom, if random-device.c is needed
+ *   VDSO_SYSCALL           the assembly of __vdso_syscall, to which `redirect_wrapper` sends glibc's syscall
  *   BREAKPOINT_CODE        the instruction of a breakpoint, whose SIGTRAP has the si_code BREAKPOINT_TRAP_CODE
  *   GDB_REGISTERS          the registers in the order in which gdb expects them
  */
@@ -76,6 +77,15 @@ struct register_range {
 static inline bool watch_words(pid_t tid, const uint64_t *addresses, size_t count);
 /* Moves back to the breakpoint that has raised SIGTRAP. */
 static inline registers rewind_to_trap(registers);
+
+#define PATCH_BYTES_MAX 32
+/* Stands for the function syscall, which makes any call. */
+#define ANY_CALL (-2)
+/*
+ * Changes the beginning of glibc's function for a call, so that it jumps to the target. Returns how many bytes to
+ * write, or 0 if the code is not as expected.
+ */
+static inline size_t redirect_wrapper(char code[PATCH_BYTES_MAX], long number, uint64_t target);
 
 /* A system call without the C library. */
 static inline long raw_syscall(long number, long first, long second);

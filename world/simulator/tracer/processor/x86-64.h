@@ -182,6 +182,42 @@ static inline registers rewind_to_trap(registers r) {
   return r;
 }
 
+/*
+ * It does the work of the instructions that the jump has replaced. Other calls than gettid (186) and getpid (39) go
+ * back to glibc's own syscall instruction, where errno is set and stacks can be unwound.
+ */
+#define VDSO_SYSCALL                                                                       \
+  ".pushsection .text; .globl __vdso_syscall; .type __vdso_syscall, @function\n"           \
+  "__vdso_syscall: cmp $186, %rdi; je answer_id_call; cmp $39, %rdi; je answer_id_call\n"  \
+  "mov %rdi, %rax; mov %rsi, %rdi; mov %rdx, %rsi; mov %rcx, %rdx; mov %r8, %r10\n"        \
+  "mov %r9, %r8; mov 8(%rsp), %r9; jmp *%r11; .popsection"
+
+static inline size_t redirect_wrapper(char code[PATCH_BYTES_MAX], long number, uint64_t target) {
+  static const char ENDBR64[] = "\xf3\x0f\x1e\xfa";
+  // The seven moves of VDSO_SYSCALL, and syscall.
+  static const char ANY_WRAPPER[] = "\x48\x89\xf8\x48\x89\xf7\x48\x89\xd6\x48\x89\xca\x4d\x89\xc2\x4d\x89\xc8"
+                                    "\x4c\x8b\x4c\x24\x08\x0f\x05";
+  // lea 16(%rip), %r11, which is the address of that syscall.
+  static const char SAVE_RETURN[] = "\x4c\x8d\x1d\x10\x00\x00\x00";
+  // mov $number, %eax; syscall; ret; and a nop of 4 or 8 bytes up to the next function, which the jump needs too.
+  char id_wrapper[] = "\xb8?\x00\x00\x00\x0f\x05\xc3\x0f\x1f";
+  id_wrapper[1] = number;
+  char *next = code + (memcmp(code, ENDBR64, sizeof ENDBR64 - 1) == 0 ? sizeof ENDBR64 - 1 : 0);
+  if (number == ANY_CALL) {
+    if (memcmp(next, ANY_WRAPPER, sizeof ANY_WRAPPER - 1) != 0) return 0;
+    memcpy(next, SAVE_RETURN, sizeof SAVE_RETURN - 1);
+    next += sizeof SAVE_RETURN - 1;
+  } else {
+    char nop_form = next[sizeof id_wrapper - 1];
+    if (memcmp(next, id_wrapper, sizeof id_wrapper - 1) != 0 || (nop_form != '\x40' && nop_form != '\x84')) return 0;
+  }
+  // movabs $target, %rax; jmp *%rax
+  char jump[] = "\x48\xb8--------\xff\xe0";
+  memcpy(jump + 2, &target, sizeof target);
+  memcpy(next, jump, sizeof jump - 1);
+  return next + sizeof jump - 1 - code;
+}
+
 static inline long raw_syscall(long number, long first, long second) {
   long result;
   __asm__ volatile("syscall" : "=a"(result) : "a"(number), "D"(first), "S"(second) : "rcx", "r11", "memory");

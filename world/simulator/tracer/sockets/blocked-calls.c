@@ -43,10 +43,19 @@ void keep_for_blocked_calls(struct process *process, int descriptor) {
   }
 }
 
+static bool is_releasable(const struct retained_fd *retained) {
+  return retained->owner == program && !is_blocked(find_thread(retained->thread_id));
+}
+
+bool has_releasable_fd(void) {
+  EACH(retained, retained_fds) if (is_releasable(retained)) return true;
+  return false;
+}
+
 /* Closes the copies whose calls have ended. */
 void release_retained_fds(void) {
   for (struct retained_fd **link = &retained_fds, *retained; (retained = *link) != NULL;) {
-    if (retained->owner != program || is_blocked(find_thread(retained->thread_id))) link = &retained->next;
+    if (!is_releasable(retained)) link = &retained->next;
     else {
       *link = retained->next;
       close(retained->copy.descriptor);

@@ -96,6 +96,7 @@ typedef void socket_handler(struct thread *, struct socket *);
 
 /* blocked-calls.c */
 struct fd_copy get_call_fd(struct thread *);
+bool has_releasable_fd(void);
 void release_retained_fds(void);
 
 /* dispatch.c */

@@ -102,6 +102,8 @@ void close_sockets(void) {
 /* A close runs natively. To save a stop, we look at its effect at the next call, or at the end of the step. */
 void request_socket_sweep(void) { may_have_closed = true; }
 
+bool is_socket_sweep_due(void) { return (may_have_closed && program->sockets_made > 0) || has_releasable_fd(); }
+
 /* Closes the sockets whose last descriptor is gone. */
 void sweep_sockets(void) {
   release_retained_fds();

@@ -47,10 +47,12 @@ static bool single_step(struct thread *thread, int *status) {
   long result = result_of(&current);
   bool may_restart_call = result <= RESTART_SYS && result > RESTART_SYS - RESTART_RESULTS;
   if (!can_single_step(code, &current) || may_restart_call) return false;
+  int free_id_calls = program->clock->free_id_calls;
   int stop = run_until_stop(thread, PTRACE_SINGLESTEP);
   if (!is_stopped_by(stop, SIGTRAP)) *status = stop;
   else clear_step_flags(thread->tid, code);
-  return is_stopped_by(stop, SIGTRAP);
+  // A loop that asks for an id makes a system call, even without a stop. The scheduler counts those.
+  return is_stopped_by(stop, SIGTRAP) && program->clock->free_id_calls == free_id_calls;
 }
 
 static bool step_to_park_point(struct thread *thread, int *status) {

@@ -33,6 +33,8 @@ struct clock_page {
   int32_t free_readings;
   /* Readings of the monotonic clock lie this much further apart, for a runtime that needs it. */
   int32_t extra_step_ns;
+  /* The ids of the running thread, and how many more times it may ask for one without a stop (threads/id-calls.c). */
+  int32_t process_id, thread_id, free_id_calls;
 };
 
 /* Takes a clock id of clock_gettime. Clocks of processor time run like the monotonic one. */

@@ -1,7 +1,8 @@
 /*
  * Replaces the kernel's vDSO, through which programs read the clock without a system call. It is compiled separately
  * and runs inside the tracee, where it reads the virtual clock (clock.h). Once a thread has used up its free readings,
- * it makes the real system call, so that the tracer can advance time.
+ * it makes the real system call, so that the tracer can advance time. It also answers the calls for ids that
+ * threads/id-calls.c sends here.
  */
 
 #include "../processor/architecture.h"
@@ -39,3 +40,13 @@ long VDSO_NAME(getcpu)(unsigned *processor, unsigned *node) {
   if (node != NULL) *node = 0;
   return 0;
 }
+
+__attribute__((used)) static long answer_id_call(long number) {
+  if (page->free_id_calls <= 0 || page->free_readings <= 0) return raw_syscall(number, 0, 0);
+  page->free_id_calls--;
+  return number == SYS_getpid ? page->process_id : page->thread_id;
+}
+
+long __vdso_getpid(void) { return answer_id_call(SYS_getpid); }
+long __vdso_gettid(void) { return answer_id_call(SYS_gettid); }
+__asm__(VDSO_SYSCALL);

@@ -12,11 +12,21 @@
 #define SHARED_BYTES (2 * PAGE_BYTES)
 
 static char vdso[PAGE_BYTES];
+static const char *vdso_path;
 
 void load_vdso(const char *path) {
   int file = open(path, O_RDONLY);
   if (file < 0 || read(file, vdso, sizeof vdso) <= 0) die(path);
   close(file);
+  vdso_path = path;
+}
+
+/* The address of a function in the thread's vDSO. It is 0 if that function is absent, or `map_clock` has failed. */
+uint64_t find_in_vdso(const struct thread *thread, const char *name) {
+  uint64_t start = CLOCK_ADDRESS + PAGE_BYTES, offset = locate_function(vdso_path, name).offset;
+  char mapped[PAGE_BYTES];
+  bool is_mapped = read_memory(thread, start, mapped, sizeof mapped) && memcmp(mapped, vdso, sizeof vdso) == 0;
+  return is_mapped && offset != 0 ? start + offset : 0;
 }
 
 /* Creates the memfd that all processes of the program map: the clock's page, followed by the vDSO. */

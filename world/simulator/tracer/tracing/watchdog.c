@@ -64,6 +64,9 @@ void on_watchdog_tick(struct thread *thread, struct watchdog *watchdog) {
   if (is_sleeping && !unblock_output() && ++watchdog->blocked_ticks > BLOCKED_TICKS_MAX)
     end_program_with(OUTCOME_BLOCKS, read_proc(thread->tid, "syscall", text, sizeof text) ? atoi(text) : -1);
   int64_t cpu_ns = read_cpu_ns(thread->process->pid);
+  // A call for an id counts as a stop.
+  if (watchdog->free_id_calls != program->clock->free_id_calls) watchdog->first_cpu_ns = watchdog->spin_checks = 0;
+  watchdog->free_id_calls = program->clock->free_id_calls;
   if (watchdog->first_cpu_ns == 0) watchdog->first_cpu_ns = cpu_ns;
   int64_t run_ns = cpu_ns - watchdog->first_cpu_ns;
   if (run_ns > (is_server() ? SERVER_SPIN_CPU_NS_MAX : SPIN_CPU_NS_MAX) || is_stalled(thread->process, cpu_ns))

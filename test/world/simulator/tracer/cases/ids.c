@@ -140,3 +140,53 @@ PROGRAM(newer_calls) {
   SHOW(syscall(FCHMODAT2, -1, "", 0, 0));
   SHOW(syscall(NOT_YET_INVENTED));
 }
+
+/* Whether every way to ask gives the ids that the tracer or the kernel has for this thread. */
+static long has_right_ids(void) {
+  char link[64] = "";
+  int process, thread;
+  if (readlink("/proc/thread-self", link, sizeof link - 1) < 0 || sscanf(link, "%d/task/%d", &process, &thread) != 2)
+    return false;
+  return getpid() == process && syscall(SYS_getpid) == process && gettid() == thread && syscall(SYS_gettid) == thread;
+}
+
+static long has_right_ids_in_turns(void) {
+  for (int turn = 0; turn < 20; turn++, sched_yield())
+    if (!has_right_ids()) return false;
+  return true;
+}
+
+static int check_ids_in_clone(void *unused) { return (void)unused, has_right_ids(); }
+
+static long check_ids_after_exec(void) { return execl(program_invocation_name, "cases", "exits_with_right_ids", NULL); }
+
+/* The simulator then cannot map its vDSO. */
+static long check_ids_without_descriptors(void) {
+  for (int descriptor = 3; descriptor < 1024; descriptor++) close(descriptor);
+  return check_ids_after_exec();
+}
+
+PROGRAM(exits_with_right_ids) { _exit(has_right_ids()); }
+
+CASE(every_task_gets_its_own_ids) {
+  SHOW(has_right_ids());
+  pthread_t thread = start_thread(has_right_ids_in_turns);
+  pid_t child = start_child(has_right_ids_in_turns);
+  SHOW(has_right_ids_in_turns());
+  SHOW(join(thread));
+  SHOW(reap(child));
+  if ((child = vfork()) == 0) _exit(has_right_ids());
+  SHOW(reap(child));
+  static char stack[1 << 16] __attribute__((aligned(16)));
+  SHOW(reap(clone(check_ids_in_clone, stack + sizeof stack, CLONE_VM | SIGCHLD, NULL)));
+  SHOW(reap(start_child(check_ids_after_exec)));
+  SHOW(reap(start_child(check_ids_without_descriptors)));
+  SHOW(has_right_ids());
+}
+
+CASE(syscall_passes_six_arguments_and_sets_errno) {
+  int file = memfd_create("pages", 0), page = getpagesize();
+  SHOW(pwrite(file, "x", 1, page));
+  SHOW(*(char *)syscall(SYS_mmap, NULL, 1L, (long)PROT_READ, (long)MAP_PRIVATE, (long)file, (long)page));
+  SHOW(syscall(SYS_close, -1L));
+}

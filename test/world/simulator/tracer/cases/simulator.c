@@ -112,6 +112,17 @@ PROGRAM(spin_with_calls) {
   while (getpid() > 0) continue;
 }
 
+PROGRAM(asks_for_ids) {
+  for (int round = 0; round < parameter; round++) getpid(), gettid(), syscall(SYS_getpid), syscall(SYS_gettid);
+  say("done");
+}
+
+/* As many calls, but they always stop. */
+PROGRAM(asks_for_parent) {
+  for (int call = 0; call < 4 * parameter; call++) getppid();
+  say("done");
+}
+
 PROGRAM(forks) {
   for (;;)
     if (fork() == 0) pause();
