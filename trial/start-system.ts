@@ -46,6 +46,7 @@ export async function startSystem(
       equipment: hostRequirements,
       environment,
       sharesBoot: spec.version === 1,
+      hasLoopbackAlias: spec.version >= 3,
       dateMs: dateToMs(spec.date),
     },
     { ...spec, options: spec.options ?? {} },

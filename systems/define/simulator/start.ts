@@ -43,6 +43,7 @@ export async function startSimulated(
       hasLinks: hasLinks(system),
       environment: plan.environment,
       sharesBoot: plan.sharesBoot,
+      hasLoopbackAlias: plan.hasLoopbackAlias,
       dateMs: plan.dateMs,
       simulation,
       trace,

@@ -108,6 +108,12 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
     expect(run(launchOf('lists_interfaces')).lines).toEqual(['lo', '127.0.0.1']);
   });
 
+  it('finds an IPv4 address with AI_ADDRCONFIG, except on the host of earlier specs', () => {
+    const launch = launchOf('looks_up_configured_address');
+    expect(run(launch).lines).toEqual(['127.0.0.1']);
+    expect(run({ ...launch, hasLoopbackAlias: false }).lines).toEqual(['not found']);
+  });
+
   it('has one digest of stops for a seed, even if its threads spin', () => {
     const [first, again, other] = [1, 1, 2].map(
       (seed) => run(launchOf('threads_can_spin_for_each_other', seed)).digest,

@@ -185,6 +185,16 @@ static struct message build_address_message(const struct interface *interface) {
   return message;
 }
 
+/*
+ * With AI_ADDRCONFIG, glibc finds no IPv4 host unless netlink lists some address other than 127.0.0.1. An eth0 would
+ * do, but stores would then advertise its address, which the shared host does not serve.
+ */
+static struct message build_alias_message(void) {
+  struct interface alias = LOOPBACK;
+  alias.address++;
+  return build_address_message(&alias);
+}
+
 static void send_reply(int socket, const struct message *request, struct message message) {
   struct local_address real = get_real_address(socket);
   message.header.nlmsg_flags = NLM_F_MULTI;
@@ -207,6 +217,8 @@ static void on_request(struct thread *thread, int socket) {
     if (type == RTM_GETLINK) send_reply(socket, &request, build_link_message(&interface));
     if (type == RTM_GETADDR && family != AF_INET6) send_reply(socket, &request, build_address_message(&interface));
   }
+  if (type == RTM_GETADDR && family != AF_INET6 && program->has_loopback_alias && !has_own_host())
+    send_reply(socket, &request, build_alias_message());
   send_reply(socket, &request, create_message(NLMSG_DONE, &(int){0}, sizeof(int)));
   answer_call(thread, rest.length);
 }

@@ -5,6 +5,7 @@
 #include <arpa/inet.h>
 #include <ifaddrs.h>
 #include <net/if.h>
+#include <netdb.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
 #include <sys/syscall.h>
@@ -37,6 +38,12 @@ PROGRAM(lists_interfaces) {
   struct ifconf list = {.ifc_len = sizeof all, .ifc_req = all};
   ioctl(new_stream(), SIOCGIFCONF, &list);
   for (size_t at = 0; at < list.ifc_len / sizeof *all; at++) puts(text_of(&all[at].ifr_addr));
+}
+
+/* The real kernel cannot judge this, because the host may have no network. */
+PROGRAM(looks_up_configured_address) {
+  struct addrinfo hints = {.ai_flags = AI_ADDRCONFIG, .ai_family = AF_INET}, *found;
+  puts(getaddrinfo("127.0.0.1", NULL, &hints, &found) == 0 ? text_of(found->ai_addr) : "not found");
 }
 
 CASE(servers_can_try_out_the_kernel) {
