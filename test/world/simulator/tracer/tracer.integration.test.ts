@@ -124,7 +124,7 @@ describe.skipIf(await lacksPtrace())('the tracer', () => {
 
   it('lets as much time pass in a loop of calls for ids as in one of calls that stop', () => {
     const { lines } = run('asks_for_ids 6000');
-    expect(lines).not.toEqual(['done at 0']);
+    expect(lines).not.toEqual(['0 ms']);
     expect(lines).toEqual(run('asks_for_parent 6000').lines);
   });
 

@@ -112,15 +112,17 @@ PROGRAM(spin_with_calls) {
   while (getpid() > 0) continue;
 }
 
+static void print_busy_time(void) { printf("%ld ms\n", ms_on(CLOCK_MONOTONIC) - began_ms); }
+
 PROGRAM(asks_for_ids) {
   for (int round = 0; round < parameter; round++) getpid(), gettid(), syscall(SYS_getpid), syscall(SYS_gettid);
-  say("done");
+  print_busy_time();
 }
 
 /* As many calls, but they always stop. */
 PROGRAM(asks_for_parent) {
   for (int call = 0; call < 4 * parameter; call++) getppid();
-  say("done");
+  print_busy_time();
 }
 
 PROGRAM(forks) {
