@@ -7,7 +7,7 @@ import { raft } from './raft/raft.ts';
 import type { TrialSystem } from './running-system.ts';
 import { SERVERS } from './servers.ts';
 
-const servers = SERVERS.map(({ system, driver }) => withSecretOptions(adaptBuiltInSystem(system, driver), system));
+const servers = SERVERS.map((server) => withSecretOptions(adaptBuiltInSystem(server), server.system));
 const BUILT_IN: readonly TrialSystem[] = [raft, ...servers, createMaelstromSystem(new Map())];
 
 export const SYSTEMS: ReadonlyMap<string, TrialSystem> = new Map(BUILT_IN.map((system) => [system.name, system]));

@@ -12,10 +12,11 @@ import { InputError } from '../../trial/input-error.ts';
 import { DEFAULT_WORKLOAD } from '../../trial/project/layers.ts';
 import { namedSystem, systemOf, workloadOf } from '../../trial/spec/definitions.ts';
 import { parseExpectations } from '../../trial/spec/expect.ts';
-import { knownHoldMs } from '../../trial/spec/hold-time.ts';
+import { chooseLeaseOptions, knownHoldMs } from '../../trial/spec/hold-time.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
 import { buildJudgeOptions } from '../../trial/verdict/judging.ts';
+import { lease } from '../../workload/lease.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import type { WorkloadTraits } from '../../workload/traits.ts';
 import type { HuntTarget } from './target.ts';
@@ -50,6 +51,12 @@ function inferLockExpiry(spec: CompleteSpec): WorkloadTraits['expiry'] {
   const holdMs = knownHoldMs(spec);
   if (holdMs === undefined) return 'unknown';
   return holdMs === 0 ? 'never' : 'allowed';
+}
+
+/** Adds `lease` if the system's locks expire only in that workload, unless the user has chosen whether they do. */
+export function addLeaseWorkload(target: HuntTarget, baseSpec: CompleteSpec, workloads: readonly string[]): string[] {
+  const hasLeases = chooseLeaseOptions({ ...target, workload: lease.name }) !== undefined;
+  return hasLeases && supportsExpectedModel(baseSpec, lease.name) ? [...workloads, lease.name] : [...workloads];
 }
 
 /** Whether both this workload and one of the others test locks. */

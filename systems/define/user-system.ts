@@ -14,6 +14,7 @@ import {
   type SystemRun,
   type TrialSystem,
 } from '../running-system.ts';
+import type { BuiltInServer } from '../servers.ts';
 import { type LoadedSystem, startAdapter } from './adapter.ts';
 import { listOperations } from './client/user-client.ts';
 import { useExistingCluster } from './existing-cluster.ts';
@@ -29,15 +30,25 @@ import { findProgramName } from './yaml/program-name.ts';
 const DEFAULT_NODE_COUNT = 3;
 
 /** A built-in system. Its clients connect lazily, so their operations can be listed without a server. */
-export function adaptBuiltInSystem(system: System, driver: string): TrialSystem {
+export function adaptBuiltInSystem({ system, driver, leaseOptions, detectOptions }: BuiltInServer): TrialSystem {
   const options = buildOptionsSchema(system.options ?? {}).parse({});
   const stubNode = { id: 'n1', nodes: ['n1'], urls: [], options } as unknown as Parameters<System['client']>[0];
   const operations = listOperations(system.client(stubNode) as Client);
   const adapted = toTrialSystem(system, '.', undefined, { is: 'built-in', name: system.name, driver });
-  return {
-    ...adapted,
+  const complete = (configured: TrialSystem): TrialSystem => ({
+    ...configured,
     operations,
-    withOptions: (options) => ({ ...adapted, ...adapted.withOptions?.(options), operations }),
+    leaseOptions,
+    start(plan, settings, observer, watchOptions) {
+      // The releases that wrote versions 1 and 2 detected nothing.
+      const detected = (settings.version ?? Infinity) >= 3 ? detectOptions?.(settings.options) : undefined;
+      const options = { ...settings.options, ...detected };
+      return configured.start(plan, { ...settings, options }, observer, watchOptions);
+    },
+  });
+  return {
+    ...complete(adapted),
+    withOptions: (options) => complete({ ...adapted, ...adapted.withOptions?.(options) }),
   };
 }
 

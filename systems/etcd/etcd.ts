@@ -11,6 +11,7 @@ import { createEtcdClient } from './client.ts';
 import { type EtcdEndpoint, isResponding, requestGateway, toBase64 } from './gateway.ts';
 import { addMember, listMemberNames, readStartupSettings, removeMember } from './members.ts';
 import { waitUntilServing } from './readiness.ts';
+import { buildSnapshotVariables, USER_VARIABLES } from './snapshots.ts';
 
 const ADDRESS_FORM: AddressForm = {
   example: 'http://host1:2379,http://host2:2379',
@@ -19,11 +20,6 @@ const ADDRESS_FORM: AddressForm = {
   parameters: [],
 };
 const DELETE_TIMEOUT_MS = 10_000;
-/**
- * By default, no trial is long enough for a snapshot. etcd 3.4 has only the first of these settings.
- * These are variables because a version that lacks a setting ignores its variable, but refuses its flag.
- */
-const SNAPSHOT_SETTINGS = { ETCD_SNAPSHOT_COUNT: '100', ETCD_SNAPSHOT_CATCHUP_ENTRIES: '10' };
 
 const options = { reads: ['linearizable', 'serializable'], fsync: ['on', 'off'], 'lease-seconds': 0, url: '' } as const;
 
@@ -59,7 +55,7 @@ export const etcd = defineSystem<typeof options>({
       ...(node.options.fsync === 'off' ? ['--unsafe-no-fsync'] : []),
       ...['--logger', 'zap', '--log-outputs', 'stderr', '--log-level', 'warn'],
     ];
-    return { command, environment: { ...unsetVariables(/^ETCD_(?!UNSUPPORTED_ARCH)/), ...SNAPSHOT_SETTINGS } };
+    return { command, environment: { ...unsetVariables(USER_VARIABLES), ...buildSnapshotVariables(node.options) } };
   },
   // Starting together is slower: a new member asks each peer whether it has joined before, and waits a second for each
   // one that is also just starting.

@@ -18,6 +18,7 @@ import {
   parseNumberFlag,
   parseSettingFlag,
 } from './flag-values.ts';
+import { chooseLeaseOptions } from './hold-time.ts';
 import type { CompleteSpec, SpecInput } from './schema.ts';
 import { parseSpec } from './spec.ts';
 
@@ -227,7 +228,9 @@ export function formatRunCommand(given: CompleteSpec): string {
 function yieldsSameSpec(fields: SpecFields, spec: CompleteSpec): boolean {
   try {
     const { version, definitions } = spec;
-    return isDeepStrictEqual(parseSpec({ ...withoutUndefined(fields), version, definitions }), spec);
+    // The command starts a new trial, which may get other options by default than a spec with a version.
+    const options = { ...chooseLeaseOptions({ ...fields, definitions }), ...fields.options };
+    return isDeepStrictEqual(parseSpec({ ...withoutUndefined(fields), options, version, definitions }), spec);
   } catch {
     return false;
   }

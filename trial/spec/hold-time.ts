@@ -6,7 +6,7 @@
 import { findBuiltInModel } from '../../checker/models/registry.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { InputError } from '../input-error.ts';
-import { modelOf, namedSystem, type SpecNames } from './definitions.ts';
+import { modelOf, namedSystem, type SpecNames, workloadOf } from './definitions.ts';
 
 type SpecWithHoldTime = SpecNames & { readonly holdMs?: number | undefined };
 
@@ -26,6 +26,17 @@ export function knownHoldMs(spec: SpecWithHoldTime): number | undefined {
 /** Undefined if none is stated, or if the trial's model has no use for one. 0 means that a hold never expires. */
 export const holdMsOf = (spec: SpecWithHoldTime): number | undefined =>
   takesHoldTime(spec) ? knownHoldMs(spec) : undefined;
+
+/**
+ * The options that give a new trial of leases real ones, if the system has such options. `given` holds only what the
+ * user set, because any choice of the user's about expiry wins.
+ */
+export function chooseLeaseOptions(given: SpecWithHoldTime): SpecNames['options'] {
+  const { leaseOptions } = namedSystem(given);
+  if (leaseOptions === undefined || given.holdMs !== undefined) return undefined;
+  const isSet = Object.keys(leaseOptions).some((name) => given.options?.[name] !== undefined);
+  return !isSet && workloadOf(given).traits.expiry === 'allowed' && takesHoldTime(given) ? leaseOptions : undefined;
+}
 
 /** Throws InputError if the trial uses a hold time, and the system's function fails to give one. */
 export function requireHoldTime(spec: SpecWithHoldTime): void {

@@ -3,8 +3,8 @@
  * run as it did. Such a spec lacks their fields, just as a new one may. Two signs tell them apart, and this file has
  * all that depends on either:
  *
- * - A spec with a `version` was stored by Ordeal. It gets the legacy `date`, no `renewals`, and in the simulator not
- *   the system's `network` (network.ts).
+ * - A spec with a `version` was stored by Ordeal. It gets the legacy `date`, no `renewals`, not the system's options
+ *   for leases, and in the simulator not the system's `network` (network.ts).
  * - A spec with a `schedule` repeats a certain trial, even if it is handwritten. It keeps that trial's clients, and so
  *   gets no `readers`, `bursts` or `deletes`.
  *
@@ -14,6 +14,7 @@
 import { LEGACY_DATE } from './date.ts';
 import { type SpecNames, workloadOf } from './definitions.ts';
 import { deletesByDefault } from './deletes.ts';
+import { chooseLeaseOptions } from './hold-time.ts';
 import type { Spec, SpecInput } from './schema.ts';
 import { trialTraits } from './traits.ts';
 
@@ -22,6 +23,10 @@ export const isStoredSpec = (given: Pick<SpecInput, 'version'>): boolean => give
 
 /** Undefined leaves the choice to `chooseDate`. */
 export const defaultDateOf = (given: SpecInput): string | undefined => (isStoredSpec(given) ? LEGACY_DATE : undefined);
+
+/** The options whose defaults depend on the workload. The spec's `options` must be as they were given. */
+export const defaultOptionsOf = (spec: SpecNames & Pick<Spec, 'holdMs'>, given: Pick<SpecInput, 'version'>) =>
+  isStoredSpec(given) ? undefined : chooseLeaseOptions(spec);
 
 type ClientFeatures = Pick<Spec, 'readers' | 'bursts' | 'deletes' | 'renewals'>;
 

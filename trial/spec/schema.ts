@@ -30,8 +30,9 @@ export const specSchema = z.strictObject({
   /**
    * The version of this format. With 1, power cuts never reorder a file's writes, and all simulated servers share one
    * fixed boot. With 1 or 2, a node that met a disk error is always restarted, no node gets more than 10 s to
-   * close, and the final failover ignores `majorityServes`. A spec that gives a version counts as stored: its `date`,
-   * `network` and `renewals` default to how earlier releases ran.
+   * close, the final failover ignores `majorityServes`, a simulated shared host lists only 127.0.0.1, and etcd 3.5
+   * rarely sends snapshots. A spec that gives a version counts as stored: its `date`, `network`, `options` and
+   * `renewals` default to how earlier releases ran.
    */
   version: z.literal([1, 2, SPEC_VERSION]).default(SPEC_VERSION),
   /** Determines every random choice. Default: a new one. */

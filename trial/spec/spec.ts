@@ -28,7 +28,7 @@ import { requireCheckableExpectation } from './expect.ts';
 import { requireHoldTime } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
 import { resolveNetwork } from './network.ts';
-import { chooseClientFeatures, defaultDateOf, isStoredSpec } from './new-trial-defaults.ts';
+import { chooseClientFeatures, defaultDateOf, defaultOptionsOf, isStoredSpec } from './new-trial-defaults.ts';
 import { capabilitiesOf, chooseDefaultFaults, expandAllFaults, requireSupportedFaults } from './possible-faults.ts';
 import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema } from './schema.ts';
 import { computeScriptDefaults, requireValidScript } from './script.ts';
@@ -84,7 +84,9 @@ function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
   ];
   if (data === undefined || problems.length > 0)
     throw new InputError(`the trial's spec is not valid: ${problems.join('; ')}`);
-  const options = parseSystemOptions(data, definitions.systems.get(data.system) as TrialSystem);
+  const givenOptions = { ...defaultOptionsOf({ ...data, definitions }, fields), ...data.options };
+  const system = definitions.systems.get(data.system) as TrialSystem;
+  const options = parseSystemOptions({ ...data, options: givenOptions }, system);
   const parsed = { ...data, ...(Object.keys(options).length > 0 && { options }), definitions };
   const { network: _, ...others } = parsed;
   const network = resolveNetwork(parsed, isStoredSpec(fields));

@@ -22,7 +22,7 @@ import type { Runner } from '../../runner.ts';
 import type { TrialSummary } from '../../summary.ts';
 import type { Tally } from '../../tally.ts';
 import type { HuntTarget } from '../target.ts';
-import { chooseClaimedWorkloads, isOptional, isRegister } from '../workloads.ts';
+import { addLeaseWorkload, chooseClaimedWorkloads, isOptional, isRegister } from '../workloads.ts';
 
 const namesSchema = z.array(z.string().max(1000)).max(100);
 
@@ -89,7 +89,8 @@ export async function planHunt(
   const leftOut: Record<string, string> = { ...options.unfitWorkloads };
   const workloads = isWorkloadFixed(target, baseSpec)
     ? [baseSpec.workload]
-    : (options.workloads ?? (await discoverWorkloads(baseSpec, runner, options, leftOut)));
+    : (options.workloads ??
+      addLeaseWorkload(target, baseSpec, await discoverWorkloads(baseSpec, runner, options, leftOut)));
   const faults = target.faults === undefined ? chooseDefaultFaults(baseSpec, leftOut) : baseSpec.faults;
   const variesSize = target.nodes === undefined && baseSpec.nodes >= 3 && !systemOf(baseSpec).size.isFixed;
   return { workloads, sizes: variesSize ? [3, 5] : [baseSpec.nodes], faults, timeMs, startMs, recoveryMs, leftOut };
