@@ -118,8 +118,9 @@ describe.skipIf(await lacksPtrace())('the tracer', () => {
     expect(Number.parseInt(restarted.lines[2] ?? '', 10)).not.toBe(Number.parseInt(first.lines[2] ?? '', 10));
   });
 
-  it.skipIf(process.arch !== 'x64')('answers calls for ids without a stop', () => {
-    expect(run('asks_for_ids 1000').stops).toBe(run('asks_for_ids 0').stops);
+  it('answers calls for ids without a stop on x86-64', () => {
+    const addedStops = run('asks_for_ids 1000').stops - run('asks_for_ids 0').stops;
+    expect(addedStops).toBe(process.arch === 'x64' ? 0 : 4000);
   });
 
   it('lets as much time pass in a loop of calls for ids as in one of calls that stop', () => {
