@@ -27,10 +27,13 @@ export interface NemesisContext extends ClusterView {
   readonly lostNodes: LostNodes;
   /** Power cuts do not reorder a file's writes, so that a spec of version 1 loses the data that it always has. */
   readonly keepsWriteOrder?: boolean;
-  /** A node that met a disk error is restarted even if it serves, as in the specs before version 3. */
-  readonly restartsAfterDiskErrors?: boolean;
-  /** A node that has stopped serving gets no more time to close than any other, as in the specs before version 3. */
-  readonly killsSlowClosers?: boolean;
+  /**
+   * The specs before version 3 keep their traces: a node that met a disk error is restarted even if it serves, and
+   * neither a node that closes nor several that join get more time.
+   */
+  readonly isBeforeVersion3?: boolean;
+  /** When a client last began a call. */
+  readonly lastCallAt?: () => number;
   readonly lastWriteTimes?: LastWriteTimes;
   /** If set, a network fault has no target unless this holds for one of its links. */
   readonly isLinkUsed?: (link: DirectedLink) => boolean;

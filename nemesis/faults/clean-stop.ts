@@ -23,8 +23,8 @@ import { NO_TRAITS } from '../traits.ts';
 
 /** As in `docker stop`. */
 export const CLOSING_LIMIT_NS = 10 * SECOND;
-/** As in Kubernetes. A node that has stopped serving may be waiting out a timeout or two, as etcd does. */
-export const SLOW_CLOSING_LIMIT_NS = 30 * SECOND;
+/** As in systemd. A node that has stopped serving may be waiting in vain to hand over, as etcd and dqlite do. */
+export const SLOW_CLOSING_LIMIT_NS = 90 * SECOND;
 
 const schema = targetSchema.extend({
   /** How long a node may take to exit. */
@@ -90,10 +90,16 @@ type NodeClosing = Closing & { readonly node: NodeId };
 
 /** A node that serves on will not exit however long it gets, so only one that has stopped gets more time. */
 function chooseLimit(context: NemesisContext, node: NodeId, limitNs: number | undefined): ClosingLimit {
-  if (limitNs !== undefined || context.killsSlowClosers) return { limitNs: limitNs ?? CLOSING_LIMIT_NS };
-  const halfwayAt = context.world.clock.now() + CLOSING_LIMIT_NS / 2;
-  const servesOn = () => (context.lastWriteTimes?.get(node) ?? -1) >= halfwayAt;
-  return { limitNs: CLOSING_LIMIT_NS, extendNs: () => (servesOn() ? 0 : SLOW_CLOSING_LIMIT_NS - CLOSING_LIMIT_NS) };
+  if (limitNs !== undefined || context.isBeforeVersion3) return { limitNs: limitNs ?? CLOSING_LIMIT_NS };
+  const signalledAt = context.world.clock.now();
+  const extendNs = (): number => {
+    // The clients may have finished long ago.
+    const calledUntil = context.lastCallAt?.() ?? -1;
+    const servedUntil = context.lastWriteTimes?.get(node) ?? -1;
+    const hasStopped = calledUntil > signalledAt && servedUntil < (signalledAt + calledUntil) / 2;
+    return hasStopped ? SLOW_CLOSING_LIMIT_NS - CLOSING_LIMIT_NS : 0;
+  };
+  return { limitNs: CLOSING_LIMIT_NS, extendNs };
 }
 
 function stopNode(world: World, node: NodeId, limit: ClosingLimit, done: Done<NodeClosing>): void {

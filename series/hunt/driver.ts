@@ -5,9 +5,8 @@
  */
 
 import { chooseFirstProcessSeed, planSimulatorShare } from './handover.ts';
-import { type Hunt, listPlannedFaults } from './hunt.ts';
+import { buildSeedSpec, type Hunt, listPlannedFaults } from './hunt.ts';
 import { findNextSeed } from './next-seed.ts';
-import { hyphenate } from './processes/standard/scenarios.ts';
 import type { SeedExecutor } from './seed-executor.ts';
 import { type HuntLimits, runSeeds } from './seeds.ts';
 import type { HuntParts } from './worlds.ts';
@@ -33,7 +32,8 @@ const SEEDS_AFTER_FIND_MAX = 10;
 /** The simulator goes first, so that a failure that both worlds can show is found where it reproduces exactly. */
 export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOptions): Promise<void> {
   const { from, seedsMax, tally, signal, keepGoing, endsAt = () => true } = options;
-  tally.needsFault = listPlannedFaults(main).length > 0 && main.scenario !== hyphenate('full speed');
+  const isFaultFree = main.scenario !== undefined && buildSeedSpec(from, main).schedule.length === 0;
+  tally.needsFault = listPlannedFaults(main).length > 0 && !isFaultFree;
   if (tally.gaveUp) return;
   if (!keepGoing && [...tally.finds.keys()].some(endsAt)) {
     await runPart(main, { from, seedsMax: Math.min(seedsMax ?? Infinity, SEEDS_AFTER_FIND_MAX) }, 1, options);
@@ -49,7 +49,9 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
     createExecutor: async (hunt, share) => simulated.limit(await options.createExecutor(hunt, share)),
   });
   const next = findNextSeed(from, tally);
-  const seedsLeft = seedsMax === null ? null : from + seedsMax - next;
+  // Seeds of servers run out of order, so some below the highest may not have run.
+  const seedsUsed = main.kind === 'servers' ? tally.trials + tally.stopped.length : next - from;
+  const seedsLeft = seedsMax === null ? null : Math.max(0, seedsMax - seedsUsed);
   if (!shouldContinue || signal?.aborted || seedsLeft === 0) return;
   // A broken simulated trial may mean a runaway program, which must not run unconfined on the real machine.
   if (tally.brokenOrUnknown.some(({ outcome }) => outcome === 'broken')) return;

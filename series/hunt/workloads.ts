@@ -28,6 +28,7 @@ import type { HuntTarget } from './target.ts';
 const FIRST_WORKLOAD_PPM = 500_000;
 
 export const isRegister = (workload: string): boolean => WORKLOADS.get(workload)?.traits.isRegister === true;
+export const hasExpiry = (workload: string): boolean => WORKLOADS.get(workload)?.traits.expiry === 'allowed';
 export const isOptional = (workload: string): boolean => WORKLOADS.get(workload)?.traits.isOptional === true;
 
 /** False for a workload that checks only eventual consistency. */

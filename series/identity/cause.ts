@@ -153,7 +153,9 @@ function readCause(record: TrialRecord, [from, to]: TimeSpan): CauseEvidence {
   const [cause = 'none'] = sortHarshestFirst(during);
   const implied: Cause[] = restartsNodes(cause) ? [] : ['none'];
   // A power cut does all that a kill does. A clean stop does not: it lets the store save its buffers, or destroy them.
-  if (compareCauses(cause, 'process-crash') > 0) implied.push('process-crash');
+  // That holds also for one that found nothing to drop.
+  const hasCutPower = periods.some(({ traits, targets }) => traits.files === 'unsynced-lost' && targets.length > 0);
+  if (hasCutPower || compareCauses(cause, 'process-crash') > 0) implied.push('process-crash');
   // In a cluster, any fault may make the others go on without the node.
   if (cause !== 'none' && record.trial.nodes.length > 1) implied.push('disruption');
   // No experiment will follow, so a bug that needs no fault would get another id at each restart.

@@ -17,6 +17,8 @@ import type { AnySystem, Node } from './system.ts';
 const ATTEMPT_TIMEOUT_MS = 12_000;
 const CONFIRM_TIMEOUT_MS = 1500;
 const POLL_INTERVAL_MS = 100;
+/** A removal that timed out may still take effect, and a deposed leader may list a node for a moment. */
+const STAYED_MS = 1500;
 /** Keeps hurried requests in order. */
 const HURRIED_GAP_MS = 20;
 
@@ -48,6 +50,8 @@ export class MemberChanges {
   readonly #access: ClusterAccess;
   /** The nodes whose removal was asked for. No other node is ever emptied, whatever a status says. */
   readonly #removedNodes = new Set<NodeId>();
+  /** Those of them that are wanted again and were never seen to leave, each with the time since it has been listed. */
+  readonly #listedSince = new Map<NodeId, number | null>();
   readonly #pendingJoins = new Map<NodeId, JoinProgress>();
   #hasAdded = false;
   #lastAttempt: Promise<unknown> = Promise.resolve();
@@ -81,6 +85,19 @@ export class MemberChanges {
       world.allowExit?.(id, false);
       this.#hasAdded = true;
     }
+    this.#forgetFailedRemovals(members);
+  }
+
+  /** A node whose removal came to nothing is an ordinary member again: it may not exit, and is not emptied. */
+  #forgetFailedRemovals(members: readonly NodeId[]): void {
+    const now = performance.now();
+    for (const [id, since] of this.#listedSince) {
+      const isListed = members.includes(id) && !this.#pendingJoins.has(id);
+      this.#listedSince.set(id, isListed ? (since ?? now) : null);
+      if (!isListed || now - (since ?? now) < STAYED_MS) continue;
+      for (const pending of [this.#listedSince, this.#removedNodes]) pending.delete(id);
+      this.#access.world.allowExit?.(id, false);
+    }
   }
 
   /**
@@ -104,6 +121,8 @@ export class MemberChanges {
         `the status of ${leader.id} names the member "${unknownMember}", but the nodes are ${world.nodes.join(', ')}`,
       );
     this.onMembersReported(initialMembers);
+    const staying = voters.filter((id) => initialMembers.includes(id) && this.#removedNodes.has(id));
+    for (const id of isHurried ? [] : staying) this.#listedSince.set(id, performance.now());
     let members = initialMembers;
     // A hurried request goes to a node that may be out of date, whose word must never get another node emptied.
     const joining = isHurried ? [] : voters.filter((id) => !initialMembers.includes(id) || this.#pendingJoins.has(id));
@@ -143,6 +162,7 @@ export class MemberChanges {
     if (admin?.remove === undefined) return;
     const wasRequested = this.#removedNodes.has(id);
     this.#removedNodes.add(id);
+    this.#listedSince.delete(id);
     this.changedNodes.add(id);
     world.allowExit?.(id, true);
     try {

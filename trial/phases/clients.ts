@@ -82,6 +82,8 @@ export class Clients {
   onAnswer: ((client: TrialClient, call: Invocation, invokedAt: number, answer: ClientAnswer) => void) | undefined;
   /** How many changes were acknowledged. */
   changeCount = 0;
+  /** When the latest operation began. */
+  lastInvokedAt = -1;
   /** How many operations were recorded. */
   invoked = 0;
   /** The completed operations, if the final reads need them to tell what is missing. */
@@ -173,6 +175,7 @@ export class Clients {
     const invokedAt = Math.max(clock.now(), client.completedAt + 1);
     const { f, key, value } = invocation;
     const index = this.invoked;
+    this.lastInvokedAt = invokedAt;
     const invokeRecord = { process: client.process, f, key, value, invokedAt, node: client.home };
     if (this.recording) {
       this.invoked++;

@@ -105,8 +105,8 @@ export class MainPhase {
         links: new LinkTable(world),
         lostNodes: this.lostNodes,
         keepsWriteOrder: spec.version === 1,
-        restartsAfterDiskErrors: spec.version < 3,
-        killsSlowClosers: spec.version < 3,
+        isBeforeVersion3: spec.version < 3,
+        lastCallAt: () => clients.lastInvokedAt,
         lastWriteTimes: clients.changedAt,
         guessLeader: this.#createLeaderGuesser(),
       };

@@ -81,7 +81,7 @@ export const badDisk: Fault = {
               onHealed(toFaultEffect({ [counter]: hits, stopped, restarted, noEffect })),
             ),
           );
-        if (context.restartsAfterDiskErrors) return restart(failed);
+        if (context.isBeforeVersion3) return restart(failed);
         mapConcurrently(
           failed,
           (node, decided: Done<boolean>) =>

@@ -6,7 +6,7 @@
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { allowsDelaysOnly, drawScenarioSpec } from '../scenarios/draw-spec.ts';
 import type { PlannedHunt } from '../scenarios/generator.ts';
-import { chooseScenario, keepNamed, type Scenario } from '../scenarios/scenario.ts';
+import { chooseScenario, type Scenario } from '../scenarios/scenario.ts';
 import { drawShapes, listShapedWorkloads, type ShapeKind } from '../scenarios/shapes.ts';
 import { mixed, PROCESS_ROTATION } from './scenarios.ts';
 import { buildStandardTrial, isStandardSeed, STANDARD_SEED_PERIOD } from './standard/seeds.ts';
@@ -29,8 +29,8 @@ export function buildProcessSpec(seed: number, hunt: PlannedHunt): CompleteSpec 
   const { target, plan } = hunt;
   const standard = buildStandardTrial(seed, hunt);
   if (standard !== null) return standard.spec;
-  const rotation = keepNamed(listProcessScenarios(hunt), hunt.scenario);
-  const turn = chooseScenario(seed, rotation, { period: STANDARD_SEED_PERIOD, has: isStandardSeed });
+  const reserved = { period: STANDARD_SEED_PERIOD, has: isStandardSeed };
+  const turn = chooseScenario(seed, listProcessScenarios(hunt), hunt.scenario, reserved);
   const kind = SHAPES_BY_SLOT.get(seed % STANDARD_SEED_PERIOD);
   // So many long values would only overload the store.
   const workloads = kind && !turn.scenario.faults.traits.hasManyWrites ? listShapedWorkloads(kind, target, plan) : [];

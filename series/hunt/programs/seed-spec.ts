@@ -21,7 +21,7 @@ import {
 } from '../../../world/simulator/options.ts';
 import { drawLogUniform } from '../hosted/ranges.ts';
 import { drawScenarioSpec } from '../scenarios/draw-spec.ts';
-import { chooseScenario, keepNamed } from '../scenarios/scenario.ts';
+import { chooseScenario } from '../scenarios/scenario.ts';
 import type { HuntTarget } from '../target.ts';
 import type { ProgramHuntPlan } from './plan.ts';
 import { ELECTIONS_PER_TRIAL, listProgramScenarios, type ProgramScenario } from './scenarios.ts';
@@ -62,7 +62,7 @@ export function buildProgramSpec(
   const electionMs = Math.max(ELECTION_MIN_MS, plan.electionMs ?? pick(draw('election'), GUESSED_TIMEOUTS_MS));
   const usualMs = isRaft ? timeMaxMs : Math.min(timeMaxMs, ELECTIONS_PER_TRIAL * electionMs);
   const choices = { ...plan, workloads: [plan.workload], timeMs: usualMs };
-  const turn = chooseScenario(seed, keepNamed(listProgramRotation(target, plan), scenario));
+  const turn = chooseScenario(seed, listProgramRotation(target, plan), scenario);
   const { window, hasReliableNetwork, lengthFactor = 1, prefersLargeCluster } = turn.scenario.trial;
   // Another length is the user's choice.
   const timeMs = usualMs === defaultProgramTimeMs(plan) ? lengthFactor * usualMs : usualMs;

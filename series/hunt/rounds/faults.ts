@@ -57,6 +57,8 @@ const NAMED_EXTRAS_PER_TRIAL = 2;
 
 export interface Deal {
   readonly seed: number;
+  /** Counts the hunt's trials with rounds. */
+  readonly turn: number;
   readonly isBrief: boolean;
   /** The user has named the faults, so each must take effect soon. */
   readonly areNamed: boolean;
@@ -66,11 +68,9 @@ export interface Deal {
  * The faults of one trial. A fault that never takes effect makes its trials vacuous, so none is in all of them unless
  * the user has named it. Half of the trials go without power cuts, which lose what a kill would have left half done.
  */
-export function dealRoundFaults(possible: readonly Fault[], { seed, isBrief, areNamed }: Deal): RoundFaults {
+export function dealRoundFaults(possible: readonly Fault[], { seed, turn, isBrief, areNamed }: Deal): RoundFaults {
   const faults = sortRoundFaults(possible);
   const kills = faults.crash.filter(crashesOnly);
-  // A cluster of simulated servers has rounds in every other seed.
-  const turn = Math.floor(seed / 2);
   const parts = OPERATOR_PARTS.filter((part) => faults[part].length > 0);
   const isLeftOut = (index: number): boolean =>
     isBrief ? index !== turn % parts.length : !areNamed && index + 1 === turn % TURNS;

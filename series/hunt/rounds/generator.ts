@@ -3,6 +3,7 @@
  * `--time` is too short for a round.
  */
 
+import { traitsOf } from '../../../world/traits.ts';
 import type { FaultGenerator } from '../scenarios/generator.ts';
 import { buildRoundContext, type RoundSeries } from './context.ts';
 import { dealRoundFaults } from './faults.ts';
@@ -10,10 +11,12 @@ import { drawRoundSchedule } from './schedule.ts';
 
 export const rounds = (series: RoundSeries): FaultGenerator => ({
   traits: { hasRounds: true, hasManyWrites: series.writes !== undefined },
-  draw({ seed, target, plan, possible, failover, clientTimeoutMs, faultFree, specWith }) {
+  draw({ seed, pairTurn, world, target, plan, possible, failover, clientTimeoutMs, faultFree, specWith }) {
     if (faultFree.nodes === 1) return null;
     const dealt = dealRoundFaults(possible, {
       seed,
+      // On processes, rounds and pairs share their seeds. Simulated servers have rounds in every other one.
+      turn: traitsOf({ world }).hasRealTime ? pairTurn : Math.floor(seed / 2),
       isBrief: series.isBrief ?? false,
       areNamed: target.faults !== undefined,
     });

@@ -11,6 +11,7 @@ import { drawClientCrashes } from '../hosted/draw-scenario.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import { NOTHING_LEARNED } from '../servers/learned.ts';
 import type { HuntTarget } from '../target.ts';
+import { hasExpiry } from '../workloads.ts';
 import { drawReplicaExamination } from './examination.ts';
 import { weighFeeds } from './feeds.ts';
 import { createScenarioDraw, type DrawnFaults, type PlannedHunt } from './generator.ts';
@@ -21,6 +22,9 @@ const GUESSED_FAILOVER_MS = 1000;
 
 /** How often a seed takes the first workload and size outright. Rounds are long, so cheaper trials try the others. */
 const DEFAULT_PPM = { rounds: { workload: 800_000, size: 750_000 }, other: { workload: 300_000, size: 500_000 } };
+
+/** Leases go wrong in a failover, so they get a fixed share of the rounds, and the third of a simulated hunt. */
+const LEASE_SEEDS = { period: 16, slot: 5 };
 
 /**
  * Whether scenarios with no fault but network delays may be used. A user who names the faults expects them in every
@@ -38,11 +42,15 @@ export function drawScenarioSpec(
   const { target, plan, bugs, world, electionMs } = hunt;
   const draw = createScenarioDraw(seed);
   const { workloads, sizes, startMs, recoveryMs } = plan;
-  const defaultPpm = DEFAULT_PPM[scenario.faults.traits.hasRounds ? 'rounds' : 'other'];
-  const workload = pick(
-    draw('workload'),
-    chance(draw('isFirstWorkload'), defaultPpm.workload) ? workloads.slice(0, 1) : weighFeeds(workloads),
-  );
+  const { hasRounds } = scenario.faults.traits;
+  const defaultPpm = DEFAULT_PPM[hasRounds ? 'rounds' : 'other'];
+  const leases = hasRounds && seed % LEASE_SEEDS.period === LEASE_SEEDS.slot ? workloads.find(hasExpiry) : undefined;
+  const workload =
+    leases ??
+    pick(
+      draw('workload'),
+      chance(draw('isFirstWorkload'), defaultPpm.workload) ? workloads.slice(0, 1) : weighFeeds(workloads),
+    );
   const nodes = pick(draw('size'), chance(draw('isFirstSize'), defaultPpm.size) ? sizes.slice(0, 1) : sizes);
   const clientTimeoutMs = pick(draw('timeout'), scenario.load.timeoutsMs);
   const baseFields = { ...target, seed, world, workload, nodes, bugs, startMs, recoveryMs };

@@ -33,10 +33,6 @@ export interface Scenario<Load extends ScenarioLoad = ScenarioLoad> extends Scen
 
 export const hasPeers = ({ sizes }: ProcessPlan): boolean => sizes[0] !== 1;
 
-/** With the name that the user gave, only that scenario stays in the rotation. */
-export const keepNamed = <Chosen extends ScenarioInfo>(rotation: readonly Chosen[], name: string | undefined) =>
-  name === undefined ? rotation : rotation.filter((scenario) => scenario.name === name).slice(0, 1);
-
 export interface ScenarioTurn<Chosen = Scenario> {
   readonly scenario: Chosen;
   /** The seed whose turn it is. A trial of simulated servers may take that of an earlier seed again. */
@@ -45,13 +41,19 @@ export interface ScenarioTurn<Chosen = Scenario> {
   readonly pairTurn: number;
 }
 
-/** `reserved` names seeds that do not count as having pairs. They must repeat after `period` seeds. */
+/**
+ * `only` is the name that the user gave, and a seed that has that scenario anyway stays as it is. `reserved` names
+ * seeds that do not count as having pairs. They must repeat after `period` seeds.
+ */
 export function chooseScenario<Chosen extends Scenario>(
   seed: number,
   rotation: readonly Chosen[],
+  only?: string,
   reserved?: { readonly period: number; has(seed: number): boolean },
 ): ScenarioTurn<Chosen> {
   const scenarioOf = (anySeed: number) => rotation[anySeed % rotation.length] as Chosen;
+  const named = rotation.find(({ name }) => name === only);
+  if (named && named.name !== scenarioOf(seed).name) return { scenario: named, turnSeed: seed, pairTurn: seed };
   const period = rotation.length * (reserved?.period ?? 1);
   const slots = Array.from({ length: period }, (_, slot) => slot);
   const withPairs = slots.filter((slot) => scenarioOf(slot).faults.traits.hasPairs && !reserved?.has(slot));

@@ -52,7 +52,7 @@ const timers: ServerScenario = {
 
 const shortTimers: ServerScenario = {
   name: 'short-timers',
-  happens: 'more such crashes of a single node, after 70 s',
+  happens: 'crashes of a single node under a trickle of calls, after 70 s without one',
   finds: 'bugs in periodic checkpoints',
   suits: mayWaitForSites,
   load: timers.load,
@@ -199,7 +199,7 @@ const variety: ServerScenario = {
 
 const lengths: ServerScenario = {
   name: 'lengths',
-  happens: 'the same, with keys and values of many lengths',
+  happens: 'several kinds of fault, with keys and values of many lengths',
   finds: 'lengths that are encoded wrongly',
   load: { ...variety.load, shapes: 'lengths' },
   faults: variety.faults,
@@ -215,7 +215,7 @@ const race: ServerScenario = {
 
 const straggler: ServerScenario = {
   name: 'straggler',
-  happens: 'the same, but only one node’s messages are late',
+  happens: 'one second of many clients on a hot key, while one node’s messages are late',
   finds: 'reads of a write that has not spread yet',
   load: { ...RACE_LOAD, readPercents: [75, 85] },
   faults: rushed(onlyDelays({ draw: drawStragglerDelays, maxMs: RACE_DELAYS_MAX_MS }, RACE_MS)),
@@ -231,8 +231,15 @@ const manyKeys: ServerScenario = {
   faults: race.faults,
 };
 
-/** A hunt takes a seed of each of these first, whatever its first seed, as far as it has them. */
-export const OPENING: readonly ServerScenario[] = [plainRounds, crashes, cleanStops];
+/** A hunt begins with these, whatever its first seed, as far as it has them. Four with rounds have every fault. */
+export const OPENING: readonly ServerScenario[] = [
+  plainRounds,
+  crashes,
+  plainRounds,
+  cleanStops,
+  plainRounds,
+  plainRounds,
+];
 
 /** Seed 0 takes the first, so a hunt from seed 1 comes to the costly ones last. */
 export const SINGLE_NODE_ROTATION: readonly ServerScenario[] = [

@@ -8,7 +8,7 @@ import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { allowsDelaysOnly, drawScenarioSpec } from '../scenarios/draw-spec.ts';
 import type { PlannedHunt } from '../scenarios/generator.ts';
-import { chooseScenario, hasPeers, keepNamed } from '../scenarios/scenario.ts';
+import { chooseScenario, hasPeers } from '../scenarios/scenario.ts';
 import { drawShapes, listShapedWorkloads } from '../scenarios/shapes.ts';
 import { isRegister } from '../workloads.ts';
 import type { Learned } from './learned.ts';
@@ -17,7 +17,7 @@ import { CLUSTER_ROTATION, plainRounds, type ServerScenario, SINGLE_NODE_ROTATIO
 const REVISIT = { belowTries: 4, ppm: 667_000 };
 
 export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learned): CompleteSpec {
-  const turn = chooseScenario(chooseTurnSeed(seed, hunt, learned), listServerScenarios(hunt));
+  const turn = chooseScenario(chooseTurnSeed(seed, hunt, learned), listServerScenarios(hunt), hunt.scenario);
   const { load, faults } = turn.scenario;
   const isFirstTurn = learned.trials === 0;
   // Only registers take large values.
@@ -45,7 +45,7 @@ export function listServerScenarios(hunt: PlannedHunt): readonly ServerScenario[
   const rotation = hasPeers(hunt.plan)
     ? CLUSTER_ROTATION.filter(isUsable).flatMap((other) => [other, plainRounds])
     : SINGLE_NODE_ROTATION;
-  return keepNamed(rotation.filter(isUsable), hunt.scenario);
+  return rotation.filter(isUsable);
 }
 
 /**
@@ -55,7 +55,8 @@ export function listServerScenarios(hunt: PlannedHunt): readonly ServerScenario[
 export function chooseTurnSeed(seed: number, hunt: PlannedHunt, { crashCounts, firstSeeds }: Learned): number {
   const draw = draws(seed, 'hunt.revisit');
   const scenarios = listServerScenarios(hunt);
-  const hasSeries = (anySeed: number) => chooseScenario(anySeed, scenarios).scenario.faults.traits.hasCrashSeries;
+  const hasSeries = (anySeed: number) =>
+    chooseScenario(anySeed, scenarios, hunt.scenario).scenario.faults.traits.hasCrashSeries;
   const countTries = (site: string): number => countCrashes(crashCounts[site]) + (crashCounts[site]?.missed ?? 0);
   const sites = Object.entries(firstSeeds).filter(([site, first]) => !isRecoverySite(site) && hasSeries(first));
   const fewest = Math.min(...sites.map(([site]) => countTries(site)));

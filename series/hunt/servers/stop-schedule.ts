@@ -6,7 +6,7 @@
 import { MS, SECOND } from '../../../history/time-units.ts';
 import { withCrashPoint } from '../../../nemesis/crash-point.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
-import { SLOW_CLOSING_LIMIT_NS } from '../../../nemesis/faults/clean-stop.ts';
+import { CLOSING_LIMIT_NS, SLOW_CLOSING_LIMIT_NS } from '../../../nemesis/faults/clean-stop.ts';
 import { crashesAbruptly, isConfined, stopsCleanly } from '../../../nemesis/lookup.ts';
 import { drawSeedParams, paramsOf, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
@@ -16,7 +16,7 @@ import { drawCrash, GAP_NS, RUSH_NS } from './crash-schedule.ts';
 
 const DOWN_NS = 100 * MS;
 /** The wait for a site ends with the node, so it need only outlast the stop. */
-const SITE_WAIT_NS = SLOW_CLOSING_LIMIT_NS + SECOND;
+const SITE_WAIT_NS = CLOSING_LIMIT_NS + SECOND;
 
 export function drawStopSchedule(spec: CompleteSpec, faults: readonly Fault[], crashes: number): ScheduledFault[] {
   const nodes = nodesOf(spec);
@@ -26,7 +26,7 @@ export function drawStopSchedule(spec: CompleteSpec, faults: readonly Fault[], c
   const addTurn = (fault: ScheduledFault): void => {
     at += GAP_NS;
     const rushNs = schedule.length === 0 ? RUSH_NS.first : RUSH_NS.later;
-    schedule.push({ ...fault, at, rushNs, awaitServiceNs: spec.recoveryMs * MS + SITE_WAIT_NS });
+    schedule.push({ ...fault, at, rushNs, awaitServiceNs: spec.recoveryMs * MS + SLOW_CLOSING_LIMIT_NS });
   };
   for (const stop of stops)
     for (let occurrence = 0; occurrence <= nodes.length; occurrence++)

@@ -3,7 +3,7 @@
  * rerun with the milder fault has shown as much. In the simulator, the find's experiment is that rerun.
  */
 
-import { because } from '../../../history/reasons/reason.ts';
+import { because, type Reason } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
 import { crashesOnly } from '../../../nemesis/lookup.ts';
 import { withoutFinalFaults } from '../../../trial/spec/final-faults.ts';
@@ -37,17 +37,17 @@ export async function withoutAssumedCauses(
   if (traitsOf(kept.find).isDeterministic) return withSymptoms(result, keepShownCause(symptoms, kept));
   const system = context.store.getTrial(kept.trial.id).system ?? '';
   const checked: Fingerprint[] = [];
-  let isUnchecked = false;
+  let doubt: Reason | undefined;
   for (const symptom of symptoms) {
     const expectedId = findAssumedId(symptom, system, context);
-    const isShown =
-      expectedId === undefined ||
-      wasShownEarlier(symptom, expectedId, earlier) ||
-      (await showsWithMilderFaults(expectedId, kept, context));
-    isUnchecked ||= isShown === 'no time';
-    checked.push(isShown === false ? keepPossibleId(symptom, undefined) : symptom);
+    const reruns: MilderReruns =
+      expectedId === undefined || wasShownEarlier(symptom, expectedId, earlier)
+        ? { mayExcuse: true }
+        : await rerunWithMilderFaults(expectedId, kept, context);
+    doubt ??= reruns.doubt;
+    checked.push(reruns.mayExcuse ? symptom : keepPossibleId(symptom, undefined));
   }
-  const reservation = isUnchecked && fingerprintOfReason('unknown', because('cause-unchecked'), system);
+  const reservation = doubt && fingerprintOfReason('unknown', doubt, system);
   return { ...withSymptoms(result, checked), ...(reservation && { reservation }) };
 }
 
@@ -88,23 +88,33 @@ function findAssumedId(symptom: Fingerprint, system: string, { known }: ItemCont
 const wasShownEarlier = ({ id }: Fingerprint, expectedId: string, earlier: EarlierResults) =>
   earlier.some(({ symptoms = [] }) => symptoms.some((one) => one.id === id && one.possibleIds?.includes(expectedId)));
 
-async function showsWithMilderFaults(
+interface MilderReruns {
+  readonly mayExcuse: boolean;
+  /** Why the nightly run cannot pass all the same. */
+  readonly doubt?: Reason | undefined;
+}
+
+async function rerunWithMilderFaults(
   expectedId: string,
   { trial }: Find,
-  { store: database, runner, signal, definitions, onProgress }: ItemContext,
-): Promise<boolean | 'no time'> {
+  { store: database, runner, signal, definitions, known, onProgress }: ItemContext,
+): Promise<MilderReruns> {
   const row = { ...database.getTrial(trial.id), definitions };
   const { spec } = readRecordedFailure(database, row);
   const cause = findCauseOfId(loadTrialData(database, trial.id), expectedId);
-  if (cause === undefined) return false;
+  if (cause === undefined) return { mayExcuse: false };
   const milder = limitFaults(spec, cause);
-  for (let rerun = 0; rerun < RERUNS_MAX; rerun++) {
-    if (signal.aborted) return 'no time';
+  const tally = new Tally();
+  let doubt: Reason | undefined;
+  for (let rerun = 0; rerun < RERUNS_MAX && !signal.aborted; rerun++) {
     onProgress('trying whether the loss is the expected one');
-    const run = await runner.run(milder, { purpose: 'variant', tally: new Tally(), signal, examines: true });
-    if (run?.fingerprints?.some(({ id }) => id === expectedId)) return true;
+    const run = await runner.run(milder, { purpose: 'variant', tally, signal, examines: true });
+    const { fingerprints = [], outcome, summary = '' } = run ?? {};
+    if (outcome === 'violation' && !known?.excuses(fingerprints, spec.system))
+      doubt ??= because('extra-run-failed', { failure: summary });
+    if (fingerprints.some(({ id }) => id === expectedId)) return { mayExcuse: true, doubt };
   }
-  return signal.aborted && 'no time';
+  return signal.aborted ? { mayExcuse: true, doubt: because('cause-unchecked') } : { mayExcuse: false };
 }
 
 /** Leaves only the faults up to `cause`. A power cut or a disk error becomes a kill, if kills stay. */

@@ -130,7 +130,7 @@ describe('faults of nodes', () => {
     'in an earlier spec, a $kind file system counts its own hits, and restarts the nodes that met an error',
     ({ kind, evidence, calls }) => {
       cluster.evidence['trouble n1'] = { slowed: 5, refused: 5 };
-      const active = cluster.begin(badDisk, { target: 'minority', kind }, 0, { restartsAfterDiskErrors: true });
+      const active = cluster.begin(badDisk, { target: 'minority', kind }, 0, { isBeforeVersion3: true });
       cluster.evidence['trouble n2'] = { slowed: 1, refused: 2 };
       expect(cluster.heal(active)).toMatchObject({ tookEffect: true, evidence });
       expect(cluster.calls.slice(2)).toEqual(['trouble n1 none', 'trouble n2 none', ...calls]);

@@ -58,11 +58,14 @@ it.each([
 });
 
 describe('a hunt of simulated servers', () => {
-  it.each([1, 2, 13, 1000, 987_654])('from seed %i has every fault of a cluster in its first eight seeds', (from) => {
-    const specs = listFirstSeeds(cluster, from, 8).map((seed) => buildSeedSpec(seed, cluster));
-    expect(specs[0]?.scenario).toBe('rounds');
-    expect(new Set(specs.flatMap((spec) => spec.faults))).toEqual(new Set(faults));
-  });
+  it.each([1, 2, 10, 13, 1000, 987_654])(
+    'from seed %i has every fault of a cluster in its first eight seeds',
+    (from) => {
+      const specs = listFirstSeeds(cluster, from, 8).map((seed) => buildSeedSpec(seed, cluster));
+      expect(specs[0]?.scenario).toBe('rounds');
+      expect(new Set(specs.flatMap((spec) => spec.faults))).toEqual(new Set(faults));
+    },
+  );
 
   it('tries each seed once, and no costly scenario before all cheap ones', () =>
     fc.assert(

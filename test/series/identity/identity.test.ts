@@ -119,12 +119,12 @@ it('a failure keeps its id once its cause is known, and another cause is another
   expect(ids.map((id) => ids.indexOf(id))).toEqual([0, 0, 2, 0]);
 });
 
-it('an expected loss in a kill excuses one in a power cut with a warning, and only until it is fixed', async () => {
+it('an expected loss in a kill may excuse one in a power cut, but only until it is fixed', async () => {
   const { id } = await examine(LOST, undefined, { needs: ['kill'] });
   const { fingerprints } = await examine(LOST, undefined, { fault: 'power' });
   const night = runNight(fingerprints, [id]);
-  expect(describeWideExpectations(night)).toEqual([expect.stringContaining('may be another bug')]);
   const known = new KnownFailures([], night.expected);
+  expect(known.excuses(fingerprints, SYSTEM)).toBe(true);
   known.markGone(id);
   expect(known.excuses(fingerprints, SYSTEM)).toBe(false);
 });

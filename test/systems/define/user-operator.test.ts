@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { RejoiningNodes } from '../../../systems/define/started-nodes.ts';
 import type { Node, NodeReport, System } from '../../../systems/define/system.ts';
 import { NotDone } from '../../../systems/define/system.ts';
@@ -86,6 +86,18 @@ describe('a membership change', () => {
     const { mayExit, change } = cluster(NODES, { remove: () => Promise.reject(error) });
     await change('n1');
     expect([...mayExit]).toEqual(allowed);
+  });
+
+  it('no longer lets a node exit once it is wanted again, and has stayed a member', async () => {
+    const now = vi.spyOn(performance, 'now').mockReturnValue(0);
+    const { mayExit, change } = cluster(NODES, { remove: () => Promise.reject(new Error('timeout')) });
+    await change('n1', 'n3');
+    await change(...NODES);
+    expect([...mayExit]).toEqual(['n2']);
+    now.mockReturnValue(2000);
+    await change(...NODES);
+    now.mockRestore();
+    expect([...mayExit]).toEqual([]);
   });
 
   it('that is hurried asks for the next removal although one hangs, and adds nobody', async () => {
