@@ -49,7 +49,7 @@ export function findVacuousTrialReasons(
     // whenever it targets all nodes.
     else if (misaimed.length > 0)
       reasons.push(because('fault-without-effect', { name: kind, times: misaimed.length, why: whyNoEffect(misaimed) }));
-    else if (!ofKind.some(({ tookEffect }) => tookEffect))
+    else if (!ofKind.some(({ tookEffect, evidence }) => tookEffect && !evidence.isUnfulfilled))
       reasons.push(because('fault-without-effect', { name: kind, times: ofKind.length, why: whyNoEffect(ofKind) }));
   }
   return reasons;

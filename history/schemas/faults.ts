@@ -131,6 +131,8 @@ export const faultEvidenceSchema = someOf({
   blockedLinks: names,
   /** Whether the store carried out a change of members. */
   accepted: z.boolean(),
+  /** An operator's request was meant to fail, and did. That does not show that such requests can work. */
+  isUnfulfilled: z.boolean(),
   // Counts of messages.
   dropped: z.number(),
   held: z.number(),

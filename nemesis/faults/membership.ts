@@ -64,6 +64,11 @@ export const membership: Fault = {
         // If a user's hook removed a node but could not add it back, the fault does not count. That would hide the
         // faulty hook.
         const noEffect = context.operator.unfinishedChange?.();
+        if (hurried && !tookEffect && !noEffect)
+          return onHealed({
+            evidence: { votersSeen, restored: { ...restored }, isUnfulfilled: true },
+            tookEffect: true,
+          });
         onHealed(noEffect ? { evidence: { ...evidence, noEffect }, tookEffect: false } : { evidence, tookEffect });
       });
     };

@@ -62,12 +62,12 @@ export const transfer: Fault = {
           summary: isOnce ? `${leader} was asked to hand over to ${successor}` : `leadership ${leader} → ${successor}`,
           evidence: { ...answer, tries: tries + 1 },
           heal: (onHealed) =>
-            confirm((unconfirmed) =>
-              onHealed({
-                evidence: { leaderBefore: leader, leaderNow: currentLeader(context), ...unconfirmed },
-                tookEffect: answer.accepted && unconfirmed === null,
-              }),
-            ),
+            confirm((unconfirmed) => {
+              const evidence = { leaderBefore: leader, leaderNow: currentLeader(context) };
+              const hasWorked = answer.accepted && unconfirmed === null;
+              if (isOnce && !hasWorked) onHealed({ evidence: { ...evidence, isUnfulfilled: true }, tookEffect: true });
+              else onHealed({ evidence: { ...evidence, ...unconfirmed }, tookEffect: hasWorked });
+            }),
         });
       });
     };

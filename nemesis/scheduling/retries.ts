@@ -56,7 +56,8 @@ export class FaultRetries {
 
   note(record: FaultRecord): void {
     this.#records.set(record.index, record);
-    if (record.tookEffect) for (const name of namesOfFault(record)) this.#settled.add(name);
+    if (record.tookEffect && !record.evidence.isUnfulfilled)
+      for (const name of namesOfFault(record)) this.#settled.add(name);
   }
 
   /** Call this when the schedule is over, and keep the clients running until `done`. */

@@ -82,6 +82,13 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
   if (scenario === undefined) return planWorlds(target, runner, options);
   const world = options.world ?? chooseWorldOfScenario(target, scenario);
   const kinds = { simulator: simulatedKindOf(target), processes: 'processes' } as const;
+  const otherWorld = options.world === 'simulator' ? 'processes' : 'simulator';
+  if (
+    options.world !== undefined &&
+    !hasScenario(kinds[options.world], scenario) &&
+    hasScenario(kinds[otherWorld], scenario)
+  )
+    throw new InputError(`--scenario: "${scenario}" needs --world ${otherWorld}`);
   requireKnownScenario(scenario, world === undefined ? Object.values(kinds) : [kinds[world]]);
   const { main, onProcesses, unsimulated } = await planWorlds(target, runner, { ...options, world });
   const planned = [main, ...(onProcesses ? [onProcesses] : [])];

@@ -73,7 +73,7 @@ export const FIELDS = {
   nodes: { flag: '--nodes <n>', help: 'size of the cluster (default: 5, unless the system sets its own)', ...integer },
   spares: {
     flag: '--spares <n>',
-    help: 'spare nodes that can join the cluster (default: 0; 1 if disks are wiped or damaged)',
+    help: 'spare nodes that can join the cluster (default: 0; 1 if disks are wiped or damaged, where servers get one more node instead)',
     ...integer,
   },
   faults: {

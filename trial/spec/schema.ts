@@ -60,7 +60,10 @@ export const specSchema = z.strictObject({
   date: z.string().refine(isValidDate, DATE_ADVICE).optional(),
   /** Size of the cluster: at most 9, or 24 with roles. Default: the system's; 5 for the built-in cluster. */
   nodes: z.number().int().min(1).default(5),
-  /** Extra running nodes that a membership change can add. Default: 1 if a fault can destroy a node, otherwise 0. */
+  /**
+   * Extra running nodes that a membership change can add. They get no clients. Default: 1 if a fault can destroy a
+   * node, otherwise 0; a cluster of servers then gets one more ordinary node instead.
+   */
   spares: z.number().int().min(0).max(9).optional(),
   /** What clients do: a name or a file. */
   workload: z.string().default('register'),

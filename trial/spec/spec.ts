@@ -158,8 +158,12 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
   const scripted = spec.script && (spec.schedule?.map(qualifiedFaultName) ?? given.faults ?? []);
   const named = scripted ?? given.faults ?? scheduled ?? chooseDefaultFaults(sized).taken;
   const faults = [...new Set(named.flatMap((name) => (name === 'all' ? expandAllFaults(sized) : name)))];
+  const spares = spec.spares ?? (findNodeDestroyingFault({ ...spec, faults }, system) === undefined ? 0 : 1);
+  // A server's command makes every node a member. A spare one could then lead, although no client can reach it.
+  const isSpareMember = spec.spares === undefined && system.runsServers && !system.roles && !isStoredSpec(given);
+  const furtherMembers = isSpareMember && sized.nodes < NODES_MAX ? spares : 0;
   return {
-    nodes: sized.nodes,
+    nodes: sized.nodes + furtherMembers,
     ...(given.timeMs === undefined && defaultLength(sized, system)),
     recoveryMs: given.recoveryMs ?? defaultRecoveryMs(system),
     ratePerSecond: given.ratePerSecond ?? defaultRate(spec),
@@ -167,7 +171,7 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
     operationsPerKey: given.operationsPerKey ?? operationsPerKey,
     faults,
     ...chooseClientFeatures({ ...spec, faults }, given),
-    spares: spec.spares ?? (findNodeDestroyingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
+    spares: spares - furtherMembers,
     ...computeScriptDefaults(spec, given),
   };
 }

@@ -24,6 +24,6 @@ export const pairs: FaultGenerator = {
     if (chosen.length === 0) return null;
     const spec = specWith(chosen.flatMap(({ first, second }) => [first, second]));
     const { schedule, endMs } = drawPairSchedule(chosen, { ...timing, seed, nodes: nodesOf(spec) });
-    return { schedule, timeMs: plan.timeMs ?? endMs + failoverMs + servingMs, spares: spec.spares };
+    return { schedule, timeMs: plan.timeMs ?? endMs + failoverMs + servingMs, nodes: spec.nodes, spares: spec.spares };
   },
 };

@@ -23,6 +23,8 @@ export interface RoundContext {
   readonly seed: number;
   readonly nodes: readonly string[];
   readonly faults: RoundFaults;
+  /** Counts the hunt's trials with rounds. */
+  readonly turn: number;
   /** How long the system takes to replace a leader, as stated or guessed. */
   readonly failoverMs: number;
   /** The length of an outage that outlasts the system's leases and long timeouts. */
@@ -46,7 +48,7 @@ const LONG_OUTAGE_MIN_MS = 7000;
 export function buildRoundContext(
   spec: CompleteSpec,
   { failoverMs, isStated }: FailoverInfo,
-  given: Pick<RoundContext, 'faults' | 'clientTimeoutMs' | 'recoveryMs'>,
+  given: Pick<RoundContext, 'faults' | 'turn' | 'clientTimeoutMs' | 'recoveryMs'>,
 ): RoundContext {
   const { seed, world } = spec;
   const holdMs = holdMsOf(spec);

@@ -85,7 +85,7 @@ export function dealRoundFaults(possible: readonly Fault[], { seed, turn, isBrie
 
 function dealExtras(extras: readonly Fault[], turn: number, areNamed: boolean): Fault[] {
   const turns = areNamed ? Math.ceil(extras.length / NAMED_EXTRAS_PER_TRIAL) : TURNS;
-  // Counting from the end leaves the losses of a member, which need a spare node, to a hunt's later trials.
+  // Counting from the end leaves the losses of a member, which need a further node, to a hunt's later trials.
   const ordered = [...extras.filter(changesMembers), ...extras.filter((fault) => !changesMembers(fault))];
   const dealt = ordered.filter((_, index) => turns - 1 - (index % turns) === turn % turns);
   // One loss of a member excludes the next.

@@ -13,10 +13,11 @@ export const rounds = (series: RoundSeries): FaultGenerator => ({
   traits: { hasRounds: true, hasManyWrites: series.writes !== undefined },
   draw({ seed, pairTurn, world, target, plan, possible, failover, clientTimeoutMs, faultFree, specWith }) {
     if (faultFree.nodes === 1) return null;
+    // On processes, rounds and pairs share their seeds. Simulated servers have rounds in every other one.
+    const turn = traitsOf({ world }).hasRealTime ? pairTurn : Math.floor(seed / 2);
     const dealt = dealRoundFaults(possible, {
       seed,
-      // On processes, rounds and pairs share their seeds. Simulated servers have rounds in every other one.
-      turn: traitsOf({ world }).hasRealTime ? pairTurn : Math.floor(seed / 2),
+      turn,
       isBrief: series.isBrief ?? false,
       areNamed: target.faults !== undefined,
     });
@@ -24,8 +25,8 @@ export const rounds = (series: RoundSeries): FaultGenerator => ({
     const faults = series.writes ? { ...dealt, extra: [] } : dealt;
     const spec = specWith(faults.extra);
     const recoveryMs = plan.timeMs === null ? spec.recoveryMs : null;
-    const context = buildRoundContext(spec, failover, { faults, clientTimeoutMs, recoveryMs });
+    const context = buildRoundContext(spec, failover, { faults, turn, clientTimeoutMs, recoveryMs });
     const drawn = drawRoundSchedule(series, context, plan.timeMs);
-    return drawn && { ...drawn, spares: spec.spares };
+    return drawn && { ...drawn, nodes: spec.nodes, spares: spec.spares };
   },
 });

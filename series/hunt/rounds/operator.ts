@@ -54,13 +54,16 @@ export function addChaseRound(timeline: RoundTimeline, context: RoundContext): v
   timeline.heal(chase);
 }
 
-/** Asks the leader that has just been cut off, and does not know it yet. Returns what heals after the outage. */
+/**
+ * Asks the leader that has just been cut off, and does not know it yet. It could serve beside the others if it removed
+ * them all. Returns what heals after the outage.
+ */
 export function askAwayNode(
   steps: RoundSteps,
   timeline: RoundTimeline,
   request: OperatorRequest,
 ): OpenFault | undefined {
-  if (request === 'resize') return steps.resize('same', (via) => ({ via, hurried: true }));
+  if (request === 'resize') return steps.resize('same', (via) => ({ via, hurried: true, size: 1 }));
   timeline.heal(steps.transfer((via) => ({ via })));
   return undefined;
 }

@@ -17,7 +17,7 @@ const SHORT_SERIES = 5;
 
 /** The ways to leave are dealt like cards, so that even one trial has most of them. Other rounds come in between. */
 export function* planRounds({ count, writes, repeats }: RoundSeries, context: RoundContext): Generator<AddRound> {
-  const { seed, faults, hasLeases, hasSites } = context;
+  const { seed, turn, faults, hasLeases, hasSites } = context;
   const draw = draws(seed, 'hunt.rounds.plans');
   const departures = listDepartures(faults, hasLeases);
   if (departures.length === 0) return;
@@ -46,6 +46,8 @@ export function* planRounds({ count, writes, repeats }: RoundSeries, context: Ro
       repeats,
       extra: loss ?? extras[index % (extras.length + PLAIN_OUTAGES)],
       request: hasRequest ? requests[Math.floor(index / 2) % requests.length] : undefined,
+      // A trial's requests take turns at this, and the next trial has it the other way round.
+      asksAwayNode: (Math.floor(index / 2) + Math.floor(index / 4) + turn) % 2 === 1,
       writes: writes && forSnapshot && isLast ? pick(draw(), writes) : undefined,
     });
     yield* between.splice(0, 1);

@@ -19,6 +19,8 @@ export interface RoundPlan {
   readonly extra?: Fault | undefined;
   /** What an operator asks for during the outage. */
   readonly request?: OperatorRequest | undefined;
+  /** The request goes to the leader that has just been cut off. */
+  readonly asksAwayNode?: boolean;
   /** The others take this many writes meanwhile, so that the node needs a snapshot. */
   readonly writes?: number | undefined;
   /** Its disk error is of the kind that reaches any store. */
@@ -65,8 +67,6 @@ const FINDING_SITES = {
 
 /** What a crash has left behind matters only if the quorum then needs that node. */
 const NARROWS_FOR_CRASH = 90;
-/** How often a request goes to the leader that was just cut off. */
-const ASKS_AWAY_NODE = 40;
 const FEW_REPEATS = [0, 0, 0, 0, 2, 4];
 /** Even a slow store takes a write in this time. */
 const MS_PER_WRITE_MAX = 25;
@@ -74,7 +74,7 @@ const MS_PER_WRITE_MAX = 25;
 export function addRound(timeline: RoundTimeline, context: RoundContext, plan: RoundPlan): void {
   const steps = new RoundSteps(context, timeline);
   const { request, findsSites } = plan;
-  const asksAwayNode = request !== undefined && context.faults.isolation.length > 0 && steps.chance(ASKS_AWAY_NODE);
+  const asksAwayNode = request !== undefined && context.faults.isolation.length > 0 && plan.asksAwayNode;
   const departure = asksAwayNode ? 'isolation' : plan.departure;
   const chances = { ...CHANCES[departure], ...(findsSites && FINDING_SITES), ...(asksAwayNode && { leader: 100 }) };
   const round = { ...context, ...plan, departure, steps, timeline, chances };

@@ -42,15 +42,15 @@ export interface FaultContext extends PlannedHunt {
   readonly clientTimeoutMs: number;
   /** The trial's spec without faults or load. */
   readonly faultFree: CompleteSpec;
-  /** The same with these faults, but no schedule. Some faults add spare nodes to it. */
+  /** The same with these faults, but no schedule. Some faults add a node to it. */
   specWith(faults: readonly Fault[]): CompleteSpec;
   /** The spec that the trial would have with this result. */
   buildSpec(drawn: DrawnFaults): CompleteSpec;
 }
 
 export type DrawnFaults = Pick<CompleteSpec, 'schedule' | 'timeMs'> &
-  // A schedule may also need spare nodes, or be too expensive for the scenario's load.
-  Partial<Pick<CompleteSpec, 'spares' | 'ratePerSecond' | 'statusPollMs' | 'writeOnceKeys'>> & {
+  // A schedule may also need a further node, or be too expensive for the scenario's load.
+  Partial<Pick<CompleteSpec, 'nodes' | 'spares' | 'ratePerSecond' | 'statusPollMs' | 'writeOnceKeys'>> & {
     /** The longest delay of a message, for which the clients' timeout must allow. */
     readonly delayMaxMs?: number;
   };

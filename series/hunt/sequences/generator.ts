@@ -79,5 +79,5 @@ function drawTrial(
     ...(followsFeed(spec.workload) ? drawCompactions(trial, possible, kinds) : []),
     ...drawFaults(trial),
   ];
-  return { schedule: schedule.sort((a, b) => a.at - b.at), timeMs, spares: spec.spares, delayMaxMs };
+  return { schedule: schedule.sort((a, b) => a.at - b.at), timeMs, nodes: spec.nodes, spares: spec.spares, delayMaxMs };
 }

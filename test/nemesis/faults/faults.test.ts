@@ -256,12 +256,12 @@ describe('admin requests', () => {
     },
   );
 
-  it('a transfer to a node that is down is asked for once, and does not count', () => {
+  it('a transfer to a node that is down is asked for once, and proves no hook', () => {
     cluster.states.n2 = 'killed';
     cluster.accepts = () => false;
     const active = cluster.begin(transfer, { to: 'n2' }, 100);
     expect(cluster.orders).toMatchObject([{ to: 'n2' }]);
-    expect(cluster.heal(active)?.tookEffect).toBe(false);
+    expect(cluster.heal(active)).toMatchObject({ tookEffect: true, evidence: { isUnfulfilled: true } });
   });
 
   it.each([true, false])('a membership change excludes others until the members are restored: %s', (isRestored) => {
