@@ -1,12 +1,20 @@
 import { expect, it } from 'vitest';
-import { type Attempt, isReproduced, judgeHunt } from '../../bench/series/track-record/findings/reproduce.ts';
+import {
+  type Attempt,
+  huntUntilFound,
+  isReproduced,
+  showsFinding,
+} from '../../bench/series/track-record/findings/reproduce.ts';
+import type { FindingHunt } from '../../bench/series/track-record/findings/row.ts';
+import { FINDINGS } from '../../bench/series/track-record/findings/rows.ts';
 import type { HuntOutput } from '../../bench/series/track-record/hunts.ts';
 import { ROWS, type TrackRecordRow } from '../../bench/series/track-record/rows.ts';
 import { formatTableRow } from '../../bench/series/track-record/table.ts';
+import { CLUSTER_ROTATION, plainRounds, SINGLE_NODE_ROTATION } from '../../series/hunt/servers/scenarios.ts';
 
 function hunt(outcome: string, seconds: number, ...shapes: string[]): HuntOutput {
   const finds = shapes.map((shape) => ({ seed: 1, summary: 'bad header', shape }));
-  return { outcome, seconds, finds, from: 1, seeds: 1, interrupted: false, spoiled: [] };
+  return { outcome, seconds, finds, from: 1, seeds: 1, interrupted: false, spoiled: [], scenarios: {} };
 }
 
 it('the track record counts only the published anomaly as a find, and only a pass for the remedy', () => {
@@ -18,13 +26,39 @@ it('the track record counts only the published anomaly as a find, and only a pas
   expect(line).toContain('| 1 of 2; the others: vacuous |');
 });
 
+const BAD_HEADER: FindingHunt = { scenario: 'crashes', anomalies: ['crash'], message: /bad header/ };
+
 it("a finding's hunt counts only its kind of anomaly, and a crash only with its message", () => {
-  const judge = (message: RegExp, output: HuntOutput): string =>
-    judgeHunt({ seed: 1, anomalies: ['crash'], message }, output).outcome;
-  expect(judge(/bad header/, hunt('violation', 9, 'crash'))).toBe('reproduced');
-  expect(judge(/not locked/, hunt('violation', 9, 'crash'))).toBe('failed');
-  expect(judge(/bad header/, hunt('violation', 9, 'stale-read'))).toBe('failed');
-  expect(judge(/bad header/, hunt('pass', 600))).toBe('failed');
+  expect(showsFinding(BAD_HEADER, { seed: 1, shape: 'crash', summary: 'bad header' })).toBe(true);
+  expect(showsFinding(BAD_HEADER, { seed: 1, shape: 'crash', summary: 'not locked' })).toBe(false);
+  expect(showsFinding(BAD_HEADER, { seed: 1, shape: 'stale-read', summary: 'bad header' })).toBe(false);
+});
+
+it("a finding's hunt goes on after another bug, from the next seed and with the rest of its budget", () => {
+  const outputs = [hunt('violation', 10, 'stale-read'), hunt('violation', 20, 'crash')];
+  const commands: string[] = [];
+  const attempt = huntUntilFound(BAD_HEADER, 60, (flags) => outputs[commands.push(flags.join(' ')) - 1] as HuntOutput);
+  expect(commands).toEqual(['--scenario crashes --budget 60s', '--scenario crashes --seed 2 --budget 50s']);
+  expect(attempt).toEqual({ outcome: 'reproduced', text: '2 seeds, 30 s' });
+});
+
+it("a finding's hunt fails if it finds nothing, or only other bugs within its budget", () => {
+  expect(huntUntilFound(BAD_HEADER, 60, () => hunt('broken', 5))).toEqual({
+    outcome: 'failed',
+    text: 'not found: broken after 1 seed, 5 s',
+  });
+  expect(huntUntilFound(BAD_HEADER, 60, () => hunt('violation', 20, 'stale-read'))).toEqual({
+    outcome: 'failed',
+    text: 'not found: other violations (stale-read) after 3 seeds, 60 s',
+  });
+});
+
+it("each finding's hunt names a scenario that a store of its size has", () => {
+  const unknown = FINDINGS.filter(({ store, hunt }) => {
+    const scenarios = store.isCluster ? [plainRounds, ...CLUSTER_ROTATION] : SINGLE_NODE_ROTATION;
+    return hunt !== undefined && !scenarios.some(({ name }) => name === hunt.scenario);
+  });
+  expect(unknown.map(({ name }) => name)).toEqual([]);
 });
 
 it('a finding reproduces only if an attempt showed it and none failed', () => {

@@ -25,6 +25,7 @@ const huntSchema = z.object({
   finds: z.array(
     trialSchema.extend({
       shape: z.string().nullable(),
+      scenario: z.string().nullish(),
       sentence: z.string().nullish(),
       trial: z.string().nullish(),
       report: z.string().nullish(),
@@ -32,10 +33,13 @@ const huntSchema = z.object({
   ),
   /** The trials that reached no verdict. */
   spoiled: z.array(trialSchema),
+  /** For each scenario, how many seeds ended, and their wall time. */
+  scenarios: z.record(z.string(), z.object({ seeds: z.number(), ms: z.number() })).default({}),
   /** The wall time of the whole command, with planning and reports. */
   seconds: z.number(),
 });
 export type HuntOutput = z.output<typeof huntSchema>;
+export type HuntFind = HuntOutput['finds'][number];
 
 const outputPath = (folder: string): string => join(folder, 'hunt.json');
 const resultsPath = (folder: string): string => join(folder, 'store');

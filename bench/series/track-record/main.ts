@@ -13,8 +13,9 @@
  * needs micromamba. Each hunt starts at a random seed, and is kept in `--results` (by default "results" in
  * `--servers`). A kept hunt is not run again, so name a new folder after a change to Ordeal.
  *
- * Findings need Debian 12 on x86-64, and install their stores into `--servers`. Each runs one new hunt (none with
- * `--rounds 0`), and then a program that shows the bug without Ordeal. The exit code is 1 if one did not reproduce.
+ * Findings need Debian 12 on x86-64, and install their stores into `--servers`. Each hunts with its scenario (not with
+ * `--rounds 0`), and then runs a program that shows the bug without Ordeal. The exit code is 1 if one did not
+ * reproduce.
  */
 
 import { randomInt } from 'node:crypto';

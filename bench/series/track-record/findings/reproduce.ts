@@ -6,16 +6,18 @@ import { join, resolve } from 'node:path';
 import { quoteForPosixShell } from '../../../../runtime/shell-quoting.ts';
 import { messageOf } from '../../../../runtime/user-code/user-results.ts';
 import { findProgram } from '../../../../systems/installed-server.ts';
-import { type HuntOutput, runHunt, writeOrdealScript } from '../hunts.ts';
+import { type HuntFind, type HuntOutput, runHunt, writeOrdealScript } from '../hunts.ts';
 import { ensureStore, type Installation } from '../install.ts';
 import type { ByHandProgram, FindingHunt, FindingRow } from './row.ts';
 
 /**
- * With one thread, the first violation does not depend on the number of cores. A store may read the date, so the rows'
- * seeds need the one with which they were found.
+ * With one thread, the first violation does not depend on the number of cores. A store may read the date, so the rows
+ * need the one with which they were found.
  */
-const HUNT_ARGS =
-  'hunt --system ./system.mjs --world simulator --date legacy --threads 1 --budget 10m --no-shrink'.split(' ');
+export const HUNT_ARGS = 'hunt --system ./system.mjs --world simulator --date legacy --threads 1 --no-shrink'.split(
+  ' ',
+);
+const HUNT_BUDGET_SECONDS = 600;
 const BY_HAND_TIMEOUT_MS = 5 * 60_000;
 
 /** The result of a hunt or a by-hand program. `text` is its cell in the table. */
@@ -59,38 +61,57 @@ export function reproduceFinding(row: FindingRow, { servers, folder, skipsHunt }
   }
 }
 
-export const listHuntFlags = ({ seed, seeds, workload, faults, set = [] }: FindingHunt): string[] => [
-  ...['--seed', String(seed)],
-  ...(seeds === undefined ? [] : ['--seeds', String(seeds), ...(seeds > 1 ? ['--keep-going'] : [])]),
+export const listHuntFlags = ({ scenario, seed, workload, faults, set = [] }: FindingHunt): string[] => [
+  ...['--scenario', scenario],
   ...(workload === undefined ? [] : ['--workload', workload]),
   ...(faults === undefined ? [] : ['--faults', faults]),
   ...set.flatMap((setting) => ['--set', setting]),
+  ...(seed === undefined ? [] : ['--seed', String(seed)]),
 ];
 
 function huntFinding(hunt: FindingHunt, installation: Installation, folder: string): Attempt {
-  const args = [...HUNT_ARGS, ...listHuntFlags(hunt)];
-  console.error(`ordeal ${args.join(' ')}\n  hunting, usually for a minute or two`);
-  const output = runHunt(args, installation, folder);
-  for (const { seed, summary } of [...output.spoiled, ...output.finds]) console.error(`  seed ${seed}: ${summary}`);
-  const ordeal = quoteForPosixShell(writeOrdealScript(installation, folder));
-  for (const { report, trial } of output.finds)
-    if (report) console.error(`  report: ${resolve(installation.cwd, report)}\n  replay: ${ordeal} repro ${trial}`);
-  return judgeHunt(hunt, output);
+  return huntUntilFound(hunt, HUNT_BUDGET_SECONDS, (flags) => {
+    const args = [...HUNT_ARGS, ...flags];
+    console.error(`ordeal ${args.join(' ')}`);
+    const output = runHunt(args, installation, folder);
+    for (const { seed, summary } of [...output.spoiled, ...output.finds]) console.error(`  seed ${seed}: ${summary}`);
+    const ordeal = quoteForPosixShell(writeOrdealScript(installation, folder));
+    for (const { report, trial } of output.finds.filter((find) => showsFinding(hunt, find)))
+      if (report) console.error(`  report: ${resolve(installation.cwd, report)}\n  replay: ${ordeal} repro ${trial}`);
+    return output;
+  });
 }
 
-export function judgeHunt(
-  { anomalies, message }: FindingHunt,
-  { outcome, finds, seeds, seconds }: HuntOutput,
+/**
+ * After another bug of the store, a new hunt begins at the next seed. `--keep-going` would not stop at the wanted bug,
+ * and would give a sentence only to some finds.
+ */
+export function huntUntilFound(
+  hunt: FindingHunt,
+  budgetSeconds: number,
+  runOneHunt: (flags: readonly string[]) => HuntOutput,
 ): Attempt {
-  const effort = `${seeds} ${seeds === 1 ? 'seed' : 'seeds'}, ${seconds} s`;
-  const isFound = finds.some(
-    ({ shape, summary, sentence }) =>
-      anomalies.some((anomaly) => anomaly === shape) && (message?.test(`${summary} ${sentence ?? ''}`) ?? true),
-  );
-  if (isFound) return { outcome: 'reproduced', text: effort };
-  const instead = finds[0] ? `another violation (${finds[0].shape})` : outcome;
-  return { outcome: 'failed', text: `not found: ${instead} after ${effort}` };
+  const otherShapes = new Set<string | null>();
+  let remaining = hunt;
+  let seeds = 0;
+  let seconds = 0;
+  for (;;) {
+    const output = runOneHunt([...listHuntFlags(remaining), '--budget', `${budgetSeconds - seconds}s`]);
+    seeds += output.seeds;
+    seconds += output.seconds;
+    const effort = `${seeds} ${seeds === 1 ? 'seed' : 'seeds'}, ${seconds} s`;
+    if (output.finds.some((find) => showsFinding(hunt, find))) return { outcome: 'reproduced', text: effort };
+    for (const { shape } of output.finds) otherShapes.add(shape);
+    if (output.finds.length === 0 || seconds >= budgetSeconds) {
+      const instead = otherShapes.size > 0 ? `other violations (${[...otherShapes].join(', ')})` : output.outcome;
+      return { outcome: 'failed', text: `not found: ${instead} after ${effort}` };
+    }
+    remaining = { ...hunt, seed: Math.max(output.from, ...output.finds.map(({ seed }) => seed)) + 1 };
+  }
 }
+
+export const showsFinding = ({ anomalies, message }: FindingHunt, { shape, summary, sentence }: HuntFind): boolean =>
+  anomalies.some((anomaly) => anomaly === shape) && (message?.test(`${summary} ${sentence ?? ''}`) ?? true);
 
 function runByHand(
   { command, needs = [], pattern }: ByHandProgram,

@@ -9,6 +9,7 @@ export interface PinnedStore {
   readonly title: string;
   /** Its description in bench/stores. A package.json there pins the packages from npm. */
   readonly folder: string;
+  readonly isCluster?: true;
   /** The only npm package whose install script runs, and the programs that the script needs. */
   readonly installScript?: { readonly package: string; readonly needs?: readonly string[] };
   /** Unpacked without their dependencies. */
@@ -22,13 +23,10 @@ export interface PinnedStore {
 export const DEBIAN_PYTHON = { 'usr/bin/python3': '/usr/bin/python3' };
 
 export interface FindingHunt {
-  /**
-   * The first seed. Later seeds learn crash sites from earlier ones, so a seed that failed late in a hunt may pass when
-   * it comes first.
-   */
-  readonly seed: number;
-  /** Runs this many, also past other bugs of the store. Without it, the first violation must be this finding. */
-  readonly seeds?: number;
+  /** The value of `--scenario`. */
+  readonly scenario: string;
+  /** The first seed, if a hunt from seed 1 takes minutes longer. */
+  readonly seed?: number;
   readonly workload?: string;
   readonly faults?: string;
   /** The values of `--set`. */
@@ -50,7 +48,7 @@ export interface FindingRow {
   readonly name: string;
   readonly store: PinnedStore;
   readonly finding: string;
-  /** Missing if no hunt has found the bug, or we know no seed for this version. */
+  /** Missing if no hunt has found the bug, or none finds it soon enough in this version. */
   readonly hunt?: FindingHunt;
   readonly byHand: ByHandProgram;
 }

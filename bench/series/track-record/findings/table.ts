@@ -9,7 +9,7 @@ const TABLE_HEAD = [
 
 export function formatFindingsTable(reproductions: readonly Reproduction[]): string {
   const lines = reproductions.map(({ row, hunt, byHand }) => {
-    const flags = row.hunt ? `\`${listHuntFlags(row.hunt).join(' ')}\`` : 'no seed is known';
+    const flags = row.hunt ? `\`${listHuntFlags(row.hunt).join(' ')}\`` : 'no hunt is known';
     return `| ${[`\`${row.name}\``, row.store.title, row.finding, flags, hunt.text, byHand.text].join(' | ')} |`;
   });
   return [...TABLE_HEAD, ...lines].join('\n');

@@ -1,13 +1,14 @@
+import { LOST_WRITE_ANOMALIES } from '../../rows.ts';
 import { EXT4_IMAGE, type FindingRow, type PinnedStore } from '../row.ts';
 
-const store: PinnedStore = { title: 'Antietcd 1.3.1', folder: 'antietcd' };
+const store: PinnedStore = { title: 'Antietcd 1.3.1', folder: 'antietcd', isCluster: true };
 
 export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
   {
     name: 'antietcd-lost-write',
     store,
     finding: 'a power cut loses an acknowledged write',
-    hunt: { seed: 52, seeds: 1, anomalies: ['newer-then-older'] },
+    hunt: { scenario: 'crashes', anomalies: LOST_WRITE_ANOMALIES, message: /power cut/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'power-cut'],
       needs: EXT4_IMAGE,
@@ -18,21 +19,21 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-delete',
     store,
     finding: 'an election brings a deleted key back',
-    // A hunt with an earlier client found it. No seed is known for this one.
+    // A hunt with an earlier client found it. None has with this one.
     byHand: { command: ['node', 'by-hand.mjs', 'half-transaction'], pattern: /reads x = old, y = moved/ },
   },
   {
     name: 'antietcd-crash',
     store,
     finding: 'a node exits when it rejoins during a write',
-    hunt: { seed: 113, seeds: 1, anomalies: ['crash'], message: /BUG: revision \d+ not locked/ },
+    hunt: { scenario: 'rounds', anomalies: ['crash'], message: /BUG: revision \d+ not locked/ },
     byHand: { command: ['node', 'by-hand.mjs', 'crash'], pattern: /has exited:[\s\S]*BUG: revision \d+ not locked/ },
   },
   {
     name: 'antietcd-stale-read',
     store,
     finding: 'a deposed leader serves stale reads',
-    hunt: { seed: 1, seeds: 1, anomalies: ['stale-read', 'nil-after-write'] },
+    hunt: { scenario: 'rounds', anomalies: ['stale-read', 'nil-after-write'], message: /Stale read/ },
     byHand: { command: ['node', 'by-hand.mjs', 'stale-read'], pattern: /acknowledges x = new\nn\d reads x = old/ },
   },
   {
@@ -45,7 +46,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-dirty-range',
     store,
     finding: 'a range read returns a write that is then discarded',
-    hunt: { seed: 107, seeds: 1, anomalies: ['seen-then-gone'] },
+    hunt: { scenario: 'rounds', anomalies: ['seen-then-gone'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'dirty-range'],
       pattern: /finds d\/x = new\n[\s\S]*reads d\/ and finds nothing/,
@@ -64,7 +65,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-dirty-watch',
     store,
     finding: 'a watcher gets a write that is then discarded',
-    hunt: { seed: 10, seeds: 1, anomalies: ['revision-conflict'] },
+    hunt: { scenario: 'crashes', seed: 10, anomalies: ['revision-conflict'] },
     byHand: { command: ['node', 'by-hand.mjs', 'dirty-watch'], pattern: /gets PUT x new\n[\s\S]*reads x = old/ },
   },
   {
@@ -89,7 +90,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-term',
     store,
     finding: 'a restarted node forgets its term, and acknowledged writes are lost',
-    hunt: { seed: 203, seeds: 1, anomalies: ['nil-after-write'] },
+    hunt: { scenario: 'rounds', anomalies: ['nil-after-write'], message: /Acknowledged write lost/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'forgotten-term'],
       pattern: /acknowledges x = new\n[\s\S]*rejoins\nn\d reads x = old/,

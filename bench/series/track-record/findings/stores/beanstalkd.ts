@@ -21,7 +21,7 @@ export const BEANSTALKD_FINDINGS: readonly FindingRow[] = [
     name: 'beanstalkd-zeros',
     store,
     finding: "a kill replaces a job's body with zeros",
-    hunt: { seed: 5, anomalies: ['never-added'] },
+    hunt: { scenario: 'crashes', anomalies: ['never-added'] },
     byHand: {
       command: ['python3', '-B', 'by-hand.py'],
       needs: ['strace'],
@@ -32,7 +32,7 @@ export const BEANSTALKD_FINDINGS: readonly FindingRow[] = [
     name: 'beanstalkd-unlink',
     store,
     finding: 'a kill during compaction loses a job',
-    hunt: { seed: 1, faults: 'kill', set: ['zeroed=skip', 'size=4096'], anomalies: ['lost-element'] },
+    hunt: { scenario: 'crashes', faults: 'kill', set: ['zeroed=skip', 'size=4096'], anomalies: ['lost-element'] },
     byHand: {
       command: ['python3', '-B', 'by-hand.py'],
       needs: ['strace'],

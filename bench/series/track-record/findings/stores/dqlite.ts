@@ -3,6 +3,7 @@ import type { FindingRow, PinnedStore } from '../row.ts';
 const store: PinnedStore = {
   title: 'dqlite 1.18.7',
   folder: 'dqlite',
+  isCluster: true,
   // No stable release of Debian has this version, and Debian 12's C library is too old for it.
   debian: [
     { name: 'go-dqlite', version: '3.0.4-1+b1', release: 'sid' },

@@ -3,6 +3,7 @@ import type { FindingRow, PinnedStore } from '../row.ts';
 const store: PinnedStore = {
   title: 'Garage 2.2.0',
   folder: 'garage',
+  isCluster: true,
   conda: { name: 'garage', version: '2.2.0' },
   links: { 'usr/bin/garage': 'bin/garage' },
 };

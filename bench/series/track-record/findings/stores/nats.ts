@@ -3,6 +3,7 @@ import type { FindingRow, PinnedStore } from '../row.ts';
 const store: PinnedStore = {
   title: 'NATS JetStream 2.15.1',
   folder: 'nats',
+  isCluster: true,
   debian: [{ name: 'nats-server', version: '2.15.1-1', release: 'sid' }],
   links: { 'usr/bin/nats-server': 'usr/sbin/nats-server' },
 };
@@ -13,7 +14,7 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a refused conditional write takes effect',
     hunt: {
-      seed: 1,
+      scenario: 'rounds',
       workload: 'register',
       faults: 'partition,pause,disk,slow',
       anomalies: ['failed-write-read'],
@@ -29,7 +30,7 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
     name: 'nats-wildcard',
     store,
     finding: 'a condition with a wildcard ignores pending messages',
-    hunt: { seed: 1, faults: 'none', set: ['registers=events'], anomalies: ['no-order'] },
+    hunt: { scenario: 'race', faults: 'none', set: ['registers=events'], anomalies: ['no-order'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'wildcard'],
       pattern: /replicas: 3, second condition on ORDER\.\*\n +[1-9]\d* of 20 orders were created twice/,

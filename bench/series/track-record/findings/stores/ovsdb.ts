@@ -18,6 +18,7 @@ const VERSIONS = {
 const store: PinnedStore = {
   title: 'ovsdb-server 4.0.0',
   folder: 'ovsdb',
+  isCluster: true,
   debian: Object.entries(VERSIONS).map(([name, version]) => ({ name, version, release: 'sid' })),
 };
 
@@ -26,7 +27,7 @@ export const OVSDB_FINDINGS: readonly FindingRow[] = [
     name: 'ovsdb-stale-read',
     store,
     finding: 'a deposed leader serves stale reads',
-    hunt: { seed: 1, seeds: 1, anomalies: ['stale-read'] },
+    hunt: { scenario: 'rounds', seed: 5, anomalies: ['stale-read'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'stale-read'],
       pattern: /acknowledges x = (new\d)\nn\d reads x = (?!\1)\w+, and claims to lead before and after/,
@@ -36,7 +37,7 @@ export const OVSDB_FINDINGS: readonly FindingRow[] = [
     name: 'ovsdb-failed-write',
     store,
     finding: 'a follower confirms an entry that it failed to write, and then cannot start',
-    hunt: { seed: 6, seeds: 1, faults: 'disk', anomalies: ['crash'], message: /failed to open database/ },
+    hunt: { scenario: 'rounds', faults: 'disk', anomalies: ['crash'], message: /failed to open database/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'failed-write'],
       pattern: /acknowledges x = new\nfiles that hold x = new: 1 of 3\nn\d does not start: error reading record/,
@@ -46,7 +47,7 @@ export const OVSDB_FINDINGS: readonly FindingRow[] = [
     name: 'ovsdb-crash',
     store,
     finding: 'a former leader aborts on a late reply to its snapshot',
-    hunt: { seed: 67, seeds: 1, set: ['reads=writing'], anomalies: ['crash'], message: /SIGABRT/ },
+    hunt: { scenario: 'rounds', set: ['reads=writing'], anomalies: ['crash'], message: /SIGABRT/ },
     byHand: { command: ['node', 'by-hand.mjs', 'late-reply'], pattern: /aborts: assertion raft->role == RAFT_LEADER/ },
   },
 ];

@@ -4,6 +4,7 @@ import { type ByHandProgram, DEBIAN_PYTHON, type FindingRow, type PinnedStore } 
 const store: PinnedStore = {
   title: 'PySyncObj 0.3.15',
   folder: 'pysyncobj',
+  isCluster: true,
   debian: [{ name: 'python3-pysyncobj', version: '0.3.15-1', release: 'sid' }],
   links: DEBIAN_PYTHON,
 };
@@ -18,14 +19,14 @@ export const PYSYNCOBJ_FINDINGS: readonly FindingRow[] = [
     name: 'pysyncobj-term',
     store,
     finding: 'a restart forgets the term, and committed writes are lost',
-    hunt: { seed: 6, seeds: 1, anomalies: LOST_WRITE_ANOMALIES },
+    hunt: { scenario: 'rounds', anomalies: LOST_WRITE_ANOMALIES },
     byHand: runScript('forgotten-term', /x = new in term \d+: SUCCESS\n.*\nn\d reads x = old/),
   },
   {
     name: 'pysyncobj-large-value',
     store,
     finding: 'a value of 3 KB leaves a hole in the journal, and the cluster stalls after a restart',
-    hunt: { seed: 2, seeds: 1, anomalies: ['no-progress'] },
+    hunt: { scenario: 'many-keys', seed: 2, anomalies: ['no-progress'] },
     byHand: runScript('large-value', /(the journal of n\d lacks the entries \[\d+\]\n){3}.*\nset y = 1: (?!SUCCESS)/),
   },
   {
@@ -33,8 +34,7 @@ export const PYSYNCOBJ_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a command that fails with LEADER_CHANGED is committed',
     hunt: {
-      seed: 1,
-      seeds: 1,
+      scenario: 'rounds',
       set: ['leaderChanged=not-done'],
       anomalies: ['failed-write-read'],
       message: /LEADER_CHANGED/,

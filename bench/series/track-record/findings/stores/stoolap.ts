@@ -15,7 +15,13 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-kill',
     store,
     finding: 'a kill during a checkpoint loses committed rows',
-    hunt: { seed: 1, set: SERIAL_CALLS, anomalies: LOST_WRITE_ANOMALIES, message: /needs a kill at .*manifest/ },
+    hunt: {
+      scenario: 'short-timers',
+      seed: 5,
+      set: SERIAL_CALLS,
+      anomalies: LOST_WRITE_ANOMALIES,
+      message: /needs a kill at .*manifest|killed just before it wrote to \S*manifest/,
+    },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: ['strace'],
@@ -26,7 +32,7 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-torn-log',
     store,
     finding: 'after a torn write, the next crash loses later commits',
-    hunt: { seed: 36, set: SERIAL_CALLS, anomalies: ['stale-read'] },
+    hunt: { scenario: 'crashes', seed: 36, set: SERIAL_CALLS, anomalies: ['stale-read'] },
     byHand: {
       command: ['node', 'by-hand-torn-log.mjs'],
       pattern: /before the kill: \[1, 3, 4, 5, 6, 7\]\n(.*\n)* +after the restart: \[1\]/,
@@ -36,14 +42,21 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-lost-update',
     store,
     finding: 'a checkpoint takes an update back, without any fault',
-    hunt: { seed: 2, seeds: 1, faults: 'none', set: SERIAL_CALLS, anomalies: ['stale-read'] },
+    hunt: { scenario: 'many-keys', seed: 2, faults: 'none', set: SERIAL_CALLS, anomalies: ['stale-read'] },
     byHand: { command: ['node', 'by-hand-lost-update.mjs'], pattern: /acknowledged (\d+), read (?!\1\n)\d+\n/ },
   },
   {
     name: 'stoolap-failed-update',
     store,
     finding: 'a failed update hides its row',
-    hunt: { seed: 17, seeds: 1, faults: 'disk', set: SERIAL_CALLS, anomalies: LOST_WRITE_ANOMALIES },
+    hunt: {
+      scenario: 'lengths',
+      seed: 17,
+      faults: 'disk',
+      set: SERIAL_CALLS,
+      anomalies: LOST_WRITE_ANOMALIES,
+      message: /disk/,
+    },
     byHand: {
       command: ['node', 'by-hand-failed-update.mjs'],
       needs: ['strace'],
@@ -54,7 +67,7 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-insert',
     store,
     finding: 'two transactions insert the same primary key, and both commit',
-    hunt: { seed: 5, seeds: 1, anomalies: ['lost-element'], message: /append of 1 to/ },
+    hunt: { scenario: 'large-values', seed: 5, anomalies: ['lost-element'], message: /append of 1 to/ },
     byHand: { command: ['node', 'by-hand-insert.mjs'], pattern: /SNAPSHOT, .*both succeeded in [1-9]/ },
   },
   {
@@ -62,8 +75,7 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a snapshot changes if it begins during a commit',
     hunt: {
-      seed: 1,
-      seeds: 1,
+      scenario: 'many-keys',
       workload: 'rw-register',
       set: ['isolation=snapshot'],
       anomalies: ['internal-inconsistency'],
@@ -74,14 +86,19 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     name: 'stoolap-missing-row',
     store,
     finding: 'every tenth update hides its row from other transactions',
-    hunt: { seed: 1, seeds: 1, set: ['isolation=snapshot'], anomalies: ['nil-after-write'] },
+    hunt: { scenario: 'many-keys', set: ['isolation=snapshot'], anomalies: ['nil-after-write'], message: /read of/ },
     byHand: { command: ['node', 'by-hand-missing-row.mjs'], pattern: /SNAPSHOT: .*\[10, 20, 30\]/ },
   },
   {
     name: 'stoolap-sealed-row',
     store,
     finding: 'after a checkpoint, a row vanishes while its update commits',
-    hunt: { seed: 2, seeds: 1, set: ['isolation=snapshot'], anomalies: ['nil-after-write'], message: /scan of/ },
+    hunt: {
+      scenario: 'clean-stops',
+      set: ['isolation=snapshot'],
+      anomalies: ['nil-after-write'],
+      message: /scan of/,
+    },
     byHand: {
       command: ['node', 'by-hand-sealed-row.mjs'],
       pattern: /without a checkpoint: 0 .*\nafter a checkpoint: [1-9]/,

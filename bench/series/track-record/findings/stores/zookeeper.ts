@@ -13,6 +13,7 @@ const VERSIONS = {
 const store: PinnedStore = {
   title: 'ZooKeeper 3.9.6',
   folder: 'zookeeper',
+  isCluster: true,
   debian: Object.entries(VERSIONS).map(([name, version]) => ({ name, version, release: 'sid' })),
   // The client runs from its source, so it needs a JDK.
   links: { 'usr/bin/javac': '/usr/bin/javac' },
@@ -23,7 +24,12 @@ export const ZOOKEEPER_FINDINGS: readonly FindingRow[] = [
     name: 'zookeeper-gap',
     store,
     finding: 'a kill and a later power cut leave a gap in the log',
-    hunt: { seed: 14, seeds: 1, anomalies: ['crash'], message: /Committed proposal cached out of order/ },
+    hunt: {
+      scenario: 'large-value-rounds',
+      seed: 14,
+      anomalies: ['crash'],
+      message: /Committed proposal cached out of order/,
+    },
     byHand: {
       command: ['node', 'by-hand.mjs', 'power-gap'],
       needs: [...EXT4_IMAGE, 'strace'],
@@ -34,7 +40,7 @@ export const ZOOKEEPER_FINDINGS: readonly FindingRow[] = [
     name: 'zookeeper-epoch',
     store,
     finding: 'a server does not start after a crash while it catches up',
-    hunt: { seed: 15, seeds: 1, anomalies: ['crash'], message: /is older than the last zxid/ },
+    hunt: { scenario: 'rounds', anomalies: ['crash'], message: /is older than the last zxid/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'epoch'],
       needs: ['strace'],

@@ -8,7 +8,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-sync',
     store,
     finding: 'a power cut loses acknowledged writes',
-    hunt: { seed: 1, anomalies: LOST_WRITE_ANOMALIES, message: /power cut/ },
+    hunt: { scenario: 'crashes', anomalies: LOST_WRITE_ANOMALIES, message: /power cut/ },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: ['strace'],
@@ -19,7 +19,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-tail',
     store,
     finding: 'after a kill within a record, the next crash loses all later writes',
-    hunt: { seed: 1, seeds: 1, faults: 'kill', anomalies: LOST_WRITE_ANOMALIES },
+    hunt: { scenario: 'crashes', faults: 'kill', anomalies: LOST_WRITE_ANOMALIES, message: /before the kill/ },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: ['strace'],
@@ -31,8 +31,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'does not open after a crash that leaves an empty log',
     hunt: {
-      seed: 1,
-      seeds: 3,
+      scenario: 'crashes',
       faults: 'power',
       anomalies: ['crash'],
       message: /Failed to prepare WAL file for reading/,
@@ -48,8 +47,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a kill during a flush deletes the documents that it flushes',
     hunt: {
-      seed: 1,
-      seeds: 13,
+      scenario: 'compactions',
       faults: 'kill,compact',
       anomalies: LOST_WRITE_ANOMALIES,
       message: /needs a kill .* compaction/,
@@ -64,7 +62,7 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-manifest',
     store,
     finding: 'does not open after a crash that leaves an empty manifest',
-    hunt: { seed: 5, anomalies: ['crash'], message: /recovery delete store failed/ },
+    hunt: { scenario: 'compactions', anomalies: ['crash'], message: /recovery delete store failed/ },
     byHand: {
       command: ['node', 'by-hand-flush.mjs', 'power-cut'],
       needs: EXT4_IMAGE,
