@@ -9,7 +9,7 @@ import { type Cluster, defineSystem } from '../define/system.ts';
 import { requireInstalledServer, unsetVariables } from '../installed-server.ts';
 import { createEtcdClient } from './client.ts';
 import { type EtcdEndpoint, isResponding, requestGateway, toBase64 } from './gateway.ts';
-import { addMember, listMemberNames, readStartupSettings, removeMember } from './members.ts';
+import { addMember, type EtcdNode, readMembership, readStartupSettings, removeMember } from './members.ts';
 import { waitUntilServing } from './readiness.ts';
 import { buildSnapshotVariables, USER_VARIABLES } from './snapshots.ts';
 
@@ -81,19 +81,20 @@ export const etcd = defineSystem<typeof options>({
   client: (node) =>
     createEtcdClient(node, node.options.reads === 'serializable', Math.ceil(node.options['lease-seconds'])),
   status: async (node) => {
+    const { names: members, isRemoved } = await readMembership(node);
+    if (isRemoved) return { role: 'follower', members };
     const { header, leader, raftTerm } = await fetchStatus(node);
-    const members = await listMemberNames(node);
     return { role: header.member_id === leader ? 'leader' : 'follower', term: Number(raftTerm), members };
   },
   admin: {
     add: addMember,
     remove: removeMember,
     transfer: async (node, to) => {
-      const { header } = await fetchStatus(to);
+      const { header } = await fetchMemberStatus(to);
       await requestGateway(node, 'maintenance/transfer-leadership', { targetID: header.member_id });
     },
     compact: async (node) => {
-      const { header } = await fetchStatus(node);
+      const { header } = await fetchMemberStatus(node);
       await requestGateway(node, 'kv/compaction', { revision: header.revision, physical: true }).catch(
         (error: Error) => {
           // A compaction applies to all members, so another may have asked for this revision already.
@@ -119,6 +120,11 @@ interface Status {
 
 function fetchStatus(node: EtcdEndpoint): Promise<Status> {
   return requestGateway(node, 'maintenance/status', {});
+}
+
+async function fetchMemberStatus(node: EtcdNode): Promise<Status> {
+  if ((await readMembership(node)).isRemoved) throw new Error(`${node.id} is no longer a member`);
+  return fetchStatus(node);
 }
 
 /** Deleting twice does no harm, so each member is tried in turn, and once more in case the login had expired. */

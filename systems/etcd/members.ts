@@ -16,6 +16,17 @@ interface Member {
   readonly peerURLs: readonly string[];
 }
 
+interface MemberList {
+  readonly header: { readonly member_id: string };
+  readonly members: readonly Member[];
+}
+
+interface Membership {
+  readonly names: readonly string[];
+  /** The node has applied its own removal. */
+  readonly isRemoved: boolean;
+}
+
 /** The name of a member's data folder, and its `--initial-cluster` and `--initial-cluster-state`. */
 interface StartupSettings {
   readonly data: string;
@@ -26,7 +37,7 @@ interface StartupSettings {
 /** How long a member that was added may take to serve. */
 const JOIN_TIMEOUT_MS = 15_000;
 
-type EtcdNode = Pick<Node, 'id' | 'nodes' | 'url' | 'options' | 'trial' | 'directory' | 'sharedAddress'>;
+export type EtcdNode = Pick<Node, 'id' | 'nodes' | 'url' | 'options' | 'trial' | 'directory' | 'sharedAddress'>;
 
 export function readStartupSettings(node: EtcdNode): StartupSettings {
   const file = settingsFileOf(node);
@@ -38,18 +49,21 @@ export function readStartupSettings(node: EtcdNode): StartupSettings {
 /** Caches the members' names until the trial first tries to change the membership. */
 const memberNamesByTrial = new Map<string, readonly string[] | 'changed'>();
 
-export async function listMemberNames(node: EtcdNode): Promise<readonly string[]> {
+/**
+ * The members as a node knows them. A removed member runs on for a second, and panics if it is asked for its status
+ * then (https://github.com/etcd-io/etcd/issues/21966). That known bug would end every hunt, so callers look here first.
+ */
+export async function readMembership(node: EtcdNode): Promise<Membership> {
   const cached = memberNamesByTrial.get(node.trial);
-  if (typeof cached === 'object') return cached;
-  const members = await fetchMembers(node);
+  if (typeof cached === 'object') return { names: cached, isRemoved: false };
+  const { header, members } = await fetchMemberList(node);
   const names = members.flatMap(({ name }) => name ?? []);
   if (!memberNamesByTrial.has(node.trial) && names.length === members.length) memberNamesByTrial.set(node.trial, names);
-  return names;
+  return { names, isRemoved: !members.some(({ ID }) => ID === header.member_id) };
 }
 
-async function fetchMembers(node: EtcdNode): Promise<readonly Member[]> {
-  return (await requestGateway<{ readonly members: readonly Member[] }>(node, 'cluster/member/list', {})).members;
-}
+const fetchMemberList = (node: EtcdNode): Promise<MemberList> => requestGateway(node, 'cluster/member/list', {});
+const fetchMembers = async (node: EtcdNode): Promise<readonly Member[]> => (await fetchMemberList(node)).members;
 
 /** Adds a member and waits until it serves; the nemesis starts its process. Safe to call again during the wait. */
 export async function addMember(node: EtcdNode, joining: EtcdNode): Promise<void> {
