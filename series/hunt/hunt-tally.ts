@@ -31,7 +31,7 @@ export class HuntTally extends Tally {
   readonly stopped: number[] = [];
   /** The seeds of simulated servers, in the order in which they began. */
   readonly serverSeeds: number[] = [];
-  /** For each scenario, how many seeds have ended, and the wall time that they were under way. */
+  /** For each scenario, how many seeds count, and the wall time that its seeds were under way. */
   readonly scenarios = new Map<string, { readonly seeds: number; readonly ms: number }>();
   /** In both worlds: the lower seeds were simulated. */
   firstProcessSeed = Infinity;
@@ -76,15 +76,16 @@ export class HuntTally extends Tally {
     this.#hasTestedFault ||= names.length > 0;
   }
 
-  addScenarioTime(name: string, ms: number): void {
+  addToScenario(name: string, { seeds = 0, ms = 0 }): void {
     const sum = this.scenarios.get(name) ?? { seeds: 0, ms: 0 };
-    this.scenarios.set(name, { seeds: sum.seeds + 1, ms: sum.ms + ms });
+    this.scenarios.set(name, { seeds: sum.seeds + seeds, ms: sum.ms + ms });
   }
 
   protected override count(trial: TrialSummary): void {
     super.count(trial);
     this.highestSeed = Math.max(this.highestSeed, trial.seed);
     if (traitsOf(trial).hasRealTime) this.onProcesses++;
+    if (trial.scenario !== undefined) this.addToScenario(trial.scenario, { seeds: 1 });
     if (trial.overloaded) this.overloaded++;
     this.independentNodes ||= trial.independentNodes === true;
     this.#addCoverage(trial);

@@ -57,7 +57,7 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
     };
     const trials = await limited.run(seeds, { ...signals, onTaken });
     for (const { scenario } of trials.filter(isCounted))
-      if (scenario !== undefined) tally.addScenarioTime(scenario, (performance.now() - startedAt) / seeds.count);
+      if (scenario !== undefined) tally.addToScenario(scenario, { ms: (performance.now() - startedAt) / seeds.count });
     return trials;
   };
   const trackingExecutor = { capacity: () => limited.capacity(), run };

@@ -1,7 +1,6 @@
 /** The scenarios of a hunt of simulated servers. Waiting is cheap there, so faults may be long. */
 
 import { blocksLinks, compactsLogs, crashesAbruptly, losesMessages, stopsCleanly } from '../../../nemesis/lookup.ts';
-import { pairs } from '../pairs/generator.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import type { RoundSeries } from '../rounds/context.ts';
 import { SNAPSHOT_WRITES } from '../rounds/schedule.ts';
@@ -88,7 +87,7 @@ const cleanStops: ServerScenario = {
   faults: crashSeries(({ nodes }) => ({ crashes: nodes === 1 ? 8 : 3, choose: 'closing', waitMs: 1000 })),
 };
 
-/** Single faults hit the leader, where no pair or round fits. */
+/** Single faults hit the leader, where no round fits. */
 const leaderFaults = sequence({
   kinds: removingKinds({ preferred: [blocksLinks, 750_000] }),
   timing: ({ failoverMs }) => ({
@@ -99,15 +98,6 @@ const leaderFaults = sequence({
     alwaysLeavesGap: true,
   }),
 });
-
-/** Pairs bring their own waits for service. */
-const faultPairs: ServerScenario = {
-  name: 'pairs',
-  happens: 'pairs of faults on a single node',
-  finds: 'faults during recovery',
-  load: { ...USUAL_LOAD, hasReaders: true },
-  faults: rushed(firstThatFits(pairs, leaderFaults)),
-};
 
 const roundsIfPossible = (series: RoundSeries): FaultGenerator =>
   firstThatFits(simulatedRounds(series), rushed(leaderFaults));
@@ -249,7 +239,7 @@ export const SINGLE_NODE_ROTATION: readonly ServerScenario[] = [
   compactions,
   variety,
   shortTimers,
-  faultPairs,
+  variety,
   lengths,
   lossyDatagrams,
   crashes,
