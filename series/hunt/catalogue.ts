@@ -21,7 +21,7 @@ const fromSeedOne = <T>([first, ...rest]: readonly T[]): T[] => (first === undef
 
 export const CATALOGUE: Readonly<Record<Hunt['kind'], readonly ScenarioInfo[]>> = {
   processes: distinct<ScenarioInfo>(STANDARD_CATALOGUE, fromSeedOne(PROCESS_ROTATION)),
-  servers: distinct(OPENING, fromSeedOne(CLUSTER_ROTATION), SINGLE_NODE_ROTATION),
+  servers: distinct(OPENING, CLUSTER_ROTATION, SINGLE_NODE_ROTATION),
   programs: distinct(CHASED_SCENARIOS, UNCHASED_ROTATION),
   hosted: HOSTED_SCENARIOS,
 };

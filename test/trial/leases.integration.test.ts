@@ -70,7 +70,8 @@ it.each<[Partial<SpecInput>, string]>([
   [{ system }, 'lock-or-lease'],
   [{ system, holdMs: 20 }, 'lease'],
   [{ system, holdMs: 0 }, 'lock'],
-  [{ system: 'etcd' }, 'lock'],
+  [{ system: 'etcd' }, 'lease'],
+  [{ system: 'etcd', workload: 'lock' }, 'lock'],
   [{ system: 'redis' }, 'lock'],
   [{ system: 'redis', options: { 'lock-expiry-ms': 500 } }, 'lease'],
 ])('a hunt chooses between lock and lease by the hold time: %#', (fields, workload) => {

@@ -231,9 +231,8 @@ export const OPENING: readonly ServerScenario[] = [
   plainRounds,
 ];
 
-/** Seed 0 takes the first, so a hunt from seed 1 comes to the costly ones last. */
+/** Seed 1 takes the first, and the costly ones come last. */
 export const SINGLE_NODE_ROTATION: readonly ServerScenario[] = [
-  manyKeys,
   crashes,
   cleanStops,
   compactions,
@@ -247,11 +246,11 @@ export const SINGLE_NODE_ROTATION: readonly ServerScenario[] = [
   shortTimers,
   largeValues,
   timers,
+  manyKeys,
 ];
 
 /** A cluster's even seeds take these. The odd ones have rounds. */
 export const CLUSTER_ROTATION: readonly ServerScenario[] = [
-  manyKeys,
   crashes,
   cleanStops,
   race,
@@ -265,4 +264,5 @@ export const CLUSTER_ROTATION: readonly ServerScenario[] = [
   timers,
   largeValues,
   longLog,
+  manyKeys,
 ];

@@ -39,13 +39,14 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learne
   });
 }
 
-/** The rotation, without the scenarios that do not suit the hunt. */
+/** The rotation from seed 0 on, without the scenarios that do not suit the hunt. */
 export function listServerScenarios(hunt: PlannedHunt): readonly ServerScenario[] {
   const isUsable = (scenario: ServerScenario): boolean => isApplicable(scenario, hunt);
   const rotation = hasPeers(hunt.plan)
-    ? CLUSTER_ROTATION.filter(isUsable).flatMap((other) => [other, plainRounds])
+    ? CLUSTER_ROTATION.filter(isUsable).flatMap((other) => [plainRounds, other])
     : SINGLE_NODE_ROTATION;
-  return rotation.filter(isUsable);
+  const usable = rotation.filter(isUsable);
+  return [...usable.slice(-1), ...usable.slice(0, -1)];
 }
 
 /**

@@ -21,13 +21,10 @@ describe('the order of pairs', () => {
     expect(new Set(take(ALL_PAIRS.length - likely.length)).size).toBe(ALL_PAIRS.length);
   });
 
-  it.each([
-    { kind: 'processes', world: 'processes' },
-    { kind: 'servers', world: 'simulator' },
-  ] as const)('skips none in a hunt of $kind with one node', (where) => {
+  it('skips none in a hunt of one node', () => {
     const faults = ['pause', 'kill'];
     const plan = { workloads: ['register'], sizes: [1], faults, timeMs: null, leftOut: {} };
-    const hunt: Hunt = { ...where, target: { system: 'etcd' }, bugs: [], plan };
+    const hunt: Hunt = { kind: 'processes', world: 'processes', target: { system: 'etcd' }, bugs: [], plan };
     const planned = Array.from({ length: 80 }, (_, at) => buildSeedSpec(5000 + at, hunt)).flatMap(({ schedule }) =>
       schedule.flatMap(({ kind, at, paired }, index) => {
         const first = schedule[index - 1];

@@ -93,7 +93,8 @@ it.each([
   };
   const tally = new Tally();
   const target = { system: addSystem('map', defineStore({}), import.meta.dirname), ...own };
-  const { workloads } = await planHunt(target, { run: runTrial } as Runner, { tally, testedEarlier });
+  const runner: Pick<Runner, 'run' | 'capacity'> = { run: runTrial, capacity: () => 1 };
+  const { workloads } = await planHunt(target, runner as Runner, { tally, testedEarlier });
   expect({ workloads, spoiled: tally.brokenOrUnknown.length }).toEqual(wanted);
 });
 
