@@ -145,6 +145,13 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
     expect(seen.failures).toMatchObject([{ reason: { data: { name: 'floods' } }, detail: null }]);
   });
 
+  it('lets a long stack dump pass through a pipe of the node, so that its crash is seen', async () => {
+    const dump = `perl -e 'print STDERR "a" x 200000; exit 2'`;
+    const { seen, runUntil } = await startShells([`echo ready; sleep 1; output=$(${dump} 2>&1)`]);
+    await runUntil(() => seen.failures.length > 0);
+    expect(seen.failures).toMatchObject([{ detail: { node: 'n1' } }]);
+  });
+
   it('records a refused connection before a crash, for the verdict to weigh', async () => {
     const { world, seen, runUntil } = await startShells([`echo ready; sleep 1; ${CALL_NOBODY}; exit 1`]);
     await runUntil(() => seen.failures.length > 0);

@@ -56,12 +56,30 @@ bool drain_output(void) {
   return drain_pipe(program->stderr_pipe, &step_stderr) || has_output;
 }
 
+static bool is_writing_stderr(const struct thread *thread) {
+  char text[256];
+  long number, descriptor;
+  return read_proc(thread->tid, "syscall", text, sizeof text) && sscanf(text, "%ld %li", &number, &descriptor) == 2 &&
+         (number == SYS_write || number == SYS_writev) && descriptor == STDERR_FILENO;
+}
+
+/*
+ * Most writes to stderr run without a stop. If stderr is a pipe to another process of the program, as after "2>&1 |",
+ * its reader cannot run meanwhile. Returns whether the pipe has grown.
+ */
+static bool enlarge_inner_stderr(const struct thread *thread) {
+  struct fd_copy copy = get_fd_copy(thread->process, STDERR_FILENO);
+  if (copy.kind != STREAM || copy.type != S_IFIFO) return false;
+  return fcntl(copy.descriptor, F_GETPIPE_SZ) < LARGE_PIPE_BYTES &&
+         fcntl(copy.descriptor, F_SETPIPE_SZ, LARGE_PIPE_BYTES) > 0;
+}
+
 /*
  * The watchdog calls this for a thread that sleeps in the kernel, perhaps on a full pipe. If there was output, the
  * pipes are enlarged, because each such sleep lasts until the watchdog's next tick.
  */
-bool unblock_output(void) {
-  if (!drain_output()) return false;
+bool unblock_output(const struct thread *thread) {
+  if (!drain_output()) return is_writing_stderr(thread) && enlarge_inner_stderr(thread);
   fcntl(program->stdout_pipe, F_SETPIPE_SZ, LARGE_PIPE_BYTES);
   fcntl(program->stderr_pipe, F_SETPIPE_SZ, LARGE_PIPE_BYTES);
   return true;

@@ -61,7 +61,7 @@ void on_watchdog_tick(struct thread *thread, struct watchdog *watchdog) {
   const char *name_end = read_proc(thread->tid, "stat", text, sizeof text) ? strrchr(text, ')') : NULL;
   // The state follows "(name) " in the stat file. A thread that sleeps is most likely writing to a full pipe.
   bool is_sleeping = name_end != NULL && name_end[2] == 'S';
-  if (is_sleeping && !unblock_output() && ++watchdog->blocked_ticks > BLOCKED_TICKS_MAX)
+  if (is_sleeping && !unblock_output(thread) && ++watchdog->blocked_ticks > BLOCKED_TICKS_MAX)
     end_program_with(OUTCOME_BLOCKS, read_proc(thread->tid, "syscall", text, sizeof text) ? atoi(text) : -1);
   int64_t cpu_ns = read_cpu_ns(thread->process->pid);
   // A call for an id counts as a stop.
