@@ -68,9 +68,15 @@ type ExportKind = keyof typeof SCHEMAS;
 
 /** The known fields of a value, also those that it inherits from a class. Null counts as left out. */
 export function pickKnownFields<T extends object>(role: ExportKind, value: T): T {
-  const fields = Object.keys(SCHEMAS[role].shape).map((field) => [field, Reflect.get(value, field) ?? null]);
-  return Object.fromEntries(fields.filter(([, given]) => given !== null));
+  const fields = Object.keys(SCHEMAS[role].shape).map((field) => [field, Reflect.get(value, field) ?? null] as const);
+  return Object.fromEntries(fields.filter(([field, given]) => given !== null && !isOwnField(role, field, given)));
 }
+
+const declarationsOutline = z.record(z.string(), z.object({}));
+
+/** Workloads that are older than declarations may keep a list, weights or functions under that name. */
+const isOwnField = (role: ExportKind, field: string, given: unknown): boolean =>
+  role === 'workload' && field === 'operations' && !declarationsOutline.safeParse(given).success;
 
 /** Fields that people give a system, and where they belong. */
 const MISPLACED = new Map([
@@ -91,6 +97,8 @@ export function warnOfIgnoredFields(role: ExportKind, name: string, value: objec
 
 function whyFieldIgnored(field: string, role: ExportKind, value: object): string | null {
   const known = Object.keys(SCHEMAS[role].shape);
+  if (isOwnField(role, field, Reflect.get(value, field) ?? {}))
+    return 'it is no object of declarations, so it counts as your own';
   if (known.includes(field)) {
     const undo = field === 'kill' || field === 'pause' ? UNDONE_BY[field] : field;
     return undo in value ? null : `it needs "${undo}" too`;
