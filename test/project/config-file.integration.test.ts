@@ -81,4 +81,10 @@ describe('an empty file', () => {
     const root = projectWith({ 'ordeal.yaml': '{}' });
     expect(await ordeal(root, `${PLAN} --config ${file}`)).toMatchObject({ code: 0, err: '' });
   });
+
+  it('does not make /dev the project', async () => {
+    const root = projectWith({ 's.mjs': "export default { name: 's', urls: ['http://127.0.0.1:1'], client() {} };" });
+    const { out } = await ordeal(root, `${PLAN} --config /dev/null --system ./s.mjs`);
+    expect(out).toContain(' ./s.mjs');
+  });
 });

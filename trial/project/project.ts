@@ -3,6 +3,7 @@
  * loads the user's files that the target names. Every command that runs trials starts here.
  */
 
+import { existsSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions, FILE_ROLES, type FileRole } from '../spec/definitions.ts';
@@ -42,9 +43,12 @@ export interface Project {
   readonly isEmpty: boolean;
 }
 
+/** Such as /dev/null or a pipe, whose folder is no project. */
+const isStream = (file: string): boolean => existsSync(file) && !statSync(file).isFile();
+
 /** Reads the configuration, or `text` in its place, without running any of its files. Throws InputError. */
 export function openProject(configPath?: string, text?: string): Project {
-  if (configPath !== undefined) setProjectRoot(path.dirname(configPath));
+  if (configPath !== undefined && !isStream(configPath)) setProjectRoot(path.dirname(configPath));
   const root = projectRoot();
   const defaultFile = path.relative('.', path.join(root, configName(root)));
   const file = configPath ?? (findConfigFiles(root).length > 0 ? defaultFile : null);
