@@ -6,8 +6,8 @@
 
 import { MS } from '../../history/time-units.ts';
 import type { Clock } from '../../world/world.ts';
+import { RUSH_PER_SECOND } from '../spec/time-limit.ts';
 
-const RUSH_PER_SECOND = 200;
 /** While a fault waits for its crash point or its target, the rush goes on for at most this long. */
 const OVERTIME_NS = 100 * MS;
 

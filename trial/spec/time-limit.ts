@@ -48,16 +48,22 @@ export const crashPointWaitsMs = ({ schedule }: CompleteSpec): number =>
 /** Crash points exist only in the simulator. Their waits are in virtual time, and nearly all of them end early. */
 const CRASH_POINT_SHARE = 0.1;
 
+/** How many operations a second the clients make in a rush (phases/rush.ts). */
+export const RUSH_PER_SECOND = 200;
+
 /**
  * How much a schedule can prolong a trial even if the store recovers at once. A hunt allows the whole recovery time
- * before each of its many faults, but such a wait ends soon after the earlier faults have healed.
+ * before each of its many faults, but such a wait ends soon after the earlier faults have healed, or the clients have
+ * made the writes that a round asks for.
  */
 export function forcedWaitsMs(spec: CompleteSpec): number {
   const faultsNs = spec.schedule.reduce(
     (sum, { durationNs, lingerNs = 0, rushNs = 0 }) => sum + durationNs + lingerNs + rushNs + SERVICE_PERIOD_NS.max,
     0,
   );
-  return Math.ceil(Math.min(serviceWaitsMs(spec), faultsNs / MS) + CRASH_POINT_SHARE * crashPointWaitsMs(spec));
+  const writes = spec.schedule.reduce((sum, { round }) => sum + (round?.writes ?? 0), 0);
+  const waitsMs = Math.min(serviceWaitsMs(spec), faultsNs / MS + (1000 * writes) / RUSH_PER_SECOND);
+  return Math.ceil(waitsMs + CRASH_POINT_SHARE * crashPointWaitsMs(spec));
 }
 
 /** An outage can prolong a wait to the recovery time. During a fault, that takes the promise of a majority. */
