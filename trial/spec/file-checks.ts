@@ -69,7 +69,7 @@ type ExportKind = keyof typeof SCHEMAS;
 /** The known fields of a value, also those that it inherits from a class. Null counts as left out. */
 export function pickKnownFields<T extends object>(role: ExportKind, value: T): T {
   const fields = Object.keys(SCHEMAS[role].shape).map((field) => [field, Reflect.get(value, field) ?? null] as const);
-  return Object.fromEntries(fields.filter(([field, given]) => given !== null && !isOwnField(role, field, given)));
+  return Object.fromEntries(fields.filter(([field, given]) => given !== null && !isOwnField(role, field, given))) as T;
 }
 
 const declarationsOutline = z.record(z.string(), z.object({}));
