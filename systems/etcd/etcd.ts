@@ -8,8 +8,16 @@ import { type AddressForm, parseUrlList, requireUnsetWithUrl } from '../address.
 import { type Cluster, defineSystem } from '../define/system.ts';
 import { requireInstalledServer, unsetVariables } from '../installed-server.ts';
 import { createEtcdClient } from './client.ts';
-import { type EtcdEndpoint, isResponding, requestGateway, toBase64 } from './gateway.ts';
-import { addMember, type EtcdNode, readMembership, readStartupSettings, removeMember } from './members.ts';
+import { type EtcdEndpoint, fetchMetrics, isResponding, requestGateway, toBase64 } from './gateway.ts';
+import {
+  addMember,
+  type EtcdNode,
+  fetchMemberList,
+  listMemberNames,
+  mayBeRemoved,
+  readStartupSettings,
+  removeMember,
+} from './members.ts';
 import { waitUntilServing } from './readiness.ts';
 import { buildSnapshotVariables, USER_VARIABLES } from './snapshots.ts';
 
@@ -81,20 +89,19 @@ export const etcd = defineSystem<typeof options>({
   client: (node) =>
     createEtcdClient(node, node.options.reads === 'serializable', Math.ceil(node.options['lease-seconds'])),
   status: async (node) => {
-    const { names: members, isRemoved } = await readMembership(node);
-    if (isRemoved) return { role: 'follower', members };
-    const { header, leader, raftTerm } = await fetchStatus(node);
-    return { role: header.member_id === leader ? 'leader' : 'follower', term: Number(raftTerm), members };
+    const { isLeader, term } = await fetchRole(node);
+    return { role: isLeader ? 'leader' : 'follower', term: Number(term), members: await listMemberNames(node) };
   },
   admin: {
     add: addMember,
     remove: removeMember,
     transfer: async (node, to) => {
-      const { header } = await fetchMemberStatus(to);
+      const { header } = await fetchMemberList(to);
       await requestGateway(node, 'maintenance/transfer-leadership', { targetID: header.member_id });
     },
     compact: async (node) => {
-      const { header } = await fetchMemberStatus(node);
+      const read = { key: toBase64(`${node.trial}-`), serializable: true };
+      const { header } = await requestGateway<Pick<Status, 'header'>>(node, 'kv/range', read);
       await requestGateway(node, 'kv/compaction', { revision: header.revision, physical: true }).catch(
         (error: Error) => {
           // A compaction applies to all members, so another may have asked for this revision already.
@@ -122,9 +129,18 @@ function fetchStatus(node: EtcdEndpoint): Promise<Status> {
   return requestGateway(node, 'maintenance/status', {});
 }
 
-async function fetchMemberStatus(node: EtcdNode): Promise<Status> {
-  if ((await readMembership(node)).isRemoved) throw new Error(`${node.id} is no longer a member`);
-  return fetchStatus(node);
+/**
+ * A removed member runs on for a second, and panics if it is asked for its status then
+ * (https://github.com/etcd-io/etcd/issues/21966). That known bug would end most hunts, so such a member is asked for
+ * its metrics, which cost more.
+ */
+async function fetchRole(node: EtcdNode): Promise<{ readonly isLeader: boolean; readonly term: string | undefined }> {
+  if (mayBeRemoved(node)) {
+    const isLeader = /^etcd_server_is_leader 1$/m.test(await fetchMetrics(node));
+    return { isLeader, term: (await fetchMemberList(node)).header.raft_term };
+  }
+  const { header, leader, raftTerm } = await fetchStatus(node);
+  return { isLeader: header.member_id === leader, term: raftTerm };
 }
 
 /** Deleting twice does no harm, so each member is tried in turn, and once more in case the login had expired. */

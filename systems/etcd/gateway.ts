@@ -138,6 +138,14 @@ export async function isResponding(endpoint: EtcdEndpoint): Promise<boolean> {
   return (await sendHttp(`${endpoint.url}/version`, null, settings)).status === 200;
 }
 
+/** The member's metrics, in the text format of Prometheus. */
+export async function fetchMetrics(endpoint: EtcdEndpoint): Promise<string> {
+  const settings = { agent: await loadCredentials(endpoint).agent, timeoutMs: DEFAULT_TIMEOUT_MS };
+  const { status, text } = await sendHttp(`${endpoint.url}/metrics`, null, settings);
+  if (status !== 200) throw new Error(`HTTP ${status}`);
+  return text;
+}
+
 interface RequestSettings {
   readonly agent: Dispatcher;
   readonly timeoutMs: number;

@@ -17,14 +17,8 @@ interface Member {
 }
 
 interface MemberList {
-  readonly header: { readonly member_id: string };
+  readonly header: { readonly member_id: string; readonly raft_term?: string };
   readonly members: readonly Member[];
-}
-
-interface Membership {
-  readonly names: readonly string[];
-  /** The node has applied its own removal. */
-  readonly isRemoved: boolean;
 }
 
 /** The name of a member's data folder, and its `--initial-cluster` and `--initial-cluster-state`. */
@@ -49,21 +43,23 @@ export function readStartupSettings(node: EtcdNode): StartupSettings {
 /** Caches the members' names until the trial first tries to change the membership. */
 const memberNamesByTrial = new Map<string, readonly string[] | 'changed'>();
 
-/**
- * The members as a node knows them. A removed member runs on for a second, and panics if it is asked for its status
- * then (https://github.com/etcd-io/etcd/issues/21966). That known bug would end every hunt, so callers look here first.
- */
-export async function readMembership(node: EtcdNode): Promise<Membership> {
+export async function listMemberNames(node: EtcdNode): Promise<readonly string[]> {
   const cached = memberNamesByTrial.get(node.trial);
-  if (typeof cached === 'object') return { names: cached, isRemoved: false };
-  const { header, members } = await fetchMemberList(node);
+  if (typeof cached === 'object') return cached;
+  const members = await fetchMembers(node);
   const names = members.flatMap(({ name }) => name ?? []);
   if (!memberNamesByTrial.has(node.trial) && names.length === members.length) memberNamesByTrial.set(node.trial, names);
-  return { names, isRemoved: !members.some(({ ID }) => ID === header.member_id) };
+  return names;
 }
 
-const fetchMemberList = (node: EtcdNode): Promise<MemberList> => requestGateway(node, 'cluster/member/list', {});
+export const fetchMemberList = (node: EtcdNode): Promise<MemberList> => requestGateway(node, 'cluster/member/list', {});
 const fetchMembers = async (node: EtcdNode): Promise<readonly Member[]> => (await fetchMemberList(node)).members;
+
+/** The nodes whose removal was requested, and that have not joined again. */
+const leavingNodes = new Set<string>();
+const keyOf = ({ trial, id }: EtcdNode): string => `${trial} ${id}`;
+
+export const mayBeRemoved = (node: EtcdNode): boolean => leavingNodes.has(keyOf(node));
 
 /** Adds a member and waits until it serves; the nemesis starts its process. Safe to call again during the wait. */
 export async function addMember(node: EtcdNode, joining: EtcdNode): Promise<void> {
@@ -84,12 +80,15 @@ export async function addMember(node: EtcdNode, joining: EtcdNode): Promise<void
     if (Date.now() > deadline) throw new Error(`${joining.id} was added, but does not serve`);
     await wait(50);
   }
+  leavingNodes.delete(keyOf(joining));
 }
 
 export async function removeMember(node: EtcdNode, leaving: EtcdNode): Promise<void> {
   memberNamesByTrial.set(node.trial, 'changed');
   const member = (await fetchMembers(node)).find(({ name }) => name === leaving.id);
-  if (member !== undefined) await requestGateway(node, 'cluster/member/remove', { ID: member.ID });
+  if (member === undefined) return;
+  leavingNodes.add(keyOf(leaving));
+  await requestGateway(node, 'cluster/member/remove', { ID: member.ID });
 }
 
 const settingsFileOf = ({ directory }: EtcdNode): string => `${directory}/beginning.json`;

@@ -196,8 +196,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     await until(() => world.view('n3').state === 'exited', 'the removed member to exit');
     expect(await change(world.nodes)).toMatchObject({ accepted: true });
     await write('n3', 'from a new member');
-    // etcd 3.4 panics if a member is asked for its status between its removal and its exit.
-    expect(failures.filter((failure) => !failure.includes('failed to find local ID'))).toEqual([]);
+    expect(failures).toEqual([]);
   });
 
   it('can use an existing cluster, with its own keys and without faults', async () => {
