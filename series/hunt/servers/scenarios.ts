@@ -78,7 +78,7 @@ const compactions: ServerScenario = {
 };
 
 /** Clean stops, and crashes in the code for closing. A `--time` leaves room only for the former. */
-const cleanStops: ServerScenario = {
+export const cleanStops: ServerScenario = {
   name: 'clean-stops',
   happens: 'all nodes get SIGTERM, and then each in turn; kills and power cuts interrupt further stops',
   finds: 'code for closing that loses data, or is not safe in a crash',

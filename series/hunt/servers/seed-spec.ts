@@ -1,6 +1,6 @@
 /** Turns a seed of a hunt into the spec of a trial of simulated servers, by one of the scenarios in scenarios.ts. */
 
-import { isRecoverySite } from '../../../history/crash-sites.ts';
+import { isClosingSite, isRecoverySite } from '../../../history/crash-sites.ts';
 import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
 import { chance, draws, pick } from '../../../seed/draw.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
@@ -12,7 +12,7 @@ import { chooseScenario, hasPeers } from '../scenarios/scenario.ts';
 import { drawShapes, listShapedWorkloads } from '../scenarios/shapes.ts';
 import { isRegister } from '../workloads.ts';
 import type { Learned } from './learned.ts';
-import { CLUSTER_ROTATION, plainRounds, type ServerScenario, SINGLE_NODE_ROTATION } from './scenarios.ts';
+import { CLUSTER_ROTATION, cleanStops, plainRounds, type ServerScenario, SINGLE_NODE_ROTATION } from './scenarios.ts';
 
 const REVISIT = { belowTries: 4, ppm: 667_000 };
 
@@ -56,10 +56,13 @@ export function listServerScenarios(hunt: PlannedHunt): readonly ServerScenario[
 export function chooseTurnSeed(seed: number, hunt: PlannedHunt, { crashCounts, firstSeeds }: Learned): number {
   const draw = draws(seed, 'hunt.revisit');
   const scenarios = listServerScenarios(hunt);
-  const hasSeries = (anySeed: number) =>
-    chooseScenario(anySeed, scenarios, hunt.scenario).scenario.faults.traits.hasCrashSeries;
+  const scenarioOf = (anySeed: number) => chooseScenario(anySeed, scenarios, hunt.scenario).scenario;
+  const hasSeries = (anySeed: number) => scenarioOf(anySeed).faults.traits.hasCrashSeries;
+  // A scenario that never tries a site would be taken again without end.
+  const triesSite = (anySeed: number, site: string) =>
+    hasSeries(anySeed) && !isRecoverySite(site) && isClosingSite(site) === (scenarioOf(anySeed) === cleanStops);
   const countTries = (site: string): number => countCrashes(crashCounts[site]) + (crashCounts[site]?.missed ?? 0);
-  const sites = Object.entries(firstSeeds).filter(([site, first]) => !isRecoverySite(site) && hasSeries(first));
+  const sites = Object.entries(firstSeeds).filter(([site, first]) => triesSite(first, site));
   const fewest = Math.min(...sites.map(([site]) => countTries(site)));
   const candidates = sites.filter(([site]) => countTries(site) === fewest).map(([, first]) => first);
   const revisits = hasSeries(seed) && fewest < REVISIT.belowTries && chance(draw(0), REVISIT.ppm);
