@@ -65,7 +65,8 @@ export function createCompareCommand(setExitCode: (exitCode: number) => void): C
     model: true,
     expect: 'the consistency model required to pass, as for run',
     holdMs: true,
-    faults: 'kinds of faults, "all" or "none" (default: the leader is cut off once, if all can be partitioned)',
+    faults:
+      'kinds of faults, "all" or "none" (default: the leader is cut off once, or a single node killed, if all allow it)',
     timeMs: 'how long clients and faults run (default: 12s)',
     nodes: 'size of each cluster (default: the smallest default among the systems)',
     clients: true,

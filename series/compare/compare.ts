@@ -4,7 +4,7 @@
  */
 
 import type { Fault } from '../../nemesis/fault.ts';
-import { blocksLinks, findBuiltInFault } from '../../nemesis/lookup.ts';
+import { blocksLinks, crashesOnly, findBuiltInFault } from '../../nemesis/lookup.ts';
 import { buildLeaderOutageParams, planFault } from '../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -27,8 +27,9 @@ export function parseComparedSystem(name: string): { readonly system: string; re
 }
 
 /**
- * Builds specs that differ only in their system. By default, the only fault cuts off the leader once. That is easy to
- * follow and enough to tell systems apart. Throws InputError if a system does not support the settings.
+ * Builds specs that differ only in their system. By default, the only fault cuts off the leader once, or kills a
+ * single node. That is easy to follow and enough to tell systems apart. Throws InputError if a system does not support
+ * the settings.
  */
 export function buildComparisonSpecs(systems: readonly SpecFields[], common: Partial<SpecInput>): CompleteSpec[] {
   const specs = systems.map((systemFields) => parseSpec({ ...common, ...systemFields, faults: [] }));
@@ -38,16 +39,13 @@ export function buildComparisonSpecs(systems: readonly SpecFields[], common: Par
     throw new InputError('these systems have different roles, so they cannot share a schedule');
   const [roleNodeNames] = nodeNameLists;
   const nodes = common.nodes ?? Math.min(...specs.map((spec) => spec.nodes));
-  const partition = findBuiltInFault(blocksLinks);
-  const faults = findSharedFaults(
-    specs,
-    nodes,
-    common.faults ?? (specs.every(canBePartitioned) ? [partition.name] : []),
-  );
+  const outage = findBuiltInFault(nodes === 1 ? crashesOnly : blocksLinks);
+  const allowsOutage = specs.every((spec) => listSupportedFaults(systemOf(spec), spec.world).includes(outage.name));
+  const faults = findSharedFaults(specs, nodes, common.faults ?? (allowsOutage ? [outage.name] : []));
   const timeMs = Math.max(...specs.map((spec) => spec.timeMs));
   let schedule =
     common.faults === undefined && faults.length > 0 && !roleNodeNames
-      ? [buildLeaderPartition(partition, timeMs, nodes)]
+      ? [buildLeaderOutage(outage, timeMs, nodes)]
       : null;
   return systems.map((systemFields) => {
     const spec = parseSpec({
@@ -83,11 +81,8 @@ function findSharedFaults(specs: readonly CompleteSpec[], nodes: number, names: 
   return (possible[0] ?? []).filter((name) => isSameEverywhere(name) && possible.every((list) => list.includes(name)));
 }
 
-const canBePartitioned = (spec: CompleteSpec): boolean =>
-  listSupportedFaults(systemOf(spec), spec.world).includes(findBuiltInFault(blocksLinks).name);
-
-/** Cuts off the leader long enough for the others to elect a new one, even if that takes two attempts. */
-function buildLeaderPartition(partition: Fault, timeMs: number, nodes: number): ScheduledFault {
+/** Takes the leader away long enough for the others to elect a new one, even if that takes two attempts. */
+function buildLeaderOutage(outage: Fault, timeMs: number, nodes: number): ScheduledFault {
   const timeNs = timeMs * 1_000_000;
-  return planFault(partition.name, timeNs / 4, timeNs / 2, buildLeaderOutageParams(partition, nodeNames(nodes)));
+  return planFault(outage.name, timeNs / 4, timeNs / 2, buildLeaderOutageParams(outage, nodeNames(nodes)));
 }

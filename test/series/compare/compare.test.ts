@@ -33,6 +33,11 @@ describe('systems to compare', () => {
     expect(schedule).toMatchObject([{ kind: 'partition', at: 3e9, durationNs: 6e9, asked: { shape: 'leader' } }]);
   });
 
+  it('have a single node killed instead, because no partition affects it', () => {
+    for (const { schedule } of specs(['redis', 'etcd'], { nodes: 1 }))
+      expect(schedule).toMatchObject([{ kind: 'kill', at: 3e9 }]);
+  });
+
   it('get no faults by default if one of them runs elsewhere', () => {
     expect(specs(['raft', 'redis:url=redis://127.0.0.1:1,redis://127.0.0.1:2,redis://127.0.0.1:3'], {})).toMatchObject([
       { faults: [], schedule: [] },
