@@ -74,7 +74,7 @@ export function* runPreflight(trial: TrialContext, onError?: (error: string) => 
   const unservedChange = isTrusted ? yield* awaitFirstChange(trial, initialMembers, retries) : undefined;
   const failure = isTrusted ? null : yield* tryOperations(trial, initialMembers, retries);
   if (failure !== null) return failure;
-  const wrongWatch = trial.workload.traits.followsFeed ? yield* tryWatch(trial) : null;
+  const wrongWatch = trial.workload.traits.followsFeed ? yield* tryWatch(trial, retries) : null;
   if (wrongWatch !== null) return buildFailure(trial, wrongWatch, wrongWatch.isForeign === true, wrongWatch.expected);
   if (trial.spec.guessedWorkload) yield* tryExample(trial);
   const servingNodeCounts = yield* countServingNodes(trial, initialMembers, isTrusted);

@@ -13,9 +13,11 @@ import {
   WATCH_ANSWER_FORM,
 } from '../../history/declarations/watches.ts';
 import type { Invocation } from '../../history/operation.ts';
+import { MS } from '../../history/time-units.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import type { Coroutine } from './coroutine.ts';
 import { type FollowedWatch, followWatch, writeThroughAnyNode } from './final-watches.ts';
+import type { PreflightRetries } from './preflight-retries.ts';
 import type { AnsweredCall } from './probe.ts';
 
 export interface WatchMismatch extends AnsweredCall {
@@ -25,8 +27,9 @@ export interface WatchMismatch extends AnsweredCall {
 }
 
 /** Null if the watch works through the first node that serves it. */
-export function* tryWatch(trial: TrialContext): Coroutine<WatchMismatch | null> {
-  const { clients, workload } = trial;
+export function* tryWatch(trial: TrialContext, retries: PreflightRetries): Coroutine<WatchMismatch | null> {
+  const { spec, system, clients, workload } = trial;
+  const { clock } = system.world;
   const client = clients.all[0] as TrialClient;
   const writer = clients.all.at(-1) as TrialClient;
   const [watch, otherWatch] = [0, 1].flatMap(() => workload.finalOperations([workload.allocateKey()])) as [
@@ -48,10 +51,15 @@ export function* tryWatch(trial: TrialContext): Coroutine<WatchMismatch | null> 
   const first = yield* write(watch);
   if (first.answer.outcome !== 'ok') return first;
   let opened = yield* follow(watch, first);
-  for (const node of clients.nodes) {
-    if (opened.end !== 'unserved') break;
-    clients.moveTo(client, node);
-    opened = yield* follow(watch, first);
+  const deadline = clock.now() + spec.recoveryMs * MS;
+  // The only node that serves watches may still be starting.
+  for (let round = 0; opened.end === 'unserved' && clock.now() <= deadline; round++) {
+    if (round > 0) yield* retries.pause(round, deadline, null);
+    for (const node of clients.nodes) {
+      if (opened.end !== 'unserved') break;
+      clients.moveTo(client, node);
+      opened = yield* follow(watch, first);
+    }
   }
   if (opened.end !== 'arrived') return { ...explain(opened, first), isForeign: opened.end !== 'late' };
 

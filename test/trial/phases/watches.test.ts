@@ -12,6 +12,8 @@ const FLAWED_FROM = 60;
 
 function defineFeed(habit: string) {
   const log: Event[] = [];
+  // More than one try through each node takes.
+  let refusalsLeft = 20;
   const change = (key: string, value: Json): void => void log.push([log.length + 1, key, value]);
   const isOld = (from: string, to: string): boolean =>
     log.length > FLAWED_FROM && log.slice(0, -FLAWED_FROM / 2).some(([, key]) => key >= from && key < to);
@@ -34,7 +36,7 @@ function defineFeed(habit: string) {
           // Events take a moment to arrive.
           return [];
         }
-        if (habit === 'n2-refuses-late' && id === 'n2') {
+        if ((habit === 'n2-refuses-late' && id === 'n2') || (habit === 'starts-late' && refusalsLeft-- > 0)) {
           stream.after = -1;
           throw new Error('ask the leader');
         }
@@ -75,10 +77,13 @@ async function runFeed(habit: string) {
   return (await runVirtualStore({ ...spec, recoveryMs: 3000 }, defineFeed(habit))).verdict;
 }
 
-it.each(['none', 'compacts', 'only-n3', 'n2-refuses-late'])('a correct feed passes: %s', async (habit) => {
-  const { outcome, reasons, anomalies } = await runFeed(habit);
-  expect({ outcome, reasons, anomalies }).toEqual({ outcome: 'pass', reasons: [], anomalies: [] });
-});
+it.each(['none', 'compacts', 'only-n3', 'n2-refuses-late', 'starts-late'])(
+  'a correct feed passes: %s',
+  async (habit) => {
+    const { outcome, reasons, anomalies } = await runFeed(habit);
+    expect({ outcome, reasons, anomalies }).toEqual({ outcome: 'pass', reasons: [], anomalies: [] });
+  },
+);
 
 it.each(['stops', 'stops-on-n2', 'old-streams-stop'])('a feed that stays silent is a violation: %s', async (habit) => {
   const { outcome, anomalies } = await runFeed(habit);
