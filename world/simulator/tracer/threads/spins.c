@@ -17,6 +17,8 @@
 #define ROUNDS 3
 /* How often a cycle may pass through its loop. The flags of a count recur too, but only after many more passes. */
 #define PASSES_MAX 4
+/* The thread often stops just after an atomic instruction, whose flags are still set for a few steps. */
+#define SETTLING_STEPS 32
 #define DIGEST_BITS 40
 #define PARK_NS_MIN (100 * US)
 #define PARK_NS_MAX (200 * MS)
@@ -77,6 +79,8 @@ static bool detect_cycle(struct thread *thread, int spin_checks, int *status) {
   int count = ROUNDS * longest;
   uint64_t states[ROUNDS * CYCLE_STEPS_MAX], lowest = UINT64_MAX;
   bool has_recurred = false;
+  for (int i = 0; i < SETTLING_STEPS; i++)
+    if (!single_step(thread, status)) return false;
   for (int i = 0; i < count; i++) {
     if ((i > longest && !has_recurred) || !single_step(thread, status)) return false;
     states[i] = digest_registers(thread);
