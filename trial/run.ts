@@ -19,6 +19,7 @@ import { type ClientMethods, summarizeClientMethods } from './client-methods.ts'
 import { findNondeterminism, type TrialIdentity, toComparedRun } from './determinism.ts';
 import { distrustFailuresWithoutSpace, watchDisk } from './disk-watch.ts';
 import { recordEnvironment } from './environment/record.ts';
+import { failsByChance } from './environment/rerun.ts';
 import { selectIoEvents } from './io/select.ts';
 import { maskEventStacks, maskIoEvents } from './masking/io-events.ts';
 import { maskNodeFiles } from './masking/node-files.ts';
@@ -183,10 +184,15 @@ async function runInSimulator(given: CompleteSpec, id: string, options: RunOptio
     options.store.writeIoRecord(id, { ...io, events });
   }
   const nondeterminism = verdict.outcome === 'violation' ? await compareWithOtherRun(spec, simulated, options) : null;
-  const checked = options.signal?.aborted ? verdict : reviseVerdict(verdict, { nondeterminism });
-  await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (rerunOptions) => {
+  let checked = options.signal?.aborted ? verdict : reviseVerdict(verdict, { nondeterminism });
+  await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, async (rerunOptions) => {
     options.onEnvironmentRerun?.();
-    return simulateTrial(spec, rerunOptions);
+    const rerun = await simulateTrial(spec, rerunOptions);
+    if (checked.outcome !== 'violation' && (await failsByChance(rerun, () => simulateTrial(spec, rerunOptions)))) {
+      const chanceFailure = because('program-unrepeatable', { difference: 'a violation in only one of them' });
+      checked = reviseVerdict(checked, { chanceFailure });
+    }
+    return rerun;
   });
   const { displaced } = simulated;
   if (displaced !== undefined) options.onDisplaced?.(displaced);

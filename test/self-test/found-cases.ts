@@ -348,6 +348,11 @@ export const SIMULATED_PROGRAMS: FoundCases = {
     outcome: 'violation',
     says: /differs from the recorded trial/,
   },
+  'a violation in the rerun with only the recorded variables': {
+    fields: { ...SIMULATED, command: 'repro', flaws: ['invents'], description: 'javascript', flawedTrial: 3 },
+    outcome: 'violation',
+    says: /VIOLATION|violation/,
+  },
   'a program that relies on a plausible machine': {
     fields: {
       description: 'maelstrom',

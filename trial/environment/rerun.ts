@@ -31,13 +31,23 @@ export async function simulateInMatchingEnvironment(
   if (current.loadedFiles === undefined || options.signal?.aborted) return markUnknownIfEnvMissing(spec, current);
 
   const inherited = rebuildInheritedEnv(spec, fingerprintSoftware(spec, current.loadedFiles).sources);
-  const recorded = await simulate({ details: false, signal: options.signal, inherited });
+  const rerunOptions = { details: false, signal: options.signal, inherited };
+  const recorded = await simulate(rerunOptions);
+  if (current.verdict.outcome !== 'violation' && (await failsByChance(recorded, () => simulate(rerunOptions))))
+    return recorded;
   const hidesViolation = current.verdict.outcome === 'violation' && recorded.verdict.outcome !== 'violation';
   if (recorded.traceHash !== environment.trace || hidesViolation) return markUnknownIfEnvMissing(spec, current);
   // The test run kept no details. Run it once more with the caller's options, replacing the first run's files.
   if (options.nodeFiles) rmSync(options.nodeFiles, { recursive: true, force: true });
   return { ...(await simulate({ ...options, inherited })), hasOnlyRecordedVariables: true, inherited };
 }
+
+/**
+ * A store may need its variables, so its failure without them is not the user's. But that explains only a failure that
+ * repeats.
+ */
+export const failsByChance = async (trial: SimulatedTrial, runAgain: () => Promise<SimulatedTrial>): Promise<boolean> =>
+  trial.verdict.outcome === 'violation' && (await runAgain()).verdict.outcome !== 'violation';
 
 /** A clean rerun proves nothing if a variable that the recorded trial needed is unset here. */
 function markUnknownIfEnvMissing(spec: CompleteSpec, trial: SimulatedTrial): SimulatedTrial {

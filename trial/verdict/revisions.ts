@@ -26,6 +26,8 @@ export interface Revision {
   readonly gotOwnHosts?: boolean;
   /** A variable that the recorded trial needed is unset here. */
   readonly missingVariable?: Reason;
+  /** A further run of the same spec showed a violation, which did not repeat. */
+  readonly chanceFailure?: Reason;
   /** Another run of the same spec differed. */
   readonly nondeterminism?: Reason | null;
   readonly worlds?: CrossWorldResult | undefined;
@@ -66,6 +68,7 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
   (verdict, { preflightDoubt }) => preventPass(verdict, preflightDoubt),
   // Such a rerun does not show that a failure is gone.
   (verdict, { missingVariable }) => preventPass(verdict, missingVariable),
+  (verdict, { chanceFailure }) => preventPass(verdict, chanceFailure),
   // What the clients saw stands, even if it cannot be reproduced.
   (verdict, { nondeterminism }) => nondeterminism && buildVerdictReasons([nondeterminism, ...reasonsOf(verdict)]),
   (_, { withdrawal }) =>
