@@ -9,7 +9,7 @@
 
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
+import { allLinks, CLEAR_LINK, type DistinctChange, type Moment, type NodeId, type NodeState } from '../world/world.ts';
 import { crashPointOf } from './crash-point.ts';
 import type { ActiveFault, Fault, NemesisContext } from './fault.ts';
 import { createClockRateReset } from './faults/clock.ts';
@@ -19,6 +19,7 @@ import { FAULTS } from './registry.ts';
 import { mustReproduce } from './rerun/differences.ts';
 import { currentLeaders, RerunTargeting } from './rerun/targeting.ts';
 import { type LastWriteTimes, waitForFailover } from './scheduling/failover.ts';
+import { MomentWatch } from './scheduling/moments.ts';
 import { RoundPlayer } from './scheduling/round-player.ts';
 import { isRoundStep, type ScheduledFault } from './scheduling/schedule.ts';
 import { ServiceWait } from './scheduling/service-wait.ts';
@@ -41,6 +42,10 @@ export interface NemesisObserver {
   aim?(index: number): ScheduledFault | undefined;
   /** How many changes the system has acknowledged. */
   countWrites?(): number;
+  /** Called for each distinct change of a node's files, in a trial with images. */
+  changed?(change: DistinctChange, moment: Moment): void;
+  /** The clients have crashed with the nodes. */
+  clientsCrashed?(): void;
   /** Whether the store fails to serve although it must. Waits for service or a failover then go on. */
   isInOutage?(): boolean;
 }
@@ -207,7 +212,11 @@ export function startNemesis(
       ? roundTargeting.aim(withSites, index)
       : aimPairedFault(context, withSites, firstTargets.get(index - 1));
     const begin: Fault['begin'] = (cluster, params, done) =>
-      wrapWithWitness(definition, world.witness)(pinned ? { ...cluster, pinned } : cluster, params, done);
+      wrapWithWitness(definition, world.witness)(
+        { ...cluster, ...(pinned && { pinned }), reachedChange: rounds?.reachedChange },
+        params,
+        done,
+      );
     if (canRetarget(context, definition, planned)) beginOnUsedLinks(context, definition, planned, onBegun);
     else rerunTargeting.begin(begin, { ...planned, asked }, startedAt - firstTriedAt, onBegun);
   };
@@ -288,6 +297,7 @@ export function startNemesis(
 
   const rounds = schedule.some(isRoundStep)
     ? new RoundPlayer(world.clock, schedule, {
+        moments: world.images && new MomentWatch(world, world.images, observer),
         begin: beginFault,
         heal: healFault,
         rush: (index, rushNs) => observer.rush?.(index, rushNs),

@@ -112,6 +112,6 @@ export const compareCountedFirst = (a: TrialSummary, b: TrialSummary): number =>
 /** "seed 7", or "planning trial". */
 export function formatTrialName(trial: TrialSummary): string {
   const purpose = purposeOf(trial);
-  if (purpose === 'seed') return `seed ${trial.seed}`;
+  if (purpose === 'seed') return `${trial.isBranch ? 'branch of ' : ''}seed ${trial.seed}`;
   return `${purpose === 'confirmation' ? 'rerun' : purpose} trial`;
 }

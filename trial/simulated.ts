@@ -11,6 +11,7 @@ import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import type { NativeCode } from '../world/simulator/servers/io/native-code.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { ClientMethods } from './client-methods.ts';
+import type { ImageCache } from './images/cache.ts';
 import type { DriveResult } from './phases/driver.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import type { DriveOptions } from './trial-run.ts';
@@ -26,6 +27,8 @@ export interface SimulateOptions extends DriveOptions {
   readonly listsFiles?: boolean;
   /** The variables that the programs inherit in place of this process's environment. */
   readonly inherited?: EnvVariables;
+  /** Where a trial with images finds and leaves them. It is only for runs without details. */
+  readonly images?: ImageCache | undefined;
   /** Stops for a debugger. The trial then runs only once, and nothing limits its real time. */
   readonly debug?: DebugStops;
 }
@@ -50,6 +53,8 @@ export interface SimulatedTrial {
   /** Coverage counters: how often each named situation occurred. */
   readonly marks: { readonly [name: string]: number };
   readonly virtualNs: number;
+  /** If it skipped its beginning: the time of the image from which it went on. */
+  readonly resumedAt?: number | undefined;
   readonly loadedFiles?: readonly LoadedFile[] | undefined;
   /** Set if this process's environment gave a different trace, so that the rerun used only the recorded variables. */
   readonly hasOnlyRecordedVariables?: true | undefined;

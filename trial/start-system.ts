@@ -17,7 +17,7 @@ const WATCH_ALL: WatchOptions = { recordMessages: true, invariants: true };
 /** Nodes that are processes keep their files in `location`. Rejects with an Error that says what could not be done. */
 export async function startSystem(
   spec: CompleteSpec,
-  location: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown'>,
+  location: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown' | 'takesImages' | 'image'>,
   observer: SystemObserver,
   watchOptions: WatchOptions = WATCH_ALL,
   inherited?: EnvVariables,
@@ -30,6 +30,8 @@ export async function startSystem(
   const { roles, failoverMs = 0 } = system;
   const restartRules = roles && { roles, failoverMs, recoveryMs: spec.recoveryMs };
   const hostRequirements = listHostRequirements(spec);
+  // Any branch of the trial may have a power cut.
+  if ('takesImages' in directories && !hostRequirements.includes('mount')) hostRequirements.push('mount');
   const inheritsEnvironment = system.runsPrograms || trialTraits(spec).simulatesServers;
   const environment = inheritsEnvironment ? { added: getSpecVariables(spec), inherited } : undefined;
   const run = await system.start(

@@ -21,7 +21,12 @@ import { formatSeedRerun, type Hunt, listPlannedWorkloads, slowPlanOf } from '..
 import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { computeStandardCoverage } from '../../series/hunt/processes/standard/progress.ts';
 import type { HuntLimits } from '../../series/hunt/seeds.ts';
-import { computeSiteCoverage, describeSiteCoverage, listSites } from '../../series/hunt/servers/site-coverage.ts';
+import {
+  computeSiteCoverage,
+  describeAgeing,
+  describeSiteCoverage,
+  listSites,
+} from '../../series/hunt/servers/site-coverage.ts';
 import { findOmissions } from '../../series/hunt/untested.ts';
 import {
   describeNotSimulated,
@@ -106,18 +111,19 @@ export function describeHuntPlan({ main, onProcesses }: HuntParts): string {
 const outcomeOf = ({ isUnreproducible, tally }: HuntResult) => (isUnreproducible ? 'broken' : tally.outcome);
 
 /** Formats the progress line. It shows only counts, so that nobody mistakes it for a verdict. */
-export function describeProgress({ effort: { trials, wallMs }, finds }: HuntTally): string {
+export function describeProgress(tally: HuntTally): string {
+  const { effort, finds } = tally;
   const crashes = [...finds.keys()].filter(({ oracle }) => oracle?.violation === 'crash').length;
-  return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)}, ${pluralize(finds.size, 'violation')}, ${pluralize(crashes, 'unexpected exit')}`;
+  return `${tally.describeCount()} in ${formatDuration(effort.wallMs * 1e6)}, ${pluralize(finds.size, 'violation')}, ${pluralize(crashes, 'unexpected exit')}`;
 }
 
 /** The speed of a hunt on a queue, and the seeds and time that are left. */
 export function describeRemainingWork(
-  { effort: { trials, wallMs } }: HuntTally,
+  { effort: { trials, wallMs }, seeds }: HuntTally,
   { seedsMax, budgetMs = null }: HuntLimits,
 ): string {
   const left = [
-    ...(seedsMax === null ? [] : [pluralize(seedsMax - trials, 'seed')]),
+    ...(seedsMax === null ? [] : [pluralize(seedsMax - seeds, 'seed')]),
     ...(budgetMs === null ? [] : [formatDuration(Math.max(0, budgetMs - wallMs) * 1e6)]),
   ];
   return `${((1000 * trials) / wallMs).toFixed(1)} trials/s, ${left.join(' or ')} left`;
@@ -129,7 +135,7 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, on
   const work = traitsOf(onProcesses ?? main).hasRealTime
     ? pluralize(tally.operations, 'operation')
     : `${formatDuration(virtualNs)} of virtual time`;
-  return `${pluralize(trials, 'seed')} in ${formatDuration(wallMs * 1e6)}${rate}, ${work}, ${pluralize(tally.finds.size, 'violation')}`;
+  return `${tally.describeCount(trials)} in ${formatDuration(wallMs * 1e6)}${rate}, ${work}, ${pluralize(tally.finds.size, 'violation')}`;
 }
 
 export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
@@ -148,6 +154,7 @@ export function formatHuntResult(result: HuntResult, flags: HuntFlags): string {
       notes: [
         ...(tally.outcome === 'vacuous' ? listVacuousCauses(tally).slice(0, 1) : []),
         ['sites', hasCoverage && sites && describeSiteCoverage(sites)],
+        ['aged', hasCoverage && describeAgeing(tally)],
         ['note', !tally.gaveUp && !hasCoverage && unsimulated && describeNotSimulated(unsimulated)],
         ['note', tally.peersConnected === false && tally.outcome !== 'pass' && NO_PEER_CONNECTED],
         ['note', tally.peersConnected !== false && tally.independentNodes && INDEPENDENT_NODES],
@@ -182,15 +189,15 @@ function suggestRemedy({ tally, preflightError }: HuntResult, { queue, budget }:
 }
 
 function listSeedDetails({ tally, main, onProcesses, finds, brokenOrUnknown }: HuntResult, flags: HuntFlags): Row[] {
-  const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
-  const others = [...finds, ...brokenOrUnknown].filter((trial) => purposeOf(trial) !== 'seed').length;
+  const { pass, vacuous, violation, unknown, broken } = tally.seedOutcomes;
+  const others = [...finds, ...brokenOrUnknown].filter((trial) => purposeOf(trial) !== 'seed' || trial.isBranch).length;
   const besides = others > 0 ? `; not counting ${pluralize(others, 'trial')} beside the seeds` : '';
   return [
     [
       'seeds',
       `${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass${besides}`,
     ],
-    ['worlds', onProcesses && `${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`],
+    ['worlds', onProcesses && `${tally.seeds - tally.onProcesses} simulated, ${tally.onProcesses} on processes`],
     ...listScenarioRows(tally),
     ...listPairRows(tally),
     ...tally.stopped.map(
@@ -391,7 +398,7 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     seedsOnProcesses: tally.onProcesses,
     plan: slowPlanOf(lastPart),
     from: flags.seed,
-    seeds: tally.trials,
+    seeds: tally.seeds,
     continue: result.next,
     ms: Math.round(effort.wallMs),
     cpuMs: Math.round(effort.cpuMs),
@@ -399,7 +406,8 @@ export function buildHuntJson(result: HuntResult, flags: HuntFlags): object {
     ops: tally.operations,
     ok: tally.ok,
     stopped: tally.stopped,
-    outcomes: tally.outcomes,
+    outcomes: tally.seedOutcomes,
+    ...(tally.ageing && { ageing: { ...tally.ageing, outcomes: tally.branchOutcomes } }),
     purposes: Object.fromEntries([...tally.purposes].map(([purpose, count]) => [publicNameOf(purpose), count])),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     ...findOmissions(main, tally),

@@ -73,6 +73,10 @@ export const GAPS = {
     'no checkpoint was tested, because the store only appended to its files',
     'lower its thresholds, or make admin.compact start one',
   ],
+  'clients-keep-state': () => [
+    'no aged store was crashed, because the clients failed once they had started again',
+    'keep what the system file must remember in the store or in a file, and not in a variable',
+  ],
   'shapes-untried': (kinds: Names, limit: string | null) => [
     `${joinWithAnd(kinds)} were not tested`,
     limit === null ? HUNT_LONGER : `drop ${limit}, which leaves no room for them`,

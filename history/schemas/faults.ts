@@ -22,6 +22,7 @@ export const faultParamsSchema = someOf({
   holdNs: z.number(),
   tearSeed: z.number().nullable(),
   point: z.record(z.string(), z.json()),
+  withClients: z.boolean(),
   // Faults on links.
   shape: z.string(),
   mode: z.string(),

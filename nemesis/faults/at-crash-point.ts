@@ -44,6 +44,12 @@ export const crashPointSchema = z
      * ('unsynced').
      */
     while: z.enum(['unwritten', 'unsynced']).optional(),
+    /**
+     * For a step of a round with one of `sites`, and the first node of its `order`: the point counts from the step
+     * before, whose waits end when it is reached. Only the first call at a site since the node's start counts. If the
+     * step is due first, it strikes then.
+     */
+    early: z.literal(true).optional(),
     /** If the node has not come to the point by then, the fault strikes anyway. */
     limitNs: z
       .number()
@@ -67,6 +73,17 @@ export const crashPointSchema = z
   )
   .refine((point) => point.call === 'send' || !(point.to ?? point.while), 'only a send has "to" and "while"');
 
+/** The parameters that kills and power cuts share. */
+export const crashParams = {
+  /** The system call at which it strikes. Only the simulator can do this. */
+  point: crashPointSchema.optional(),
+  /**
+   * For a step of a round of simulated servers that, with those at the same time, crashes all nodes: the clients crash
+   * too, and start again.
+   */
+  withClients: z.literal(true).optional(),
+};
+
 export type PlannedCrashPoint = z.output<typeof crashPointSchema>;
 
 /** A point in 'recovery' waits for the node's next start, and one in 'closing' for its next clean stop. */
@@ -81,7 +98,7 @@ export const followsFault = (point: PlannedCrashPoint): boolean =>
 
 /** The states in which a crash with this point can hit a node. */
 export const listCrashableStates = (point: PlannedCrashPoint | undefined): NodeState[] =>
-  point?.during === 'catch-up' ? ['starting', 'running', 'paused'] : ['running', 'paused'];
+  point?.during === 'catch-up' || point?.early ? ['starting', 'running', 'paused'] : ['running', 'paused'];
 
 type OnReached = (node: NodeId, location: CrashLocation | null) => void;
 
@@ -96,6 +113,13 @@ export function waitForCrashPoint(
   crash: (facts: Evidence) => void,
 ): void {
   const { call = 'site', when = 'before', limitNs } = planned;
+  if (planned.early && cluster.world.images !== undefined) {
+    const { node, site } = cluster.reachedChange ?? {};
+    const location =
+      node === undefined || site === undefined ? null : { node, call: callOfSite(site), when: 'after', site };
+    crash({ struckAt: cluster.world.clock.now(), crashPoint: location });
+    return;
+  }
   const point = {
     ...planned,
     call,

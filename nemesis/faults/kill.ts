@@ -19,7 +19,7 @@ import {
 import type { Fault } from '../fault.ts';
 import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 import { NO_TRAITS } from '../traits.ts';
-import { crashPointSchema, listCrashableStates, waitForCrashPoint } from './at-crash-point.ts';
+import { crashParams, listCrashableStates, waitForCrashPoint } from './at-crash-point.ts';
 
 /** Each key selects an independent seeded random number. Keys 0 and 1 are reserved for the target. */
 const DRAW_KEY = { hasHold: 2, hold: 3 } as const;
@@ -27,8 +27,7 @@ const DRAW_KEY = { hasHold: 2, hold: 3 } as const;
 const schema = targetSchema.extend({
   /** How long syncs hang before the kill. */
   holdNs: z.number().int().min(0).default(0),
-  /** The system call at which the node is killed. Only the simulator can do this. */
-  point: crashPointSchema.optional(),
+  ...crashParams,
 });
 
 /** Longer than any `holdNs`, so that syncs in flight at the kill are lost. */

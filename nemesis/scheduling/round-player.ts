@@ -8,13 +8,16 @@
 
 import { groupBy } from '../../history/lists.ts';
 import { MS } from '../../history/time-units.ts';
-import type { Clock, NodeId } from '../../world/world.ts';
+import type { Clock, Moment, NodeId } from '../../world/world.ts';
 import type { LastWriteTimes } from './failover.ts';
+import type { MomentWatch } from './moments.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { ServiceWait } from './service-wait.ts';
 
 export interface RoundControls {
   readonly lastWriteTimes: LastWriteTimes;
+  /** Only in a trial with images. */
+  readonly moments?: MomentWatch | undefined;
   /** Must lead to a call of `onBegun`, or of `onFinished` if the fault finds no target. */
   begin(planned: ScheduledFault, index: number): void;
   heal(index: number): void;
@@ -32,6 +35,9 @@ interface ScheduleEvent {
   readonly isHeal: boolean;
 }
 
+/** The events at one time. */
+type Step = readonly [at: number, events: readonly ScheduleEvent[]];
+
 type FaultState = 'beginning' | 'active' | 'healing';
 
 /** Starts to wait, and returns a function that cancels the wait. */
@@ -44,6 +50,8 @@ const WRITING_NS = 1000 * MS;
 const FIRST_WRITE_MAX_NS = 30_000 * MS;
 
 export class RoundPlayer {
+  /** Set while a step begins whose early point has been reached. */
+  reachedChange: Moment['change'];
   readonly #clock: Clock;
   readonly #schedule: readonly ScheduledFault[];
   readonly #controls: RoundControls;
@@ -66,14 +74,27 @@ export class RoundPlayer {
 
   /** Returns a function that stops the schedule. */
   play(): () => void {
-    const waits = this.#playEvents();
+    const { moments } = this.#controls;
+    const steps = [...groupBy(listEvents(this.#schedule), (event) => event.at)];
+    let waits = this.#playSteps(steps);
     let cancel: (() => void) | undefined;
     const resume = (): void => {
       const next = waits.next();
       cancel = next.done ? undefined : next.value(resume);
     };
+    moments?.watch((moment) => {
+      cancel?.();
+      waits = this.#playSteps(
+        steps.filter(([at]) => at >= moment.before),
+        moment.change,
+      );
+      resume();
+    });
     resume();
-    return () => cancel?.();
+    return () => {
+      moments?.stop();
+      cancel?.();
+    };
   }
 
   /** How long the schedule's clock has stood still. */
@@ -91,15 +112,25 @@ export class RoundPlayer {
     this.#onStateChanged();
   }
 
-  *#playEvents(): Generator<Wait> {
-    for (const [at, events] of groupBy(listEvents(this.#schedule), (event) => event.at)) {
+  /** With `reached`, the first step has come to its early point, and begins at once. */
+  *#playSteps(steps: readonly Step[], reached?: Moment['change']): Generator<Wait> {
+    const { moments } = this.#controls;
+    if (reached === undefined) moments?.expect(steps[0]?.[0], listBeginning(steps[0]));
+    for (const [position, step] of steps.entries()) {
+      const [at, events] = step;
+      const change = position === 0 ? reached : undefined;
       const pauseNs = at - this.#position;
       this.#moveTo(at);
-      yield this.#sleep(pauseNs);
+      if (change === undefined) yield this.#sleep(pauseNs);
+      if (moments?.crashesClients(listBeginning(step)))
+        yield (done) => moments.crashEverything({ before: at, ...(change && { change }) }, listBeginning(step), done);
+      moments?.expect(steps[position + 1]?.[0], listBeginning(steps[position + 1]));
+      this.reachedChange = change;
       for (const event of events) {
         if (event.isHeal) this.#heal(event);
         else yield* this.#begin(event);
       }
+      this.reachedChange = undefined;
       while (this.#hasFault('beginning')) yield this.#awaitStateChange();
       for (const event of events) yield* this.#awaitService(event);
     }
@@ -144,10 +175,11 @@ export class RoundPlayer {
     const clock = this.#clock;
     const { countWrites, rush } = this.#controls;
     const deadline = clock.now() + limitNs;
-    const writesWanted = countWrites() + ((!isHeal && round?.writes) || 0);
+    const isFirstWait = !isHeal || round?.waitAfterBeginNs === undefined;
+    const writesWanted = countWrites() + ((isFirstWait && round?.writes) || 0);
     while (this.#hasFault('healing') && clock.now() < deadline) yield this.#sleep(POLL_INTERVAL_NS);
     const since = clock.now();
-    const firstWriteBy = round?.writes && !isHeal ? Math.min(deadline, since + FIRST_WRITE_MAX_NS) : deadline;
+    const firstWriteBy = round?.writes && isFirstWait ? Math.min(deadline, since + FIRST_WRITE_MAX_NS) : deadline;
     while (!this.#hasServedSince(since) && clock.now() < firstWriteBy) yield this.#sleep(POLL_INTERVAL_NS);
     if (!this.#hasServedSince(since)) yield* this.#awaitEndOfOutage();
     while (countWrites() < writesWanted && this.#hasServedSince(clock.now() - WRITING_NS) && clock.now() < deadline) {
@@ -185,6 +217,9 @@ export class RoundPlayer {
     };
   }
 }
+
+const listBeginning = (step: Step | undefined): ScheduledFault[] =>
+  step?.[1].flatMap(({ planned, isHeal }) => (isHeal ? [] : planned)) ?? [];
 
 function listEvents(schedule: readonly ScheduledFault[]): ScheduleEvent[] {
   return schedule

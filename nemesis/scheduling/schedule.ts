@@ -45,7 +45,7 @@ const roundSchema = z.strictObject({
   waitAfterBeginNs: waitSchema.optional(),
   /** The same wait, once it has healed. */
   waitAfterHealNs: waitSchema.optional(),
-  /** The wait after its begin goes on for this many acknowledged writes, while clients hurry. */
+  /** Its first wait goes on for this many acknowledged writes, while clients hurry. */
   writes: z.number().int().min(1).max(1_000_000).optional(),
   /** All clients only read in the rush before it, and those of its nodes until it has healed. */
   onlyReads: z.boolean().optional(),

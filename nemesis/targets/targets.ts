@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import type { Operator } from '../../world/operator.ts';
-import type { NodeId, NodeState, World } from '../../world/world.ts';
+import type { Moment, NodeId, NodeState, World } from '../../world/world.ts';
 
 /** The handles needed to observe the system's state. */
 export interface ClusterView {
@@ -13,6 +13,8 @@ export interface ClusterView {
   readonly guessLeader?: (() => NodeId | null) | undefined;
   /** The nodes among which "leader" and "minority" are meant. Default: all. */
   readonly scope?: readonly NodeId[];
+  /** For a crash with an early point: the change at which its node is held. */
+  readonly reachedChange?: Moment['change'];
   /** In a rerun: the fault must hit exactly these nodes, or wait. */
   readonly pinned?: readonly NodeId[] | undefined;
 }

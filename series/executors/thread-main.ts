@@ -3,6 +3,7 @@
  */
 
 import { parentPort } from 'node:worker_threads';
+import type { ImageCache } from '../../trial/images/cache.ts';
 import type { Definitions, UserFileRecord } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { loadDefinitions } from '../../trial/spec/user-files.ts';
@@ -13,6 +14,7 @@ export interface ThreadTask extends SummaryExtras {
   /** As JSON, which is quicker to send than the object. */
   readonly spec: string;
   readonly files: readonly UserFileRecord[];
+  readonly images?: ImageCache | undefined;
 }
 
 /**

@@ -9,6 +9,8 @@ import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.t
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { compiledPath } from '../../runtime/compiled.ts';
 import { replaceEndedThread } from '../../runtime/process/thread-pool.ts';
+import { openImageCache } from '../../trial/images/cache.ts';
+import { usesImages } from '../../trial/images/moments.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
@@ -30,6 +32,7 @@ export class TrialThreadPool {
   /** The `onTaken` of each trial that has not ended. The first `count` have a thread, and the others wait in turn. */
   readonly #underWay: (() => void)[] = [];
   #pool: Promise<Piscina> | null = null;
+  #images: ReturnType<typeof openImageCache> | undefined;
   readonly #onPreflightError: (error: string) => void;
 
   constructor(count: number, onPreflightError: (error: string) => void = () => {}) {
@@ -63,6 +66,7 @@ export class TrialThreadPool {
         .on('message', (message) => message?.preflightError && this.#onPreflightError(message.preflightError)),
     );
     const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withExecution, examines };
+    if (usesImages(spec)) this.#images ??= openImageCache();
     const termination = new AbortController();
     const timers = [setTimeout(() => termination.abort(), Math.min(limitMs, TIMER_MAX_MS))];
     const stop = (): void => void timers.push(setTimeout(() => termination.abort(), STOP_GRACE_MS));
@@ -70,7 +74,10 @@ export class TrialThreadPool {
     this.#underWay.push(onTaken);
     if (this.#underWay.length <= this.count) onTaken();
     try {
-      return signal?.aborted ? null : await (await this.#pool).run(task, { signal: termination.signal });
+      const [pool, images] = await Promise.all([this.#pool, this.#images]);
+      return signal?.aborted
+        ? null
+        : await pool.run({ ...task, images: images?.cache }, { signal: termination.signal });
     } catch (error) {
       this.#pool.then(replaceEndedThread, () => {});
       if (signal?.aborted) return null;
@@ -87,5 +94,6 @@ export class TrialThreadPool {
 
   async close(): Promise<void> {
     await (await this.#pool)?.destroy();
+    (await this.#images)?.close();
   }
 }

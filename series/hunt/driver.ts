@@ -50,7 +50,7 @@ export async function runHunt({ main, onProcesses }: HuntParts, options: HuntOpt
   });
   const next = findNextSeed(from, tally);
   // Seeds of servers run out of order, so some below the highest may not have run.
-  const seedsUsed = main.kind === 'servers' ? tally.trials + tally.stopped.length : next - from;
+  const seedsUsed = main.kind === 'servers' ? tally.seeds + tally.stopped.length : next - from;
   const seedsLeft = seedsMax === null ? null : Math.max(0, seedsMax - seedsUsed);
   if (!shouldContinue || signal?.aborted || seedsLeft === 0) return;
   // A broken simulated trial may mean a runaway program, which must not run unconfined on the real machine.

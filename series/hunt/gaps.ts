@@ -67,6 +67,7 @@ export function listHuntGaps(parts: HuntParts, tally: HuntTally, limitNames: Lim
     budgetMs !== null && createGap('scenarios-missed', scenarios, budgetMs / 1000, limits),
     ...unavailable.map((name) => createGap('fault-unavailable', name)),
     computeSiteCoverage(main, tally)?.onlyAppends === true && createGap('no-checkpoint'),
+    tally.clientsKeepState && createGap('clients-keep-state'),
     main.scenario === undefined && shapes.length > 0 && createGap('shapes-untried', shapes, timeLimit),
     unchosen.length > 0 && createGap('workload-unchosen', unchosen),
     methods.length > 0 && createGap('methods-uncalled', methods),

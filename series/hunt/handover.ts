@@ -9,6 +9,7 @@ import { abortAfter } from '../../runtime/abort-after.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { isCounted, SIMULATOR_REFUSALS } from '../purposes.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
+import { estimateBranchMs } from './aged/jobs.ts';
 import { GRACE_MS, withCutoff } from './budget.ts';
 import { formatSeedRerun, type Hunt, listPlannedFaults, slowPlanOf } from './hunt.ts';
 import { buildStandardTrial, STANDARD_SEED_PERIOD } from './processes/standard/seeds.ts';
@@ -76,15 +77,15 @@ export function planSimulatorShare(
     limit(executor) {
       const limited = withCutoff(executor, {
         cutoff: handover.signal,
-        plannedMs: () => hungAfterMs,
-        onStopped: (batch) => tally.stopped.push(batch.from),
+        plannedMs: ({ branch }) => Math.max(hungAfterMs, estimateBranchMs(branch)),
+        onStopped: (job) => tally.noteStopped(job),
         overdue({ from: seed }, overrunSeconds) {
           const seconds = overrunSeconds + Math.round(hungAfterMs / 1000);
           const reason = because('simulation-overdue', { seconds, command: formatSeedRerun(simulated, tally, seed) });
           return summarizeWithoutVerdict({ seed, world: simulated.world }, 'unknown', reason);
         },
       });
-      const isHalfDone = (): boolean => tally.trials >= (seeds ?? Infinity) / 2;
+      const isHalfDone = (): boolean => tally.seeds >= (seeds ?? Infinity) / 2;
       return {
         ...executor,
         capacity: () => (!isRequired && isHalfDone() && needsProcesses() ? 0 : limited.capacity()),

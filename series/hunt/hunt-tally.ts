@@ -3,13 +3,16 @@
  * two more conditions for a pass: some fault took effect, and the simulated seeds served.
  */
 
-import type { TrialOutcome } from '../../history/trial-records.ts';
+import { OUTCOMES, type TrialOutcome } from '../../history/trial-records.ts';
 import { addCrashCounts, type CrashCounts } from '../../nemesis/crash-sites/counts.ts';
+import { pluralize } from '../../runtime/text.ts';
 import { isAlsoVacuous } from '../../trial/verdict/sanitizer-reports.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { purposeOf } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { increment, Tally } from '../tally.ts';
+import type { AgeingCoverage } from './aged/exploration.ts';
+import type { SeedBatch } from './seed-executor.ts';
 
 const SENTENCE_CHARS_MAX = 300;
 const UNSERVED_REASONS = [
@@ -33,6 +36,8 @@ export class HuntTally extends Tally {
   readonly serverSeeds: number[] = [];
   /** For each scenario, how many seeds count, and the wall time that its seeds were under way. */
   readonly scenarios = new Map<string, { readonly seeds: number; readonly ms: number }>();
+  /** What the branches of aged stores have covered. Undefined until such a trial has ended. */
+  ageing: AgeingCoverage | undefined;
   /** In both worlds: the lower seeds were simulated. */
   firstProcessSeed = Infinity;
   /** Why the simulator could not run a seed, and so left the rest of the hunt to processes. */
@@ -48,6 +53,10 @@ export class HuntTally extends Tally {
 
   /** -1 if there is no trial. */
   highestSeed = -1;
+  /** Of the trials that went on from a seed's aged store. `outcomes` includes them. */
+  readonly branchOutcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
+  /** An aged store got no branches, because its clients do not survive their own crash. */
+  clientsKeepState = false;
   /** The trials that ran on real processes. */
   onProcesses = 0;
   overloaded = 0;
@@ -70,6 +79,33 @@ export class HuntTally extends Tally {
   /** For each fault that was injected in vain, the first sentence that says so. */
   readonly #idleSentences = new Map<string, string>();
 
+  get branches(): number {
+    return Object.values(this.branchOutcomes).reduce((sum, count) => sum + count);
+  }
+
+  get seedOutcomes(): Tally['outcomes'] {
+    const outcomes = { ...this.outcomes };
+    for (const outcome of OUTCOMES) outcomes[outcome] -= this.branchOutcomes[outcome];
+    return outcomes;
+  }
+
+  /** Such as "12 seeds and 40 branches". */
+  describeCount(trials = this.trials): string {
+    const { branches } = this;
+    return (
+      pluralize(trials - branches, 'seed') + (branches > 0 ? ` and ${pluralize(branches, 'branch', 'branches')}` : '')
+    );
+  }
+
+  get seeds(): number {
+    return this.trials - this.branches;
+  }
+
+  /** The budget has ended the job. A branch is only one that did not run, like many others. */
+  noteStopped({ from, count, branch }: SeedBatch): void {
+    for (let offset = 0; offset < count && branch === undefined; offset++) this.stopped.push(from + offset);
+  }
+
   /** For faults that took effect outside the hunt. Those that were requested must still take effect within it. */
   addEffectiveFaults(names: readonly string[]): void {
     for (const name of names) this.effective.add(name);
@@ -85,7 +121,9 @@ export class HuntTally extends Tally {
     super.count(trial);
     this.highestSeed = Math.max(this.highestSeed, trial.seed);
     if (traitsOf(trial).hasRealTime) this.onProcesses++;
-    if (trial.scenario !== undefined) this.addToScenario(trial.scenario, { seeds: 1 });
+    if (trial.isBranch) this.branchOutcomes[trial.outcome]++;
+    else if (trial.scenario !== undefined) this.addToScenario(trial.scenario, { seeds: 1 });
+    this.clientsKeepState ||= trial.clientsKeepState === true;
     if (trial.overloaded) this.overloaded++;
     this.independentNodes ||= trial.independentNodes === true;
     this.#addCoverage(trial);

@@ -16,13 +16,15 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { formatFlags, type SpecFields } from '../../trial/spec/fields.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
+import { aged } from './aged/scenario.ts';
+import type { Step } from './aged/steps.ts';
 import { type ProcessPlan, planSchema, UNCHECKED_WORKLOAD_REASON } from './processes/plan.ts';
 import { buildProcessSpec } from './processes/seed-spec.ts';
 import { programPlanSchema } from './programs/plan.ts';
 import { buildProgramSpec } from './programs/seed-spec.ts';
 import { buildScenarioSpec } from './scenario-spec.ts';
 import { countSeedsToLearnFrom, NOTHING_LEARNED } from './servers/learned.ts';
-import { buildServerSpec } from './servers/seed-spec.ts';
+import { buildServerSpec, hasBranches } from './servers/seed-spec.ts';
 import type { HuntTarget } from './target.ts';
 import { chooseHostedWorkloads } from './workloads.ts';
 
@@ -58,7 +60,13 @@ export const createHostedHunt = (target: HuntTarget, bugs: readonly string[], ti
   timeMs,
 });
 
-export function buildSeedSpec(seed: number, hunt: Hunt, learned = NOTHING_LEARNED): CompleteSpec {
+/** With `branch`, it is the spec of that branch of the seed's aged store. */
+export function buildSeedSpec(
+  seed: number,
+  hunt: Hunt,
+  learned = NOTHING_LEARNED,
+  branch?: readonly Step[],
+): CompleteSpec {
   switch (hunt.kind) {
     case 'hosted':
       return buildScenarioSpec(seed, hunt);
@@ -66,7 +74,7 @@ export function buildSeedSpec(seed: number, hunt: Hunt, learned = NOTHING_LEARNE
       return buildProgramSpec(seed, hunt.target, hunt.plan, hunt.timeMs, hunt.scenario);
     case 'servers':
       // An expected failure must not end a trial that may hold another.
-      return { ...buildServerSpec(seed, hunt, learned), ...(hunt.examines && { stopsEarly: false }) };
+      return { ...buildServerSpec(seed, hunt, learned, branch), ...(hunt.examines && { stopsEarly: false }) };
     case 'processes':
       return buildProcessSpec(seed, hunt);
   }
@@ -120,6 +128,9 @@ export function formatSeedRerun(
   seed: number,
   ...extraArgs: readonly string[]
 ): string {
+  // Its branches come only as long as there are further seeds, or if it is the only scenario.
+  if (hunt.kind === 'servers' && hasBranches(seed, hunt))
+    return formatHuntCommand({ ...hunt, scenario: aged.name }, seed, 1, ...extraArgs);
   const position = hunt.kind === 'servers' ? serverSeeds.indexOf(seed) : 0;
   if (countSeedsToLearnFrom(position) === 0) return formatHuntCommand(hunt, seed, 1, ...extraArgs);
   const needed = serverSeeds.slice(0, position + 1).sort((a, b) => a - b);

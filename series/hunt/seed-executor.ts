@@ -4,12 +4,15 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
+import { usesImages } from '../../trial/images/moments.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import type { JobExecutor } from '../series.ts';
+import { hasFailed, retryWithSurvivingClients } from './aged/client-state.ts';
+import type { Step } from './aged/steps.ts';
 import { buildSeedSpec, type Hunt } from './hunt.ts';
 import type { Learned } from './servers/learned.ts';
 
@@ -18,6 +21,8 @@ export interface SeedBatch {
   readonly count: number;
   /** Set for simulated servers, whose trials depend on it. */
   readonly learned?: Learned | undefined;
+  /** Makes the job a further trial of the seed's aged store (aged/jobs.ts). */
+  readonly branch?: readonly Step[] | undefined;
 }
 
 export interface SeedExecutor extends JobExecutor<SeedBatch> {
@@ -42,13 +47,20 @@ export function createLocalExecutor(hunt: Hunt, runner: Runner, limitMs?: () => 
     startMs: runner.startMs,
     hasDeadline: !hasRealTime && limitMs !== undefined,
     capacity: () => runner.capacity(world),
-    async run({ from: seed, learned }, signals) {
-      const spec = buildSeedSpec(seed, hunt, learned);
+    async run({ from: seed, learned, branch }, signals) {
+      const spec = buildSeedSpec(seed, hunt, learned, branch);
       const settings = hasRealTime
         ? { failFast: spec.timeMs + (spec.overtimeMs ?? 0) >= LIVE_CHECK_MIN_MS }
         : { limitMs: limitMs?.() };
       const trials = await runner.executor(world, { purpose: 'seed', examines, ...settings }).run(spec, signals);
       const trial = trials.at(-1);
+      if (trial !== undefined && hasFailed(trial) && branch === undefined && usesImages(spec)) {
+        const controls = runner.executor(world, { purpose: 'control', ...settings });
+        const survivor = await retryWithSurvivingClients(spec, async (other) =>
+          (await controls.run(other, signals)).at(-1),
+        );
+        if (survivor !== undefined) return [{ ...survivor, purpose: 'seed', clientsKeepState: true }];
+      }
       const controlSpec = trial?.outcome === 'violation' ? buildControlSpec(spec) : null;
       if (trial === undefined || controlSpec === null) return trials;
       const [control] = await runner.executor(world, { purpose: 'control' }).run(controlSpec, signals);

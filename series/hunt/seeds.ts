@@ -10,13 +10,14 @@ import { traitsOf } from '../../world/traits.ts';
 import { isCounted } from '../purposes.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
+import { AgedJobs, estimateBranchMs } from './aged/jobs.ts';
 import { withCutoff } from './budget.ts';
 import { buildSeedSpec, formatHuntCommand, formatSeedRerun, type Hunt, slowPlanOf } from './hunt.ts';
 import type { HuntTally } from './hunt-tally.ts';
 import { SeedOrder } from './processes/seed-order.ts';
 import { computePlannedMs } from './processes/trial-length.ts';
 import type { SeedBatch, SeedExecutor } from './seed-executor.ts';
-import { type Learned, NOTHING_LEARNED } from './servers/learned.ts';
+import { NOTHING_LEARNED } from './servers/learned.ts';
 import { withLearning } from './servers/learning.ts';
 import { orderServerSeeds } from './servers/seed-order.ts';
 
@@ -31,12 +32,12 @@ export interface HuntLimits
   /** Stops the trials that still run well after the budget. Unlike `signal`, it is no interruption. */
   readonly cutoff?: AbortSignal | undefined;
   readonly tally: HuntTally;
-  /** On a queue's worker: what the sender has learned from earlier seeds. */
-  readonly learned?: Learned | undefined;
+  /** On a queue's worker: the only job to run, as the sender has made it. */
+  readonly job?: SeedBatch | undefined;
 }
 
 export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<HuntTally> {
-  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, learned = NOTHING_LEARNED } = limits;
+  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, job, budgetMs } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
   const { hasRealTime, isDeterministic } = traitsOf(hunt);
   const { jobs, executor } = hasRealTime
@@ -44,16 +45,18 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
     : { jobs: generateSimulatedJobs(hunt, from, end, seedExecutor.seedsPerJob), executor: seedExecutor };
   const isFirstPart = tally.trials === 0;
   const cutoff = seedExecutor.hasDeadline ? undefined : limits.cutoff;
-  const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, learned) : executor;
+  const learning = hunt.kind === 'servers' ? withLearning(hunt, executor, job?.learned ?? NOTHING_LEARNED) : executor;
   const limited = cutoff === undefined ? learning : applyCutoff(cutoff, hunt, learning, limits);
   const firstSeeds: number[] = [];
   const run: SeedExecutor['run'] = async (seeds, signals) => {
-    for (let offset = 0; offset < seeds.count && firstSeeds.length < BROKEN_SEEDS_MAX[hunt.kind]; offset++)
+    const seedCount = seeds.branch ? 0 : seeds.count;
+    for (let offset = 0; offset < seedCount && firstSeeds.length < BROKEN_SEEDS_MAX[hunt.kind]; offset++)
       firstSeeds.push(seeds.from + offset);
-    if (hunt.kind === 'servers') tally.serverSeeds.push(seeds.from);
+    if (hunt.kind === 'servers' && seedCount > 0) tally.serverSeeds.push(seeds.from);
     let startedAt = performance.now();
     const onTaken = (): void => {
       startedAt = performance.now();
+      signals.onTaken?.();
     };
     const trials = await limited.run(seeds, { ...signals, onTaken });
     for (const { scenario } of trials.filter(isCounted))
@@ -61,7 +64,8 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
     return trials;
   };
   const trackingExecutor = { capacity: () => limited.capacity(), run };
-  await runSeries(jobs, trackingExecutor, {
+  const aged = hunt.kind === 'servers' && !job ? new AgedJobs(hunt, jobs, tally, budgetMs ?? Infinity) : undefined;
+  await runSeries(job?.branch ? [job] : (aged ?? jobs), aged?.wrap(trackingExecutor) ?? trackingExecutor, {
     isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeeds, tally),
     ...limits,
     // An experiment on the last simulated find must not take the processes' share.
@@ -108,8 +112,9 @@ function applyCutoff(
   const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
   return withCutoff(executor, {
     cutoff,
-    plannedMs: ({ from }) => (slowPlanOf(hunt) ? computePlannedMs(buildSeedSpec(from, hunt), tally.overheadMs) : 0),
-    onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, offset) => from + offset)),
+    plannedMs: ({ from, branch }) =>
+      slowPlanOf(hunt) ? computePlannedMs(buildSeedSpec(from, hunt), tally.overheadMs) + estimateBranchMs(branch) : 0,
+    onStopped: (job) => tally.noteStopped(job),
     overdue({ from, count }, seconds) {
       const command = count === 1 ? formatSeedRerun(hunt, tally, from) : formatHuntCommand(hunt, from, count);
       const reason = because(code, { seconds, command });
@@ -126,6 +131,6 @@ const BROKEN_SEEDS_MAX = { hosted: 3, programs: 3, servers: 3, processes: 1 };
  * decide, and not those that ended first, which depend on the number of threads.
  */
 function areFirstSeedsBroken({ kind }: Hunt, firstSeeds: readonly number[], { brokenOrUnknown }: HuntTally): boolean {
-  const broken = brokenOrUnknown.filter((trial) => trial.outcome === 'broken' && isCounted(trial));
+  const broken = brokenOrUnknown.filter((trial) => trial.outcome === 'broken' && isCounted(trial) && !trial.isBranch);
   return broken.filter(({ seed }) => firstSeeds.includes(seed)).length >= BROKEN_SEEDS_MAX[kind];
 }

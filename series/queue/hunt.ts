@@ -12,6 +12,7 @@ import { reasonSchema } from '../../history/schemas/reason.ts';
 import { fingerprintSchema } from '../../history/store/nightly-run.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { crashCountsSchema } from '../../nemesis/crash-sites/counts.ts';
+import { seenChangeSchema } from '../../nemesis/scheduling/moments.ts';
 import { scheduledFaultSchema } from '../../nemesis/scheduling/schedule.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
@@ -24,6 +25,7 @@ import { specSchema } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
+import { STEPS_MAX, stepSchema } from '../hunt/aged/steps.ts';
 import { runHunt, type SeedShare } from '../hunt/driver.ts';
 import { type Hunt, scenariosSchema } from '../hunt/hunt.ts';
 import { HuntTally } from '../hunt/hunt-tally.ts';
@@ -78,6 +80,7 @@ export const batchJobSchema = z.strictObject({
   from: countSchema.max(SEED_MAX),
   count: countSchema.min(1).max(SEEDS_PER_BATCH),
   learned: learnedSchema.optional(),
+  branch: z.array(stepSchema).max(STEPS_MAX).optional(),
 });
 
 /** A seed's own trial, and the reruns of it that failed. */
@@ -116,6 +119,8 @@ const summarySchema = z.object({
   marks: z.record(nameSchema, countSchema),
   tested: z.array(nameSchema),
   crashSites: z.object({ counts: crashCountsSchema, schedule: z.array(scheduledFaultSchema) }).optional(),
+  changes: z.array(seenChangeSchema).optional(),
+  clientsKeepState: z.boolean().optional(),
   pairs: z.array(nameSchema).optional(),
   gaps: z
     .object({ uncovered: z.array(z.string()), allowed: z.array(z.string()), coded: codedGapsSchema.optional() })
@@ -166,11 +171,13 @@ export function usesExistingCluster(target: SpecNames): boolean {
 
 /** An executor that sends each batch to the queue. `extraFields` are added to every job. */
 export function createQueueExecutor(sender: Sender, { kind, world }: Hunt, extraFields: object = {}): SeedExecutor {
+  let branchCount = 0;
   return {
     seedsPerJob: SEEDS_PER_JOB[kind],
     capacity: () => Math.max(BACKLOG.min, BACKLOG.factor * sender.capacity),
     async run(seeds, signals) {
-      const end = await sender.run(`seed-${seeds.from}`, { ...seeds, ...extraFields }, signals);
+      const name = `seed-${seeds.from}${seeds.branch ? `-branch-${++branchCount}` : ''}`;
+      const end = await sender.run(name, { ...seeds, ...extraFields }, signals);
       if (end === null) return [];
       const batch = { ...seeds, world };
       return 'problem' in end ? markSeedsBroken(batch, end.problem) : parseBatchResult(batch, end.result);
@@ -244,7 +251,7 @@ export function acceptHunt(
 /** Runs the seeds in sequence, because the worker already takes as many jobs at once as its machine can handle. */
 export async function runBatch(
   hunt: Hunt,
-  { from, count: seedsMax, learned }: SeedBatch,
+  job: SeedBatch,
   runner: Runner,
   signal: AbortSignal,
   stopAtFind = true,
@@ -254,13 +261,13 @@ export async function runBatch(
     void trials.push({ ...trial, bundle: dropIfTooLarge(trial.bundle) });
   const createExecutor = (): SeedExecutor => ({ ...createLocalExecutor(hunt, runner), capacity: () => 1 });
   // Only the sender sees all seeds, so only it may give up.
-  const limits = { from, seedsMax, signal, keepGoing: !stopAtFind, isHopeless: undefined };
+  const limits = { from: job.from, seedsMax: job.count, job, signal, keepGoing: !stopAtFind, isHopeless: undefined };
   // Only the sender knows whether the failure of a rerun is expected too.
   const add = (trial: TrialSummary): void => {
     if (hunt.examines && trial.purpose === 'confirmation' && trial.outcome === 'violation')
       onTrial({ ...trial, bundle: undefined });
   };
   const tally = new HuntTally({ parent: { add } });
-  await runHunt({ main: hunt }, { ...limits, tally, learned, createExecutor, onTrial });
+  await runHunt({ main: hunt }, { ...limits, tally, createExecutor, onTrial });
   return trials;
 }

@@ -40,6 +40,13 @@ export interface LoadedSystem {
   readonly clientCommand?: readonly string[] | undefined;
 }
 
+export interface AdapterPlan extends StartPlan {
+  /** Replaces the random name, which would not outlast a crash of the clients. */
+  readonly trialName?: string;
+  /** Set after such a crash. The nodes were prepared before it, and are down now. */
+  readonly knownOperations?: readonly string[];
+}
+
 export interface Adapter<World extends NodeControl> {
   readonly running: Omit<RunningSystem, 'world'> & { readonly world: World; readonly operator: UserOperator };
   stop(): Promise<void>;
@@ -53,13 +60,14 @@ export function reasonForStrayError(errorKind: string, error: unknown, { system,
 /** Resolves once the nodes are ready and prepared. */
 export async function startAdapter<World extends NodeControl>(
   loaded: LoadedSystem,
-  plan: StartPlan,
+  plan: AdapterPlan,
   options: Node['options'],
   observer: SystemObserver,
   startNodes: (sharedFields: SharedNodeFields) => Promise<StartedNodes<World>>,
 ): Promise<Adapter<World>> {
   const { system: definition, folder, file } = loaded;
-  const trial = `ordeal_${randomBytes(4).toString('hex')}`;
+  const { knownOperations } = plan;
+  const trial = plan.trialName ?? `ordeal_${randomBytes(4).toString('hex')}`;
   const sharedFields = { trial, options, workload: plan.workload };
   const started = await startNodesAndClientProgram(loaded, plan, observer, () => startNodes(sharedFields));
   const { system, program, world, nodes, joins, stop, seemIndependent } = started;
@@ -107,17 +115,22 @@ export async function startAdapter<World extends NodeControl>(
     const home = nodesForClients.find(({ role }) => system.roles?.[role]?.clients) ?? (nodesForClients[0] as Node);
     const runSystemFunction = <T>(name: string, action: () => Promise<T>, owner?: object): Promise<T> =>
       runUserFunction(system.name, name, action, locateFunction(name, owner));
-    await runSystemFunction('prepare', async () => system.prepare?.(cluster));
-    await runJoinSteps(system.name, system, nodes);
-    await runSystemFunction('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
-    await started.syncAll?.();
-    // This client only shows which operations are supported.
-    const firstClient = await runSystemFunction('client', () => connect(home));
-    const operations = listOperations(firstClient);
-    await runSystemFunction('close', async () => firstClient.close?.(), firstClient);
-    const version = await runSystemFunction('version', async () =>
-      typeof system.version === 'function' ? system.version(nodes[0] as Node) : system.version,
-    );
+    let firstClient = {} as Client;
+    let operations: ReadonlySet<string> = new Set(knownOperations);
+    let version: unknown;
+    if (knownOperations === undefined) {
+      await runSystemFunction('prepare', async () => system.prepare?.(cluster));
+      await runJoinSteps(system.name, system, nodes);
+      await runSystemFunction('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
+      await started.syncAll?.();
+      // This client only shows which operations are supported.
+      firstClient = await runSystemFunction('client', () => connect(home));
+      operations = listOperations(firstClient);
+      await runSystemFunction('close', async () => firstClient.close?.(), firstClient);
+      version = await runSystemFunction('version', async () =>
+        typeof system.version === 'function' ? system.version(nodes[0] as Node) : system.version,
+      );
+    }
     const reportFailure = (reason: Reason): void => observer.failure(reason, null);
     // An external cluster may hold data from earlier trials, which this one must not read.
     const prefix = system.urls === undefined ? '' : `${trial}-`;

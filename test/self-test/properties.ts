@@ -416,7 +416,8 @@ function factsOf(run: Run): { readonly [name: string]: unknown } {
     'refused as wrong usage': exitCode === EXIT.usage,
     'exit code': repeats ? exitCode : undefined,
     spec: trial?.spec && plannedPartOf(trial.spec as unknown as CompleteSpec),
-    model: trial?.outcome === 'pass' ? fieldOf(trial.verdict, 'judging') : undefined,
+    // On processes, the times of the clocks' faults differ in each run.
+    model: trial?.outcome === 'pass' ? { ...Object(fieldOf(trial.verdict, 'judging')), clockFaults: null } : undefined,
     'trace hash': repeats && attempt.description === 'defineNode' ? trial?.traceHash : undefined,
     workloads:
       passed(run) && behaved(run) ? new Set(truth.trials.flatMap(({ workload }) => workload ?? [])) : undefined,

@@ -17,6 +17,7 @@ import type { SeenSites } from '../../history/schemas/seen-sites.ts';
 import { MS } from '../../history/time-units.ts';
 import type { CrashSiteResult } from '../../nemesis/crash-sites/chooser.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
+import type { SeenChange } from '../../nemesis/scheduling/moments.ts';
 import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
 import type { ClientRestarts, ElectionTiming, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
@@ -105,6 +106,8 @@ export interface DriveResult {
   readonly healTimes?: ReadonlyMap<number, number>;
   readonly crashSites?: CrashSiteResult;
   readonly seenSites?: SeenSites;
+  /** In a trial with images: the distinct changes of files, at which its branches can crash. */
+  readonly changes?: readonly SeenChange[];
   /** When the last heal had taken effect. */
   readonly healedAt: number;
   /** When the last fault of `examineReplicas` had healed. The system had recovered from all earlier ones. */
@@ -520,6 +523,7 @@ export class Driver {
     this.#result.damaged = this.#mainPhase.lostNodes.damagedNodes(system.world);
     if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();
     if (this.#mainPhase.crashSites) this.#result.crashSites = this.#mainPhase.crashSites.result;
+    if (system.world.images !== undefined) this.#result.changes = this.#mainPhase.changes;
     if (system.elections !== undefined) this.#result.elections = system.elections();
     if (clients.shaped !== undefined) this.#result.shaped = clients.shaped;
     // The preflight of shapes goes on after the client has worked.

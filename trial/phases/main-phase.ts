@@ -11,6 +11,7 @@ import { LinkTable } from '../../nemesis/links.ts';
 import { delaysMessages } from '../../nemesis/lookup.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
+import type { SeenChange } from '../../nemesis/scheduling/moments.ts';
 import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
 import { findOnlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
 import { type ClusterView, currentLeader } from '../../nemesis/targets/targets.ts';
@@ -50,6 +51,8 @@ export class MainPhase {
   readonly performed: (readonly [client: number, count: number])[] = [];
   /** When each scheduled fault began to heal, by its index. */
   readonly healTimes = new Map<number, number>();
+  /** In a trial with images: the distinct changes of files before its last step. */
+  readonly changes: SeenChange[] = [];
   readonly lostNodes: LostNodes;
   nemesis: Nemesis | null = null;
   /** Beyond the schedule and the retries. */
@@ -131,6 +134,12 @@ export class MainPhase {
           },
           isInOutage: () => outageClock.mustHold(),
           countWrites: () => clients.changeCount,
+          changed: (change, moment) =>
+            this.changes.push({ ...change, before: moment.before, count: moment.change?.count ?? 1 }),
+          // The others have had their calls cut short, and so have new connections already.
+          clientsCrashed: () => {
+            for (const client of clients.all) if (client.inFlightIndex === null) clients.reconnect(client);
+          },
           aim: (index) => this.crashSites?.aim(index),
           rush: (index, rushNs) => {
             this.#pollStatusEvery(spec.statusPollMs);

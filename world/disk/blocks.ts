@@ -14,45 +14,52 @@ const roundUp = (offset: number): number => Math.ceil(offset / BLOCK_BYTES) * BL
 
 export class FileBlocks {
   /** Written or reserved. */
-  readonly #allocated = new RangeSet();
-  readonly #written = new RangeSet();
+  private readonly allocated = new RangeSet();
+  private readonly written = new RangeSet();
   /** Written for the first time, which a power cut can still undo. */
-  readonly #newlyWritten = new RangeSet();
+  private readonly newlyWritten = new RangeSet();
+
+  /** Gives a structured clone its methods back. That is why no field here or in `RangeSet` is #private. */
+  static revive(clone: FileBlocks): void {
+    Object.setPrototypeOf(clone, FileBlocks.prototype);
+    for (const ranges of [clone.allocated, clone.written, clone.newlyWritten])
+      Object.setPrototypeOf(ranges, RangeSet.prototype);
+  }
 
   needSpace(at: number, end: number): boolean {
-    return !this.#allocated.isAll(at, end, true);
+    return !this.allocated.isAll(at, end, true);
   }
 
   /** Whether a write here only replaces bytes that are on the drive, and so changes no metadata. */
   areDurable(at: number, end: number): boolean {
-    return this.#written.isAll(at, end, true) && this.#newlyWritten.isAll(at, end, false);
+    return this.written.isAll(at, end, true) && this.newlyWritten.isAll(at, end, false);
   }
 
   /** The offsets inside a range at which `areDurable` may change. */
   boundsIn(at: number, end: number): number[] {
-    return [...this.#written.boundsIn(at, end), ...this.#newlyWritten.boundsIn(at, end)];
+    return [...this.written.boundsIn(at, end), ...this.newlyWritten.boundsIn(at, end)];
   }
 
   reserve(at: number, end: number): void {
-    this.#allocated.set(roundDown(at), roundUp(end), true);
+    this.allocated.set(roundDown(at), roundUp(end), true);
   }
 
   /** Records a write that does not merely overwrite durable bytes. */
   markWritten(at: number, end: number): void {
-    if (this.#written.isAll(at, end, true)) this.#newlyWritten.set(at, end, true);
-    else this.#newlyWritten.set(roundDown(at), roundUp(end), true);
-    this.#written.set(roundDown(at), roundUp(end), true);
+    if (this.written.isAll(at, end, true)) this.newlyWritten.set(at, end, true);
+    else this.newlyWritten.set(roundDown(at), roundUp(end), true);
+    this.written.set(roundDown(at), roundUp(end), true);
     this.reserve(at, end);
   }
 
   /** Records that the write which was passed to `markWritten` has become durable. */
   markDurable(at: number, end: number): void {
-    this.#newlyWritten.set(roundDown(at), roundUp(end), false);
+    this.newlyWritten.set(roundDown(at), roundUp(end), false);
   }
 
   /** Frees the whole blocks inside a range. */
   free(at: number, end: number): void {
-    for (const ranges of [this.#allocated, this.#written, this.#newlyWritten])
+    for (const ranges of [this.allocated, this.written, this.newlyWritten])
       ranges.set(roundUp(at), roundDown(end), false);
   }
 }

@@ -40,7 +40,7 @@ interface DirectoryEntry {
 }
 
 /** An atomic, unsynced change of metadata. */
-interface JournalRecord {
+export interface JournalRecord {
   readonly atMs: number;
   readonly kind: UndoneChange['kind'] | 'data';
   readonly inode: Inode;
@@ -57,8 +57,10 @@ interface JournalRecord {
   readonly onUndo: (() => void) | undefined;
 }
 
+export type SavedDiskModel = ReturnType<DiskModel['save']>;
+
 export class DiskModel {
-  readonly root: Inode;
+  root: Inode;
   /** Is called if a power cut undoes a change of a name or a size that was made while it was set. */
   onMetadataUndo: (() => void) | undefined;
   readonly #contents: FileContents;
@@ -81,6 +83,42 @@ export class DiskModel {
     this.#undoLog = new UndoLog(contents, nowMs);
     this.root = this.allocate(root);
     this.root.links = 1;
+  }
+
+  /** All its state but the files' contents. It shares its objects with the model, and survives a structured clone. */
+  save() {
+    const inodes = [...this.#inodes.values()];
+    return {
+      root: this.root,
+      inodes,
+      undoLog: this.#undoLog.save(),
+      journal: this.#journal as readonly JournalRecord[],
+      uncommitted: inodes.map((inode) => this.#uncommitted.get(inode)),
+      rewritten: inodes.filter((inode) => this.#rewritten.has(inode)),
+      unlinked: [...this.#unlinked],
+      lastId: this.#lastId,
+    };
+  }
+
+  /** For a new model, which takes the objects over. */
+  load(saved: SavedDiskModel): void {
+    this.root = saved.root;
+    this.#lastId = saved.lastId;
+    this.#undoLog.load(saved.undoLog);
+    for (const record of saved.journal) this.#journal.push(record);
+    for (const inode of saved.rewritten) this.#rewritten.add(inode);
+    for (const inode of saved.unlinked) this.#unlinked.add(inode);
+    for (const [index, inode] of saved.inodes.entries()) {
+      const uncommitted = saved.uncommitted[index];
+      FileBlocks.revive(inode.blocks);
+      this.#inodes.set(inode.id, inode);
+      if (uncommitted !== undefined) this.#uncommitted.set(inode, uncommitted);
+    }
+  }
+
+  /** How many files have writes that a power cut could undo. */
+  get unsyncedFileCount(): number {
+    return this.#undoLog.files.filter(({ links }) => links > 0).length;
   }
 
   get undoBytes(): number {

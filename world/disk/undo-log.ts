@@ -36,16 +36,28 @@ export interface FileChange {
   onUndo?: UndoListener | undefined;
 }
 
+export type SavedUndoLog = ReturnType<UndoLog['save']>;
+
 export class UndoLog {
   readonly #contents: FileContents;
   readonly #nowMs: () => number;
-  readonly #changes = new Map<Inode, FileChange[]>();
+  #changes = new Map<Inode, FileChange[]>();
   #bytes = 0;
   #lastNumber = 0;
 
   constructor(contents: FileContents, nowMs: () => number) {
     this.#contents = contents;
     this.#nowMs = nowMs;
+  }
+
+  save() {
+    return { changes: this.#changes, bytes: this.#bytes, lastNumber: this.#lastNumber };
+  }
+
+  load({ changes, bytes, lastNumber }: SavedUndoLog): void {
+    this.#changes = changes;
+    this.#bytes = bytes;
+    this.#lastNumber = lastNumber;
   }
 
   /** The memory in use. */

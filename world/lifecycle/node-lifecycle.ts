@@ -62,6 +62,10 @@ export interface NodeRunner<I extends Incarnation> {
 /** What a program has left running at its exit. */
 export type Leftovers = 'nothing' | 'processes' | 'listener';
 
+export interface SavedLifecycle extends Readonly<Record<'isUp' | 'firstStart' | 'isDiskEmpty' | 'hasServed', boolean>> {
+  readonly starts: number;
+}
+
 export type LifecycleContext = Pick<Testbed, 'clock' | 'restarts' | 'observer' | 'ports' | 'portsOf'>;
 
 export class ProgramNodeLifecycle<I extends Incarnation> {
@@ -100,6 +104,22 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
 
   get isDown(): boolean {
     return this.current === null && this.#cancelRestart === undefined;
+  }
+
+  /** What outlasts a crash, for an image of simulated servers. */
+  save(): SavedLifecycle {
+    const { starts, firstStart } = this;
+    return { isUp: !this.isDown, starts, firstStart, isDiskEmpty: this.#isDiskEmpty, hasServed: this.#hasServed };
+  }
+
+  /** If the node was up, `incarnation` stands for that run. */
+  load({ isUp, starts, firstStart, isDiskEmpty, hasServed }: SavedLifecycle, incarnation: I): void {
+    this.current = isUp ? incarnation : null;
+    this.starts = starts;
+    this.firstStart = firstStart;
+    this.#state = isUp ? 'running' : 'killed';
+    this.#isDiskEmpty = isDiskEmpty;
+    this.#hasServed = hasServed;
   }
 
   /** A node may exit on its own once its removal from the cluster was requested. */

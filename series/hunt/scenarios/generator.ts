@@ -63,6 +63,8 @@ export interface GeneratorTraits {
   readonly hasPairs?: boolean;
   readonly hasCrashSeries?: boolean;
   readonly hasOnlyDelays?: boolean;
+  /** Further trials go on from its images (../aged/). */
+  readonly hasBranches?: boolean;
 }
 
 export interface FaultGenerator {

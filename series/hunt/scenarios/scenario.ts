@@ -5,6 +5,7 @@
  */
 
 import type { ProcessPlan } from '../processes/plan.ts';
+import type { HuntTarget } from '../target.ts';
 import type { FaultGenerator } from './generator.ts';
 import type { LoadChoices } from './load.ts';
 
@@ -26,7 +27,7 @@ export interface Scenario<Load extends ScenarioLoad = ScenarioLoad> extends Scen
   /** Its trials may take many times as long as others, so a hunt of simulated servers puts them off. */
   readonly isCostly?: true;
   /** Whether a hunt can have it. Default: always. */
-  readonly suits?: (plan: ProcessPlan) => boolean;
+  readonly suits?: (plan: ProcessPlan, target?: HuntTarget) => boolean;
   readonly load: Load;
   readonly faults: FaultGenerator;
 }

@@ -33,20 +33,22 @@ export function withLearning(
   return {
     capacity: () => (catchUp() ? executor.capacity() : 0),
     async run(seeds, signals) {
+      // A branch neither learns from the seeds, nor teaches them.
+      if (seeds.branch) return (await executor.run(seeds, signals)).map((trial) => addSpec(trial, hunt, seeds));
       const position = startedCount++;
       const job = { ...seeds, learned };
       const turnSeed = chooseTurnSeed(seeds.from, hunt, learned);
       const trials = await executor.run(job, signals);
       ended.set(position, { trial: trials.findLast(isCounted), turnSeed });
-      return trials.map((trial) => addSpec(trial, hunt, job.learned));
+      return trials.map((trial) => addSpec(trial, hunt, job));
     },
   };
 }
 
 /** Gives a trial that did not pass a spec that names its crash sites, and so needs nothing that the hunt learned. */
-function addSpec(trial: TrialSummary, hunt: Hunt, learned: Learned): TrialSummary {
+function addSpec(trial: TrialSummary, hunt: Hunt, { learned, branch }: SeedBatch): TrialSummary {
   if (!isCounted(trial) || trial.outcome === 'pass') return trial;
-  const { crashCounts: _, ...drawn } = buildSeedSpec(trial.seed, hunt, learned);
+  const { crashCounts: _, ...drawn } = buildSeedSpec(trial.seed, hunt, learned, branch);
   // Of several lengths, the store may have taken some. A rerun's preflight finds the same ones.
   const spec = trial.refusedShapes === undefined || drawn.shapes ? drawn : withShapes(drawn, undefined);
   return { ...trial, spec: { ...spec, schedule: (trial.crashSites ?? spec).schedule } };

@@ -1,9 +1,9 @@
 /** The scenarios of a hunt of simulated servers. Waiting is cheap there, so faults may be long. */
 
 import { blocksLinks, compactsLogs, crashesAbruptly, losesMessages, stopsCleanly } from '../../../nemesis/lookup.ts';
+import { aged } from '../aged/scenario.ts';
 import type { ProcessPlan } from '../processes/plan.ts';
 import type { RoundSeries } from '../rounds/context.ts';
-import { SNAPSHOT_WRITES } from '../rounds/schedule.ts';
 import { type FaultGenerator, firstThatFits } from '../scenarios/generator.ts';
 import type { Scenario } from '../scenarios/scenario.ts';
 import { onlyDelays, sequence } from '../sequences/generator.ts';
@@ -120,21 +120,6 @@ const largeValueRounds: ServerScenario = {
   faults: roundsIfPossible({ count: 2, isBrief: true, writes: [100, 300] }),
 };
 
-const longLog: ServerScenario = {
-  name: 'long-log',
-  happens: 'rounds in which the others take 1,200 or 11,000 writes',
-  finds: 'snapshots of a store that counts entries',
-  isCostly: true,
-  suits: mayWaitForSites,
-  load: {
-    ...ROUND_LOAD,
-    clients: [12],
-    readPercents: [10],
-    registerLoads: [{ keys: 16, readPercent: 2, operationsPerKey: 500 }],
-  },
-  faults: roundsIfPossible({ count: 2, isBrief: true, writes: SNAPSHOT_WRITES }),
-};
-
 const outage: ServerScenario = {
   name: 'outage',
   happens: 'one fault of many seconds on a single node',
@@ -224,6 +209,7 @@ const manyKeys: ServerScenario = {
 /** A hunt begins with these, whatever its first seed, as far as it has them. Four with rounds have every fault. */
 export const OPENING: readonly ServerScenario[] = [
   plainRounds,
+  aged,
   crashes,
   plainRounds,
   cleanStops,
@@ -241,7 +227,7 @@ export const SINGLE_NODE_ROTATION: readonly ServerScenario[] = [
   variety,
   lengths,
   lossyDatagrams,
-  crashes,
+  aged,
   outage,
   shortTimers,
   largeValues,
@@ -263,6 +249,6 @@ export const CLUSTER_ROTATION: readonly ServerScenario[] = [
   largeValueRounds,
   timers,
   largeValues,
-  longLog,
+  aged,
   manyKeys,
 ];

@@ -6,6 +6,8 @@ import { chance, draws, pick } from '../../../seed/draw.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { buildAgedSpec } from '../aged/scenario.ts';
+import type { Step } from '../aged/steps.ts';
 import { allowsDelaysOnly, drawScenarioSpec } from '../scenarios/draw-spec.ts';
 import type { PlannedHunt } from '../scenarios/generator.ts';
 import { chooseScenario, hasPeers } from '../scenarios/scenario.ts';
@@ -16,9 +18,15 @@ import { CLUSTER_ROTATION, cleanStops, plainRounds, type ServerScenario, SINGLE_
 
 const REVISIT = { belowTries: 4, ppm: 667_000 };
 
-export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learned): CompleteSpec {
+export function buildServerSpec(
+  seed: number,
+  hunt: PlannedHunt,
+  learned: Learned,
+  branch?: readonly Step[],
+): CompleteSpec {
   const turn = chooseScenario(chooseTurnSeed(seed, hunt, learned), listServerScenarios(hunt), hunt.scenario);
   const { load, faults } = turn.scenario;
+  if (faults.traits.hasBranches) return buildAgedSpec(seed, turn, hunt, branch);
   const isFirstTurn = learned.trials === 0;
   // Only registers take large values.
   const registers = load.valueBytes ? hunt.plan.workloads.filter(isRegister) : [];
@@ -38,6 +46,9 @@ export function buildServerSpec(seed: number, hunt: PlannedHunt, learned: Learne
     stopsEarly: true,
   });
 }
+
+export const hasBranches = (seed: number, hunt: PlannedHunt): boolean =>
+  chooseScenario(seed, listServerScenarios(hunt), hunt.scenario).scenario.faults.traits.hasBranches === true;
 
 /** The rotation from seed 0 on, without the scenarios that do not suit the hunt. */
 export function listServerScenarios(hunt: PlannedHunt): readonly ServerScenario[] {
@@ -72,8 +83,8 @@ export function chooseTurnSeed(seed: number, hunt: PlannedHunt, { crashCounts, f
 function isApplicable({ faults, suits }: ServerScenario, { target, plan }: PlannedHunt): boolean {
   // A custom fault has no traits, even if it has the name of a built-in one.
   const { ownFaults = {} } = namedSystem(target);
-  if (suits?.({ ...plan, faults: plan.faults.filter((name) => !(name.replace(/:.*/, '') in ownFaults)) }) === false)
-    return false;
+  const builtIn = plan.faults.filter((name) => !(name.replace(/:.*/, '') in ownFaults));
+  if (suits?.({ ...plan, faults: builtIn }, target) === false) return false;
   const hasFaults = plan.faults.length > 0;
   return faults.traits.hasOnlyDelays ? !hasFaults || allowsDelaysOnly(target, plan) : hasFaults;
 }

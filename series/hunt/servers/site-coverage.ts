@@ -38,6 +38,14 @@ export function describeSiteCoverage({ seen, crashed, sites }: SiteCoverage): st
   return `crashed at ${crashed} of ${pluralize(seen, 'site')} in the storage code, ${pluralize(crashes, 'time')} in all${advice}`;
 }
 
+/** Null unless a branch of an aged store has ended. */
+export function describeAgeing({ ageing }: HuntTally): string | null {
+  if (!ageing?.branches) return null;
+  const { writes, seen, crashed } = ageing;
+  const age = writes === 0 ? '' : `, after up to ${pluralize(writes, 'write')}`;
+  return `crashed at ${crashed} of the ${pluralize(seen, 'distinct change')} of files that were seen${age}`;
+}
+
 export const listSites = ({ sites }: SiteCoverage): string[] =>
   Object.entries(sites)
     .map(([site, counts]) => `${site}: ${pluralize(countCrashes(counts), 'crash', 'crashes')}`)

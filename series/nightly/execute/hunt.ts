@@ -19,7 +19,12 @@ import { formatHuntCommand, slowPlanOf } from '../../hunt/hunt.ts';
 import { HuntTally } from '../../hunt/hunt-tally.ts';
 import { describeStandardCoverage } from '../../hunt/processes/standard/progress.ts';
 import { createLocalExecutor } from '../../hunt/seed-executor.ts';
-import { computeSiteCoverage, describeSiteCoverage, ONLY_APPENDS_WARNING } from '../../hunt/servers/site-coverage.ts';
+import {
+  computeSiteCoverage,
+  describeAgeing,
+  describeSiteCoverage,
+  ONLY_APPENDS_WARNING,
+} from '../../hunt/servers/site-coverage.ts';
 import { describeOmissions, describeUntested } from '../../hunt/untested.ts';
 import {
   describeNotSimulated,
@@ -98,7 +103,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
     },
     onProgress: (part) =>
       context.onProgress(
-        `${pluralize(tally.trials, 'seed')}, ${pluralize(finds.counts.new, 'new find')}${describeUntested(part, tally)}`,
+        `${tally.describeCount()}, ${pluralize(finds.counts.new, 'new find')}${describeUntested(part, tally)}`,
       ),
   });
   await finds.keeper.catchUp();
@@ -174,13 +179,15 @@ function describeHunt(
   ];
   const found = violations.join(', and ') || 'no violation';
   const vacuous = countVacuous(tally) === 0 ? '' : `, ${countVacuous(tally)} inconclusive`;
-  const clauses = [`${pluralize(trials, 'seed')}, ${where}: ${found}${vacuous}`];
+  const clauses = [`${tally.describeCount()}, ${where}: ${found}${vacuous}`];
   const hasFixedTrialLength = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
   const formatRemedy = (budget: string): string =>
     `the hunt needs ${budget} of the nightly run${hasFixedTrialLength ? ', and no "time"' : ''}`;
   if (outcome === 'pass') clauses.push(...describeStandardCoverage(parts.main, tally, formatRemedy));
   const sites = outcome === 'pass' ? computeSiteCoverage(parts.main, tally) : null;
   if (sites !== null) clauses.push(describeSiteCoverage(sites), ...(sites.onlyAppends ? [ONLY_APPENDS_WARNING] : []));
+  const ageing = outcome === 'pass' && describeAgeing(tally);
+  if (ageing) clauses.push(ageing);
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
   if (problemTrial !== undefined)
     clauses.push(`${formatTrialName(problemTrial)} ended ${problemTrial.outcome}: ${problemTrial.summary}`);

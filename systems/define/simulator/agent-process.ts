@@ -28,6 +28,8 @@ const PING_TIMEOUT_NS = 300 * SECOND;
 
 export interface AgentListener {
   onOutput(line: string): void;
+  /** Whether the agent is still loading the system. Other calls than `start` then wait. */
+  isLoading?(): boolean;
   /** Called at most once. */
   onFailure(reason: Reason): void;
 }
@@ -59,15 +61,22 @@ export function startAgent(
       line(line) {
         const [printed = '', at, message] = line.split(MESSAGE_MARK);
         if (printed !== '') listener.onOutput(printed);
-        if (message !== undefined) deliverAt(Number(at), () => agent.receive(message));
+        if (message !== undefined) deliverAt(Number(at), () => receive(message));
       },
       log: listener.onOutput,
       ended: (ending) => deliverAt(0, () => giveUp(reasonForEnd(ending, lastCallLocation))),
     },
   );
-  const agent: ChannelToAgent = new Channel((line, callee) =>
-    DEFERRABLE_CALLS.includes(callee) ? program.queueLine(line) : program.sendLine(line),
-  );
+  const waitingLines: string[] = [];
+  const agent: ChannelToAgent = new Channel((line, callee) => {
+    if (typeof callee === 'string' && callee !== 'start' && listener.isLoading?.()) waitingLines.push(line);
+    else if (DEFERRABLE_CALLS.includes(callee)) program.queueLine(line);
+    else program.sendLine(line);
+  });
+  function receive(message: string): void {
+    agent.receive(message);
+    if (!listener.isLoading?.()) for (const line of waitingLines.splice(0)) program.sendLine(line);
+  }
   agent.register({
     giveUp,
     calling(place) {

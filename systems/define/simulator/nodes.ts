@@ -8,7 +8,7 @@ import { learnSecrets } from '../../../runtime/secrets/mask.ts';
 import type { ServerCommand, ServerSystem } from '../../../world/simulator/servers/plan.ts';
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
 import type { NodeId } from '../../../world/world.ts';
-import type { SystemObserver } from '../../running-system.ts';
+import type { CompletedSetUp, SystemObserver } from '../../running-system.ts';
 import { buildRoleLayout, findRoleFunction } from '../roles.ts';
 import type { AnySystem } from '../system.ts';
 import type { ChannelToAgent, PortsVia, SentProgram } from './protocol.ts';
@@ -55,7 +55,12 @@ function decodeProgram({ variables, ...program }: SentProgram): ServerCommand {
 }
 
 /** Lets the agent act on the nodes, and report what it sees. Its reports get the world's time. */
-export function serveWorld(agent: ChannelToAgent, world: ServerWorld, observer: SystemObserver): void {
+export function serveWorld(
+  agent: ChannelToAgent,
+  world: ServerWorld,
+  observer: SystemObserver,
+  earlier?: CompletedSetUp,
+): void {
   const { clock, crashes } = world;
   agent.register({
     nodeEvent: (event) => observer.nodeEvent({ ...event, at: clock.now() }),
@@ -72,7 +77,7 @@ export function serveWorld(agent: ChannelToAgent, world: ServerWorld, observer: 
       world.syncAll();
       done();
     },
-    portsVia: (done) => done(world.nodesOnlyAccept() ? buildPortsVia(world) : null),
+    portsVia: (done) => done((earlier?.areNodesIndependent ?? world.nodesOnlyAccept()) ? buildPortsVia(world) : null),
   });
 }
 

@@ -13,7 +13,8 @@ import type { NodeStatus, Operator } from '../../../world/operator.ts';
 import type { ClusterLayout } from '../../../world/processes/node-commands.ts';
 import type { ClientLinkFault, CustomFaultRunner } from '../../../world/system-faults.ts';
 import type { Done, Evidence, NodeAction, NodeId, NodeState, Restarts } from '../../../world/world.ts';
-import type { ClientAnswer, ClientIdentity, ClientRestarts, StartPlan, SystemObserver } from '../../running-system.ts';
+import type { ClientAnswer, ClientIdentity, ClientRestarts, SystemObserver } from '../../running-system.ts';
+import type { AdapterPlan } from '../adapter.ts';
 import type { Node } from '../system.ts';
 import type { Channel } from './channel.ts';
 import type { PreparedSource } from './source.ts';
@@ -29,7 +30,7 @@ export type ChannelToSimulator = Channel<AgentCalls, SimulatorCalls>;
 
 export interface AgentPlan {
   readonly source: PreparedSource;
-  readonly plan: StartPlan;
+  readonly plan: AdapterPlan;
   readonly options: Node['options'];
   readonly layout: ClusterLayout;
   /** Replaces the command of a client program. */

@@ -7,9 +7,18 @@
 import path from 'node:path';
 import { type Reason, ReasonError } from '../../../history/reasons/reason.ts';
 import { formatFileName } from '../../../runtime/stack.ts';
+import { draws } from '../../../seed/draw.ts';
 import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import { ServerWorld } from '../../../world/simulator/servers/world.ts';
-import type { StartPlan, SystemObserver, SystemRun, SystemSettings, WatchOptions } from '../../running-system.ts';
+import type {
+  CompletedSetUp,
+  Imaging,
+  StartPlan,
+  SystemObserver,
+  SystemRun,
+  SystemSettings,
+  WatchOptions,
+} from '../../running-system.ts';
 import { hasLinks, planMachines } from '../start-nodes.ts';
 import type { AnySystem } from '../system.ts';
 import { startAgent } from './agent-process.ts';
@@ -34,6 +43,8 @@ export async function startSimulated(
     ...trialObserver,
     failure: (reason, detail) => trialObserver.failure(sanitize(reason), detail),
   };
+  const { takesImages, image } = plan;
+  const earlier = image?.setUp;
   let agent: ChannelToAgent;
   const world: ServerWorld = await ServerWorld.open(
     {
@@ -50,8 +61,10 @@ export async function startSimulated(
       listsFiles,
       gdbStop: debug?.gdb,
       recordsIo: recordMessages,
+      takesImages,
     },
     observer,
+    image?.world,
   );
   try {
     const { files, clock, layout } = world;
@@ -61,13 +74,14 @@ export async function startSimulated(
       source.is === 'file' ? await prepareGoClient(system, path.dirname(source.file), files) : undefined;
     agent = startAgent(world, project?.root, `the system "${system.name}"`, {
       onOutput: (text) => observer.logLine({ at: clock.now(), node: 'client', level: 'info', text }),
+      isLoading: () => earlier !== undefined && startup.result === undefined,
       onFailure(reason) {
         if (startup.isOver) observer.failure(reason, null);
         else startup.failure = reason;
       },
     });
-    serveWorld(agent, world, observer);
-    const createProxy = prepareSystemProxy(agent, system, world, sanitize);
+    serveWorld(agent, world, observer, earlier);
+    const createProxy = prepareSystemProxy(agent, system, world, sanitize, earlier);
     const { seed, workload, founders: initialMembers, nodes, startMs, equipment: hostRequirements = [] } = plan;
     const agentPlan = {
       source: preparedSource,
@@ -82,18 +96,30 @@ export async function startSimulated(
         startMs,
         equipment: hostRequirements,
         directory: '',
+        ...(takesImages && { trialName: `ordeal_${draws(seed, 'trial.name')().toString(16).padStart(8, '0')}` }),
+        ...(earlier && { knownOperations: Object.keys(earlier.operations) }),
       },
       options: mapStrings(Object.fromEntries(Object.entries(options).sort()), (text) => files.toVirtualPath(text)),
       layout,
       clientCommand,
     };
     agent.call('start', agentPlan, (result) => Object.assign(startup, { result }));
-    await world.advance(() => (startup.result ?? startup.failure) !== undefined || signal?.aborted === true);
+    // After an image, the trial is under way, so the agent loads while it goes on.
+    if (earlier === undefined)
+      await world.advance(() => (startup.result ?? startup.failure) !== undefined || signal?.aborted === true);
     startup.isOver = true;
     if (startup.failure !== undefined) throw new ReasonError(sanitize(startup.failure));
-    if (startup.result === undefined) throw new Error('the trial was interrupted while its nodes started');
+    const result = earlier ?? startup.result;
+    if (result === undefined) throw new Error('the trial was interrupted while its nodes started');
+    const proxy = createProxy(result);
+    const setUp = {
+      ...result,
+      hasClientProgram: proxy.clientRestarts !== undefined,
+      areNodesIndependent: proxy.seemIndependent !== undefined,
+    };
     return {
-      system: createProxy(startup.result),
+      system: proxy,
+      ...(takesImages && { imaging: createImaging(world, setUp) }),
       advance: (isOver, betweenSlices) => world.advance(isOver, betweenSlices),
       stopBackgroundFaults: () => world.stopBackgroundFaults(),
       simulated: world.simulated,
@@ -104,6 +130,13 @@ export async function startSimulated(
     throw error;
   }
 }
+
+const createImaging = (world: ServerWorld, setUp: CompletedSetUp): Imaging => ({
+  watchChanges: (onChange) => world.watchChanges(onChange),
+  settleDisks: () => world.settleDisks(),
+  saveImage: () => ({ world: world.saveImage(), setUp }),
+  abandon: async (isPowerCut) => ({ world: await world.abandon(isPowerCut), setUp }),
+});
 
 function mapStrings<T>(data: T, transform: (text: string) => string): T {
   return JSON.parse(JSON.stringify(data), (_, value) => (typeof value === 'string' ? transform(value) : value));

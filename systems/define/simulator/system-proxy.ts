@@ -5,7 +5,7 @@
  */
 
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
-import type { ClientAnswer, Connection, RunningSystem } from '../../running-system.ts';
+import type { ClientAnswer, CompletedSetUp, Connection, RunningSystem } from '../../running-system.ts';
 import type { AnySystem } from '../system.ts';
 import { listAdminAbilities } from '../user-operator.ts';
 import type { AgentStartResult, AgentState, ChannelToAgent } from './protocol.ts';
@@ -22,8 +22,14 @@ export function prepareSystemProxy(
   system: AnySystem,
   world: ServerWorld,
   sanitize: SanitizeTexts,
+  earlier?: CompletedSetUp,
 ) {
-  let agentState: AgentState = { nodes: {}, unfinishedChange: null };
+  let agentState: AgentState = {
+    nodes: {},
+    unfinishedChange: null,
+    ...(earlier?.hasClientProgram && { clientRestarts: { restarts: 0, crashes: 0 } }),
+    ...(earlier?.areNodesIndependent && { seemIndependent: true }),
+  };
   let connectionCount = 0;
   let linkFaultCount = 0;
   agent.register({

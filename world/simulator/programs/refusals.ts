@@ -12,7 +12,7 @@ import { findSyscallName } from './build.ts';
 import type { EmittedRecord } from './records.ts';
 
 /** The tries of one node at one system call. */
-interface Entry {
+export interface Entry {
   readonly node: NodeId | null;
   readonly number: number;
   readonly errno: number;
@@ -38,6 +38,15 @@ export class RefusalLog {
   /** The network is asked each time, because a connection to a closed port stops counting once a node listens there. */
   constructor(listNetworkCalls: () => readonly RefusedCall[] = () => []) {
     this.#listNetworkCalls = listNetworkCalls;
+  }
+
+  save() {
+    return structuredClone({ entries: this.#entries, toleratedFeatures: this.#toleratedFeatures });
+  }
+
+  load({ entries, toleratedFeatures }: ReturnType<RefusalLog['save']>): void {
+    for (const [key, entry] of entries) this.#entries.set(key, entry);
+    for (const [node, features] of toleratedFeatures) this.#toleratedFeatures.set(node, features);
   }
 
   onRecord(node: NodeId | null, { values: [number, errno, optional], data, atNs }: EmittedRecord): void {

@@ -5,7 +5,18 @@
  */
 
 /** What a request asks the tracer to do. */
-export const COMMANDS = ['start', 'step', 'kill', 'pin-cpu', 'unpin-cpu', 'debug', 'power-off'] as const;
+export const COMMANDS = [
+  'start',
+  'step',
+  'kill',
+  'pin-cpu',
+  'unpin-cpu',
+  'debug',
+  'power-off',
+  'settle-disk',
+  'save-state',
+  'load-state',
+] as const;
 
 /** How a step ended. After anything but 'waiting' the program is gone, and programs/ending.ts explains why. */
 export const OUTCOMES = [

@@ -21,6 +21,8 @@ export interface CrashPointPlan {
   readonly clock: Clock;
   /** In the order of their machines. */
   readonly nodes: readonly NodeId[];
+  /** Whether each call at a site ends the program's step. */
+  readonly endsStepAtSites?: boolean | undefined;
   /** Sends the record to all running programs of the node, before they run again. */
   readonly sendRecord: (record: StepRecord) => void;
 }
@@ -195,12 +197,13 @@ export class NodeCrashPoint {
       atNewSites = false,
     } = this.#armed?.point ?? {};
     const fields = [CRASH_SIDES.indexOf(when), CRASH_RECEIVERS.indexOf(to), CRASH_CONDITIONS.indexOf(condition)];
+    const flags = [isStarting, atNewSites, this.#plan.endsStepAtSites ?? false].map(Number);
     const names = Buffer.from(`\n${(this.#armed?.sites ?? []).join('\n')}\n`);
     return {
       subject: 'crash-point',
       kind: CRASH_CALLS.indexOf(call),
       values: [this.#version, count, this.#armed?.atNs ?? 0],
-      data: Buffer.concat([Uint8Array.of(...fields, Number(isStarting), Number(atNewSites)), names]),
+      data: Buffer.concat([Uint8Array.of(...fields, ...flags), names]),
     };
   }
 }

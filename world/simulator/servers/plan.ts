@@ -62,6 +62,8 @@ export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly gdbStop?: GdbStop | undefined;
   /** Whether to log the files that programs read or execute, to fingerprint their software. */
   readonly listsFiles?: boolean | undefined;
+  /** Lets the trial watch the changes of files, and take images (images/image.ts). That changes its trace. */
+  readonly takesImages?: boolean | undefined;
   /** Whether to record I/O events. That does not change the trace. */
   readonly recordsIo?: boolean | undefined;
 }

@@ -44,7 +44,11 @@ export interface ServerSite extends ServerPlan {
 }
 
 /** Rejects with the reason why this machine cannot simulate servers. */
-export async function openServerSite(plan: ServerPlan, observer: WorldObserver): Promise<ServerSite> {
+export async function openServerSite(
+  plan: ServerPlan,
+  observer: WorldObserver,
+  earlierIo?: IoRecorder,
+): Promise<ServerSite> {
   const cause = await whyNoSimulator();
   if (cause !== null) throw new ReasonError(because('simulator-unavailable', { cause }));
   const { nodes, seed, simulation } = plan;
@@ -70,7 +74,7 @@ export async function openServerSite(plan: ServerPlan, observer: WorldObserver):
   const refusals = new RefusalLog(() =>
     network.listUnsimulatedCalls().map((call) => ({ ...call, isUnreachable: isUnreachable(call.name) })),
   );
-  const io = plan.recordsIo ? new IoRecorder(clock, network) : undefined;
+  const io = plan.recordsIo ? (earlierIo?.moveTo(clock, network) ?? new IoRecorder(clock, network)) : undefined;
   const restarts = new RestartPolicy(clock, plan.restartRules, plan.startMs);
   const diskTimes = simulation?.disk ?? FAULT_FREE_DISK;
   const tracer = await Tracer.spawn();

@@ -37,6 +37,16 @@ export class ServerTimeline implements Clock {
     this.#trace = trace;
   }
 
+  save() {
+    return { time: this.now(), events: this.events, hash: { ...this.hash } };
+  }
+
+  load({ time, events, hash }: ReturnType<ServerTimeline['save']>): void {
+    this.#heap.time = time;
+    this.events = events;
+    Object.assign(this.hash, hash);
+  }
+
   readonly now = (): number => this.#heap.time;
 
   readonly after = (delayNs: number, fire: () => void): (() => void) => {

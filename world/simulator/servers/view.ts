@@ -32,6 +32,8 @@ export interface ViewPlan {
 }
 
 const TEMPORARY_FOLDERS = ['/tmp', '/var/tmp', '/dev/shm'];
+/** Where the programs of a trial keep files. */
+export const WRITABLE_FOLDERS = [VIRTUAL_PATHS.nodes, VIRTUAL_PATHS.home, ...TEMPORARY_FOLDERS];
 const SESSION_VARIABLES: EnvVariables = {
   HOME: VIRTUAL_PATHS.home,
   USER,
@@ -45,23 +47,24 @@ const SESSION_VARIABLES: EnvVariables = {
 };
 
 export class MachineView {
-  readonly #folder: string;
+  /** It has each of `WRITABLE_FOLDERS` under its virtual path. */
+  readonly folder: string;
   readonly #mounts: readonly VirtualMount[];
   readonly #variables: EnvVariables;
   readonly #records: readonly StepRecord[];
 
   constructor({ folder, project, environment = { added: {} }, listsFiles = false, hosts }: ViewPlan) {
-    this.#folder = fs.realpathSync(folder);
+    this.folder = fs.realpathSync(folder);
     const trialMounts: VirtualMount[] = [VIRTUAL_PATHS.root, ...TEMPORARY_FOLDERS].map((virtual) => ({
       virtual,
-      real: this.#folder + virtual,
+      real: this.folder + virtual,
     }));
     for (const virtual of [...Object.values(VIRTUAL_PATHS), ...TEMPORARY_FOLDERS]) {
-      fs.mkdirSync(this.#folder + virtual, { recursive: true });
-      fs.chmodSync(this.#folder + virtual, TEMPORARY_FOLDERS.includes(virtual) ? 0o1777 : 0o755);
+      fs.mkdirSync(this.folder + virtual, { recursive: true });
+      fs.chmodSync(this.folder + virtual, TEMPORARY_FOLDERS.includes(virtual) ? 0o1777 : 0o755);
     }
     this.#mounts = [...trialMounts, ...buildSoftwareMounts(project)];
-    if (listsFiles) startLoadedFilesLog(this.#folder);
+    if (listsFiles) startLoadedFilesLog(this.folder);
 
     const { added, inherited = inheritedServerVariables() } = environment;
     this.#variables = { ...inherited, ...added, ...SESSION_VARIABLES };
@@ -73,7 +76,7 @@ export class MachineView {
     ];
     this.#records = [
       ...hostFolders.map(({ virtual, real }) => encodeViewRecord('host-folder', virtual, real)),
-      ...[...this.#mounts, ...writeMachineFiles(this.#folder, hosts)].map(({ virtual, real }) =>
+      ...[...this.#mounts, ...writeMachineFiles(this.folder, hosts)].map(({ virtual, real }) =>
         encodeViewRecord('mount', virtual, real),
       ),
       ...listSearchFolders().map(({ prefix, folder }) => encodeViewRecord('user-path', prefix, folder)),
@@ -120,7 +123,7 @@ export class MachineView {
 
   /** With real paths. Undefined without `listsFiles`. */
   loadedFiles(): LoadedFile[] | undefined {
-    return readLoadedFiles(this.#folder);
+    return readLoadedFiles(this.folder);
   }
 
   /** Copies the nodes' folders to `nodes/` in `targetFolder`, unless that is "". Their programs must have ended. */

@@ -9,6 +9,7 @@
 #include <sys/ioctl.h>
 
 static bool is_recording;
+int64_t last_event_number, last_other_point;
 
 void on_io_record(const struct record *record, const char *data) {
   (void)record, (void)data;
@@ -19,17 +20,15 @@ bool is_recording_io(void) { return is_recording; }
 
 /* `thread` is stopped in the call that makes the event. It is null for a kill, which has yet to happen. */
 static int64_t number_event(struct thread *thread) {
-  static int64_t count;
   if (thread != NULL) program->latest_io_process_id = thread->process->id;
-  stop_if_chosen(++count, thread);
-  return count;
+  stop_if_chosen(++last_event_number, thread);
+  return last_event_number;
 }
 
 /* Wake-ups, signals and exits are no events, but a replay can stop at them (StopPoint in debug-stops.ts). */
 static int64_t number_other_point(const struct thread *thread) {
-  static int64_t point;
-  stop_if_chosen(--point, thread);
-  return point;
+  stop_if_chosen(--last_other_point, thread);
+  return last_other_point;
 }
 
 static void emit_with_data(struct record record, const void *data) { memcpy(emit_record(record), data, record.length); }

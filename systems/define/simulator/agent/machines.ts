@@ -64,15 +64,15 @@ export class SimulatedMachines implements Machines {
     });
   }
 
-  /** Resolves when every node is ready. */
-  async start(): Promise<this> {
+  /** Resolves when every node is ready. After a crash of the clients, it is for the faults to start the nodes. */
+  async start(startsNodes: boolean): Promise<this> {
     const start = (id: NodeId) =>
       new Promise<NodeLocation>((resolve, reject) =>
         this.#simulator.call('restart', id, ({ served: becameReady, reason }, failure) =>
           becameReady ? resolve(this.place(id)) : reject(new ReasonError(failure ?? reasonFor(`node ${id} ${reason}`))),
         ),
       );
-    await this.#plan.system.startAll?.(start);
+    if (startsNodes) await this.#plan.system.startAll?.(start);
     this.#portsVia = await new Promise((done) => this.#simulator.call('portsVia', done));
     return this;
   }

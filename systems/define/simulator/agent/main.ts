@@ -75,7 +75,7 @@ async function start({ source, plan, options, layout, clientCommand }: AgentPlan
   );
   const { running } = await startAdapter(loaded, plan, options, observer, (sharedFields) =>
     startNodes(loaded.system, loaded.folder, plan, sharedFields, observer, (machines) =>
-      new SimulatedMachines(simulator, machines, layout).start(),
+      new SimulatedMachines(simulator, machines, layout).start(plan.knownOperations === undefined),
     ).finally(() => {
       areNodesUp = true;
     }),

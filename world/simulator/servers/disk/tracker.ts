@@ -6,12 +6,14 @@
 
 import fs from 'node:fs';
 import { MS, SECOND } from '../../../../history/time-units.ts';
+import { readWrittenBlocks } from '../../../../runtime/written-blocks.ts';
 import { collectPaths, Errno, hasType, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { PowerCutLoss } from '../../../disk/loss.ts';
 import { DiskModel } from '../../../disk/model.ts';
 import type { UndoListener } from '../../../disk/undo-log.ts';
 import type { Clock, TearSeed } from '../../../world.ts';
 import type { IoRecorder } from '../io/recorder.ts';
+import { withAccess } from './access.ts';
 import { adoptFolder } from './adopt.ts';
 import { PageStore } from './pages.ts';
 import { applyPowerCut } from './power-cut.ts';
@@ -25,6 +27,8 @@ interface PowerCut {
   readonly unseen: string[];
   readonly restored: RestoredFile[];
 }
+
+export type SavedTracker = ReturnType<DiskTracker['save']>;
 
 export class DiskTracker {
   readonly #folder: Buffer;
@@ -59,6 +63,53 @@ export class DiskTracker {
     this.#model = new DiskModel(fs.statSync(folder), this.#pages, nowMs);
   }
 
+  /** For an image. It has the contents only of the files that have no name, but which a power cut may bring back. */
+  save() {
+    const model = this.#model.save();
+    const named = collectPaths(model.root);
+    const replaced = model.journal.flatMap((record) => record.replaced.flatMap(({ inode }) => inode ?? []));
+    const restorable = new Set(replaced.flatMap((inode) => (named.has(inode) ? [] : [...collectPaths(inode).keys()])));
+    return {
+      model,
+      pages: new Map([...restorable].map(({ id }) => [id, this.#pages.pagesOf(id)])),
+      untracked: [...this.#untrackedFiles],
+      moved: model.inodes.filter((inode) => this.#movedFiles.has(inode)),
+      inodeNumbers: model.inodes.map((inode) => this.#inodeNumbers.get(inode)),
+      mismatchedPaths: [...this.#mismatchedPaths],
+      lastWritebackNs: this.#lastWritebackNs,
+    };
+  }
+
+  /** For a new tracker, whose folder has the image's files. */
+  load(saved: SavedTracker): void {
+    this.#model.load(saved.model);
+    this.#lastWritebackNs = saved.lastWritebackNs;
+    for (const file of saved.untracked) this.#untrackedFiles.add(file);
+    for (const file of saved.moved) this.#movedFiles.add(file);
+    for (const path of saved.mismatchedPaths) this.#mismatchedPaths.add(path);
+    for (const [index, number] of saved.inodeNumbers.entries())
+      if (number !== undefined) this.#inodeNumbers.set(saved.model.inodes[index] as Inode, number);
+    for (const [id, pages] of saved.pages) for (const [start, page] of pages) this.#pages.write(id, start, page);
+    for (const [inode, path] of collectPaths(this.#model.root)) {
+      const file = joinPathBytes(this.#folder, path);
+      if (!hasType('file', inode) || !fs.lstatSync(file, { throwIfNoEntry: false })?.isFile()) continue;
+      withAccess(file, () => {
+        for (const { start, bytes } of readWrittenBlocks(file)) this.#pages.write(inode.id, start, bytes);
+      });
+    }
+  }
+
+  get unsyncedFileCount(): number {
+    return this.#model.unsyncedFileCount;
+  }
+
+  /** Reads the real folder now, if a report has not fitted the model. */
+  repairMismatch(): void {
+    if (this.#cancelCatchUp === null) return;
+    this.catchUp();
+    this.#onMismatchRepaired();
+  }
+
   /** `io` learns if a power cut undoes the reported change. */
   onReport(report: DiskReport, io?: IoRecorder): void {
     if (this.#cancelCatchUp !== null) return;
@@ -69,10 +120,7 @@ export class DiskTracker {
     } catch (error) {
       if (!(error instanceof Errno)) throw error;
       this.#mismatchedPaths.add(report.path);
-      this.#cancelCatchUp = this.#clock.after(0, () => {
-        this.catchUp();
-        this.#onMismatchRepaired();
-      });
+      this.#cancelCatchUp = this.#clock.after(0, () => this.repairMismatch());
     }
     this.#model.onMetadataUndo = undefined;
     this.#previousReport = report;

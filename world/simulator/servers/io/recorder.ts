@@ -25,8 +25,8 @@ const MEMORY_BYTES_MAX = 192 * 2 ** 20;
 
 export class IoRecorder {
   readonly nativeCode = new NativeCode();
-  readonly #clock: Clock;
-  readonly #network: ServerNetwork;
+  #clock: Clock;
+  #network: ServerNetwork;
   readonly #events = new Map<number, IoEvent>();
   readonly #streamOffsets = new WeakMap<ConnectionEnd, { send: number; receive: number }>();
   readonly #goProcesses = new Map<number, { readonly symbols: GoSymbols | null; readonly entryAddress: number }>();
@@ -42,6 +42,13 @@ export class IoRecorder {
   constructor(clock: Clock, network: ServerNetwork) {
     this.#clock = clock;
     this.#network = network;
+  }
+
+  /** The trial goes on in another world, from an image. */
+  moveTo(clock: Clock, network: ServerNetwork): this {
+    this.#clock = clock;
+    this.#network = network;
+    return this;
   }
 
   /** A snapshot: the servers run on for the final poll of their roles. */

@@ -75,7 +75,7 @@ export class ServerNetwork {
   readonly #haveListened = new Set<MachineId>();
   readonly #haveConnected = new Set<MachineId>();
   readonly #unsimulatedCalls = new Map<string, { readonly what: UnsimulatedCall; readonly port: PortId }>();
-  #connectionCount = 0;
+  connectionCount = 0;
 
   constructor(plan: NetworkPlan) {
     const { clock, seed, nodes, addresses, ownerOfPort } = plan;
@@ -279,7 +279,7 @@ export class ServerNetwork {
     this.#add(caller);
     this.#add(callee);
     this.#callers.add(caller);
-    const connection = ++this.#connectionCount;
+    const connection = ++this.connectionCount;
     this.#socketsOf(caller.program).connectionEnds.set(caller.id, { connection, peer: callee.program.node });
     sockets.connectionEnds.set(callee.id, { connection, peer: caller.program.node });
     listener.acceptQueue.add(callee.id);
@@ -298,7 +298,7 @@ export class ServerNetwork {
   #sendDatagram(program: RunningProgram, id: number, content: DatagramContent, atNs: number): void {
     const sender = this.#datagrams.findSocket(program, id);
     if (sender === undefined) throw new Error(`socket ${id} has no port`);
-    const number = ++this.#connectionCount;
+    const number = ++this.connectionCount;
     const peer = this.#datagrams.send(sender, { ...content, number }, atNs);
     const end = { connection: number, peer: program.node, datagramTo: formatAddress(content.destination) };
     this.#socketsOf(program).connectionEnds.set(id, peer === undefined ? end : { ...end, peer });

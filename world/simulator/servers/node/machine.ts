@@ -6,7 +6,7 @@
 import { MS } from '../../../../history/time-units.ts';
 import { judgeClockRead, judgeTimeAnswer } from '../../../lifecycle/clock-evidence.ts';
 import type { Leftovers } from '../../../lifecycle/node-lifecycle.ts';
-import type { Done, NodeId } from '../../../world.ts';
+import type { DistinctChange, Done, NodeId } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { NodeCrashPoint } from '../crash-points.ts';
 import { ServerDisk } from '../disk/disk.ts';
@@ -15,6 +15,9 @@ import { decodeObservation, encodeClockShift } from '../observations.ts';
 import { type ProgramMachine, ServerProgram, type ServerProgramPlan } from '../server-program.ts';
 import type { ServerSite } from '../site.ts';
 import { type Boot, drawBoot } from './boot.ts';
+import { NodeChanges } from './changes.ts';
+
+export type SavedMachine = ReturnType<ServerMachine['save']>;
 
 export class ServerMachine implements ProgramMachine {
   readonly node: NodeId;
@@ -27,6 +30,7 @@ export class ServerMachine implements ProgramMachine {
   readonly #programs: ServerProgram[] = [];
   /** During a pause: the events that wait for its end. */
   #deferredEvents: (() => void)[] | null = null;
+  #changes: NodeChanges | undefined;
   #wasShiftRead = false;
   /** Set if a program has exited before its other processes: how many ports were open until those were killed. */
   #openPortsAtExit: number | null = null;
@@ -47,8 +51,35 @@ export class ServerMachine implements ProgramMachine {
       sendRecord,
       io: site.io,
     });
-    this.crashPoint = new NodeCrashPoint({ clock, nodes, sendRecord });
+    this.crashPoint = new NodeCrashPoint({ clock, nodes, sendRecord, endsStepAtSites: site.takesImages });
     this.#site = site;
+  }
+
+  watchChanges(onChange: (change: DistinctChange) => void): void {
+    const changes = new NodeChanges(this.#site.clock, this, (change) => onChange({ ...change, node: this.node }));
+    this.#changes = changes;
+    this.crashPoint.calls.listeners.push((site) => changes.noteCall(site));
+  }
+
+  /** Makes its files, and the disk's model of them, what a kill would leave. */
+  settleDisk(): void {
+    for (const program of this.#programs) program.settleDisk();
+    this.disk.settle();
+  }
+
+  save() {
+    return { boot: this.boot, disk: this.disk.save(), servingSites: [...this.crashPoint.calls.servingSites] };
+  }
+
+  load({ boot, disk, servingSites }: SavedMachine): void {
+    this.boot = boot;
+    this.disk.load(disk);
+    for (const site of servingSites) this.crashPoint.calls.servingSites.add(site);
+  }
+
+  /** Kills the programs of a world that has left its image. Only the record of I/O events learns of that. */
+  abandon(): void {
+    for (const program of this.#programs.splice(0)) program.abandon();
   }
 
   reboot(): void {
@@ -78,6 +109,7 @@ export class ServerMachine implements ProgramMachine {
     this.#openPortsAtExit = null;
     this.disk.noteDown();
     this.crashPoint.noteDown();
+    this.#changes?.noteDown();
   }
 
   /** What the program that has just exited left running. A listener suggests that it has daemonized. */

@@ -57,6 +57,8 @@ function endClosing({ closing }: ServerIncarnation, result: Closing): void {
   for (const done of closing.listeners) done(addCrash(result, exits));
 }
 
+export type SavedNode = ReturnType<ServerNode['save']>;
+
 export class ServerNode {
   readonly lifecycle: ProgramNodeLifecycle<ServerIncarnation>;
   readonly machine: ServerMachine;
@@ -82,6 +84,16 @@ export class ServerNode {
       toRealPath: (path) => site.files.toRealPath(path),
       findLimitCause: (incarnation) => incarnation.simulatorLimit ?? null,
     });
+  }
+
+  save() {
+    return { lifecycle: this.lifecycle.save(), machine: this.machine.save() };
+  }
+
+  /** A node that was up has no programs any more, but counts as running until its fault kills it. */
+  load({ lifecycle, machine }: SavedNode): void {
+    this.lifecycle.load(lifecycle, { startedAt: this.#site.clock.now(), resolveStart() {}, outputs: [] });
+    this.machine.load(machine);
   }
 
   /** Only the first call of `started` counts. */

@@ -22,8 +22,9 @@ export class SiteCalls {
   readonly listeners: ((site: string, gapNs: number) => void)[] = [];
   /** The node has got SIGTERM since its start. */
   isClosing = false;
+  /** The sites that the node has reached outside a recovery, by the tracer's names. */
+  readonly servingSites = new Set<string>();
   readonly #lastCallTimes = new Map<string, number>();
-  readonly #servingSites = new Set<string>();
   readonly #names = new Set<string>();
   #startedAt = 0;
   #recoveredAt = 0;
@@ -60,10 +61,10 @@ export class SiteCalls {
     if (this.isClosing) return this.#report(toClosingSite(name), atNs);
     if (isSendSite(name) && !this.#awaitsReadyCheck) this.#recoveredAt = 0;
     // Once the node is ready, a call that it makes while it serves is taken for a client's first write.
-    const isRecovering = this.isRecovering(atNs) && !(this.#recoveredAt !== Infinity && this.#servingSites.has(name));
+    const isRecovering = this.isRecovering(atNs) && !(this.#recoveredAt !== Infinity && this.servingSites.has(name));
     if (isRecovering && this.#isFirstStart) return name;
     this.#names.add(name);
-    if (!isRecovering) this.#servingSites.add(name);
+    if (!isRecovering) this.servingSites.add(name);
     return this.#report(isRecovering ? toRecoverySite(name) : name, atNs);
   }
 

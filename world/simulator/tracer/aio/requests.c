@@ -232,6 +232,14 @@ int64_t complete_aio_requests(void) {
   return NEVER;
 }
 
+/* Completes the requests in flight now, as a kill would. A write with O_DSYNC needs two passes. */
+void hurry_aio_requests(void) {
+  for (int pass = 0; pass < 2; pass++) {
+    EACH(worker, program->aio_workers) if (worker->deadline != NEVER) worker->deadline = now();
+    complete_aio_requests();
+  }
+}
+
 /* Returns NEVER if the context has no request in flight. */
 int64_t find_last_completion(const struct aio_context *context) {
   int64_t last = NEVER;

@@ -35,6 +35,9 @@ struct crash_point {
 
 /* The site of the call in progress. No other thread runs between the checks before and after a call. */
 static char current_site[SITE_NAME_BYTES];
+/* Each call at a site ends the step, so that the simulator sees the files as that call has left them. */
+static bool ends_step_at_sites;
+bool is_step_over;
 
 static struct crash_point *current_point(void) {
   static struct crash_point points[MACHINES_MAX];
@@ -43,6 +46,7 @@ static struct crash_point *current_point(void) {
 
 void on_crash_point_record(const struct record *record, const char *data) {
   const double *values = record->values;
+  ends_step_at_sites = data[5];
   if (values[0] <= current_point()->version) return;
   bool is_node_starting = data[3];
   if (is_node_starting) forget_call_history();
@@ -56,7 +60,7 @@ void on_crash_point_record(const struct record *record, const char *data) {
                                           .armed_at = values[2],
                                           .is_reached = false,
                                           .excludes_sites = data[4],
-                                          .sites = strndup(data + 5, record->length - 5)};
+                                          .sites = strndup(data + 6, record->length - 6)};
 }
 
 bool is_halted_at_crash_point(void) { return current_point()->is_reached; }
@@ -90,6 +94,13 @@ static bool is_condition_met(void) {
 
 static void emit_report(enum crash_report kind, const char *path, int peer) {
   memcpy(emit_record((struct record){SUBJECT_CRASH_POINT, kind, strlen(path), .values = {peer}}), path, strlen(path));
+}
+
+static void report_site(void) {
+  emit_report(CRASH_REPORT_SITE, current_site, 0);
+  if (!ends_step_at_sites) return;
+  is_step_over = true;
+  end_turn();
 }
 
 static void report_unwritten_files(const struct thread *threads, const struct thread *halting) {
@@ -140,7 +151,7 @@ bool check_file_crash_point(struct thread *thread, enum crash_side side, enum cr
   if (thread->process->has_ended) return false;
   if (side == CRASH_BEFORE) {
     name_file_site(call, path, current_site);
-    emit_report(CRASH_REPORT_SITE, current_site, 0);
+    report_site();
   }
   if (!is_armed_for(side, call)) return false;
   return count_call(thread, call == CRASH_AT_SYNC ? name_synced_file(path, thread->disk_inode) : path, 0);
@@ -151,7 +162,7 @@ static bool check_send_crash_point(struct thread *thread, enum crash_side side, 
   if (peer == program->machine) return false;
   if (side == CRASH_BEFORE) {
     name_send_site(peer == CLIENT_PEER, current_site);
-    if (*current_site != 0) emit_report(CRASH_REPORT_SITE, current_site, 0);
+    if (*current_site != 0) report_site();
   }
   if (!is_armed_for(side, CRASH_AT_SEND)) return false;
   bool awaits_other_receiver = current_point()->receivers == (peer == CLIENT_PEER ? CRASH_TO_NODES : CRASH_TO_CLIENTS);

@@ -115,6 +115,8 @@ void name_send_site(bool is_to_client, char name[SITE_NAME_BYTES]);
 /* crash-points.c. A peer is the number of a node's machine, or 0 for the clients. */
 record_handler on_crash_point_record;
 bool is_halted_at_crash_point(void);
+/* A call at a crash site has ended the step early. */
+extern bool is_step_over;
 int64_t draw_crash_point_delay(const struct thread *);
 bool check_file_crash_point(struct thread *, enum crash_side, enum crash_call, const char *path);
 bool check_crash_before_send(struct thread *, int peer);

@@ -97,6 +97,14 @@ void note_modified(const struct resolved_path *);
 void note_status_changed(const char *real_path);
 uint64_t find_inode_number(const char *real_path);
 void restore_inode(uint64_t number, const char *real_path);
+struct saved_inode {
+  uint64_t number;
+  int origin, device;
+  struct statx_timestamp times[4];
+};
+extern uint64_t next_inode_number;
+struct saved_inode save_inode(const char *real_path);
+void load_inode(const char *real_path, const struct saved_inode *);
 void note_times(const struct resolved_path *, const struct timespec times[2]);
 
 /* status.c */

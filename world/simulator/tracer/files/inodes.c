@@ -31,7 +31,7 @@ struct inode {
 };
 
 static struct inode *buckets[4096];
-static uint64_t next_number = FIRST_NUMBER;
+uint64_t next_inode_number = FIRST_NUMBER;
 
 /* FNV-1a, with its upper half folded in. */
 uint64_t hash_name(const char *name) {
@@ -58,7 +58,7 @@ static void init_inode(struct inode *inode, const char *real_path, const struct 
   inode->number = FIRST_HASHED_NUMBER + hash_name(virtual_path) % FIRST_HASHED_NUMBER;
   // Python and Java compare the times of their installed files with those in their caches.
   inode->born = inode->origin == ORIGIN_INSTALLED && S_ISREG(status->stx_mode) ? status->stx_mtime : FIXED_TIME;
-  if (inode->origin == ORIGIN_TRIAL) inode->number = next_number++, inode->born = wall_time();
+  if (inode->origin == ORIGIN_TRIAL) inode->number = next_inode_number++, inode->born = wall_time();
   inode->accessed = inode->modified = inode->changed = inode->born;
 }
 
@@ -124,6 +124,28 @@ void restore_inode(uint64_t number, const char *real_path) {
       *link = inode->next;
       return insert_inode(inode, &status);
     }
+}
+
+/* The number is 0 for a file that has no entry yet. */
+struct saved_inode save_inode(const char *real_path) {
+  const struct inode *inode = find_inode_by_path(real_path);
+  if (inode == NULL) return (struct saved_inode){0};
+  return (struct saved_inode){
+      inode->number, inode->origin, inode->device, {inode->born, inode->accessed, inode->modified, inode->changed}};
+}
+
+void load_inode(const char *real_path, const struct saved_inode *saved) {
+  struct statx status;
+  if (saved->number == 0 || !stat_real_file(AT_FDCWD, real_path, &status) || find_inode(&status) != NULL) return;
+  struct inode *inode = xrealloc(NULL, sizeof *inode);
+  *inode = (struct inode){.number = saved->number,
+                          .origin = saved->origin,
+                          .device = saved->device,
+                          .born = saved->times[0],
+                          .accessed = saved->times[1],
+                          .modified = saved->times[2],
+                          .changed = saved->times[3]};
+  insert_inode(inode, &status);
 }
 
 /* The umask of whoever made the file must not show. */

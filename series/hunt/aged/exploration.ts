@@ -1,0 +1,187 @@
+/**
+ * Decides which trial of an aged store comes next: its next stage, or the best of the branches that earlier trials have
+ * offered. It knows only their changes of files, and nothing of any store.
+ */
+
+import { isClosingSite, isSendSite } from '../../../history/crash-sites.ts';
+import type { SeenChange } from '../../../nemesis/scheduling/moments.ts';
+import type { TrialSummary } from '../../summary.ts';
+import {
+  type AgedStore,
+  type CrashVariant,
+  listStepsBefore,
+  planBranch,
+  planClosing,
+  planStage,
+  STAGE_WRITES,
+} from './plans.ts';
+import { type Candidate, type CrashWindow, nameChange, nameWindow, Ranking } from './ranking.ts';
+import { countWrites, fitsTrial, listDownNodes, listStepTimes, type Step } from './steps.ts';
+
+/** A trial of an aged store. */
+export interface AgedTrial {
+  readonly store: AgedStore;
+  readonly steps: readonly Step[];
+  /** Set for a stage. */
+  readonly stage?: number;
+  /** Set for a branch. */
+  readonly window?: CrashWindow;
+}
+
+export interface AgeingCoverage {
+  /** The most writes by which a store has aged. */
+  readonly writes: number;
+  readonly branches: number;
+  /** How many distinct changes of files the trials had, and at how many of them one has crashed. */
+  readonly seen: number;
+  readonly crashed: number;
+}
+
+/** How many branches come before each stage. A short hunt never pays for the long ones. */
+const BRANCHES_BEFORE_STAGE = [0, 0, 4, 10];
+const BRANCHES_BEFORE_CLOSING = 6;
+/** A stage may take this share of the budget, on one thread. */
+const STAGE_SHARE_MAX = 1 / 3;
+const CANDIDATES_MAX = 20_000;
+
+interface PlannedTrial extends AgedTrial {
+  readonly afterBranches: number;
+}
+
+export class Exploration {
+  readonly #budgetMs: number;
+  readonly #ranking = new Ranking();
+  readonly #planned: PlannedTrial[] = [];
+  #candidates: Candidate[] = [];
+  /** Each window is a candidate once for each age of a store, and each window of the crash before it. */
+  readonly #offered = new Set<string>();
+  readonly #seen = new Set<string>();
+  readonly #crashed = new Set<string>();
+  /** How long each store's latest stage took. */
+  readonly #stageMs = new Map<AgedStore, number>();
+  #takenCount = 0;
+  #branches = 0;
+  #writes = 0;
+
+  constructor(budgetMs: number) {
+    this.#budgetMs = budgetMs;
+  }
+
+  get coverage(): AgeingCoverage {
+    return { writes: this.#writes, branches: this.#branches, seen: this.#seen.size, crashed: this.#crashed.size };
+  }
+
+  /** Whether a stage is to come, or a window that no branch has tried. */
+  get hasUntried(): boolean {
+    return this.#planned.length > 0 || this.#candidates.some((candidate) => this.#ranking.isUntried(candidate));
+  }
+
+  takeNext(): AgedTrial | undefined {
+    const isDue = ({ afterBranches }: PlannedTrial) =>
+      afterBranches <= this.#takenCount || this.#candidates.length === 0;
+    const position = this.#planned.findIndex(isDue);
+    if (position >= 0) return this.#planned.splice(position, 1)[0];
+    const scores = this.#candidates.map((candidate) => this.#ranking.score(candidate));
+    const best = scores.reduce((leader, score, index) => (score > (scores[leader] as number) ? index : leader), 0);
+    const [candidate] = this.#candidates.splice(best, 1);
+    if (candidate === undefined) return undefined;
+    const { window, variant } = candidate;
+    this.#ranking.noteTried(candidate);
+    this.#takenCount++;
+    return { store: window.store, steps: planBranch(window.store, window.played, window.change, variant), window };
+  }
+
+  /** Counts a trial that has ended. Unlike `learnFrom`, this does not affect the order of trials. */
+  count({ steps, window }: AgedTrial, { outcome, changes = [] }: TrialSummary): void {
+    if (outcome !== 'pass' && outcome !== 'violation') return;
+    for (const change of changes) this.#seen.add(nameChange(change));
+    if (window === undefined) this.#writes = Math.max(this.#writes, outcome === 'pass' ? countWrites(steps) : 0);
+    else this.#branches++;
+    if (window && changes.some((change) => isSameChange(change, window.change)))
+      this.#crashed.add(nameChange(window.change));
+  }
+
+  /** `ms` is how long the trial took. */
+  learnFrom(trial: AgedTrial, { outcome, ok, changes }: TrialSummary, ms: number): void {
+    if (changes === undefined || outcome === 'broken') return;
+    if (trial.stage !== undefined && ok >= countWrites(trial.steps)) this.#planAfterStage(trial.store, trial.stage, ms);
+    // The branches of a trial that failed would mostly fail in the same way.
+    if (outcome !== 'pass') return;
+    const windows = listNewWindows(trial, changes);
+    this.#ranking.noteSeen(windows);
+    // A branch that interrupts the first clean stop would have none that took effect.
+    for (const window of windows.some(({ change }) => isClosingSite(change.site)) ? windows.toReversed() : windows)
+      this.#offer(window);
+    if (this.#candidates.length > CANDIDATES_MAX) this.#dropWorseHalf();
+  }
+
+  #planAfterStage(store: AgedStore, stage: number, ms: number): void {
+    const plan = (steps: readonly Step[], branches = 0, next?: number): void =>
+      void this.#planned.push({
+        store,
+        steps,
+        afterBranches: this.#takenCount + branches,
+        ...(next !== undefined && { stage: next }),
+      });
+    if (stage === 1 && store.allows.cleanStops) plan(planClosing(store, stage), BRANCHES_BEFORE_CLOSING);
+    const [earlierWrites = 0, writes = 0, nextWrites] = [-1, 0, 1].map((offset) => STAGE_WRITES[stage + offset]);
+    // Only long stages differ by more than chance.
+    const msPerWrite = stage < 2 ? 0 : (ms - (this.#stageMs.get(store) ?? 0)) / (writes - earlierWrites);
+    this.#stageMs.set(store, ms);
+    if (nextWrites !== undefined && msPerWrite * nextWrites <= STAGE_SHARE_MAX * this.#budgetMs)
+      plan(planStage(store, stage + 1), BRANCHES_BEFORE_STAGE[stage + 1], stage + 1);
+  }
+
+  #offer(window: CrashWindow): void {
+    const { store, played, change, parent } = window;
+    const name = [store.seed, countWrites(played), nameWindow(window), parent && nameWindow(parent)].join('\n');
+    if (this.#offered.has(name)) return;
+    this.#offered.add(name);
+    for (const variant of listVariants(window))
+      if (fitsTrial(planBranch(store, played, change, variant))) this.#candidates.push({ window, variant });
+  }
+
+  #dropWorseHalf(): void {
+    this.#candidates = this.#candidates
+      .map((candidate) => ({ candidate, score: this.#ranking.score(candidate) }))
+      .sort((a, b) => b.score - a.score)
+      .slice(0, CANDIDATES_MAX / 2)
+      .map(({ candidate }) => candidate);
+  }
+}
+
+const isSameChange = (a: SeenChange, b: SeenChange): boolean =>
+  a.before === b.before && a.node === b.node && a.site === b.site && a.count === b.count;
+
+/** The windows after the part that the trial shares with an earlier one. */
+function listNewWindows(
+  { store, steps, stage, window: parent }: AgedTrial,
+  changes: readonly SeenChange[],
+): CrashWindow[] {
+  const crashes = steps.flatMap(({ withClients, point }, index) => ((withClients ?? point) ? index : []));
+  const sharedSteps = crashes.at(stage === undefined ? -1 : -2) ?? 0;
+  const sharedUntil = listStepTimes(steps)[sharedSteps] as number;
+  const own = changes.filter(({ before }) => before > sharedUntil);
+  return own.map((change, index) => {
+    const isNext = ({ node, before, site }: SeenChange) =>
+      node === change.node && before === change.before && !isSendSite(site);
+    const nextSite = own.slice(index + 1).find(isNext)?.site;
+    return { store, played: listStepsBefore(steps, change), change, nextSite, parent };
+  });
+}
+
+function listVariants({ store: { allows, nodes }, played }: CrashWindow): CrashVariant[] {
+  const kinds = [...(allows.kills ? [false] : []), ...(allows.powerCuts ? [true] : [])];
+  // With one quorum, the second variant differs only in what a power cut keeps.
+  const withAll = kinds.flatMap((isPowerCut) =>
+    (nodes.length > 2 || isPowerCut ? ([0, 1] as const) : ([0] as const)).map((firstQuorum) => ({
+      isPowerCut,
+      firstQuorum,
+    })),
+  );
+  // The others can run on only in a trial that begins at the last image, so that must not lie many writes back.
+  const sinceImage = played.slice(played.findLastIndex(({ withClients }) => withClients) + 1);
+  const runsOn = played.at(-1)?.action === 'start' && countWrites(sinceImage) === 0;
+  const hasOthers = nodes.length - listDownNodes(played).length > 1;
+  return [...withAll, ...(runsOn && hasOthers ? [{ isPowerCut: !allows.kills, firstQuorum: null }] : [])];
+}

@@ -1,0 +1,172 @@
+/**
+ * Keeps images on disk, for all threads of one process. Each is a folder, named by its moment's key. Those of one trial
+ * and its branches share their unchanged files, and the earlier parts of their journals, as hard links.
+ *
+ * It is only a cache: an image that cannot be written, or has been removed, costs time and nothing else.
+ */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { deserialize, serialize } from 'node:v8';
+import type { SystemImage } from '../../systems/running-system.ts';
+import { Tracer } from '../../world/simulator/programs/tracer.ts';
+import { copyContents, haveSameContents, type ImageFile } from '../../world/simulator/servers/images/files.ts';
+import type { JournalEntry } from './journal.ts';
+
+export interface ImageCache {
+  /** Its owner removes it. */
+  readonly folder: string;
+  /** Beyond this, the images that were used longest ago are removed. */
+  readonly bytesMax: number;
+}
+
+export const IMAGE_BYTES_MAX = 2 ** 30;
+/** The trials need the rest. */
+const FREE_SHARE_MAX = 0.25;
+
+const STATE = 'state';
+const IMAGE_NAME = /^[0-9a-f]{32}$/;
+const SECTOR_BYTES = 512;
+
+interface StoredState {
+  /** Each file's `source` is a name in the image's folder. */
+  readonly image: SystemImage;
+  readonly journalParts: number;
+}
+
+/**
+ * Resolves to undefined if this machine cannot simulate. The folder is that of an idle tracer, which removes it even if
+ * Ordeal is killed.
+ */
+export async function openImageCache(): Promise<{ readonly cache: ImageCache; close(): void } | undefined> {
+  const tracer = await Tracer.spawn(false).catch(() => undefined);
+  if (tracer === undefined) return undefined;
+  const { folder } = tracer;
+  const { bavail, bsize } = fs.statfsSync(folder);
+  const bytesMax = Math.min(IMAGE_BYTES_MAX, FREE_SHARE_MAX * bavail * bsize);
+  return { cache: { folder, bytesMax }, close: () => tracer.close() };
+}
+
+/** The images that one run reads and writes. */
+export class TrialImages {
+  readonly #cache: ImageCache;
+  /** The latest image of this run, which has the first parts of its journal. */
+  #latest: { readonly folder: string; readonly journalParts: number; readonly entries: number } | undefined;
+  /** The latest copy of each file, by its virtual path. */
+  #copies = new Map<string, string>();
+
+  constructor(cache: ImageCache) {
+    this.#cache = cache;
+  }
+
+  /** Reads the first of these images that exists. The others count as used too, because later branches need them. */
+  readLatest(keys: readonly string[]): { key: string; image: SystemImage; journal: JournalEntry[] } | undefined {
+    const now = new Date();
+    const [key] = keys.filter((candidate) => attempt(() => fs.utimesSync(this.#folderOf(candidate), now, now)));
+    if (key === undefined) return undefined;
+    try {
+      const folder = this.#folderOf(key);
+      const read = (name: string) => deserialize(fs.readFileSync(path.join(folder, name)));
+      const { image, journalParts }: StoredState = read(STATE);
+      const journal = Array.from({ length: journalParts }, (_, part): JournalEntry[] => read(`journal-${part}`)).flat();
+      const files = mapSources(image.world.files, ({ source }) => path.join(folder, source));
+      this.#latest = { folder, journalParts, entries: journal.length };
+      this.#copies = listSources(files);
+      return { key, image: { ...image, world: { ...image.world, files } }, journal };
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** True for the first run that asks for this name. */
+  claim(name: string): boolean {
+    return attempt(() => fs.writeFileSync(path.join(this.#cache.folder, `claim-${name}`), '', { flag: 'wx' }));
+  }
+
+  write(key: string, saveImage: () => SystemImage, journal: readonly JournalEntry[]): void {
+    const folder = this.#folderOf(key);
+    if (fs.existsSync(folder)) return;
+    let draft: string | undefined;
+    const isWritten = attempt(() => {
+      draft = fs.mkdtempSync(path.join(this.#cache.folder, 'draft-'));
+      const journalParts = this.#writeJournal(draft, journal);
+      const files = this.#writeState(draft, saveImage(), journalParts);
+      fs.renameSync(draft, folder);
+      this.#latest = { folder, journalParts, entries: journal.length };
+      this.#copies = listSources(mapSources(files, ({ source }) => path.join(folder, source)));
+    });
+    if (!isWritten && draft !== undefined) fs.rmSync(draft, { recursive: true, force: true });
+    attempt(() => removeOldImages(this.#cache));
+  }
+
+  /** Returns the number of parts. */
+  #writeJournal(draft: string, journal: readonly JournalEntry[]): number {
+    const { folder = '', journalParts = 0, entries = 0 } = this.#latest ?? {};
+    const names = Array.from({ length: journalParts }, (_, part) => `journal-${part}`);
+    const isShared = names.every((name) => attempt(() => fs.linkSync(path.join(folder, name), path.join(draft, name))));
+    if (!isShared) for (const name of names) fs.rmSync(path.join(draft, name), { force: true });
+    const part = isShared ? journalParts : 0;
+    fs.writeFileSync(path.join(draft, `journal-${part}`), serialize(journal.slice(isShared ? entries : 0)));
+    return part + 1;
+  }
+
+  #writeState(draft: string, image: SystemImage, journalParts: number): ImageFile[] {
+    const files = mapSources(image.world.files, (file, index) => {
+      const copy = path.join(draft, String(index));
+      const earlier = this.#copies.get(file.path);
+      const isShared = earlier !== undefined && attempt(() => linkIfSame(earlier, file.source, copy));
+      if (!isShared) copyContents(file.source, copy);
+      return String(index);
+    });
+    const state: StoredState = { image: { ...image, world: { ...image.world, files } }, journalParts };
+    fs.writeFileSync(path.join(draft, STATE), serialize(state));
+    return files;
+  }
+
+  #folderOf(key: string): string {
+    return path.join(this.#cache.folder, key);
+  }
+}
+
+/** Returns whether it succeeded. */
+function attempt(action: () => unknown): boolean {
+  try {
+    return action() !== false;
+  } catch {
+    return false;
+  }
+}
+
+function linkIfSame(earlier: string, file: string, copy: string): boolean {
+  if (!haveSameContents(earlier, file)) return false;
+  fs.linkSync(earlier, copy);
+  return true;
+}
+
+type PlainFile = ImageFile & { readonly kind: 'file' };
+
+const mapSources = (files: readonly ImageFile[], toSource: (file: PlainFile, index: number) => string): ImageFile[] =>
+  files.map((file, index) => (file.kind === 'file' ? { ...file, source: toSource(file, index) } : file));
+
+const listSources = (files: readonly ImageFile[]): Map<string, string> =>
+  new Map(files.flatMap((file) => (file.kind === 'file' ? [[file.path, file.source] as const] : [])));
+
+/** Keeps the images that were used last, as far as they fit. A file that several share counts once. */
+function removeOldImages({ folder, bytesMax }: ImageCache): void {
+  const images = fs
+    .readdirSync(folder)
+    .filter((name) => IMAGE_NAME.test(name))
+    .map((name) => path.join(folder, name))
+    .map((image) => ({ image, usedAtMs: fs.statSync(image).mtimeMs }))
+    .sort((a, b) => b.usedAtMs - a.usedAtMs);
+  const counted = new Set<number>();
+  let bytes = 0;
+  for (const { image } of images) {
+    for (const name of fs.readdirSync(image)) {
+      const { ino, blocks } = fs.statSync(path.join(image, name));
+      if (!counted.has(ino)) bytes += blocks * SECTOR_BYTES;
+      counted.add(ino);
+    }
+    if (bytes > bytesMax) fs.rmSync(image, { recursive: true, force: true });
+  }
+}
