@@ -50,6 +50,8 @@ export class MomentWatch {
   #nextStep:
     | { readonly at: number; readonly point: Moment['change']; readonly counts: Map<string, number> }
     | undefined;
+  /** At the latest change. A branch may ask the world only what its parent has asked. */
+  #upNodes: readonly NodeId[] = [];
   #isStopped = false;
 
   constructor(world: World, images: Images, observer: MomentObserver) {
@@ -67,6 +69,7 @@ export class MomentWatch {
       const count = 1 + (counts.get(`${node} ${site}`) ?? 0);
       const moment = { before: at, change: { node, site, count } };
       counts.set(`${node} ${site}`, count);
+      this.#upNodes = this.#listUpNodes();
       this.#observer.changed?.(distinct, moment);
       if (point?.node === node && point.site === site && point.count === count) onReached(moment);
       else this.#images.offer(moment);
@@ -83,11 +86,10 @@ export class MomentWatch {
   }
 
   /** The clients crash only if no node is left that could run on. Shrinking may have spared one. */
-  crashesClients(faults: readonly ScheduledFault[]): boolean {
-    const { nodes, view } = this.#world;
+  crashesClients(faults: readonly ScheduledFault[], isAtChange: boolean): boolean {
+    if (!faults.some(crashesClients)) return false;
     const hit = faults.filter(isImmediateCrash).flatMap(listNamedTargets);
-    const isGone = (node: NodeId): boolean => hit.includes(node) || ['killed', 'exited'].includes(view(node).state);
-    return faults.some(crashesClients) && nodes.every(isGone);
+    return (isAtChange ? this.#upNodes : this.#listUpNodes()).every((node) => hit.includes(node));
   }
 
   /** Returns the function that cancels the wait. */
@@ -99,6 +101,10 @@ export class MomentWatch {
     });
     // The nodes have lost their programs, so their faults must follow even if the trial is ending.
     return () => {};
+  }
+
+  #listUpNodes(): NodeId[] {
+    return this.#world.nodes.filter((node) => !['killed', 'exited'].includes(this.#world.view(node).state));
   }
 }
 

@@ -122,7 +122,7 @@ export class RoundPlayer {
       const pauseNs = at - this.#position;
       this.#moveTo(at);
       if (change === undefined) yield this.#sleep(pauseNs);
-      if (moments?.crashesClients(listBeginning(step)))
+      if (moments?.crashesClients(listBeginning(step), change !== undefined))
         yield (done) => moments.crashEverything({ before: at, ...(change && { change }) }, listBeginning(step), done);
       moments?.expect(steps[position + 1]?.[0], listBeginning(steps[position + 1]));
       this.reachedChange = change;

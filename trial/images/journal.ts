@@ -145,6 +145,8 @@ export class Journal {
   }
 
   #fail(why: string): never {
+    // The trial makes some more calls while it ends.
+    this.#position = null;
     this.mismatch ??= new UnusableImageError(`the image's journal does not fit the spec: ${why}`);
     throw this.mismatch;
   }

@@ -2,6 +2,7 @@
 // Promise (the FAQ at canonical.com/dqlite): "Once committed, a transaction is never cancelled or rolled back."
 // Its consistency model says that "transactions can be serialized, however they cannot be linearized". It allows
 // stale reads, so each read here follows a write on the same connection.
+// Its page "Replication" says that "the remaining two nodes can continue to access the database and operate normally".
 // Settings: the defaults.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NotDone } from 'ordeal';
@@ -130,4 +131,4 @@ export const describeDemo = (name) => ({
   client: connectClient,
 });
 
-export default describeDemo('dqlite');
+export default { ...describeDemo('dqlite'), majorityServes: true };

@@ -35,6 +35,8 @@ export default {
   // Servers tell each other the addresses on which they listen, so proxies cannot link them.
   network: 'namespaces',
   failoverMs: 11_000,
+  // The Administrator's Guide: "As long as a majority of the ensemble are up, the service will be available."
+  majorityServes: true,
   // An attempt to join a leader may take 20 s, and a server waits up to 60 s before it sends its vote again.
   recoveryMs: 120_000,
   holdMs: SESSION_MS,
