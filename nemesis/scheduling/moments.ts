@@ -1,6 +1,6 @@
 /**
  * In a trial with images, each distinct change of a node's files is a moment at which a branch can crash. This file
- * names those moments by the schedule's next step, and tells the player of rounds when that step's early point has come.
+ * names those moments by the schedule's next step, and tells the player of rounds when that step's early point comes.
  */
 
 import { z } from 'zod';

@@ -12,7 +12,7 @@ import { findSyscallName } from './build.ts';
 import type { EmittedRecord } from './records.ts';
 
 /** The tries of one node at one system call. */
-export interface Entry {
+export interface RefusalEntry {
   readonly node: NodeId | null;
   readonly number: number;
   readonly errno: number;
@@ -28,7 +28,7 @@ export interface Entry {
 }
 
 export class RefusalLog {
-  readonly #entries = new Map<string, Entry>();
+  readonly #entries = new Map<string, RefusalEntry>();
   /** For each node that has been ready: the features of the network that it had been refused by then. */
   readonly #toleratedFeatures = new Map<NodeId | null, ReadonlySet<string>>();
   /** The nodes whose latest run has not become ready. */
@@ -108,7 +108,7 @@ export class RefusalLog {
     return { ...failure, text: `${failure.text}; ${hint}` };
   }
 
-  #isRoutine({ node, isOptional, wasTolerated, triesSinceStart }: Entry): boolean {
+  #isRoutine({ node, isOptional, wasTolerated, triesSinceStart }: RefusalEntry): boolean {
     return isOptional && wasTolerated && !(this.#starting.has(node) && triesSinceStart > 0);
   }
 
@@ -116,12 +116,12 @@ export class RefusalLog {
     return this.#toleratedFeatures.has(node);
   }
 
-  #entriesOf(node: NodeId): Entry[] {
+  #entriesOf(node: NodeId): RefusalEntry[] {
     return [...this.#entries.values()].filter((entry) => entry.node === node);
   }
 }
 
-function toRefusedCall({ node, number, errno, variant, atNs, wasTolerated }: Entry): RefusedCall {
+function toRefusedCall({ node, number, errno, variant, atNs, wasTolerated }: RefusalEntry): RefusedCall {
   const name = findSyscallName(number);
   const error = Object.entries(constants.errno).find(([, value]) => value === errno)?.[0] ?? `error ${errno}`;
   const how = `made the system call ${name}${variant && ` ${variant}`}, which the simulator refused (${error})`;
