@@ -40,7 +40,8 @@ async function listKnownSites(threads: number): Promise<string[][]> {
 
 it('each seed learns from the same earlier seeds, however many threads there are', async () => {
   const known = await listKnownSites(1);
-  expect(known[9]).toEqual(['write 1', 'write 2']);
+  // Seed 6 has an aged store, which comes first for a single node.
+  expect(known[9]).toEqual(['write 6', 'write 1']);
   expect(known).toHaveLength(60);
   for (const threads of [2, 5, 100]) expect(await listKnownSites(threads)).toEqual(known);
 });
