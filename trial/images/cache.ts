@@ -2,7 +2,7 @@
  * Keeps images on disk, for all threads of one process. Each is a folder, named by its moment's key. Those of one trial
  * and its branches share their unchanged files, and the earlier parts of their journals, as hard links.
  *
- * It is only a cache: an image that cannot be written, or has been removed, costs time and nothing else.
+ * It is only a cache: an image that cannot be written, or is damaged or gone, costs time and nothing else.
  */
 
 import fs from 'node:fs';
@@ -32,6 +32,8 @@ interface StoredState {
   /** Each file's `source` is a name in the image's folder. */
   readonly image: SystemImage;
   readonly journalParts: number;
+  /** A store would be blamed for a damaged file, and a hash of each would cost too much. */
+  readonly stamps: string;
 }
 
 /**
@@ -59,23 +61,30 @@ export class TrialImages {
     this.#cache = cache;
   }
 
-  /** Reads the first of these images that exists. The others count as used too, because later branches need them. */
+  /** Reads the first of these images that is whole. The others count as used too, because later branches need them. */
   readLatest(keys: readonly string[]): { key: string; image: SystemImage; journal: JournalEntry[] } | undefined {
     const now = new Date();
-    const [key] = keys.filter((candidate) => attempt(() => fs.utimesSync(this.#folderOf(candidate), now, now)));
-    if (key === undefined) return undefined;
-    try {
-      const folder = this.#folderOf(key);
-      const read = (name: string) => deserialize(fs.readFileSync(path.join(folder, name)));
-      const { image, journalParts }: StoredState = read(STATE);
-      const journal = Array.from({ length: journalParts }, (_, part): JournalEntry[] => read(`journal-${part}`)).flat();
-      const files = mapSources(image.world.files, ({ source }) => path.join(folder, source));
-      this.#latest = { folder, journalParts, entries: journal.length };
-      this.#copies = listSources(files);
-      return { key, image: { ...image, world: { ...image.world, files } }, journal };
-    } catch {
-      return undefined;
+    for (const key of keys.filter((candidate) => attempt(() => fs.utimesSync(this.#folderOf(candidate), now, now)))) {
+      try {
+        return { key, ...this.#read(this.#folderOf(key)) };
+      } catch {
+        // This run will write it again.
+        attempt(() => fs.rmSync(this.#folderOf(key), { recursive: true, force: true }));
+      }
     }
+    return undefined;
+  }
+
+  /** Throws if the image is damaged. */
+  #read(folder: string): { image: SystemImage; journal: JournalEntry[] } {
+    const read = (name: string) => deserialize(fs.readFileSync(path.join(folder, name)));
+    const { image, journalParts, stamps }: StoredState = read(STATE);
+    if (stamps !== stampFiles(folder)) throw new Error('a file of the image has changed');
+    const journal = Array.from({ length: journalParts }, (_, part): JournalEntry[] => read(`journal-${part}`)).flat();
+    const files = mapSources(image.world.files, ({ source }) => path.join(folder, source));
+    this.#latest = { folder, journalParts, entries: journal.length };
+    this.#copies = listSources(files);
+    return { image: { ...image, world: { ...image.world, files } }, journal };
   }
 
   /** True for the first run that asks for this name. */
@@ -118,7 +127,8 @@ export class TrialImages {
       if (!isShared) copyContents(file.source, copy);
       return String(index);
     });
-    const state: StoredState = { image: { ...image, world: { ...image.world, files } }, journalParts };
+    const stamps = stampFiles(draft);
+    const state: StoredState = { image: { ...image, world: { ...image.world, files } }, journalParts, stamps };
     fs.writeFileSync(path.join(draft, STATE), serialize(state));
     return files;
   }
@@ -135,6 +145,16 @@ function attempt(action: () => unknown): boolean {
   } catch {
     return false;
   }
+}
+
+/** The names, sizes and modification times of an image's files. A further hard link changes none of them. */
+function stampFiles(folder: string): string {
+  const names = fs.readdirSync(folder).filter((name) => name !== STATE);
+  const stamp = (name: string): string => {
+    const { size, mtimeMs } = fs.statSync(path.join(folder, name));
+    return `${name} ${size} ${mtimeMs}`;
+  };
+  return names.sort().map(stamp).join('\n');
 }
 
 function linkIfSame(earlier: string, file: string, copy: string): boolean {
