@@ -132,7 +132,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const [untested] = outcome === 'vacuous' ? neverEffective : [];
   const reason =
     problemTrial?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
-  const { trials: seeds, operations, virtualNs } = tally;
+  const { seeds, operations, virtualNs } = tally;
   // The run lists the faults and methods that none of its items tested.
   const omissions = listHuntGaps(parts, tally, { time: 'hunt.time' }).filter(
     ({ code }) => !['untested', 'methods-uncalled'].includes(code),

@@ -45,11 +45,12 @@ describe.each([SERVERS, PROCESSES])('the rounds of a hunt of $kind', (where) => 
     expect(new Set(specs.map(({ timeMs }) => timeMs))).toEqual(new Set([20_000]));
     expect(JSON.stringify(specs)).not.toMatch(/waitAfter|awaitService/);
   });
+});
 
-  it('sometimes write enough for a snapshot', () => {
-    const writes = drawSpecs(where).flatMap(({ schedule }) => schedule.map(({ round }) => round?.writes ?? 0));
-    expect(Math.max(...writes)).toBeGreaterThan(1000);
-  });
+// In the simulator, an aged store does that.
+it('rounds on processes sometimes write enough for a snapshot', () => {
+  const writes = drawSpecs(PROCESSES).flatMap(({ schedule }) => schedule.map(({ round }) => round?.writes ?? 0));
+  expect(Math.max(...writes)).toBeGreaterThan(1000);
 });
 
 it('every other simulated seed has rounds, and most of those crash a node while it catches up', () => {
