@@ -46,6 +46,7 @@ export async function huntWithProgress(parts: HuntParts, context: HuntCommandCon
   await runHunt(parts, {
     ...limits,
     followUp: keepGoing ? keeper : undefined,
+    findsCanWait: seedsMax === null,
     async createExecutor(hunt, share) {
       if (url === undefined) return createLocalExecutor(hunt, runner);
       const { queueHunt } = await import('../../series/queue/hunt.ts');

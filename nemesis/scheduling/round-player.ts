@@ -182,13 +182,21 @@ export class RoundPlayer {
     const firstWriteBy = round?.writes && isFirstWait ? Math.min(deadline, since + FIRST_WRITE_MAX_NS) : deadline;
     while (!this.#hasServedSince(since) && clock.now() < firstWriteBy) yield this.#sleep(POLL_INTERVAL_NS);
     if (!this.#hasServedSince(since)) yield* this.#awaitEndOfOutage();
-    while (countWrites() < writesWanted && this.#hasServedSince(clock.now() - WRITING_NS) && clock.now() < deadline) {
-      rush(index, WRITING_NS);
-      yield this.#sleep(WRITING_NS);
-    }
+    yield* this.#awaitWrites(index, writesWanted, deadline);
     rush(index, 0);
     // A majority must serve reads, too. Without faults, the next step may be meant to hit a node that still catches up.
     if (this.#hasFault('active')) yield* this.#awaitEndOfOutage();
+  }
+
+  *#awaitWrites(index: number, writesWanted: number, deadline: number): Generator<Wait> {
+    const { countWrites, rush, moments } = this.#controls;
+    const hasServedWithin = (ns: number): boolean => this.#hasServedSince(this.#clock.now() - ns);
+    // All branches depend on a store's age, so an election or a long compaction must not end the ageing.
+    const patienceNs = moments ? FIRST_WRITE_MAX_NS : WRITING_NS;
+    while (countWrites() < writesWanted && hasServedWithin(patienceNs) && this.#clock.now() < deadline) {
+      if (hasServedWithin(WRITING_NS)) rush(index, WRITING_NS);
+      yield this.#sleep(WRITING_NS);
+    }
   }
 
   #hasServedSince(since: number): boolean {

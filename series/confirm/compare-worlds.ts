@@ -14,6 +14,7 @@ import type { CrossWorldResult } from '../../checker/verdict.ts';
 import { namesRefusedCall } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
 import { withoutCrashPoint } from '../../nemesis/crash-point.ts';
+import { findEarlyPoint } from '../../nemesis/scheduling/moments.ts';
 import { joinWithAnd, truncate } from '../../runtime/text.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
@@ -62,6 +63,8 @@ export class WorldComparison {
    * time, so that each can use the results of earlier ones.
    */
   compare(spec: CompleteSpec, failed: TrialSummary, run: RunAuxiliaryTrial): Promise<CrossWorldResult | undefined> {
+    // A branch goes on from a trial that passed with the same kinds of faults, so its failure is not common.
+    if (findEarlyPoint(spec.schedule) !== undefined && !followsSuspectCall(failed)) return Promise.resolve(undefined);
     const result = this.#queueTail.then(
       async () => (await this.#compareWithoutFaults(spec, failed, run)) ?? this.#compareWithFaults(spec, failed, run),
     );

@@ -29,6 +29,8 @@ export interface HuntLimits
   /** Which violations end the hunt. Default: all. */
   readonly endsAt?: ((find: TrialSummary) => boolean) | undefined;
   readonly keepGoing?: boolean;
+  /** Whether the follow-up may wait for an aged store. A night's ids need the proved cause of each find. */
+  readonly findsCanWait?: boolean;
   /** Stops the trials that still run well after the budget. Unlike `signal`, it is no interruption. */
   readonly cutoff?: AbortSignal | undefined;
   readonly tally: HuntTally;
@@ -37,7 +39,7 @@ export interface HuntLimits
 }
 
 export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: HuntLimits): Promise<HuntTally> {
-  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, job, budgetMs } = limits;
+  const { from, seedsMax, keepGoing = false, endsAt = () => true, tally, job, followUp, findsCanWait } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
   const { hasRealTime, isDeterministic } = traitsOf(hunt);
   const { jobs, executor } = hasRealTime
@@ -64,10 +66,11 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
     return trials;
   };
   const trackingExecutor = { capacity: () => limited.capacity(), run };
-  const aged = hunt.kind === 'servers' && !job ? new AgedJobs(hunt, jobs, tally, budgetMs ?? Infinity) : undefined;
+  const aged = hunt.kind === 'servers' && !job ? new AgedJobs(hunt, jobs, limits) : undefined;
   await runSeries(job?.branch ? [job] : (aged ?? jobs), aged?.wrap(trackingExecutor) ?? trackingExecutor, {
     isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeeds, tally),
     ...limits,
+    followUp: aged && followUp && findsCanWait ? aged.postpone(followUp) : followUp,
     // An experiment on the last simulated find must not take the processes' share.
     jobsMin: hasRealTime ? 1 : 0,
     // A failure on processes may not recur, so there is no point in waiting for a lower seed.

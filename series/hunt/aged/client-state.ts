@@ -11,7 +11,7 @@ import { SEED_MAX } from '../../../seed/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { TrialSummary } from '../../summary.ts';
 
-const SEEDS = 3;
+const SEEDS = 4;
 
 type Run = (spec: CompleteSpec) => Promise<TrialSummary | undefined>;
 

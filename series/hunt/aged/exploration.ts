@@ -37,11 +37,13 @@ export interface AgeingCoverage {
   readonly crashed: number;
 }
 
-/** How many branches come before each stage. A short hunt never pays for the long ones. */
-const BRANCHES_BEFORE_STAGE = [0, 0, 4, 10];
-const BRANCHES_BEFORE_CLOSING = 6;
+/** The most branches before each stage. It comes sooner once no unusual window is untried. */
+const BRANCHES_BEFORE_STAGE = [0, 0, 8, 12];
+const BRANCHES_BEFORE_CLOSING = 16;
+const BRANCHES_OF_NEW_STAGE = 16;
+const UNUSUAL_MIN = 0.5;
 /** A stage may take this share of the budget, on one thread. */
-const STAGE_SHARE_MAX = 1 / 3;
+const STAGE_SHARE_MAX = 0.5;
 const CANDIDATES_MAX = 20_000;
 
 interface PlannedTrial extends AgedTrial {
@@ -60,6 +62,7 @@ export class Exploration {
   /** How long each store's latest stage took. */
   readonly #stageMs = new Map<AgedStore, number>();
   #takenCount = 0;
+  #takenAtStage = 0;
   #branches = 0;
   #writes = 0;
 
@@ -76,9 +79,16 @@ export class Exploration {
     return this.#planned.length > 0 || this.#candidates.some((candidate) => this.#ranking.isUntried(candidate));
   }
 
+  /** Whether a stage is to come, or the last one still has its best windows untried. */
+  get isPromising(): boolean {
+    const isStageNew = this.#takenCount < this.#takenAtStage + BRANCHES_OF_NEW_STAGE;
+    return this.#planned.some(({ stage }) => stage !== undefined) || (isStageNew && this.#hasUnusualWindow());
+  }
+
   takeNext(): AgedTrial | undefined {
-    const isDue = ({ afterBranches }: PlannedTrial) =>
-      afterBranches <= this.#takenCount || this.#candidates.length === 0;
+    const hasUnusual = this.#hasUnusualWindow();
+    const isDue = ({ afterBranches, stage }: PlannedTrial) =>
+      afterBranches <= this.#takenCount || this.#candidates.length === 0 || (stage !== undefined && !hasUnusual);
     const position = this.#planned.findIndex(isDue);
     if (position >= 0) return this.#planned.splice(position, 1)[0];
     const scores = this.#candidates.map((candidate) => this.#ranking.score(candidate));
@@ -102,20 +112,25 @@ export class Exploration {
   }
 
   /** `ms` is how long the trial took. */
-  learnFrom(trial: AgedTrial, { outcome, ok, changes }: TrialSummary, ms: number): void {
+  learnFrom(trial: AgedTrial, { outcome, oracle, ok, changes }: TrialSummary, ms: number): void {
     if (changes === undefined || outcome === 'broken') return;
     if (trial.stage !== undefined && ok >= countWrites(trial.steps)) this.#planAfterStage(trial.store, trial.stage, ms);
+    if (oracle?.violation === 'crash' && trial.window) this.#ranking.noteFatal(trial.window);
     // The branches of a trial that failed would mostly fail in the same way.
     if (outcome !== 'pass') return;
-    const windows = listNewWindows(trial, changes);
-    this.#ranking.noteSeen(windows);
+    const windows = listNewWindows(trial, changes, this.#ranking.rate(changes, trial.stage));
     // A branch that interrupts the first clean stop would have none that took effect.
     for (const window of windows.some(({ change }) => isClosingSite(change.site)) ? windows.toReversed() : windows)
       this.#offer(window);
     if (this.#candidates.length > CANDIDATES_MAX) this.#dropWorseHalf();
   }
 
+  #hasUnusualWindow(): boolean {
+    return this.#candidates.some((one) => one.window.unusualness > UNUSUAL_MIN && this.#ranking.isUntried(one));
+  }
+
   #planAfterStage(store: AgedStore, stage: number, ms: number): void {
+    this.#takenAtStage = this.#takenCount;
     const plan = (steps: readonly Step[], branches = 0, next?: number): void =>
       void this.#planned.push({
         store,
@@ -157,16 +172,18 @@ const isSameChange = (a: SeenChange, b: SeenChange): boolean =>
 function listNewWindows(
   { store, steps, stage, window: parent }: AgedTrial,
   changes: readonly SeenChange[],
+  unusualness: readonly number[],
 ): CrashWindow[] {
   const crashes = steps.flatMap(({ withClients, point }, index) => ((withClients ?? point) ? index : []));
   const sharedSteps = crashes.at(stage === undefined ? -1 : -2) ?? 0;
   const sharedUntil = listStepTimes(steps)[sharedSteps] as number;
-  const own = changes.filter(({ before }) => before > sharedUntil);
-  return own.map((change, index) => {
+  return changes.flatMap((change, index) => {
+    if (change.before <= sharedUntil) return [];
     const isNext = ({ node, before, site }: SeenChange) =>
       node === change.node && before === change.before && !isSendSite(site);
-    const nextSite = own.slice(index + 1).find(isNext)?.site;
-    return { store, played: listStepsBefore(steps, change), change, nextSite, parent };
+    const nextSite = changes.slice(index + 1).find(isNext)?.site;
+    const played = listStepsBefore(steps, change);
+    return { store, played, change, nextSite, unusualness: unusualness[index] ?? 0, parent };
   });
 }
 

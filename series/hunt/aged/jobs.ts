@@ -2,12 +2,13 @@
  * Puts the trials of aged stores between the seeds of a hunt. They are jobs of their own, so they spread over threads
  * and workers, and the budget can end the hunt between any two.
  *
- * Their order must not depend on which trial ends first. So the result of each is read a fixed number of jobs after its
- * start, and the hunt waits for it there.
+ * A hunt of certain seeds, or of this scenario alone, must repeat, so the order of its trials must not depend on which
+ * ends first. It reads each result a fixed number of jobs after the trial's start, and waits for it there. A hunt that
+ * only its budget ends reads each result as soon as it is there.
  */
 
 import { isCounted } from '../../purposes.ts';
-import type { JobExecutor } from '../../series.ts';
+import type { FollowUp, JobExecutor } from '../../series.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { buildSeedSpec, type Hunt } from '../hunt.ts';
 import type { HuntTally } from '../hunt-tally.ts';
@@ -18,11 +19,20 @@ import { type AgedTrial, Exploration } from './exploration.ts';
 import { describeAgedStore, planStage, STAGE_WRITES } from './plans.ts';
 import { countWrites, type Step } from './steps.ts';
 
-/** A branch takes a fraction of the time of a seed, so they get about half of the hunt while they try something new. */
-const BRANCHES_PER_SEED = { untried: 4, repeated: 1 };
+/**
+ * While branches try something new, one follows each seed for every so much of the budget. So a short hunt still gets
+ * through its opening scenarios, and a long one gives most of its first minutes to the branches.
+ */
+const BRANCHES_PER_SEED = { budgetMs: 25_000, min: 2, max: 10, repeated: 1 };
 const DISTANCE = { min: 3, share: 0.125, writesPerJob: 1000 };
 /** Without its image, a branch runs all its steps on a store that may be slow. */
 const SLOW_MS = { step: 5000, write: 30 };
+
+interface AgedLimits {
+  readonly tally: HuntTally;
+  readonly budgetMs?: number | undefined;
+  readonly seedsMax: number | null;
+}
 
 interface OpenTrial {
   readonly trial: AgedTrial;
@@ -41,14 +51,21 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
   readonly #tally: HuntTally;
   readonly #exploration: Exploration;
   readonly #open = new Map<SeedBatch, OpenTrial>();
+  readonly #branchesPerSeed: number;
+  readonly #mustRepeat: boolean;
   #position = 0;
   #branchesSinceSeed = 0;
 
-  constructor(hunt: Hunt & PlannedHunt, seeds: Iterable<SeedBatch>, tally: HuntTally, budgetMs: number) {
+  constructor(hunt: Hunt & PlannedHunt, seeds: Iterable<SeedBatch>, limits: AgedLimits) {
+    const { tally, budgetMs = Infinity, seedsMax } = limits;
+    this.#mustRepeat = hunt.scenario !== undefined || seedsMax !== null;
     this.#hunt = hunt;
     this.#seeds = seeds[Symbol.iterator]();
     this.#tally = tally;
     this.#exploration = new Exploration(budgetMs);
+    const { min, max } = BRANCHES_PER_SEED;
+    const fitting = seedsMax === null ? Math.round(budgetMs / BRANCHES_PER_SEED.budgetMs) : min;
+    this.#branchesPerSeed = Math.min(max, Math.max(min, fitting));
   }
 
   [Symbol.iterator](): this {
@@ -83,18 +100,31 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
     };
   }
 
+  /**
+   * Storing a find and proving its cause take many reruns without images, and the hunt stands still for them. That
+   * could use up the budget before the store has aged, so they wait.
+   */
+  postpone(followUp: FollowUp): FollowUp {
+    const isPromising = (): boolean =>
+      this.#exploration.isPromising || [...this.#open.values()].some(({ trial }) => trial.stage !== undefined);
+    return {
+      get backlog() {
+        return followUp.backlog;
+      },
+      get wantsMore() {
+        return followUp.wantsMore;
+      },
+      catchUp: async () => (isPromising() ? undefined : followUp.catchUp()),
+    };
+  }
+
   #chooseJob(): SeedBatch | undefined {
     const exploration = this.#exploration;
     // With `--scenario`, each store is explored to its end.
     const isAlone = this.#hunt.scenario !== undefined;
     while (isAlone && !exploration.hasUntried && this.#open.size > 0) if (!this.#readOldestResult()) return undefined;
-    const branchesMax = exploration.hasUntried
-      ? isAlone
-        ? Infinity
-        : BRANCHES_PER_SEED.untried
-      : isAlone
-        ? 0
-        : BRANCHES_PER_SEED.repeated;
+    const [whileUntried, afterwards] = isAlone ? [Infinity, 0] : [this.#branchesPerSeed, BRANCHES_PER_SEED.repeated];
+    const branchesMax = exploration.hasUntried ? whileUntried : afterwards;
     const trial = this.#branchesSinceSeed < branchesMax ? exploration.takeNext() : undefined;
     if (trial !== undefined) {
       this.#branchesSinceSeed++;
@@ -117,7 +147,10 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
 
   /** False if one is still missing. */
   #readDueResults(): boolean {
-    return [...this.#open].every(([job, { dueAt }]) => dueAt > this.#position || this.#readResult(job));
+    if (this.#mustRepeat)
+      return [...this.#open].every(([job, { dueAt }]) => dueAt > this.#position || this.#readResult(job));
+    for (const job of this.#open.keys()) this.#readResult(job);
+    return true;
   }
 
   #readOldestResult(): boolean {

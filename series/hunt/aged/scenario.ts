@@ -29,7 +29,8 @@ export const aged: Scenario<ServerLoad> = {
     timeoutsMs: [1000],
     clients: [6],
     readPercents: [10],
-    registerLoads: [{ keys: 8, readPercent: 10, operationsPerKey: 2000 }],
+    // With few keys, the next writes would soon cover a lost one. Each node gets one client.
+    registerLoads: [{ keys: 24, clients: 1, readPercent: 10, operationsPerKey: 2000 }],
   },
   faults: {
     traits: { hasBranches: true },
@@ -53,7 +54,8 @@ export function buildAgedSpec(
   steps?: readonly Step[],
 ): CompleteSpec {
   const { target, plan } = hunt;
-  const workloads = plan.workloads.filter((workload) => keepsData(target, workload));
+  // A hunt may have time for only one aged store.
+  const workloads = plan.workloads.filter((workload) => keepsData(target, workload)).slice(0, 1);
   const spec = drawScenarioSpec(seed, turn, { ...hunt, plan: { ...plan, workloads, sizes: plan.sizes.slice(0, 1) } });
   // The steps have the restarts that final faults would add.
   const schedule = steps === undefined ? spec.schedule : buildSchedule(spec, steps);

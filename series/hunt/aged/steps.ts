@@ -75,7 +75,8 @@ export function buildSchedule(spec: CompleteSpec, steps: readonly Step[]): Sched
     for (const node of action === 'start' ? [] : nodes) {
       const durationNs = (times[index + 1] as number) - at;
       const fault = { ...planFault(nameFault(step), at, durationNs, buildParams(step, node)), round: { number: 1 } };
-      schedule.push(fault);
+      // Clients hurry during the waits only if the schedule has a rush. All branches share the first step.
+      schedule.push(Object.assign(fault, schedule.length === 0 && { rushNs: SERVICE_MS * MS }));
       if (action !== 'compact') down.push({ node, fault });
     }
     const last = action === 'start' ? healed.at(-1)?.fault : schedule.at(-1);

@@ -42,8 +42,8 @@ export function drawScenarioSpec(
   const { target, plan, bugs, world, electionMs } = hunt;
   const draw = createScenarioDraw(seed);
   const { workloads, sizes, startMs, recoveryMs } = plan;
-  const { hasRounds, hasBranches } = scenario.faults.traits;
-  const defaultPpm = DEFAULT_PPM[hasRounds || hasBranches ? 'rounds' : 'other'];
+  const { hasRounds } = scenario.faults.traits;
+  const defaultPpm = DEFAULT_PPM[hasRounds ? 'rounds' : 'other'];
   const leases = hasRounds && seed % LEASE_SEEDS.period === LEASE_SEEDS.slot ? workloads.find(hasExpiry) : undefined;
   const workload =
     leases ??
