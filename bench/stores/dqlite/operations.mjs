@@ -1,4 +1,4 @@
-// The operations of a client, as SQL on the demo's table `model`. Each value is JSON.
+// The operations of a client, as SQL on the table `model`. Each value is JSON.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NotDone } from 'ordeal';
 

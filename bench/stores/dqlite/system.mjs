@@ -9,6 +9,8 @@ import { NotDone } from 'ordeal';
 import { openConnection, withConnection } from './connection.mjs';
 import { createOperations } from './operations.mjs';
 
+// In the demo's own database, the clients' locks would make each restarted demo exit again and again.
+const DATABASE = 'test';
 const VOTERS = 3;
 const JOIN_POLLS_MAX = 120;
 const JOIN_POLL_MS = 500;
@@ -43,7 +45,7 @@ async function connectToLeader(node) {
   });
   node.turnsTo(nameOf(node, leader));
   const connection = openConnection(leader);
-  await connection.openDatabase('demo');
+  await connection.openDatabase(DATABASE);
   return createOperations(connection, node.workload);
 }
 
@@ -116,6 +118,11 @@ export const describeDemo = (name) => ({
     await (isForming ? fetch(`http://${node.host}:${node.ports.api}/`) : findLeader(addressOf(node)));
     return true;
   },
+  prepare: async ({ nodes: [first] }) =>
+    withConnection(await requireLeader(addressOf(first)), async (connection) => {
+      await connection.openDatabase(DATABASE);
+      await connection.execute('CREATE TABLE IF NOT EXISTS model (key TEXT, value TEXT, UNIQUE(key))');
+    }),
   joinStep: awaitVoters,
   status: (node) =>
     withConnection(addressOf(node), async (connection) => ({
