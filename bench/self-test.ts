@@ -2,7 +2,8 @@
  * Runs the generative self-test of test/self-test/ for a given time or number of seeds. Each seed draws a case: a small
  * store, with or without known flaws, and an Ordeal command to run on it. The verdict is then compared with what the
  * store really did. A failing case is shrunk and printed, and the exit code is 1. With `--lives`, each seed draws a
- * project's life instead: a sequence of code changes and commands. `--help` lists the flags.
+ * project's life instead: a sequence of code changes and commands. With `--windows`, it draws a server that loses data
+ * at a crash between two calls. `--help` lists the flags.
  */
 
 import { randomInt } from 'node:crypto';
@@ -30,6 +31,12 @@ import {
   type Tried,
   tryCase,
 } from '../test/self-test/search.ts';
+import {
+  type CrashWindowCase,
+  findWindowFailure,
+  windowOfSeed,
+  windowSchema,
+} from '../test/self-test/windows/window.ts';
 import { parseDurationFlag, parseIntegerFlag } from '../trial/spec/flag-values.ts';
 import { whyCannotMount } from '../world/processes/disk/mount.ts';
 
@@ -42,6 +49,8 @@ interface Flags {
   readonly patience?: number;
   readonly lives?: boolean;
   readonly life?: Life;
+  readonly windows?: boolean;
+  readonly window?: CrashWindowCase;
   readonly jobs?: number;
   readonly checkout?: string;
   readonly keepGoing?: boolean;
@@ -54,6 +63,7 @@ const SEEDS_SKIPPED_MAX = 100_000;
 /** Cases often wait for their servers, while the commands of a life use several threads each. */
 const DEFAULT_JOBS = { cases: availableParallelism() + 1, lives: 2 };
 const CASE_FLAGS = ['only', 'case', 'patience'];
+const NOT_WINDOW_FLAGS = [...CASE_FLAGS, 'lives', 'life'];
 
 const flags = new Command('npx tsx bench/self-test.ts')
   .description("checks Ordeal's verdicts on generated stores whose truth is known")
@@ -65,7 +75,17 @@ const flags = new Command('npx tsx bench/self-test.ts')
   .option('--patience <n>', 'try each case only once, with trials n times as long, as the suite does', parseIntegerFlag)
   .addOption(new Option('--lives', 'draw lives of a project instead of cases').conflicts(CASE_FLAGS))
   .addOption(
-    new Option('--life <json>', 'try one life, as a failure prints it').argParser(parseLifeFlag).conflicts(CASE_FLAGS),
+    new Option('--life <json>', 'try one life, as a failure prints it')
+      .argParser(parseJsonFlag(lifeSchema))
+      .conflicts(CASE_FLAGS),
+  )
+  .addOption(
+    new Option('--windows', 'draw servers that lose data at a crash between two calls').conflicts(NOT_WINDOW_FLAGS),
+  )
+  .addOption(
+    new Option('--window <json>', 'try one of those, as a failure prints it')
+      .argParser(parseJsonFlag(windowSchema))
+      .conflicts(NOT_WINDOW_FLAGS),
   )
   .option(
     '--jobs <n>',
@@ -87,12 +107,14 @@ function parseFieldsFlag(text: string): Partial<Case> {
   }
 }
 
-function parseLifeFlag(text: string): Life {
-  try {
-    return lifeSchema.parse(JSON.parse(text));
-  } catch (error) {
-    throw new InvalidArgumentError(error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message);
-  }
+function parseJsonFlag<T>(schema: z.ZodType<T>): (text: string) => T {
+  return (text) => {
+    try {
+      return schema.parse(JSON.parse(text));
+    } catch (error) {
+      throw new InvalidArgumentError(error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message);
+    }
+  };
 }
 
 function resolveOrdealCommand(folder: string): string {
@@ -215,8 +237,34 @@ async function searchLives(): Promise<void> {
   console.log(`\n${counts.failed} of ${counts.cases} lives failed in ${formatTimeSince(began)}`);
 }
 
+async function runAndReportWindow(window: CrashWindowCase): Promise<void> {
+  const start = performance.now();
+  const failure = await findWindowFailure(ordealCommand, window);
+  const description = `${window.flaw}, ${window.faults}, ${window.logBytes ? `after ${window.logBytes} bytes` : 'at a start'}`;
+  console.log(`${failure === null ? 'ok  ' : 'FAIL'} seed ${window.seed}: ${description} in ${formatTimeSince(start)}`);
+  counts.cases++;
+  if (failure === null) return;
+  counts.failed++;
+  console.log(failure);
+}
+
+async function runWindowWorker(seeds: Iterable<number>): Promise<void> {
+  for (const seed of seeds) await runAndReportWindow(windowOfSeed(seed));
+}
+
+async function searchWindows(): Promise<void> {
+  if (flags.window === undefined) {
+    const seeds = generateSeeds();
+    await Promise.all(Array.from({ length: flags.jobs ?? availableParallelism() }, () => runWindowWorker(seeds)));
+  } else {
+    await runAndReportWindow(flags.window);
+  }
+  console.log(`\n${counts.failed} of ${counts.cases} windows failed in ${formatTimeSince(began)}`);
+}
+
 speedUpProcesses();
 // Overload is handled as it is for users.
 delete process.env.ORDEAL_IGNORE_OVERLOAD;
-await (flags.lives || flags.life ? searchLives() : searchCases());
+if (flags.windows || flags.window) await searchWindows();
+else await (flags.lives || flags.life ? searchLives() : searchCases());
 process.exitCode = counts.failed > 0 || counts.cases === 0 ? 1 : 0;

@@ -1,11 +1,15 @@
 /*
  * A server with registers, a synced log and checkpoints:
  *
- *     server PORT SNAPSHOT SECONDS BYTES FLAW statistics|quiet [HOST]
+ *     server PORT SNAPSHOT SECONDS BYTES FLAW statistics|quiet|compact-at-start [HOST]
  *
- * It takes a checkpoint after that time or that much log, and may write statistics every second. A flawed checkpoint
- * empties the log before the snapshot is safe, leaves the records out, forgets those in memory, or aborts before its
- * first call or its first sync. Other flaws abort at a certain request.
+ * It takes a checkpoint after that time or that much log. It may also write statistics every second, or take a
+ * checkpoint at each start that finds records.
+ *
+ * A flawed checkpoint empties the log before the snapshot is safe, leaves the records out, forgets those in memory, or
+ * aborts before its first call or its first sync. It may also rewrite the snapshot in place, remove it before the new
+ * one has its name, or sync the new one or its name only after the log is empty. Other flaws abort at a certain
+ * request.
  *
  * With HOST, it works only on a host of that name, and elsewhere aborts at its first request.
  *
@@ -63,17 +67,27 @@ static off_t replay(const char *path) {
 
 static void truncate_log(off_t bytes) { require(ftruncate(log_fd, bytes) == 0 && fsync(log_fd) == 0); }
 
+static void sync_and_close(int fd) { require(fsync(fd) == 0 && close(fd) == 0); }
+
 static void take_checkpoint(const char *snapshot) {
   require(!has_flaw("checkpoint-aborts-at-once"));
   int truncates_first = has_flaw("checkpoint-loses");
+  int is_in_place = has_flaw("checkpoint-rewrites");
+  int syncs_file_late = has_flaw("checkpoint-syncs-file-late");
+  int syncs_name_late = has_flaw("checkpoint-syncs-name-late");
   char draft[100];
   snprintf(draft, sizeof draft, "%s.draft", snapshot);
   if (truncates_first) truncate_log(0);
-  int fd = creat(draft, 0600);
+  int fd = creat(is_in_place ? snapshot : draft, 0600);
   require(!has_flaw("checkpoint-aborts"));
   for (char **record = records; *record && !has_flaw("checkpoint-omits"); record++) require(put(fd, *record));
-  require(fsync(fd) == 0 && close(fd) == 0 && rename(draft, snapshot) == 0 && fsync(folder_fd) == 0);
+  if (!syncs_file_late) sync_and_close(fd);
+  if (has_flaw("checkpoint-removes")) unlink(snapshot);
+  require(is_in_place || rename(draft, snapshot) == 0);
+  require(syncs_name_late || fsync(folder_fd) == 0);
   if (!truncates_first) truncate_log(0);
+  if (syncs_file_late) sync_and_close(fd);
+  require(!syncs_name_late || fsync(folder_fd) == 0);
   if (has_flaw("checkpoint-forgets")) memset(records, 0, sizeof records);
 }
 
@@ -117,6 +131,7 @@ int main(int count, char **args) {
   require(fsync(folder_fd) == 0);
   replay(args[2]);
   truncate_log(replay("log"));
+  if (*records && strcmp(args[6], "compact-at-start") == 0) take_checkpoint(args[2]);
 
   struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(atoi(args[1]))};
   address.sin_addr.s_addr = htonl(own_host ? INADDR_ANY : INADDR_LOOPBACK);
