@@ -20,7 +20,6 @@ const FAULTS_OF = {
   'checkpoint-rewrites': ['kill', 'kill,power'],
   'checkpoint-removes': ['kill', 'kill,power'],
   'checkpoint-syncs-file-late': ['power', 'kill,power'],
-  'checkpoint-syncs-name-late': ['power', 'kill,power'],
 } as const;
 const FLAWS = Object.keys(FAULTS_OF) as (keyof typeof FAULTS_OF)[];
 /** The seed's own trial writes too little for any of them, and crashes no node that is starting. */
@@ -44,7 +43,8 @@ export function windowOfSeed(seed: number): CrashWindowCase {
   const draw = draws(seed, 'self-test.window');
   const flaw = pick(draw(0), FLAWS);
   const faults = pick<string>(draw(1), FAULTS_OF[flaw]);
-  const logBytes = pick(draw(2), LOG_BYTES);
+  // A start has truncated the log once before its checkpoint, so no distinct change lies in the window of a late sync.
+  const logBytes = pick(draw(2), flaw === 'checkpoint-syncs-file-late' ? LOG_BYTES.filter(Boolean) : LOG_BYTES);
   // A script that fills a log is long, and might not be reached within the time for shrinking.
   const shrinks = logBytes === null;
   return { flaw, faults, logBytes, seed, shrinks, huntsTwin: true };

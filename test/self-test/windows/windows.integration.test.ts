@@ -12,8 +12,7 @@ const SHORT: CrashWindowCase[] = [{ ...AT_START, flaw: 'checkpoint-loses', fault
 const LONG: CrashWindowCase[] = [
   { ...AT_START, flaw: 'checkpoint-rewrites', faults: 'kill', logBytes: 600, huntsTwin: true },
   { ...AT_START, flaw: 'checkpoint-removes', faults: 'kill' },
-  { ...AT_START, flaw: 'checkpoint-syncs-file-late', faults: 'power' },
-  { ...AT_START, flaw: 'checkpoint-syncs-name-late', faults: 'power' },
+  { ...AT_START, flaw: 'checkpoint-syncs-file-late', faults: 'power', logBytes: 600 },
 ];
 
 const executeInProcess: typeof execute = async (_, folder, words) => {

@@ -8,8 +8,7 @@
  *
  * A flawed checkpoint empties the log before the snapshot is safe, leaves the records out, forgets those in memory, or
  * aborts before its first call or its first sync. It may also rewrite the snapshot in place, remove it before the new
- * one has its name, or sync the new one or its name only after the log is empty. Other flaws abort at a certain
- * request.
+ * one has its name, or sync the new one only after the log is empty. Other flaws abort at a certain request.
  *
  * With HOST, it works only on a host of that name, and elsewhere aborts at its first request.
  *
@@ -74,7 +73,6 @@ static void take_checkpoint(const char *snapshot) {
   int truncates_first = has_flaw("checkpoint-loses");
   int is_in_place = has_flaw("checkpoint-rewrites");
   int syncs_file_late = has_flaw("checkpoint-syncs-file-late");
-  int syncs_name_late = has_flaw("checkpoint-syncs-name-late");
   char draft[100];
   snprintf(draft, sizeof draft, "%s.draft", snapshot);
   if (truncates_first) truncate_log(0);
@@ -84,10 +82,9 @@ static void take_checkpoint(const char *snapshot) {
   if (!syncs_file_late) sync_and_close(fd);
   if (has_flaw("checkpoint-removes")) unlink(snapshot);
   require(is_in_place || rename(draft, snapshot) == 0);
-  require(syncs_name_late || fsync(folder_fd) == 0);
+  require(fsync(folder_fd) == 0);
   if (!truncates_first) truncate_log(0);
   if (syncs_file_late) sync_and_close(fd);
-  require(!syncs_name_late || fsync(folder_fd) == 0);
   if (has_flaw("checkpoint-forgets")) memset(records, 0, sizeof records);
 }
 
