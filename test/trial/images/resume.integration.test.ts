@@ -56,7 +56,7 @@ function forgetClaims({ folder }: ImageCache): void {
 }
 
 function expectSameTrial(spec: CompleteSpec, cached: Run, straight: Run): void {
-  expect(straight.verdict.outcome, straight.verdict.reasons[0]?.text).toBe('pass');
+  expect(straight.verdict.outcome, straight.verdict.reasons.join()).toBe('pass');
   expect(straight.resumedAt).toBeUndefined();
   const skipped = cached.trace[0]?.number;
   expect(describeFirstDifference(straight.trace.slice(skipped), cached.trace, nodesOf(spec))).toBeNull();
@@ -78,7 +78,7 @@ async function ageStore(target: HuntTarget, nodes: number, seed: number) {
   const cache = { folder: scratchDirectory(), bytesMax: IMAGE_BYTES_MAX };
   const steps = planStage(store, 0);
   const stage = { steps, spec: specOf(steps), run: await run(specOf(steps), cache) };
-  expect(stage.run.verdict.outcome, stage.run.verdict.reasons[0]?.text).toBe('pass');
+  expect(stage.run.verdict.outcome, stage.run.verdict.reasons.join()).toBe('pass');
   const draw = draws(seed, 'test');
 
   /** Draws a crash at a change that has an image, and that comes after the crash of the parent if that is a branch. */
