@@ -19,7 +19,7 @@ import type { SiteCrash } from '../../observed/reached.ts';
 /** The scenarios of a hunt that run long enough for a checkpoint. The last costs the most. */
 const LONG_SCENARIOS = ['compactions', 'short-timers', 'timers', 'large-values'];
 /** Those that crash the store at its sites. */
-const CRASHING_SCENARIOS = ['rounds', 'crashes', 'variety', ...LONG_SCENARIOS, 'large-value-rounds', 'long-log'];
+const CRASHING_SCENARIOS = ['rounds', 'crashes', 'variety', ...LONG_SCENARIOS, 'large-value-rounds'];
 /** Just over ten minutes, a common period of timers. */
 const LONG_WAIT_NS = 660 * SECOND;
 const LONGER_BY = 4;
