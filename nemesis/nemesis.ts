@@ -42,6 +42,8 @@ export interface NemesisObserver {
   aim?(index: number): ScheduledFault | undefined;
   /** How many changes the system has acknowledged. */
   countWrites?(): number;
+  /** Asks clients to write as cheaply as they can, until `countWrites` has come to this. */
+  writeUntil?(count: number): void;
   /** Called for each distinct change of a node's files, in a trial with images. */
   changed?(change: DistinctChange, moment: Moment): void;
   /** The clients have crashed with the nodes. */
@@ -302,6 +304,7 @@ export function startNemesis(
         heal: healFault,
         rush: (index, rushNs) => observer.rush?.(index, rushNs),
         countWrites: () => observer.countWrites?.() ?? 0,
+        writeUntil: (count) => observer.writeUntil?.(count),
         isInOutage,
         listAwayNodes,
         lastWriteTimes,

@@ -23,6 +23,7 @@ export interface RoundControls {
   heal(index: number): void;
   rush(index: number, rushNs: number): void;
   countWrites(): number;
+  writeUntil?(count: number): void;
   isInOutage(): boolean;
   /** The nodes that are stopped or cut off. */
   listAwayNodes(): readonly NodeId[];
@@ -84,6 +85,7 @@ export class RoundPlayer {
     };
     moments?.watch((moment) => {
       cancel?.();
+      this.#controls.writeUntil?.(0);
       waits = this.#playSteps(
         steps.filter(([at]) => at >= moment.before),
         moment.change,
@@ -189,14 +191,16 @@ export class RoundPlayer {
   }
 
   *#awaitWrites(index: number, writesWanted: number, deadline: number): Generator<Wait> {
-    const { countWrites, rush, moments } = this.#controls;
+    const { countWrites, rush, writeUntil, moments } = this.#controls;
     const hasServedWithin = (ns: number): boolean => this.#hasServedSince(this.#clock.now() - ns);
     // All branches depend on a store's age, so an election or a long compaction must not end the ageing.
     const patienceNs = moments ? FIRST_WRITE_MAX_NS : WRITING_NS;
+    writeUntil?.(writesWanted);
     while (countWrites() < writesWanted && hasServedWithin(patienceNs) && this.#clock.now() < deadline) {
-      if (hasServedWithin(WRITING_NS)) rush(index, WRITING_NS);
+      if (!moments) rush(index, WRITING_NS);
       yield this.#sleep(WRITING_NS);
     }
+    writeUntil?.(0);
   }
 
   #hasServedSince(since: number): boolean {

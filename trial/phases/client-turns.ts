@@ -14,9 +14,9 @@ import { crashesNodes, delaysMessages } from '../../nemesis/lookup.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { ClientAnswer } from '../../systems/running-system.ts';
 import { buildDelete } from '../../workload/operation-kinds.ts';
-import type { NodeId } from '../../world/world.ts';
 import { usesImages } from '../images/moments.ts';
 import { trialTraits } from '../spec/traits.ts';
+import { AgeingTurns, REST_NS } from './ageing-turns.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { LastWrites } from './last-writes.ts';
 import { LeaderFollowing, mayFollowLeader } from './leader-following.ts';
@@ -24,7 +24,6 @@ import { ReadOnlyClients } from './read-only-clients.ts';
 import { WriteOnceChecks } from './write-once-checks.ts';
 
 const REREADS_PER_TURN_MAX = 4;
-const REST_NS = 100 * MS;
 
 interface Phase {
   /** Whether clients speed up before some fault. */
@@ -42,14 +41,14 @@ interface ClientTurn {
 }
 
 export class ClientTurns {
+  /** Null unless the trial has images. */
+  readonly ageing: AgeingTurns | null;
   readonly #trial: TrialContext;
   readonly #phase: Phase;
   readonly #readers: ReadOnlyClients;
   readonly #lastWrites: LastWrites | null;
   readonly #following: LeaderFollowing | null;
   readonly #writeOnce: WriteOnceChecks | null;
-  /** Only while a store ages: the targets of each crash in force. Their clients rest, since each try costs time. */
-  readonly #crashes: Map<number, readonly NodeId[]> | null;
 
   constructor(trial: TrialContext, phase: Phase) {
     const { spec, system, workload, clients } = trial;
@@ -58,7 +57,7 @@ export class ClientTurns {
     this.#trial = trial;
     this.#phase = phase;
     this.#readers = new ReadOnlyClients(trial);
-    this.#crashes = usesImages(spec) ? new Map() : null;
+    this.ageing = usesImages(spec) ? new AgeingTurns(trial) : null;
     this.#lastWrites = phase.hasRush && isRegister && isAdjustable ? new LastWrites() : null;
     this.#following = mayFollowLeader(trial) ? new LeaderFollowing(clients.nodes) : null;
     const sparesOperations = spec.examineReplicas !== undefined && trialTraits(spec).simulatesServers;
@@ -74,7 +73,7 @@ export class ClientTurns {
   /** A fault has begun or ended. */
   onFault(fault: FaultRecord): void {
     this.#readers.onFault(fault);
-    if (crashesNodes(fault)) this.#crashes?.set(fault.index, fault.endedAt === null ? fault.targets : []);
+    this.ageing?.onFault(fault);
     if (isAbrupt(fault)) this.#writeOnce?.onFault(fault);
     if (fault.endedAt === null && crashesNodes(fault)) this.#lastWrites?.onCrash(this.#trial.system.world.clock.now());
   }
@@ -83,7 +82,7 @@ export class ClientTurns {
   run(client: TrialClient, burst: number | undefined, done: () => void): void {
     const { workload, clients, system } = this.#trial;
     const turn = { client, count: client.count++, burst, done };
-    if (this.#isDown(client.home)) return void system.world.clock.after(REST_NS, done);
+    if (this.ageing?.mustRest(client)) return void system.world.clock.after(REST_NS, done);
     if (this.#following !== null)
       clients.moveTo(client, this.#following.chooseNode(client, this.#readers.mustRead(client)));
     // A read never waits behind a write, which would hang on a node that is cut off.
@@ -94,10 +93,6 @@ export class ClientTurns {
     const write = writesOnce ? workload.drawWriteOnce(client.number) : null;
     if (write === null) this.#runDrawnOperation(turn);
     else this.#runWriteOnce(turn, write);
-  }
-
-  #isDown(node: NodeId): boolean {
-    return this.#crashes !== null && [...this.#crashes.values()].some((targets) => targets.includes(node));
   }
 
   #runWriteOnce(turn: ClientTurn, write: Invocation): void {
@@ -163,6 +158,7 @@ export class ClientTurns {
       this.#readers.onAnswer(client, invocation, answer);
       // A follower may answer a compare-and-set that does not match.
       if (answer.outcome === 'ok' && !isRead && answer.result !== false) this.#writeOnce?.onChange(answer.node);
+      if (answer.outcome === 'ok' && !isRead) this.ageing?.onChange(client);
       if (this.#following !== null) this.#following.onAnswer(client.home, invocation, answer);
       else if (spec.clientsMoveOn && answer.outcome === 'fail')
         clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % nodes.length]);

@@ -30,6 +30,7 @@ import { keepRenewing, RENEWING_CLIENTS } from './renewals/keep-renewing.ts';
 import { RushClock } from './rush.ts';
 import { playScript } from './script-player.ts';
 
+const WRITER_PAUSE_NS = MS;
 const OVERLOAD_PAUSE_NS = 50 * MS;
 /**
  * A client yields to the event loop after this many operations. If it answers without any I/O, it would otherwise
@@ -134,6 +135,7 @@ export class MainPhase {
           },
           isInOutage: () => outageClock.mustHold(),
           countWrites: () => clients.changeCount,
+          writeUntil: (count) => this.#turns.ageing?.writeUntil(count),
           changed: (change, moment) =>
             this.changes.push({ ...change, before: moment.before, count: moment.change?.count ?? 1 }),
           // The others have had their calls cut short, and so have new connections already.
@@ -302,7 +304,8 @@ export class MainPhase {
     if (count === undefined) return;
     // Omitted operations still use their time slots, so that later ones keep their timing.
     for (; client.count < count; client.count++) this.#pacing.advance(client.number, client.count);
-    this.#pacing.advance(client.number, client.count, now);
+    const isWriter = this.#turns.ageing?.writer === client;
+    if (!isWriter) this.#pacing.advance(client.number, client.count, now);
     const runNext = (burst?: number): void => {
       if (this.#end === null) return;
       this.#turns.run(client, burst, () => {
@@ -313,6 +316,7 @@ export class MainPhase {
     };
     // If the recorder cannot keep up, slow the clients down rather than drop records.
     if (recorder.overloaded) clock.after(OVERLOAD_PAUSE_NS, () => this.#schedule(client));
+    else if (isWriter) clock.after(WRITER_PAUSE_NS, runNext);
     else this.#pacing.whenDue(client.number, now, runNext);
   }
 }

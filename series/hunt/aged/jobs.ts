@@ -30,7 +30,7 @@ const SLOW_MS = { step: 5000, write: 30 };
 
 interface AgedLimits {
   readonly tally: HuntTally;
-  readonly budgetMs?: number | undefined;
+  readonly budgetMs?: number | null | undefined;
   readonly seedsMax: number | null;
 }
 
@@ -57,7 +57,8 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
   #branchesSinceSeed = 0;
 
   constructor(hunt: Hunt & PlannedHunt, seeds: Iterable<SeedBatch>, limits: AgedLimits) {
-    const { tally, budgetMs = Infinity, seedsMax } = limits;
+    const { tally, seedsMax } = limits;
+    const budgetMs = limits.budgetMs ?? Infinity;
     this.#mustRepeat = hunt.scenario !== undefined || seedsMax !== null;
     this.#hunt = hunt;
     this.#seeds = seeds[Symbol.iterator]();
