@@ -94,7 +94,7 @@ export function phaseOfPoint({ choose, during, sites: [site = ''] = [] }: Planne
 
 /** Whether another fault leads the node to the point, and not a client or a timer. */
 export const followsFault = (point: PlannedCrashPoint): boolean =>
-  phaseOfPoint(point) !== 'service' || (point.during ?? 'service') !== 'service';
+  point.early === true || phaseOfPoint(point) !== 'service' || (point.during ?? 'service') !== 'service';
 
 /** The states in which a crash with this point can hit a node. */
 export const listCrashableStates = (point: PlannedCrashPoint | undefined): NodeState[] =>

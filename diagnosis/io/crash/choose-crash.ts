@@ -4,6 +4,8 @@ import { touchesKey } from '../../../history/declarations/keys-and-values.ts';
 import { isReadOnlyOperation } from '../../../history/declarations/questions.ts';
 import { CLOCK_SLACK_NS, type IoEvent } from '../../../history/io-events.ts';
 import { collectScalars, endTimeOf, type Operation } from '../../../history/operation.ts';
+import type { FaultRecord } from '../../../history/trial-records.ts';
+import { crashesNodes } from '../../../nemesis/lookup.ts';
 import type { Findings } from '../../findings.ts';
 import type { TrialRecord } from '../../record.ts';
 import { traceProofCalls } from '../calls.ts';
@@ -17,6 +19,21 @@ const STEP_CALLS_MAX = 4;
 
 /** The crashes of nodes with files that may be the cause, the likeliest first. Empty without recorded file calls. */
 export function rankCrashes(record: TrialRecord, findings: Findings): NodeCrash[] {
+  const ranked = rankByCalls(record, findings);
+  // A branch differs from a trial that passed by its last crash at an early point.
+  const early = record.faults.filter((fault) => crashesNodes(fault) && Object(fault.params.point).early === true);
+  const crashes = record.io === undefined || early.length === 0 ? [] : listNodeCrashes(record, record.io);
+  const aimed = crashes.filter(
+    (crash) => crash.at <= findings.anomaly.at && early.some((fault) => struckAtPoint(fault, crash)),
+  );
+  const isAimed = ({ node, at }: NodeCrash): boolean => aimed.some((crash) => crash.node === node && crash.at === at);
+  return [...aimed.sort((a, b) => b.at - a.at), ...ranked.filter((crash) => !isAimed(crash))];
+}
+
+const struckAtPoint = ({ facts: { crashPoint, struckAt = 0 } }: FaultRecord, { node, at }: NodeCrash): boolean =>
+  crashPoint?.node === node && Math.abs(struckAt - at) <= CLOCK_SLACK_NS;
+
+function rankByCalls(record: TrialRecord, findings: Findings): NodeCrash[] {
   const { io } = record;
   if (io?.fileCallCount === undefined) return [];
   const withFiles = new Set(io.events.flatMap((event) => (isStorageEvent(event) && isChange(event) ? event.node : [])));

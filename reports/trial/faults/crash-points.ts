@@ -11,7 +11,7 @@ import { groupPeriodsByFault } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import type { Findings } from '../../../diagnosis/findings.ts';
 import { findDroppedCopies } from '../../../diagnosis/io/dropped-copies.ts';
-import { phaseOfSite } from '../../../history/crash-sites.ts';
+import { fileOfSite, phaseOfSite } from '../../../history/crash-sites.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { crashesNodes } from '../../../nemesis/lookup.ts';
 import { pluralize } from '../../../runtime/text.ts';
@@ -64,7 +64,7 @@ export function describeCrashMoment(period: FaultPeriod, data: TrialData, prefer
 }
 
 function describeSystemCall(
-  { when = 'after', call = '', site = '', file, peer }: ReachedCrashPoint,
+  { when = 'after', call = '', site = '', file = fileOfSite(site), peer }: ReachedCrashPoint,
   subject: string,
 ): string {
   const verb = FILE_VERBS.get(call);

@@ -3,19 +3,20 @@
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf, withCrashPoint } from '../../../nemesis/crash-point.ts';
 import { followsFault } from '../../../nemesis/faults/at-crash-point.ts';
-import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { isRoundStep, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { clientNodesOf } from '../../../trial/spec/spec.ts';
 import { ScriptRules } from '../../../workload/script/rules.ts';
 import type { FrozenCall, FrozenFault, FrozenProof } from '../../observed/freeze.ts';
 import { varySpec } from '../../repro/varied-spec.ts';
-import { moveStart, withSchedule } from '../../schedules.ts';
+import { endOf, moveStart, withSchedule } from '../../schedules.ts';
 
 /** A crash point is moved to a change that was sent at most this long before the crash. */
 const CRASH_POINT_REACH_NS = 150 * MS;
 const TIMER_WAIT_MIN_NS = 4000 * MS;
 const DOWNTIME_NS = 200 * MS;
+const EARLY_SLACK_NS = 2000 * MS;
 const TIME_MIN_MS = 100;
 /** Small enough to keep the order of the steps and the store's timers, and no multiple of a usual clock tick. */
 const SHIFT_NS = 137_000;
@@ -33,7 +34,7 @@ export function buildScript(
   const examineReplicas = spec.examineReplicas && {};
   // Parsing the spec extends its time to the last step.
   return {
-    ...withSchedule(spec, schedule),
+    ...withSchedule(spec, toStepsIfEarly(schedule)),
     script,
     examineReplicas,
     operations: null,
@@ -42,6 +43,20 @@ export function buildScript(
     clientsAfterMs: null,
     timeMs: TIME_MIN_MS,
   };
+}
+
+/**
+ * An early point needs the steps of a round, which here have no waits. Each such step is due later than it struck, in
+ * case the node now takes longer. The schedule's clock jumps ahead at the point, so the steps still match the calls.
+ */
+function toStepsIfEarly(schedule: readonly ScheduledFault[]): readonly ScheduledFault[] {
+  const earlyTimes = new Set(schedule.filter((fault) => crashPointOf(fault)?.early).map(({ at }) => at));
+  if (earlyTimes.size === 0 || schedule.some(isRoundStep)) return schedule;
+  const postpone = (ns: number): number => ns + EARLY_SLACK_NS * [...earlyTimes].filter((at) => at <= ns).length;
+  return schedule.map(({ recorded: _, ...fault }) => {
+    const at = postpone(fault.at);
+    return { ...fault, at, durationNs: postpone(endOf(fault)) - at, round: { number: 1 } };
+  });
 }
 
 export const buildAimedScript = (spec: CompleteSpec, calls: readonly FrozenCall[], faults: readonly FrozenFault[]) =>
