@@ -17,7 +17,7 @@ import { formatFlags, type SpecFields } from '../../trial/spec/fields.ts';
 import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
 import { aged } from './aged/scenario.ts';
-import type { Step } from './aged/steps.ts';
+import type { AgedStep } from './aged/steps.ts';
 import { type ProcessPlan, planSchema, UNCHECKED_WORKLOAD_REASON } from './processes/plan.ts';
 import { buildProcessSpec } from './processes/seed-spec.ts';
 import { programPlanSchema } from './programs/plan.ts';
@@ -65,7 +65,7 @@ export function buildSeedSpec(
   seed: number,
   hunt: Hunt,
   learned = NOTHING_LEARNED,
-  branch?: readonly Step[],
+  branch?: readonly AgedStep[],
 ): CompleteSpec {
   switch (hunt.kind) {
     case 'hosted':

@@ -12,7 +12,7 @@ import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import type { JobExecutor } from '../series.ts';
 import { hasFailed, retryWithSurvivingClients } from './aged/client-state.ts';
-import type { Step } from './aged/steps.ts';
+import type { AgedStep } from './aged/steps.ts';
 import { buildSeedSpec, type Hunt } from './hunt.ts';
 import type { Learned } from './servers/learned.ts';
 
@@ -22,7 +22,7 @@ export interface SeedBatch {
   /** Set for simulated servers, whose trials depend on it. */
   readonly learned?: Learned | undefined;
   /** Makes the job a further trial of the seed's aged store (aged/jobs.ts). */
-  readonly branch?: readonly Step[] | undefined;
+  readonly branch?: readonly AgedStep[] | undefined;
 }
 
 export interface SeedExecutor extends JobExecutor<SeedBatch> {

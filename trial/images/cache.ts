@@ -23,6 +23,7 @@ export interface ImageCache {
 export const IMAGE_BYTES_MAX = 2 ** 30;
 /** The trials need the rest. */
 const FREE_SHARE_MAX = 0.25;
+const EXCESS_SHARE_MAX = 1 / 32;
 
 const STATE = 'state';
 const IMAGE_NAME = /^[0-9a-f]{32}$/;
@@ -105,7 +106,7 @@ export class TrialImages {
       this.#copies = listSources(mapSources(files, ({ source }) => path.join(folder, source)));
     });
     if (!isWritten && draft !== undefined) fs.rmSync(draft, { recursive: true, force: true });
-    attempt(() => removeOldImages(this.#cache));
+    if (isWritten) attempt(() => makeRoom(this.#cache, folder));
   }
 
   /** Returns the number of parts. */
@@ -170,6 +171,19 @@ const mapSources = (files: readonly ImageFile[], toSource: (file: PlainFile, ind
 
 const listSources = (files: readonly ImageFile[]): Map<string, string> =>
   new Map(files.flatMap((file) => (file.kind === 'file' ? [[file.path, file.source] as const] : [])));
+
+/** By a cache's folder: what this thread has added since it last looked at all images. */
+const addedBytes = new Map<string, number>();
+
+/** A look at all images takes longer than a branch, so a thread may exceed the limit by a small share. */
+function makeRoom(cache: ImageCache, newImage: string): void {
+  const files = fs.readdirSync(newImage).map((name) => fs.statSync(path.join(newImage, name)));
+  const bytes = files.reduce((sum, { nlink, blocks }) => sum + (nlink === 1 ? blocks * SECTOR_BYTES : 0), 0);
+  const added = bytes + (addedBytes.get(cache.folder) ?? 0);
+  const isDue = added > EXCESS_SHARE_MAX * cache.bytesMax;
+  addedBytes.set(cache.folder, isDue ? 0 : added);
+  if (isDue) removeOldImages(cache);
+}
 
 /** Keeps the images that were used last, as far as they fit. A file that several share counts once. */
 function removeOldImages({ folder, bytesMax }: ImageCache): void {

@@ -16,12 +16,12 @@ import {
   STAGE_WRITES,
 } from './plans.ts';
 import { type Candidate, type CrashWindow, nameChange, nameWindow, Ranking } from './ranking.ts';
-import { countWrites, fitsTrial, listDownNodes, listStepTimes, type Step } from './steps.ts';
+import { type AgedStep, countWrites, fitsTrial, listDownNodes, listStepTimes } from './steps.ts';
 
 /** A trial of an aged store. */
 export interface AgedTrial {
   readonly store: AgedStore;
-  readonly steps: readonly Step[];
+  readonly steps: readonly AgedStep[];
   /** Set for a stage. */
   readonly stage?: number;
   /** Set for a branch. */
@@ -91,7 +91,11 @@ export class Exploration {
       afterBranches <= this.#takenCount || this.#candidates.length === 0 || (stage !== undefined && !hasUnusual);
     const position = this.#planned.findIndex(isDue);
     if (position >= 0) return this.#planned.splice(position, 1)[0];
-    const scores = this.#candidates.map((candidate) => this.#ranking.score(candidate));
+    // After the best windows of a new stage, each change gets a branch before any gets another.
+    const coversChanges = !this.isPromising && this.#candidates.some((one) => this.#ranking.hasUntriedChange(one));
+    const scores = this.#candidates.map((one) =>
+      coversChanges && !this.#ranking.hasUntriedChange(one) ? 0 : this.#ranking.score(one),
+    );
     const best = scores.reduce((leader, score, index) => (score > (scores[leader] as number) ? index : leader), 0);
     const [candidate] = this.#candidates.splice(best, 1);
     if (candidate === undefined) return undefined;
@@ -115,7 +119,8 @@ export class Exploration {
   learnFrom(trial: AgedTrial, { outcome, oracle, ok, changes }: TrialSummary, ms: number): void {
     if (changes === undefined || outcome === 'broken') return;
     if (trial.stage !== undefined && ok >= countWrites(trial.steps)) this.#planAfterStage(trial.store, trial.stage, ms);
-    if (oracle?.violation === 'crash' && trial.window) this.#ranking.noteFatal(trial.window);
+    if (outcome === 'violation' && trial.window)
+      this.#ranking.noteViolation(trial.window, oracle?.violation === 'crash');
     // The branches of a trial that failed would mostly fail in the same way.
     if (outcome !== 'pass') return;
     const windows = listNewWindows(trial, changes, this.#ranking.rate(changes, trial.stage));
@@ -131,7 +136,7 @@ export class Exploration {
 
   #planAfterStage(store: AgedStore, stage: number, ms: number): void {
     this.#takenAtStage = this.#takenCount;
-    const plan = (steps: readonly Step[], branches = 0, next?: number): void =>
+    const plan = (steps: readonly AgedStep[], branches = 0, next?: number): void =>
       void this.#planned.push({
         store,
         steps,

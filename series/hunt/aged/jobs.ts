@@ -17,7 +17,7 @@ import type { SeedBatch } from '../seed-executor.ts';
 import { hasBranches } from '../servers/seed-spec.ts';
 import { type AgedTrial, Exploration } from './exploration.ts';
 import { describeAgedStore, planStage, STAGE_WRITES } from './plans.ts';
-import { countWrites, type Step } from './steps.ts';
+import { type AgedStep, countWrites } from './steps.ts';
 
 /**
  * While branches try something new, one follows each seed for every so much of the budget. So a short hunt still gets
@@ -42,7 +42,7 @@ interface OpenTrial {
 }
 
 /** How much longer than its seed a branch may take by design. */
-export const estimateBranchMs = (steps: readonly Step[] = []): number =>
+export const estimateBranchMs = (steps: readonly AgedStep[] = []): number =>
   steps.length * SLOW_MS.step + countWrites(steps) * SLOW_MS.write;
 
 export class AgedJobs implements IterableIterator<SeedBatch> {

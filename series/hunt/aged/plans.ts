@@ -6,7 +6,7 @@ import { draws, pick } from '../../../seed/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 import type { NodeId } from '../../../world/world.ts';
-import { listDownNodes, listStepTimes, type Step } from './steps.ts';
+import { type AgedStep, listDownNodes, listStepTimes } from './steps.ts';
 
 /** By default, most stores keep some hundreds or about ten thousand entries for a node that lags. */
 export const STAGE_WRITES = [0, 200, 1200, 11_000];
@@ -44,53 +44,53 @@ export function describeAgedStore(spec: CompleteSpec, faults: readonly string[])
   };
 }
 
-const crash = ({ allows }: AgedStore, nodes: readonly NodeId[]): Step => ({
+const crash = ({ allows }: AgedStore, nodes: readonly NodeId[]): AgedStep => ({
   action: 'crash',
   nodes: [...nodes],
   ...(!allows.kills && { tearSeed: null }),
 });
 
-const start = (nodes: readonly NodeId[], writes = 0): Step => ({ action: 'start', nodes: [...nodes], writes });
+const start = (nodes: readonly NodeId[], writes = 0): AgedStep => ({ action: 'start', nodes: [...nodes], writes });
 
 const without = (nodes: readonly NodeId[], others: readonly NodeId[]): NodeId[] =>
   nodes.filter((node) => !others.includes(node));
 
 /** The stages up to this one. Each ends with a crash of all nodes, whose image the next one goes on from. */
-export function planAgeing(store: AgedStore, stage: number): Step[] {
+export function planAgeing(store: AgedStore, stage: number): AgedStep[] {
   const { nodes, awayNode, allows } = store;
   const serving = nodes.filter((node) => node !== awayNode);
   const opening = awayNode ? [{ ...crash(store, [awayNode]), writes: 0 }] : [crash(store, nodes), start(nodes)];
-  return STAGE_WRITES.slice(0, stage + 1).flatMap((writes, index): Step[] => [
+  return STAGE_WRITES.slice(0, stage + 1).flatMap((writes, index): AgedStep[] => [
     ...(index === 0 ? opening : [start(serving, writes)]),
     // Some nodes compact in the background, so clients go on for a moment.
-    ...(allows.compactions ? [{ action: 'compact' as const, nodes: serving, writes: 0 }] : []),
+    ...(allows.compactions ? [{ action: 'compact logs' as const, nodes: serving, writes: 0 }] : []),
     { ...crash(store, serving), withClients: true },
   ]);
 }
 
 /** After a stage, the node that was away catches up. */
-export function planStage(store: AgedStore, stage: number): Step[] {
+export function planStage(store: AgedStore, stage: number): AgedStep[] {
   const { nodes, awayNode = nodes[0] as NodeId } = store;
   return [...planAgeing(store, stage), ...planQuorums(store, listQuorums(store, awayNode, []))];
 }
 
 /** The first stop runs to its end, so that the fault has taken effect in the branches that interrupt the second. */
-export function planClosing(store: AgedStore, stage: number): Step[] {
-  const stop: Step = { action: 'stop cleanly', nodes: [...store.nodes] };
+export function planClosing(store: AgedStore, stage: number): AgedStep[] {
+  const stop: AgedStep = { action: 'stop cleanly', nodes: [...store.nodes] };
   const restart = start(store.nodes);
   return [...planAgeing(store, stage), restart, stop, restart, stop, restart];
 }
 
 /** The steps that the parent had begun at the change. */
-export const listStepsBefore = (parent: readonly Step[], { before }: SeenChange): Step[] =>
+export const listStepsBefore = (parent: readonly AgedStep[], { before }: SeenChange): AgedStep[] =>
   parent.slice(0, listStepTimes(parent).indexOf(before));
 
 export function planBranch(
   store: AgedStore,
-  played: readonly Step[],
+  played: readonly AgedStep[],
   change: SeenChange,
   variant: CrashVariant,
-): Step[] {
+): AgedStep[] {
   const { node, site, count } = change;
   const { isPowerCut, firstQuorum } = variant;
   // Nodes that are closing still have something to lose.
@@ -123,7 +123,7 @@ function listQuorums({ nodes }: AgedStore, node: NodeId, down: readonly NodeId[]
   return [others, others.toReversed()].map((order) => [node, ...order.slice(0, size)]);
 }
 
-function planQuorums(store: AgedStore, [first = [], second = []]: readonly NodeId[][]): Step[] {
+function planQuorums(store: AgedStore, [first = [], second = []]: readonly NodeId[][]): AgedStep[] {
   const steps = [start(first), crash(store, first), start(second), start(without(store.nodes, second))];
   return steps.filter(({ nodes }) => nodes.length > 0);
 }

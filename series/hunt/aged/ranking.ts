@@ -11,12 +11,12 @@ import { callOfSite, fileOfSite, isSendSite } from '../../../history/crash-sites
 import type { SeenChange } from '../../../nemesis/scheduling/moments.ts';
 import { increment } from '../../tally.ts';
 import type { AgedStore, CrashVariant } from './plans.ts';
-import { countWrites, type Step } from './steps.ts';
+import { type AgedStep, countWrites } from './steps.ts';
 
 export interface CrashWindow {
   readonly store: AgedStore;
   /** The steps that had begun. */
-  readonly played: readonly Step[];
+  readonly played: readonly AgedStep[];
   readonly change: SeenChange;
   /** The site of the node's next change of a file, before the next step. */
   readonly nextSite: string | undefined;
@@ -58,6 +58,8 @@ const SCRATCH_FACTOR = 0.05;
 const SINGLE_CRASH_FACTOR = 0.6;
 /** A node that did not start again would do the same at another age, or with other nodes. */
 const FATAL_FACTOR = 0.05;
+/** Where a crash of all nodes does harm, a crash of one may do another. */
+const HARMFUL_FACTOR = 6;
 /** For a crash after a crash. The second matters most if both hit unusual work of one node. */
 const DEPTH_FACTOR = { least: 0.3, bothUnusual: 3 };
 
@@ -80,6 +82,7 @@ export class Ranking {
   /** How many branches have had each of the names of `listWear`. */
   readonly #tries = new Map<string, number>();
   readonly #fatalCalls = new Set<string>();
+  readonly #harmful = new Set<CrashWindow>();
   /** The calls that were seen on each file. */
   readonly #calls = new Map<string | undefined, Set<string>>();
 
@@ -107,9 +110,13 @@ export class Ranking {
     for (const [name] of listWear(candidate)) increment(this.#tries, name);
   }
 
-  /** For a branch in which a node has exited by itself. */
-  noteFatal({ change }: CrashWindow): void {
-    this.#fatalCalls.add(nameCall(change));
+  noteViolation(window: CrashWindow, hasNodeExited: boolean): void {
+    if (hasNodeExited) this.#fatalCalls.add(nameCall(window.change));
+    else this.#harmful.add(window);
+  }
+
+  hasUntriedChange({ window }: Candidate): boolean {
+    return !this.#tries.has(nameChange(window.change));
   }
 
   isUntried({ window }: Candidate): boolean {
@@ -121,7 +128,7 @@ export class Ranking {
     const weight = WEIGHTS[callOfSite(window.change.site)]?.[Number(variant.isPowerCut)] ?? 1;
     const factor =
       (isOfAwayNode(window) ? AWAY_NODE_FACTOR : 1) *
-      (variant.firstQuorum === null ? SINGLE_CRASH_FACTOR : 1) *
+      (variant.firstQuorum !== null ? 1 : this.#harmful.has(window) ? HARMFUL_FACTOR : SINGLE_CRASH_FACTOR) *
       (this.#isScratch(window.change) ? SCRATCH_FACTOR : 1) *
       (this.#fatalCalls.has(nameCall(window.change)) ? FATAL_FACTOR : 1);
     const wear = listWear(candidate).reduce(
@@ -139,7 +146,7 @@ export class Ranking {
 
 function weighDepth({ change, unusualness, parent }: CrashWindow): number {
   if (parent === undefined) return 1;
-  const both = parent.change.node === change.node && !parent.parent ? unusualness * parent.unusualness : 0;
+  const both = parent.change.node === change.node && !parent.parent && unusualness === 1 ? parent.unusualness : 0;
   return Math.max(DEPTH_FACTOR.least * Math.min(1, weighDepth(parent)), DEPTH_FACTOR.bothUnusual * both);
 }
 
@@ -148,6 +155,7 @@ function listWear({ window, variant }: Candidate): (readonly [name: string, shar
   const call = `${countWrites(window.played)} ${isOfAwayNode(window)} ${nameCall(window.change)}`;
   const kind = `${call} ${variant.isPowerCut} ${variant.firstQuorum === null}`;
   return [
+    [nameChange(window.change), 0],
     [nameWindow(window), 0.05],
     [call, 0.15],
     [kind, 0.5],

@@ -9,7 +9,7 @@ import type { PlannedHunt } from '../scenarios/generator.ts';
 import type { Scenario, ScenarioTurn } from '../scenarios/scenario.ts';
 import { ROUND_LOAD, type ServerLoad } from '../servers/loads.ts';
 import { describeAgedStore, planStage } from './plans.ts';
-import { buildSchedule, type Step, TRIAL_MS } from './steps.ts';
+import { type AgedStep, buildSchedule, TRIAL_MS } from './steps.ts';
 
 /** No step asks who leads. */
 const STATUS_POLL_MS = 5000;
@@ -51,7 +51,7 @@ export function buildAgedSpec(
   seed: number,
   turn: ScenarioTurn,
   hunt: PlannedHunt,
-  steps?: readonly Step[],
+  steps?: readonly AgedStep[],
 ): CompleteSpec {
   const { target, plan } = hunt;
   // A hunt may have time for only one aged store.

@@ -19,7 +19,7 @@ export const STEPS_MAX = 60;
 
 /** Steps travel to a queue's workers. */
 export const stepSchema = z.strictObject({
-  action: z.enum(['crash', 'stop cleanly', 'compact', 'start']),
+  action: z.enum(['crash', 'stop cleanly', 'compact logs', 'start']),
   nodes: z.array(z.string().max(100)).min(1).max(24),
   /** The step is over once clients have made this many writes. With 0, one is enough. */
   writes: z.number().int().min(0).max(1_000_000).optional(),
@@ -30,7 +30,7 @@ export const stepSchema = z.strictObject({
   point: z.strictObject({ site: crashSiteSchema, count: z.number().int().min(1) }).optional(),
 });
 
-export type Step = Readonly<z.output<typeof stepSchema>>;
+export type AgedStep = Readonly<z.output<typeof stepSchema>>;
 
 const LEAD_IN_MS = 200;
 /** After a wait for service, clients hurry for this long. */
@@ -42,27 +42,28 @@ const GUESSED_FAILOVER_MS = 1000;
 const MS_PER_WRITE_MAX = 25;
 
 /** When each step is due, and at the end, when another would be. The schedule's clock stands still during waits. */
-export function listStepTimes(steps: readonly Step[]): number[] {
+export function listStepTimes(steps: readonly AgedStep[]): number[] {
   const times = [LEAD_IN_MS * MS];
   for (const { writes } of steps) times.push((times.at(-1) as number) + (writes === undefined ? 1 : SERVICE_MS) * MS);
   return times;
 }
 
-export const fitsTrial = (steps: readonly Step[]): boolean =>
+export const fitsTrial = (steps: readonly AgedStep[]): boolean =>
   steps.length <= STEPS_MAX && (listStepTimes(steps).at(-1) as number) <= TRIAL_MS * MS;
 
-export const countWrites = (steps: readonly Step[]): number => steps.reduce((sum, { writes = 0 }) => sum + writes, 0);
+export const countWrites = (steps: readonly AgedStep[]): number =>
+  steps.reduce((sum, { writes = 0 }) => sum + writes, 0);
 
 /** The nodes that are down after these steps. */
-export function listDownNodes(steps: readonly Step[]): NodeId[] {
+export function listDownNodes(steps: readonly AgedStep[]): NodeId[] {
   const down = new Set<NodeId>();
   for (const { action, nodes } of steps)
-    for (const node of action === 'compact' ? [] : nodes) action === 'start' ? down.delete(node) : down.add(node);
+    for (const node of action === 'compact logs' ? [] : nodes) action === 'start' ? down.delete(node) : down.add(node);
   return [...down];
 }
 
 /** Each node gets a fault of its own, because they start again at different times. */
-export function buildSchedule(spec: CompleteSpec, steps: readonly Step[]): ScheduledFault[] {
+export function buildSchedule(spec: CompleteSpec, steps: readonly AgedStep[]): ScheduledFault[] {
   const times = listStepTimes(steps);
   const schedule: OpenFault[] = [];
   let down: { readonly node: NodeId; readonly fault: OpenFault }[] = [];
@@ -77,7 +78,7 @@ export function buildSchedule(spec: CompleteSpec, steps: readonly Step[]): Sched
       const fault = { ...planFault(nameFault(step), at, durationNs, buildParams(step, node)), round: { number: 1 } };
       // Clients hurry during the waits only if the schedule has a rush. All branches share the first step.
       schedule.push(Object.assign(fault, schedule.length === 0 && { rushNs: SERVICE_MS * MS }));
-      if (action !== 'compact') down.push({ node, fault });
+      if (action !== 'compact logs') down.push({ node, fault });
     }
     const last = action === 'start' ? healed.at(-1)?.fault : schedule.at(-1);
     if (writes === undefined || last === undefined) continue;
@@ -87,12 +88,12 @@ export function buildSchedule(spec: CompleteSpec, steps: readonly Step[]): Sched
   return schedule;
 }
 
-function nameFault({ action, tearSeed }: Step): string {
+function nameFault({ action, tearSeed }: AgedStep): string {
   const crashes = tearSeed === undefined ? crashesOnly : dropsUnsynced;
-  return findBuiltInFault(action === 'crash' ? crashes : action === 'compact' ? compactsLogs : stopsCleanly).name;
+  return findBuiltInFault(action === 'crash' ? crashes : action === 'compact logs' ? compactsLogs : stopsCleanly).name;
 }
 
-function buildParams({ action, nodes: [first], tearSeed, withClients, point }: Step, node: NodeId): FaultParams {
+function buildParams({ action, nodes: [first], tearSeed, withClients, point }: AgedStep, node: NodeId): FaultParams {
   return {
     target: 'one',
     order: [node],

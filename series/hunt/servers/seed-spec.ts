@@ -7,7 +7,7 @@ import { namedSystem } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { buildAgedSpec } from '../aged/scenario.ts';
-import type { Step } from '../aged/steps.ts';
+import type { AgedStep } from '../aged/steps.ts';
 import { allowsDelaysOnly, drawScenarioSpec } from '../scenarios/draw-spec.ts';
 import type { PlannedHunt } from '../scenarios/generator.ts';
 import { chooseScenario, hasPeers } from '../scenarios/scenario.ts';
@@ -22,7 +22,7 @@ export function buildServerSpec(
   seed: number,
   hunt: PlannedHunt,
   learned: Learned,
-  branch?: readonly Step[],
+  branch?: readonly AgedStep[],
 ): CompleteSpec {
   const turn = chooseScenario(chooseTurnSeed(seed, hunt, learned), listServerScenarios(hunt), hunt.scenario);
   const { load, faults } = turn.scenario;
