@@ -356,6 +356,10 @@ export const SENTENCES = {
   'cause-unchecked': () =>
     'a loss may be the expected one, but there was no time to try it with that failure’s milder fault: raise --budget',
   'aid-alone-fails': () => "the bug's aid alone fails in the same way",
+  'clients-unchecked': ({ failure }: StringFields<'failure'>) =>
+    `the hunt ended before it had checked whether this failure comes only from the crash of the clients; hunt longer. ${failure}`,
+  'clients-crashed': () =>
+    'the clients crashed with the nodes, so the system file lost its variables; check that it needs none, such as a counter',
   'never-tested': ({ name }: StringFields<'name'>) => `${name} took effect in no trial that passed`,
   'canary-missed': ({ name, cause }: StringFields<'name' | 'cause'>) => `the canary ${name} was not caught by ${cause}`,
   'corpus-regressed': ({ name, problem }: StringFields<'name' | 'problem'>) =>

@@ -36,7 +36,14 @@ export async function simulateUnrecorded(
   const run = await simulateTrial(spec, { details: false, listsFiles: withExecution, signal, images, ...listeners });
   const simulated = examines ? await addNativeDigests(spec, run, signal) : run;
   // `drive` is the result of running the clients and the nemesis, and `performed` lists the operations that ran.
-  const { performed = [], mainBeganAt: clientsBeganAt = 0, elections, crashSites, changes } = simulated.drive ?? {};
+  const {
+    performed = [],
+    mainBeganAt: clientsBeganAt = 0,
+    elections,
+    crashSites,
+    changes,
+    writes,
+  } = simulated.drive ?? {};
   const shownAfterNs = (simulated.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - clientsBeganAt;
   const { loadedFiles, hasOnlyRecordedVariables } = simulated;
   const { verdict, recording } = simulated;
@@ -45,7 +52,7 @@ export async function simulateUnrecorded(
     ...(verdict.outcome === 'violation' && { answersDigest: digestAnswers(recording.operations) }),
     ...(reruns > 0 && { reruns }),
     ...(crashSites && { crashSites }),
-    ...(changes && { changes }),
+    ...(changes && { changes, writes }),
     ...(shrinksToScript(spec) && { frozen: freezeRun(spec, simulated) }),
     ...(examines &&
       verdict.outcome === 'violation' && { fingerprints: listAllFingerprints(spec, buildRunData(spec, simulated)) }),

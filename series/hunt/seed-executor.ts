@@ -4,14 +4,13 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import { usesImages } from '../../trial/images/moments.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import type { JobExecutor } from '../series.ts';
-import { hasFailed, retryWithSurvivingClients } from './aged/client-state.ts';
+import { mayComeFromClients, retryWithSurvivingClients } from './aged/client-state.ts';
 import type { AgedStep } from './aged/steps.ts';
 import { buildSeedSpec, type Hunt } from './hunt.ts';
 import type { Learned } from './servers/learned.ts';
@@ -54,12 +53,11 @@ export function createLocalExecutor(hunt: Hunt, runner: Runner, limitMs?: () => 
         : { limitMs: limitMs?.() };
       const trials = await runner.executor(world, { purpose: 'seed', examines, ...settings }).run(spec, signals);
       const trial = trials.at(-1);
-      if (trial !== undefined && hasFailed(trial) && branch === undefined && usesImages(spec)) {
+      if (trial !== undefined && mayComeFromClients(spec, trial)) {
         const controls = runner.executor(world, { purpose: 'control', ...settings });
-        const survivor = await retryWithSurvivingClients(spec, async (other) =>
-          (await controls.run(other, signals)).at(-1),
-        );
-        if (survivor !== undefined) return [{ ...survivor, purpose: 'seed', clientsKeepState: true }];
+        const runControl = async (other: CompleteSpec) => (await controls.run(other, signals)).at(-1);
+        const judged = await retryWithSurvivingClients(spec, trial, runControl);
+        if (judged !== trial) return [judged];
       }
       const controlSpec = trial?.outcome === 'violation' ? buildControlSpec(spec) : null;
       if (trial === undefined || controlSpec === null) return trials;

@@ -120,6 +120,7 @@ const summarySchema = z.object({
   tested: z.array(nameSchema),
   crashSites: z.object({ counts: crashCountsSchema, schedule: z.array(scheduledFaultSchema) }).optional(),
   changes: z.array(seenChangeSchema).optional(),
+  writes: countSchema.optional(),
   clientsKeepState: z.boolean().optional(),
   pairs: z.array(nameSchema).optional(),
   gaps: z

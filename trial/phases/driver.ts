@@ -108,6 +108,8 @@ export interface DriveResult {
   readonly seenSites?: SeenSites;
   /** In a trial with images: the distinct changes of files, at which its branches can crash. */
   readonly changes?: readonly SeenChange[];
+  /** In such a trial: how many writes the store has acknowledged. */
+  readonly writes?: number;
   /** When the last heal had taken effect. */
   readonly healedAt: number;
   /** When the last fault of `examineReplicas` had healed. The system had recovered from all earlier ones. */
@@ -523,7 +525,8 @@ export class Driver {
     this.#result.damaged = this.#mainPhase.lostNodes.damagedNodes(system.world);
     if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();
     if (this.#mainPhase.crashSites) this.#result.crashSites = this.#mainPhase.crashSites.result;
-    if (system.world.images !== undefined) this.#result.changes = this.#mainPhase.changes;
+    if (system.world.images !== undefined)
+      Object.assign(this.#result, { changes: this.#mainPhase.changes, writes: clients.changeCount });
     if (system.elections !== undefined) this.#result.elections = system.elections();
     if (clients.shaped !== undefined) this.#result.shaped = clients.shaped;
     // The preflight of shapes goes on after the client has worked.

@@ -24,6 +24,7 @@ import { describeNeverConnected, NO_PEER_CONNECTED } from '../../history/reasons
 import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { describeFaultDifferences } from '../../nemesis/rerun/differences.ts';
+import { crashesClients } from '../../nemesis/scheduling/moments.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { formatPercent, joinWithAnd, truncate } from '../../runtime/text.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
@@ -194,12 +195,19 @@ function applyPrecedence(evidence: TrialEvidence): Verdict {
     );
     const reasons = hasReason(buildVerdictReasons(ruleReasons), 'program-unfit')
       ? ruleReasons
-      : [...ruleReasons, ...refusals, ...(assessment.obstacles ?? [])];
+      : [...ruleReasons, ...refusals, ...(assessment.obstacles ?? []), ...noteCrashOfClients(assessment)];
     return outcome === 'untrusted'
       ? buildUntrustedVerdict(assessment, reasons)
       : buildVerdict(assessment, outcome, reasons);
   }
   return buildVerdict(assessment, 'pass', []);
+}
+
+/** A hunt rules this cause out only as far as a young store shows it. */
+function noteCrashOfClients({ spec, found }: Assessment): Reason[] {
+  const showsInAnswers = found.some(({ violation }) => violation !== 'crash' && violation !== 'invariant');
+  const mayKeepState = !systemOf(spec).hasTrustedClient && spec.schedule.some(crashesClients);
+  return showsInAnswers && mayKeepState ? [because('clients-crashed')] : [];
 }
 
 function assessEvidence(evidence: TrialEvidence): Assessment {

@@ -42,8 +42,8 @@ const BRANCHES_BEFORE_STAGE = [0, 0, 8, 12];
 const BRANCHES_BEFORE_CLOSING = 16;
 const BRANCHES_OF_NEW_STAGE = 16;
 const UNUSUAL_MIN = 0.5;
-/** A stage may take this share of the budget, on one thread. */
-const STAGE_SHARE_MAX = 0.5;
+/** A stage may take this share of the budget on one thread, by an estimate that is mostly too high. */
+const STAGE_SHARE_MAX = 2 / 3;
 const CANDIDATES_MAX = 20_000;
 
 interface PlannedTrial extends AgedTrial {
@@ -106,24 +106,27 @@ export class Exploration {
   }
 
   /** Counts a trial that has ended. Unlike `learnFrom`, this does not affect the order of trials. */
-  count({ steps, window }: AgedTrial, { outcome, changes = [] }: TrialSummary): void {
+  count({ steps, window }: AgedTrial, { outcome, changes = [], writes = 0 }: TrialSummary): void {
     if (outcome !== 'pass' && outcome !== 'violation') return;
     for (const change of changes) this.#seen.add(nameChange(change));
-    if (window === undefined) this.#writes = Math.max(this.#writes, outcome === 'pass' ? countWrites(steps) : 0);
-    else this.#branches++;
+    if (window !== undefined) this.#branches++;
+    else if (outcome === 'pass') this.#writes = Math.max(this.#writes, Math.min(writes, countWrites(steps)));
     if (window && changes.some((change) => isSameChange(change, window.change)))
       this.#crashed.add(nameChange(window.change));
   }
 
   /** `ms` is how long the trial took. */
-  learnFrom(trial: AgedTrial, { outcome, oracle, ok, changes }: TrialSummary, ms: number): void {
+  learnFrom(trial: AgedTrial, { outcome, oracle, writes = 0, changes }: TrialSummary, ms: number): void {
     if (changes === undefined || outcome === 'broken') return;
-    if (trial.stage !== undefined && ok >= countWrites(trial.steps)) this.#planAfterStage(trial.store, trial.stage, ms);
+    if (trial.stage !== undefined && writes >= countWrites(trial.steps))
+      this.#planAfterStage(trial.store, trial.stage, ms);
     if (outcome === 'violation' && trial.window)
       this.#ranking.noteViolation(trial.window, oracle?.violation === 'crash');
     // The branches of a trial that failed would mostly fail in the same way.
     if (outcome !== 'pass') return;
     const windows = listNewWindows(trial, changes, this.#ranking.rate(changes, trial.stage));
+    // The next stage has the same windows, and shows better whether the clients survive their crash.
+    if (trial.stage === 0 && STAGE_WRITES.length > 1) return;
     // A branch that interrupts the first clean stop would have none that took effect.
     for (const window of windows.some(({ change }) => isClosingSite(change.site)) ? windows.toReversed() : windows)
       this.#offer(window);

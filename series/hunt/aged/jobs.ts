@@ -135,6 +135,8 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
     if (done) return undefined;
     this.#branchesSinceSeed = 0;
     if (!hasBranches(job.from, this.#hunt)) return job;
+    // The check of the clients takes many trials, and would only say the same again.
+    if (this.#tally.clientsKeepState && !this.#mustRepeat) return this.#chooseJob();
     const store = describeAgedStore(buildSeedSpec(job.from, this.#hunt), this.#hunt.plan.faults);
     return this.#track(job, { store, steps: planStage(store, 0), stage: 0 });
   }

@@ -10,6 +10,8 @@ import { type AgedStep, listDownNodes, listStepTimes } from './steps.ts';
 
 /** By default, most stores keep some hundreds or about ten thousand entries for a node that lags. */
 export const STAGE_WRITES = [0, 200, 1200, 11_000];
+/** Up to this age, a stage is quick enough to run again with other seeds. */
+export const YOUNG_WRITES = 200;
 
 /** What all trials of one aged store share. */
 export interface AgedStore {

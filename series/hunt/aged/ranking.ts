@@ -61,14 +61,17 @@ const FATAL_FACTOR = 0.05;
 /** Where a crash of all nodes does harm, a crash of one may do another. */
 const HARMFUL_FACTOR = 6;
 /** For a crash after a crash. The second matters most if both hit unusual work of one node. */
-const DEPTH_FACTOR = { least: 0.3, bothUnusual: 3 };
+const DEPTH_FACTOR = { least: 0.3, bothUnusual: 1.5 };
 
 export const nameChange = ({ site, unsyncedFiles }: SeenChange): string =>
   isSendSite(site) ? `${site} with ${unsyncedFiles} unsynced` : site;
 
+/** A site's name hides only digits, but the random letters of a temporary file may have none. */
+const RANDOM_SUFFIX = /(?<=tmp[-._]?)[a-zA-Z]{6}$/;
+
 /** Leaves out the call before it, which varies with the timing of threads. */
 const nameCall = ({ site, unsyncedFiles }: SeenChange): string =>
-  `${callOfSite(site)} ${fileOfSite(site) ?? unsyncedFiles}`;
+  `${callOfSite(site)} ${fileOfSite(site)?.replace(RANDOM_SUFFIX, '#') ?? unsyncedFiles}`;
 
 const isOfAwayNode = ({ store, change }: CrashWindow): boolean => change.node === store.awayNode;
 

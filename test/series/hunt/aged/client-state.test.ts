@@ -1,10 +1,13 @@
 import { expect, it } from 'vitest';
 import { crashesClients } from '../../../../nemesis/scheduling/moments.ts';
+import { retryWithSurvivingClients } from '../../../../series/hunt/aged/client-state.ts';
+import { buildSeedSpec } from '../../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../../series/hunt/hunt-tally.ts';
 import { createLocalExecutor } from '../../../../series/hunt/seed-executor.ts';
 import { runSeeds } from '../../../../series/hunt/seeds.ts';
+import type { TrialSummary } from '../../../../series/summary.ts';
 import { buildSummary, scriptRunner } from '../../summaries.ts';
-import { HUNT } from './scripted-store.ts';
+import { HUNT, passJob } from './scripted-store.ts';
 
 interface Row {
   readonly when: string;
@@ -36,4 +39,35 @@ it.each<Row>([
     clientsKeepState: isExcused,
     trials: 1,
   });
+});
+
+const huntOneSeed = (runner: ReturnType<typeof scriptRunner>) => {
+  const hunt = { ...HUNT, scenario: 'aged' };
+  return runSeeds(hunt, createLocalExecutor(hunt, runner), { from: 1, seedsMax: 1, tally: new HuntTally() });
+};
+
+it('never puts the crash of a node down to the clients', async () => {
+  const crash = buildSummary('violation', { oracle: { violation: 'crash' } as TrialSummary['oracle'] });
+  const tally = await huntOneSeed(
+    scriptRunner(({ schedule }) => (schedule.some(crashesClients) ? crash : buildSummary('pass'))),
+  );
+  expect({ finds: tally.finds.size, excused: tally.clientsKeepState }).toEqual({ finds: 1, excused: false });
+});
+
+it('checks the clients if only the second stage fails', async () => {
+  const tally = await huntOneSeed(
+    scriptRunner(({ seed, schedule }) => {
+      if (!schedule.some(crashesClients)) return buildSummary('pass');
+      return schedule.some(({ round }) => round?.writes)
+        ? buildSummary('violation')
+        : passJob({ from: seed, count: 1 }, { ...HUNT, scenario: 'aged' } as typeof HUNT);
+    }),
+  );
+  expect({ finds: tally.finds.size, excused: tally.clientsKeepState }).toEqual({ finds: 0, excused: true });
+});
+
+it('leaves a violation undecided if the check of the clients is stopped', async () => {
+  const spec = buildSeedSpec(1, { ...HUNT, scenario: 'aged' });
+  const { outcome, summary } = await retryWithSurvivingClients(spec, buildSummary('violation'), async () => undefined);
+  expect({ outcome, summary }).toEqual({ outcome: 'unknown', summary: expect.stringContaining('hunt longer') });
 });

@@ -23,5 +23,5 @@ export function passJob({ from: seed, branch }: SeedBatch, hunt: typeof HUNT = H
     const before = times[index + 1] as number;
     return action === 'start' ? SITES.map((site) => ({ node, site, unsyncedFiles: 0, before, count: 1 })) : [];
   });
-  return { ...pass, changes };
+  return { ...pass, changes, writes: 1e6 };
 }
