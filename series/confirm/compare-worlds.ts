@@ -64,7 +64,7 @@ export class WorldComparison {
    */
   compare(spec: CompleteSpec, failed: TrialSummary, run: RunAuxiliaryTrial): Promise<CrossWorldResult | undefined> {
     // A branch goes on from a trial that passed with the same kinds of faults, so its failure is not common.
-    if (findEarlyPoint(spec.schedule) !== undefined && !followsSuspectCall(failed)) return Promise.resolve(undefined);
+    if (findEarlyPoint(spec.schedule) !== undefined && !needsConfirmation(failed)) return Promise.resolve(undefined);
     const result = this.#queueTail.then(
       async () => (await this.#compareWithoutFaults(spec, failed, run)) ?? this.#compareWithFaults(spec, failed, run),
     );
