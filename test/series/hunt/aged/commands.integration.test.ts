@@ -10,7 +10,6 @@ import { keepStoresYoung } from './young-stores.ts';
 
 const HUNT = 'hunt --scenario aged --seeds 1 --faults kill';
 const BRANCHES = 8;
-const cannotSimulate = lacks('cc') || (await lacksPtrace());
 
 /** The store has dozens of branches, which take up to a second each. */
 function limitBranches(): void {
@@ -26,7 +25,7 @@ function limitBranches(): void {
 
 describe('a hunt with branches on a queue', async () => {
   // The body of a skipped suite would still run, and start Redis.
-  if (cannotSimulate || lacks('redis-server', 'openssl')) return void it.skip('needs Redis and the simulator');
+  if (lacks('cc', 'redis-server', 'openssl') || (await lacksPtrace())) return void it.skip('needs Redis and ptrace');
   const { folder, start, url, redis } = await queueMachines();
 
   it('passes a sound checkpoint, and says at how many changes it has crashed the store', async () => {
@@ -44,13 +43,15 @@ describe('a hunt with branches on a queue', async () => {
   });
 });
 
-it.skipIf(cannotSimulate)('a client that needs a variable from prepare gets a gap, and no violation', async () => {
-  const root = scratchDirectory();
-  writeServerProject(root, null);
-  // Without the prefix, it reads other keys than it wrote.
-  edit(root, 'system.mjs', 'export default {', "let prefix = '';\nexport default { prepare() { prefix = 'db-'; },");
-  edit(root, 'system.mjs', 'end(line', 'end(prefix + line');
-  const output = await inProcessShellIn(root)(`${HUNT} --threads 1 --verbose`, 0);
-  expect(output).toContain('PASS  1 seed in');
-  expect(output).toMatch(/no aged store was crashed, because the clients failed/i);
+describe.skipIf(lacks('cc') || (await lacksPtrace()))('a client that needs a variable from prepare', () => {
+  it('gets a gap, and no violation', async () => {
+    const root = scratchDirectory();
+    writeServerProject(root, null);
+    // Without the prefix, it reads other keys than it wrote.
+    edit(root, 'system.mjs', 'export default {', "let prefix = '';\nexport default { prepare() { prefix = 'db-'; },");
+    edit(root, 'system.mjs', 'end(line', 'end(prefix + line');
+    const output = await inProcessShellIn(root)(`${HUNT} --threads 1 --verbose`, 0);
+    expect(output).toContain('PASS  1 seed in');
+    expect(output).toMatch(/no aged store was crashed, because the clients failed/i);
+  });
 });
