@@ -66,7 +66,7 @@ const pagePath = (file: string): string => fileURLToPath(new URL(`../${file}`, i
 /** Each page, with the tables that go between its two markers. */
 export const PAGES: readonly (readonly [path: string, tables: () => string])[] = [
   [pagePath('docs/reference/reports.md'), formatAnomalyTables],
-  [pagePath('cluster/raft/README.md'), formatInvariantTable],
+  [pagePath('docs/reference/raft-checks.md'), formatInvariantTable],
 ];
 
 /** Replaces the text between a page's markers with `tables`. */

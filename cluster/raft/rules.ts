@@ -164,8 +164,11 @@ export interface RaftRules {
   /**
    * How long a lease lasts on the leader's clock, counted from the tick in which the acknowledged message was sent. No
    * other leader can be elected in that time, because followers refuse votes for at least electionTicks - 1 whole
-   * ticks. The lease allows for the worst drift: fast follower clocks and a slow leader clock. It also allows one tick
-   * of uncertainty in the send time.
+   * ticks, even after a restart.
+   *
+   * With E = electionTicks and a drift of at most d, a refusal lasts at least (E - 1) / (1 + d) in real time. A lease
+   * of k ticks lasts at most (k + 1) / (1 - d), since the message was sent somewhere within its tick. The result is the
+   * largest k whose lease ends first. The argument does not cover clocks that jump.
    */
   readonly leaseTicks: (electionTicks: number, maxClockDriftPpm: number) => number;
   /** Once it has told another node to take over, a leader's lease proves nothing for the rest of its term. */
@@ -180,7 +183,7 @@ export interface RaftRules {
   readonly needsJoint: (from: readonly RaftNodeId[], to: readonly RaftNodeId[]) => boolean;
   /** Whether a leader leaves a committed joint membership. Correct: always, even if an earlier leader committed it. */
   readonly leavesJoint: (hasJustCommitted: boolean) => boolean;
-  /** Removed nodes are notified. */
+  /** Removed nodes are notified. No invariant requires it, because PreVote makes such a node harmless anyway. */
   readonly tellsRemoved: boolean;
 }
 

@@ -22,7 +22,7 @@ export interface ReplicaOptions {
   readonly heartbeatTicks: number;
   /** Election timeouts are drawn from electionTicks..2 * electionTicks - 1. */
   readonly electionTicks: number;
-  /** 'lease' trusts clocks to drift apart by no more than maxClockDriftPpm; see cluster/raft/README.md. */
+  /** 'lease' trusts clocks to drift apart by no more than maxClockDriftPpm; see `leaseTicks` in ../raft/rules.ts. */
   readonly reads: 'read-index' | 'lease';
   readonly maxClockDriftPpm: number;
   /** The log is compacted into a snapshot when it has grown by this many bytes since the last one. */

@@ -1,6 +1,6 @@
 /**
- * Compares a node's waits with the lengths of its timers, on the node's own clock. cluster/raft/README.md lists each
- * timer with its two bounds. Both comparisons allow one tick, because a timer may start anywhere within a tick.
+ * Compares a node's waits with the lengths of its timers, on the node's own clock. The files beside this one state
+ * the bounds. Both comparisons allow one tick, because a timer may start anywhere within a tick.
  */
 
 import type { SimulatorState } from '../../../world/simulator/state.ts';
