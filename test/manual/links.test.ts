@@ -93,6 +93,19 @@ it('the index lists every page of the manual', () => {
   expect(pages.filter((page) => /^docs\/\w+\//.test(page) && !indexed.includes(page))).toEqual([]);
 });
 
+it('no page for users links into a README beside the code', () => {
+  const isBesideCode = (path: string): boolean =>
+    path.endsWith('/README.md') && !/^(docs|examples|bench\/stores)\//.test(path);
+  const links = pages
+    .filter((page) => /^docs\/(guides|reference|start)\//.test(page))
+    .flatMap((page) => linksOf(page, read(page)).map(({ path }) => ({ page, path })));
+  expect(links).not.toEqual([]);
+  // GitHub shows a folder's README for a link to the folder.
+  expect(
+    links.filter(({ path }) => [path, `${path}/README.md`].some((one) => isBesideCode(one) && exists(one))),
+  ).toEqual([]);
+});
+
 it('a missing picture, heading, page or source file is noticed', () => {
   expect({
     links: findDeadLinks('docs/README.md', '![a](none.png) [b](#none) [c](#guides) [d](https://a.org) `[e](code)`'),

@@ -1,6 +1,9 @@
 /**
  * A case is a store whose truth is known, the way a user has described it, and a command. Each list begins with its
  * simplest entry.
+ *
+ * To add a flaw, mistake or command, name it here, and build it in store/, descriptions/ or command-line.ts. Keep a
+ * shrunk case that found a bug in found-cases.ts, because a seed draws another case whenever a list changes.
  */
 
 import type { WorldKind } from '../../world/traits.ts';

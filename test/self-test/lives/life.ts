@@ -1,4 +1,10 @@
-/** A life is what happens to a project around one flaw: it is planted and found, and then people try to fix it. */
+/**
+ * A life is what happens to a project around one flaw: it is planted and found, and then people try to fix it. The
+ * truth comes from the store's known flaws, its journal, and `run --spec` of the original and the shrunk trial.
+ *
+ * To add a step, name it here, give its effect in model.ts or user.ts, and weight it in draw-life.ts. Keep a life that
+ * found a bug in lives.integration.test.ts.
+ */
 
 import { z } from 'zod';
 
