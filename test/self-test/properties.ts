@@ -197,6 +197,8 @@ export const PROPERTIES = {
     if (MAY_PASS.includes(mistake) || !passed(run)) return null;
     // A file may have fields of its own, so a warning is enough.
     if (mistake === 'misspelt-field' && run.err.includes('"node"')) return null;
+    // After a fault, such an error may come from a node's error page. It then counts only if it spoils the final reads.
+    if (mistake === 'client-has-typo' && run.attempt.faults?.length !== 0) return null;
     return ALWAYS_MET.includes(mistake) || run.truth.notes.has('mistake made') ? `the mistake was ${mistake}` : null;
   },
 

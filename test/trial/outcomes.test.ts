@@ -62,6 +62,7 @@ const ROWS: Record<string, Row[]> = {
     ['0 for a missing key', { client: 'zero-if-missing' }, /returned 0; expected null/],
     ['an error for a missing key', { store: '404', client: 'throws-if-missing' }, /status 404"; expected null/],
     ['a typo in read', { client: 'typo' }, /jsn is not a function.*system.mjs:\d+/],
+    ['a typo that only a few reads meet', { client: 'rare-typo' }, /putt is not defined.*system.mjs:\d+/, { schedule: [] }],
     ['a wrong path', { client: 'wrong-path' }, /returned HTTP 404.*no write was ever read back/],
     ['a typo in cas', { client: 'cas-typo' }, /cas\(.*putt is not defined/],
     ['swapped arguments of cas', { client: 'cas-swapped' }, /cas\(.*returned false; expected true/],

@@ -78,6 +78,8 @@ export class Clients {
   readonly changedAt = new Map<NodeId, number>();
   /** For each client method, how many calls have failed since the last one that was answered. */
   readonly failuresInARow = new Map<string, number>();
+  /** The first call that has met a bug in the client's own code, since this was last cleared. */
+  firstMistake: { readonly invocation: Invocation; readonly answer: ClientAnswer; readonly at: number } | undefined;
   /** Sees each answer, before the client reconnects. */
   onAnswer: ((client: TrialClient, call: Invocation, invokedAt: number, answer: ClientAnswer) => void) | undefined;
   /** How many changes were acknowledged. */
@@ -202,6 +204,7 @@ export class Clients {
       if (workload.traits.followsFeed && isWatch(invocation))
         client.openWatch = outcome === 'ok' && isWatchAnswer(result) ? continueWatch(invocation, result) : undefined;
       this.onAnswer?.(client, invocation, invokedAt, answer);
+      if (answer.isMistake) this.firstMistake ??= { invocation, answer, at: client.completedAt };
       if (outcome === 'info') this.reconnect(client);
       this.failuresInARow.set(f, answer.outcome === 'ok' ? 0 : 1 + (this.failuresInARow.get(f) ?? 0));
       if (outcome === 'ok' && !isReadOnlyOperation(invocation)) {

@@ -96,6 +96,8 @@ export interface DriveResult {
   /** When the clients began and when they were told to stop. */
   readonly mainBeganAt: number;
   readonly mainEndedAt: number;
+  /** The first call of the main phase that met a bug in the client's own code. */
+  readonly firstMistake?: Clients['firstMistake'];
   /** The main phase's operations in invocation order. Each is a pair of client and sequence number. */
   readonly performed: readonly (readonly [client: number, count: number])[];
   /** The workload's operations that the client has no method for. */
@@ -286,9 +288,12 @@ export class Driver {
     this.#phase = 'ordeal';
     result.firstMainIndex = clients.invoked;
     result.mainBeganAt = clock.now();
+    // The preflights judge their own calls, and may find that a method has another meaning.
+    clients.firstMistake = undefined;
     // If simulated background faults were too harsh for the start, go on to see whether the system serves without them.
     if (!result.neverServed) yield* this.#mainPhase.run(this.outageClock);
     result.mainEndedAt = clock.now();
+    result.firstMistake = clients.firstMistake;
 
     this.#phase = 'healing';
     if (result.stoppedEarly === 'outage') yield* this.#confirmOutage();

@@ -47,15 +47,14 @@ const UNDO_CALLS = {
  */
 export function assessRecovery(spec: CompleteSpec, drive: DriveResult, faults: readonly FaultRecord[]): PhaseFindings {
   const failed = drive.finalReads?.unreadable ?? drive.outage?.exchange;
-  if (failed && (failed.answer.isMistake || failed.answer.isTypeError)) {
-    const { invocation, answer } = failed;
-    const place = answer.place ?? 'the client';
-    return { doubt: because('client-threw', { name: invocation.f, failure: describeFailedCall(failed), place }) };
-  }
+  if (failed && (failed.answer.isMistake || failed.answer.isTypeError)) return { doubt: blameClient(failed) };
   const findings = assessOutage(spec, drive, faults);
   const { anomaly } = findings;
   const { unhealedHook, damaged = [], servingNodeCounts = new Map<string, number>() } = drive;
-  if (anomaly === undefined) return findings;
+  const { firstMistake: mistake } = drive;
+  // After a fault, a client may stumble over a node's error page. That only leaves the call's outcome unknown.
+  const isBeforeFaults = mistake !== undefined && faults.every(({ startedAt }) => mistake.at < startedAt);
+  if (anomaly === undefined) return isBeforeFaults ? { doubt: blameClient(mistake) } : findings;
   const failure = anomaly.facts.summary ?? '';
   if (drive.outage?.majority && systemOf(spec).existingCluster)
     return { doubt: because('majority-unproved', { failure }) };
@@ -70,6 +69,11 @@ export function assessRecovery(spec: CompleteSpec, drive: DriveResult, faults: r
   if (!systemOf(spec).replicates || mayLead) return { doubt: because('damage-stopped-service', { damage, failure }) };
   const summary = `"flip" damaged only ${damage}, but ${failure}`;
   return { anomaly: { ...anomaly, facts: { ...anomaly.facts, summary } } };
+}
+
+function blameClient(call: AnsweredCall): Reason {
+  const place = call.answer.place ?? 'the client';
+  return because('client-threw', { name: call.invocation.f, failure: describeFailedCall(call), place });
 }
 
 function assessOutage(spec: CompleteSpec, drive: DriveResult, faults: readonly FaultRecord[]): PhaseFindings {

@@ -28,6 +28,7 @@ function clients(url) {
     'list-of-texts': { read: async (key) => (await parsed(key))?.map(String) ?? [] },
     wrapped: { read: async (key) => ({ value: await parsed(key) }) },
     typo: { read: async (key) => (await read(key)).jsn() },
+    'rare-typo': { read: async (key) => ((await parsed(key)) === 9 ? putt(key) : parsed(key)) },
     'wrong-path': { read: (key) => fetch(`${url}/keys/${key}`) },
     'cas-typo': { cas: (key) => putt(key) },
     'cas-swapped': { cas: (key, value, expected) => cas(key, expected, value) },
