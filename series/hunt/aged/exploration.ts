@@ -38,7 +38,7 @@ export interface AgeingCoverage {
 }
 
 /** The most branches before each stage. It comes sooner once no unusual window is untried. */
-const BRANCHES_BEFORE_STAGE = [0, 0, 8, 12];
+const BRANCHES_BEFORE_STAGE = [0, 0, 3, 12];
 const BRANCHES_BEFORE_CLOSING = 16;
 const BRANCHES_OF_NEW_STAGE = 16;
 const UNUSUAL_MIN = 0.5;

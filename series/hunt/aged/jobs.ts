@@ -20,10 +20,11 @@ import { describeAgedStore, planStage, STAGE_WRITES } from './plans.ts';
 import { type AgedStep, countWrites } from './steps.ts';
 
 /**
- * While branches try something new, one follows each seed for every so much of the budget. So a short hunt still gets
- * through its opening scenarios, and a long one gives most of its first minutes to the branches.
+ * How many branches follow each seed. While they are promising, there is one for every so much of the budget. So a
+ * short hunt still gets through its opening scenarios, and a long one gives most of its first minutes to the branches.
+ * Later, those that still try something new get about as much time as the seeds.
  */
-const BRANCHES_PER_SEED = { budgetMs: 25_000, min: 2, max: 10, repeated: 1 };
+const BRANCHES_PER_SEED = { budgetMs: 25_000, min: 2, max: 24, untried: 5, repeated: 1 };
 const DISTANCE = { min: 3, share: 0.125, writesPerJob: 1000 };
 /** Without its image, a branch runs all its steps on a store that may be slow. */
 const SLOW_MS = { step: 5000, write: 30 };
@@ -124,9 +125,7 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
     // With `--scenario`, each store is explored to its end.
     const isAlone = this.#hunt.scenario !== undefined;
     while (isAlone && !exploration.hasUntried && this.#open.size > 0) if (!this.#readOldestResult()) return undefined;
-    const [whileUntried, afterwards] = isAlone ? [Infinity, 0] : [this.#branchesPerSeed, BRANCHES_PER_SEED.repeated];
-    const branchesMax = exploration.hasUntried ? whileUntried : afterwards;
-    const trial = this.#branchesSinceSeed < branchesMax ? exploration.takeNext() : undefined;
+    const trial = this.#branchesSinceSeed < this.#countBranchesPerSeed() ? exploration.takeNext() : undefined;
     if (trial !== undefined) {
       this.#branchesSinceSeed++;
       return this.#track({ from: trial.store.seed, count: 1, branch: trial.steps }, trial);
@@ -139,6 +138,13 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
     if (this.#tally.clientsKeepState && !this.#mustRepeat) return this.#chooseJob();
     const store = describeAgedStore(buildSeedSpec(job.from, this.#hunt), this.#hunt.plan.faults);
     return this.#track(job, { store, steps: planStage(store, 0), stage: 0 });
+  }
+
+  #countBranchesPerSeed(): number {
+    const { hasUntried, isPromising } = this.#exploration;
+    if (this.#hunt.scenario !== undefined) return hasUntried ? Infinity : 0;
+    if (!hasUntried) return BRANCHES_PER_SEED.repeated;
+    return isPromising ? this.#branchesPerSeed : Math.min(this.#branchesPerSeed, BRANCHES_PER_SEED.untried);
   }
 
   #track(job: SeedBatch, trial: AgedTrial): SeedBatch {

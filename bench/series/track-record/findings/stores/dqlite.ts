@@ -1,3 +1,4 @@
+import { LOST_WRITE_ANOMALIES } from '../../rows.ts';
 import type { FindingRow, PinnedStore } from '../row.ts';
 
 const store: PinnedStore = {
@@ -20,6 +21,7 @@ export const DQLITE_FINDINGS: readonly FindingRow[] = [
     name: 'dqlite-lost-commit',
     store,
     finding: 'after a kill during the install of a snapshot, the next kill loses commits',
+    hunt: { scenario: 'aged', anomalies: LOST_WRITE_ANOMALIES },
     byHand: {
       command: ['node', 'by-hand.mjs', 'lost-commit'],
       needs: ['strace'],

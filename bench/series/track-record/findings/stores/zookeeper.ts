@@ -40,7 +40,7 @@ export const ZOOKEEPER_FINDINGS: readonly FindingRow[] = [
     name: 'zookeeper-epoch',
     store,
     finding: 'a server does not start after a crash while it catches up',
-    hunt: { scenario: 'rounds', anomalies: ['crash'], message: /is older than the last zxid/ },
+    hunt: { scenario: 'aged', anomalies: ['crash'], message: /is older than the last zxid/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'epoch'],
       needs: ['strace'],
