@@ -3,7 +3,7 @@
  * spec's `timeMs`, because faults can wait for a failover, for a crash point or for the system to serve again.
  */
 
-import { systemOf } from '../../../trial/spec/definitions.ts';
+import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { BULK_LOAD_MS, countShapeCalls, crashPointWaitsMs, serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
@@ -12,6 +12,8 @@ import { trialTraits } from '../../../trial/spec/traits.ts';
 const SHAPE_CALL_MS = { simulated: 10, real: 1 };
 /** A slow store may need this many times as long for them, without having hung. */
 const SHAPES_SLOWDOWN = 4;
+/** A new watcher of each node gets each range in turn, and a store may serve those only every so often. */
+const FINAL_WATCHES_MS_PER_NODE = 1000;
 
 function estimateShapesMs(spec: CompleteSpec, overheadMs: number): number {
   const calls = countShapeCalls(spec);
@@ -19,6 +21,12 @@ function estimateShapesMs(spec: CompleteSpec, overheadMs: number): number {
   // Their preflight starts the system once more.
   if (trialTraits(spec).hasRealTime) return overheadMs + Math.min(calls * SHAPE_CALL_MS.real, 2 * BULK_LOAD_MS);
   return overheadMs + calls * SHAPE_CALL_MS.simulated * spec.nodes;
+}
+
+/** They run again after the final faults. */
+function estimateFinalWatchesMs(spec: CompleteSpec): number {
+  if (!trialTraits(spec).hasRealTime || !workloadOf(spec).traits.followsFeed) return 0;
+  return FINAL_WATCHES_MS_PER_NODE * spec.nodes * (spec.examineReplicas?.restart ? 2 : 1);
 }
 
 /** `overheadMs` is the time that a trial takes beyond its main phase. About half of that is a start of the system. */
@@ -30,6 +38,7 @@ export function estimateMainPhaseMs(spec: CompleteSpec, overheadMs: number): num
   return (
     spec.timeMs +
     estimateShapesMs(spec, overheadMs) +
+    estimateFinalWatchesMs(spec) +
     failoverWaitMs +
     crashPointWaitsMs(spec) +
     serviceWaitsMs(spec, overheadMs / 2 + (failoverMs ?? 0))
