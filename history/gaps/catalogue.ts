@@ -69,6 +69,10 @@ export const GAPS = {
   'fault-unavailable': (name: string) => [`the platform lacks the fault ${name}`, '`ordeal doctor` says what it needs'],
   'no-restart': () => ['no node restarted', 'add the fault kill'],
   'no-power-loss': () => ['unsynced data was not dropped', 'add the fault power'],
+  'too-short-to-simulate': () => [
+    'the hunt was too short for the simulator, so no crash was aimed at a change of a file',
+    RAISE_BUDGET,
+  ],
   'no-checkpoint': () => [
     'no checkpoint was tested, because the store only appended to its files',
     'lower its thresholds, or make admin.compact start one',

@@ -20,7 +20,7 @@ import { ensureTracerBuilt } from '../../world/simulator/programs/build.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { GRACE_MS } from './budget.ts';
-import { hasScenario, listScenarioNames, requireKnownScenario, simulatedKindOf } from './catalogue.ts';
+import { CATALOGUE, hasScenario, listScenarioNames, requireKnownScenario, simulatedKindOf } from './catalogue.ts';
 import { createHostedHunt, type Hunt } from './hunt.ts';
 import { chooseDefaultWorld, type HuntPlanOptions, planHunt } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
@@ -95,9 +95,9 @@ export async function planHuntParts(target: HuntTarget, runner: Runner, options:
   const [first, second] = planned.filter((part) => listScenarioNames(part).includes(scenario));
   if (first === undefined) {
     const names = [...new Set(planned.flatMap(listScenarioNames))].join(', ');
-    throw new InputError(
-      `--scenario: "${scenario}" does not suit this system, its size or these flags; these do: ${names}`,
-    );
+    const { needs } = CATALOGUE[main.kind].find(({ name }) => name === scenario) ?? {};
+    const problem = `does not suit this system, its size or these flags${needs ? ` (it needs ${needs})` : ''}`;
+    throw new InputError(`--scenario: "${scenario}" ${problem}; these do: ${names}`);
   }
   return {
     main: { ...first, scenario },

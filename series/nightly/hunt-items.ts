@@ -106,7 +106,8 @@ function buildHunt(
   const faultFree = parseConfiguredSpec('the hunt', { ...input, faults: [] });
   const { runsServers, failoverMs = 0 } = systemOf(faultFree);
   const isTooShort = runsServers && given.share * config.budget < SIMULATED_SERVERS_MIN.budgetMs;
-  const mayUseBothWorlds = config.hunt.world === undefined && hasBothWorlds(faultFree) && !isTooShort;
+  const wantsBothWorlds = config.hunt.world === undefined && hasBothWorlds(faultFree);
+  const mayUseBothWorlds = wantsBothWorlds && !isTooShort;
   // With namespaces, some faults are possible only in the simulated part of the hunt.
   const faultWorld = mayUseBothWorlds && faultFree.network === 'namespaces' ? 'simulator' : world;
   const spec = parseConfiguredSpec('the hunt', { ...input, world: faultWorld });
@@ -127,6 +128,7 @@ function buildHunt(
     system: spec.system,
     world,
     ...(mayUseBothWorlds && { mayUseBothWorlds }),
+    ...(wantsBothWorlds && isTooShort && { isTooShortToSimulate: true }),
     check: hashOf(['hunt', world, { ...testedFields, network: undefined }]),
     hunted: testedFields,
     timeMs: time,

@@ -78,6 +78,8 @@ export interface HuntItem extends PlanItemBase {
   readonly world: WorldKind;
   /** Hunts in the simulator and on processes. Set for programs and servers, unless `hunt.world` is given. */
   readonly mayUseBothWorlds?: true;
+  /** It would have used both, with a larger budget. */
+  readonly isTooShortToSimulate?: true;
   /** The length of each trial; null for the hunt's default. */
   readonly timeMs: number | null;
   /** The part of the budget that optional trials must leave to it. */

@@ -26,7 +26,7 @@ const FILE_VERBS = new Map([
   ['write', 'wrote to'],
   ['overwrite', 'overwrote a part of'],
   ['sync', 'synced'],
-  ['truncate', 'set the size of'],
+  ['truncate', 'truncated or extended'],
   ['allocate', 'allocated space for'],
   ['create', 'created'],
   ['rename', 'renamed a file to'],

@@ -19,6 +19,7 @@ export const aged: Scenario<ServerLoad> = {
   happens:
     'the store ages by up to 12,400 writes while one node is away; branches then crash it at each distinct change of a file, and start each quorum',
   finds: 'bugs in snapshots, compactions, catching up and recovery that need a crash at one moment',
+  needs: 'kills or power cuts, a store without roles, a workload other than locks or leases, and no --time',
   suits: ({ faults, timeMs, workloads }, target = {}) =>
     timeMs === null &&
     faults.some((name) => crashesAbruptly(name) && !isConfined(name)) &&

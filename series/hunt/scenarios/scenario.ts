@@ -21,6 +21,8 @@ export interface ScenarioInfo {
   readonly happens: string;
   /** The kinds of bug that it is for. */
   readonly finds: string;
+  /** Explains why it may not suit a hunt. */
+  readonly needs?: string;
 }
 
 export interface Scenario<Load extends ScenarioLoad = ScenarioLoad> extends ScenarioInfo {

@@ -4,6 +4,7 @@ import { callOfSite, isRewritingSite, isServiceSite } from '../../../history/cra
 import { type CrashCounts, countCrashes, listUncrashedSites } from '../../../nemesis/crash-sites/counts.ts';
 import { crashesAbruptly } from '../../../nemesis/lookup.ts';
 import { pluralize } from '../../../runtime/text.ts';
+import { STAGE_WRITES } from '../aged/plans.ts';
 import type { Hunt } from '../hunt.ts';
 import type { HuntTally } from '../hunt-tally.ts';
 
@@ -43,7 +44,9 @@ export function describeAgeing({ ageing }: HuntTally): string | null {
   if (!ageing?.branches) return null;
   const { writes, seen, crashed } = ageing;
   const age = writes === 0 ? '' : `, after up to ${pluralize(writes, 'write')}`;
-  return `crashed at ${crashed} of the ${pluralize(seen, 'distinct change')} of files that were seen${age}`;
+  const isYoung = writes > 0 && writes < STAGE_WRITES.reduce((sum, more) => sum + more);
+  const advice = isYoung ? '; a longer hunt ages it further' : '';
+  return `crashed at ${crashed} of the ${pluralize(seen, 'distinct change')} of files that were seen${age}${advice}`;
 }
 
 export const listSites = ({ sites }: SiteCoverage): string[] =>

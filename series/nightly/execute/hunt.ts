@@ -3,7 +3,7 @@
  * new failures; those known from earlier runs do not count.
  */
 
-import { textsOf } from '../../../history/gaps/gap.ts';
+import { createGap, textsOf } from '../../../history/gaps/gap.ts';
 import { NO_PEER_CONNECTED } from '../../../history/reasons/peers.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
@@ -137,6 +137,7 @@ export async function runHuntItem(item: HuntItem, context: ItemContext): Promise
   const omissions = listHuntGaps(parts, tally, { time: 'hunt.time' }).filter(
     ({ code }) => !['untested', 'methods-uncalled'].includes(code),
   );
+  if (item.isTooShortToSimulate) omissions.push(createGap('too-short-to-simulate'));
   const huntResult = {
     ...buildBareResult(item, outcome, describeHunt(parts, tally, finds, problemTrial)),
     fingerprint: reason === undefined ? null : fingerprintOfReason(outcome, reason, item.system),

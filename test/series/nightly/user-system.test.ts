@@ -40,6 +40,7 @@ it.each([
   const plan = planNightlyRun(parseConfig(`system: etcd\n${text}`, 'a test'), { date: '2026-12-18', bugs: [] });
   expect(describePlan(plan, null).includes('in the simulator')).toBe(expected === true);
   expect(plan.items.filter((item) => item.kind === 'hunt').map((hunt) => hunt.mayUseBothWorlds)).toEqual([expected]);
+  expect(plan.items.some((item) => item.kind === 'hunt' && item.isTooShortToSimulate)).toBe(text.includes('budget'));
 });
 
 it.each([
