@@ -65,15 +65,35 @@ function overLinkAndOwnPort(): (to: string, text: string) => void {
   };
 }
 
+const piecesByMessage = new Map<string, string[]>();
+let sentMessages = 0;
+
+/** A long value does not fit into one datagram. */
+function sendInPieces(socket: Socket, text: string): void {
+  const pieces = text.match(/.{1,8000}/gsu) ?? [];
+  const name = `${id} ${process.pid} ${sentMessages++}`;
+  for (const [index, piece] of pieces.entries()) socket.send(JSON.stringify([name, index, pieces.length, piece]));
+}
+
+function receivePiece(datagram: Buffer): void {
+  const [name, index, count, piece] = JSON.parse(String(datagram)) as [string, number, number, string];
+  const pieces = piecesByMessage.get(name) ?? [];
+  pieces[index] = piece;
+  piecesByMessage.set(name, pieces);
+  if (Object.keys(pieces).length < count) return;
+  piecesByMessage.delete(name);
+  replica.message(JSON.parse(pieces.join('')));
+}
+
 /** A node connects its sockets at once, and binds its own port only later. In the simulator, no proxy lies between. */
 function overConnectedUdp(): (to: string, text: string) => void {
   const senders = new Map<string, (text: string) => void>();
   for (const peer of others) {
     const { hostname: host, port: theirs } = new URL(`udp://${addressOf(peer)}`);
     const socket = createSocket('udp4').on('error', () => {});
-    socket.connect(Number(theirs), host, () => senders.set(peer, (text) => socket.send(text)));
+    socket.connect(Number(theirs), host, () => senders.set(peer, (text) => sendInPieces(socket, text)));
   }
-  const receiver = createSocket('udp4', (datagram) => replica.message(JSON.parse(String(datagram))));
+  const receiver = createSocket('udp4', receivePiece);
   setTimeout(() => receiver.bind(Number(port), listenHost), BIND_AFTER_MS);
   return (to, text) => senders.get(to)?.(text);
 }
