@@ -1,5 +1,6 @@
 // Shows the findings (docs/findings/dqlite.md) without Ordeal, on loopback. Needs `dqlite-demo` and strace.
 //   node by-hand.mjs lost-commit | stall | truncation [control]
+// With DEMO=cowsql-demo, it runs that fork instead.
 // A control has the same steps, but lets the node finish with its files before it is killed.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withConnection } from './connection.mjs';
 
+const DEMO = process.env.DEMO ?? 'dqlite-demo';
 const HOST = '127.0.9.1';
 const FIRST_PORT = 9001;
 /** A leader takes a snapshot after each 1,024 entries, and keeps the 8,192 entries before it. */
@@ -42,7 +44,7 @@ function describeFiles(node) {
 function start(node, wrapper = []) {
   const flags = ['--dir', directory, '--api', node.api, '--db', node.address];
   const joining = node === n1 ? [] : ['--join', n1.address];
-  const [program, ...args] = [...wrapper, `${import.meta.dirname}/demo.sh`, 'dqlite-demo', ...flags, ...joining];
+  const [program, ...args] = [...wrapper, `${import.meta.dirname}/demo.sh`, DEMO, ...flags, ...joining];
   node.process = spawn(program, args, { stdio: ['ignore', 'ignore', 'pipe'], detached: true });
   node.errors = '';
   node.process.stderr.on('data', (text) => {

@@ -98,6 +98,7 @@ export const describeDemo = (name) => ({
   network: 'namespaces',
   ports: { database: 9001, api: 8001 },
   startOrder: 'one-by-one',
+  majorityServes: true,
   failoverMs: 8000,
   rangeSnapshots: true,
   unsupportedFaults: {
@@ -138,4 +139,4 @@ export const describeDemo = (name) => ({
   client: connectClient,
 });
 
-export default { ...describeDemo('dqlite'), majorityServes: true };
+export default describeDemo('dqlite');

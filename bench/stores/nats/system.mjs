@@ -2,6 +2,7 @@
 // Promise (docs.nats.io, "JetStream"): for writes, "the formal consistency model of NATS JetStream is Linearizable",
 // and "`sync_interval: always` will make sure servers `fsync` after every message before it is acknowledged".
 // Reads may be stale. client.mjs says how it confirms them, and quotes the promises of the other operations.
+// With three replicas and one server lost, "the stream keeps serving reads and writes" ("Surviving node loss").
 // Settings: `sync_interval: always`, and a replica on each node.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jetstreamManager } from '@nats-io/jetstream';
@@ -47,6 +48,7 @@ export default defineSystem({
   ports: ['client', 'route', 'monitor'],
   // A register is a key of a bucket, or the last of an entity's events.
   options: { registers: ['bucket', 'events'] },
+  majorityServes: true,
   failoverMs: 9000,
   unsupportedFaults: {
     flip: 'it does not promise to repair a damaged file',

@@ -122,23 +122,25 @@ async function cutPowerAfterKill(isControl, changesEpoch) {
   for (const id of [1, 2].filter(isRunning)) run(id, 'get /x');
 }
 
+/** In the control, the kill comes once `currentEpoch.tmp` is written. */
+async function killInCatchUp(isControl, call) {
+  await serve(1, 2, 3);
+  run(1, 'create /x acknowledged');
+  await kill(1, 2, 3);
+  console.log('all are killed, and the others begin a new epoch without s1');
+  await serve(2, 3);
+  run(2, 'create /y acknowledged');
+  await runUntil(1, isControl ? 'rename' : call, 'currentEpoch.tmp');
+  showCatchUp(1);
+  await serve(1);
+  await serve(1);
+}
+
 const SCRIPTS = {
   'power-gap': (isControl) => cutPowerAfterKill(isControl, false),
   'power-loss': (isControl) => cutPowerAfterKill(isControl, true),
-
-  /** In the control, the kill comes a moment later. */
-  async epoch(isControl) {
-    await serve(1, 2, 3);
-    run(1, 'create /x acknowledged');
-    await kill(1, 2, 3);
-    console.log('all are killed, and the others begin a new epoch without s1');
-    await serve(2, 3);
-    run(2, 'create /y acknowledged');
-    await runUntil(1, isControl ? 'rename' : 'openat', 'currentEpoch.tmp');
-    showCatchUp(1);
-    await serve(1);
-    await serve(1);
-  },
+  epoch: (isControl) => killInCatchUp(isControl, 'openat'),
+  'empty-epoch': (isControl) => killInCatchUp(isControl, 'write'),
 
   /** In the control, the kill comes just after the snapshot. */
   async snapshot(isControl) {

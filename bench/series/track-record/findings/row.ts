@@ -7,7 +7,7 @@ import type { CondaPackage, DebianPackage } from '../rows.ts';
 export interface PinnedStore {
   /** Its name and version. */
   readonly title: string;
-  /** Its description in bench/stores. A package.json there pins the packages from npm. */
+  /** Its folder in bench/stores. A package.json there pins the packages from npm. */
   readonly folder: string;
   readonly isCluster?: true;
   /** The only npm package whose install script runs, and the programs that the script needs. */
@@ -39,7 +39,7 @@ export interface FindingHunt {
 /** A program in the store's folder that shows the bug without Ordeal. */
 export interface ByHandProgram {
   readonly command: readonly [string, ...string[]];
-  readonly needs?: readonly ('root' | 'loop devices' | 'mkfs.ext4' | 'strace')[];
+  readonly needs?: readonly ('root' | 'loop devices' | 'mkfs.ext4' | 'strace' | 'go')[];
   /** Matches its output only if the bug occurred. */
   readonly pattern: RegExp;
 }

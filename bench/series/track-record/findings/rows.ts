@@ -3,10 +3,13 @@
 import type { FindingRow } from './row.ts';
 import { ANTIETCD_FINDINGS } from './stores/antietcd.ts';
 import { BEANSTALKD_FINDINGS } from './stores/beanstalkd.ts';
+import { COWSQL_FINDINGS } from './stores/cowsql.ts';
 import { DQLITE_FINDINGS } from './stores/dqlite.ts';
 import { DUCKDB_FINDINGS } from './stores/duckdb.ts';
+import { ETCD_FINDINGS } from './stores/etcd.ts';
 import { GARAGE_FINDINGS } from './stores/garage.ts';
 import { GRAFEO_FINDINGS } from './stores/grafeo.ts';
+import { HASHICORP_RAFT_FINDINGS } from './stores/hashicorp-raft.ts';
 import { LADYBUG_FINDINGS } from './stores/ladybug.ts';
 import { NATS_FINDINGS } from './stores/nats.ts';
 import { OVSDB_FINDINGS } from './stores/ovsdb.ts';
@@ -23,10 +26,13 @@ import { ZVEC_FINDINGS } from './stores/zvec.ts';
 export const FINDINGS: readonly FindingRow[] = [
   ...ANTIETCD_FINDINGS,
   ...BEANSTALKD_FINDINGS,
+  ...COWSQL_FINDINGS,
   ...DQLITE_FINDINGS,
   ...DUCKDB_FINDINGS,
+  ...ETCD_FINDINGS,
   ...GARAGE_FINDINGS,
   ...GRAFEO_FINDINGS,
+  ...HASHICORP_RAFT_FINDINGS,
   ...LADYBUG_FINDINGS,
   ...OVSDB_FINDINGS,
   ...NATS_FINDINGS,

@@ -1,7 +1,7 @@
 import { LOST_WRITE_ANOMALIES } from '../../rows.ts';
 import type { FindingRow, PinnedStore } from '../row.ts';
 
-const store: PinnedStore = {
+export const store: PinnedStore = {
   title: 'dqlite 1.18.7',
   folder: 'dqlite',
   isCluster: true,

@@ -48,6 +48,16 @@ export const ZOOKEEPER_FINDINGS: readonly FindingRow[] = [
     },
   },
   {
+    name: 'zookeeper-empty-epoch',
+    store,
+    finding: 'a server does not start after a kill that leaves the file for its new epoch empty',
+    byHand: {
+      command: ['node', 'by-hand.mjs', 'empty-epoch'],
+      needs: ['strace'],
+      pattern: /s1 has exited: .*Found null in \S*currentEpoch.tmp[\s\S]*control:[\s\S]*Getting a .*\ns1 serves/,
+    },
+  },
+  {
     name: 'zookeeper-snapshot',
     store,
     finding: 'a kill of a new leader erases committed data on all servers',
