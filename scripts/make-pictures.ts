@@ -25,7 +25,7 @@ interface Picture {
 
 const STALE_READ = 'run --system etcd --set reads=serializable --faults partition';
 const PICTURES: readonly Picture[] = [
-  { file: 'planted-bug.png', command: 'run --bug follower-read --seed 1' },
+  { file: 'planted-bug.png', command: 'run --bug leader-local-read --seed 1' },
   { file: 'report.png', command: STALE_READ },
   { file: 'timeline.png', command: STALE_READ, height: 900, part: '#timeline' },
   {
