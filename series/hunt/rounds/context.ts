@@ -13,6 +13,8 @@ export interface RoundSeries {
   readonly count: number;
   /** A trial has only one of the operator's three faults, to keep it short. */
   readonly isBrief?: boolean;
+  /** How many extra crashes a node gets while it catches up. Each round draws from this list. */
+  readonly repeats?: readonly number[] | undefined;
   /** In the last round, the others take one of these numbers of writes while the node is away. */
   readonly writes?: readonly number[];
 }

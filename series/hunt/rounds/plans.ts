@@ -16,7 +16,7 @@ const PLAIN_OUTAGES = 5;
 const SHORT_SERIES = 5;
 
 /** The ways to leave are dealt like cards, so that even one trial has most of them. Other rounds come in between. */
-export function* planRounds({ count, writes }: RoundSeries, context: RoundContext): Generator<AddRound> {
+export function* planRounds({ count, writes, repeats }: RoundSeries, context: RoundContext): Generator<AddRound> {
   const { seed, turn, faults, hasLeases, hasSites } = context;
   const draw = draws(seed, 'hunt.rounds.plans');
   const departures = listDepartures(faults, hasLeases);
@@ -43,6 +43,7 @@ export function* planRounds({ count, writes }: RoundSeries, context: RoundContex
     const hasRequest = index % 2 === 1 && loss === undefined && !(writes && isLast);
     yield outage({
       departure: (writes && forSnapshot) ?? deck[index % deck.length] ?? 'crash',
+      repeats,
       extra: loss ?? extras[index % (extras.length + PLAIN_OUTAGES)],
       request: hasRequest ? requests[Math.floor(index / 2) % requests.length] : undefined,
       // A trial's requests take turns at this, and the next trial has it the other way round.

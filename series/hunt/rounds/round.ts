@@ -7,7 +7,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
-import type { RoundContext } from './context.ts';
+import type { RoundContext, RoundSeries } from './context.ts';
 import type { Departure } from './faults.ts';
 import { askAwayNode, askOthers, type OperatorRequest } from './operator.ts';
 import { DOWNTIME_MS, type Hits, RoundSteps } from './steps.ts';
@@ -25,6 +25,7 @@ export interface RoundPlan {
   readonly writes?: number | undefined;
   /** Its disk error is of the kind that reaches any store. */
   readonly mustTakeEffect?: boolean;
+  readonly repeats?: RoundSeries['repeats'];
   /** The round shows the crash sites at which the later ones aim. */
   readonly findsSites?: boolean;
 }
@@ -66,8 +67,7 @@ const FINDING_SITES = {
 
 /** What a crash has left behind matters only if the quorum then needs that node. */
 const NARROWS_FOR_CRASH = 90;
-/** Further crashes in a catch-up on processes. In the simulator, the branches of an aged store try its moments. */
-const REPEATS = [0, 0, 0, 0, 2, 4];
+const FEW_REPEATS = [0, 0, 0, 0, 2, 4];
 /** Even a slow store takes a write in this time. */
 const MS_PER_WRITE_MAX = 25;
 
@@ -208,9 +208,9 @@ function bringNodeBack(round: Round, outage: Outage): void {
  * during each restart. Returns what keeps it away afterwards.
  */
 function crashWhileOthersServe(round: Round, outage: Outage): Outage {
-  const { steps, timeline, faults, writes, hasSites } = round;
+  const { steps, timeline, faults, writes, repeats = FEW_REPEATS } = round;
   // Each crash at a new site makes it a known one, so several of them go through the install of a snapshot.
-  const count = writes !== undefined ? 5 : hasSites ? 0 : steps.pick(REPEATS);
+  const count = writes === undefined ? steps.pick(repeats) : 5;
   if (count === 0 || faults.crash.length === 0) return outage;
   let away = outage;
   for (let crash = 0; crash < count; crash++) {

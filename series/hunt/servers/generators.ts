@@ -85,6 +85,7 @@ function adaptRounds(series: RoundSeries, { learned }: FaultContext): RoundSerie
   const { count, writes } = series;
   const shorter = {
     count: Math.min(count, FIRST_ROUNDS_MAX),
+    repeats: undefined,
     ...(writes && { writes: [Math.min(...writes)] }),
   };
   return { ...series, ...(learned.trials === 0 && shorter) };

@@ -107,7 +107,8 @@ export const plainRounds: ServerScenario = {
   happens: 'rounds, in every other seed of a cluster',
   finds: 'lost writes, stale leaders, and bugs in catching up or in an operator’s requests',
   load: { ...ROUND_LOAD, hasReaders: true },
-  faults: roundsIfPossible({ count: 9 }),
+  // A repeated crash costs far less than a branch of an aged store, and a short hunt gets few branches.
+  faults: roundsIfPossible({ count: 9, repeats: [0, 0, 4, 8, 12] }),
 };
 
 const largeValueRounds: ServerScenario = {
