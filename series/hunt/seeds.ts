@@ -66,7 +66,9 @@ export async function runSeeds(hunt: Hunt, seedExecutor: SeedExecutor, limits: H
     return trials;
   };
   const trackingExecutor = { capacity: () => limited.capacity(), run };
-  const aged = hunt.kind === 'servers' && !job ? new AgedJobs(hunt, jobs, limits) : undefined;
+  // Each thread has its next job waiting.
+  const threads = Math.max(1, limited.capacity() / 2);
+  const aged = hunt.kind === 'servers' && !job ? new AgedJobs(hunt, jobs, { ...limits, threads }) : undefined;
   await runSeries(job?.branch ? [job] : (aged ?? jobs), aged?.wrap(trackingExecutor) ?? trackingExecutor, {
     isHopeless: () => isFirstPart && areFirstSeedsBroken(hunt, firstSeeds, tally),
     ...limits,

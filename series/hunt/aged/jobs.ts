@@ -20,11 +20,15 @@ import { describeAgedStore, planStage, STAGE_WRITES } from './plans.ts';
 import { type AgedStep, countWrites } from './steps.ts';
 
 /**
- * How many branches follow each seed. While they are promising, there is one for every so much of the budget. So a
- * short hunt still gets through its opening scenarios, and a long one gives most of its first minutes to the branches.
- * Later, those that still try something new get about as much time as the seeds.
+ * How many branches follow each seed. While they are promising, a long hunt gives them most of its time. Later, those
+ * that still try something new get about as much as the seeds.
  */
-const BRANCHES_PER_SEED = { budgetMs: 25_000, min: 2, max: 24, untried: 5, repeated: 1 };
+const BRANCHES_PER_SEED = { min: 2, max: 24, untried: 5, repeated: 1 };
+/**
+ * The time of all threads together from which a hunt counts as long: about what ten minutes leave for the simulator. A
+ * shorter one seldom gets to the branches of its last stage, so it leaves more to the seeds, whose faults are cheaper.
+ */
+const LONG_HUNT_MS = 450_000;
 const DISTANCE = { min: 3, share: 0.125, writesPerJob: 1000 };
 /** Without its image, a branch runs all its steps on a store that may be slow. */
 const SLOW_MS = { step: 5000, write: 30 };
@@ -33,6 +37,7 @@ interface AgedLimits {
   readonly tally: HuntTally;
   readonly budgetMs?: number | null | undefined;
   readonly seedsMax: number | null;
+  readonly threads: number;
 }
 
 interface OpenTrial {
@@ -58,16 +63,16 @@ export class AgedJobs implements IterableIterator<SeedBatch> {
   #branchesSinceSeed = 0;
 
   constructor(hunt: Hunt & PlannedHunt, seeds: Iterable<SeedBatch>, limits: AgedLimits) {
-    const { tally, seedsMax } = limits;
+    const { tally, seedsMax, threads } = limits;
     const budgetMs = limits.budgetMs ?? Infinity;
     this.#mustRepeat = hunt.scenario !== undefined || seedsMax !== null;
     this.#hunt = hunt;
     this.#seeds = seeds[Symbol.iterator]();
     this.#tally = tally;
-    this.#exploration = new Exploration(budgetMs);
+    const share = Math.min(1, (budgetMs * threads) / LONG_HUNT_MS);
+    this.#exploration = new Exploration(this.#mustRepeat ? budgetMs : share * budgetMs);
     const { min, max } = BRANCHES_PER_SEED;
-    const fitting = seedsMax === null ? Math.round(budgetMs / BRANCHES_PER_SEED.budgetMs) : min;
-    this.#branchesPerSeed = Math.min(max, Math.max(min, fitting));
+    this.#branchesPerSeed = seedsMax === null ? Math.max(min, Math.round(max * share ** 2)) : min;
   }
 
   [Symbol.iterator](): this {
