@@ -102,9 +102,11 @@ export function describeAnomalyCrashPoint(data: TrialData, anomaly: Anomaly): st
     .sort((a, b) => a.startedAt - b.startedAt)
     .map((period) => ({ period, moment: describeKnownMoment(period, data, diagnosis) }));
   if (named.every(({ moment }) => moment === null)) return [];
+  const hasTwin = (period: FaultPeriod): boolean =>
+    named.some((other) => other.period !== period && faultNameOf(other.period) === faultNameOf(period));
   const sentences = named.map(({ period, moment }) =>
     moment === null
-      ? `The ${faultNameOf(period)} was at ${formatTime(period.startedAt)}.`
+      ? `${hasTwin(period) ? 'Another' : 'The'} ${faultNameOf(period)} was at ${formatTime(period.startedAt)}.`
       : `At ${formatTime(period.startedAt)}, ${moment}.`,
   );
   const others = crashes.length - named.length;
