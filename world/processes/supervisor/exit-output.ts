@@ -12,9 +12,9 @@ export function describeExit({
   return signal === null ? `exit code ${code}` : `signal ${signal}`;
 }
 
-/** Whether a program may be saying that it lacks privileges. The folder /root says nothing about that. */
+/** Whether a program may be saying that it lacks privileges. */
 export function isAboutPrivileges(line: string): boolean {
-  return /not permitted|permission|denied|privilege|capabilit|setuid|superuser|\b(?:EPERM|EACCES|e?uid|sudo)\b|(?<!\/)\broot\b/i.test(
+  return /not permitted|permission|denied|privilege|capabilit|setuid|superuser|\b(?:EPERM|EACCES|e?uid|sudo)\b|\b(?:as|be|not|needs?|requires?) root\b/i.test(
     line,
   );
 }

@@ -85,6 +85,14 @@ describe('a hunt with an aged store', () => {
     expect({ outcome: tally.outcome, branches: tally.branches }).toEqual({ outcome: 'pass', branches: 4 });
   });
 
+  it('leaves more of a short hunt to the seeds', async () => {
+    const countSeedsAmongFirstJobs = async (budgetMs: number): Promise<number> => {
+      const { jobs } = await huntThrough(HUNT, { budgetMs, msOf: () => 5000 });
+      return jobs.slice(0, 20).filter(({ branch }) => branch === undefined).length;
+    };
+    expect(await countSeedsAmongFirstJobs(120_000)).toBeGreaterThan(await countSeedsAmongFirstJobs(600_000));
+  });
+
   it('stops a long branch at the cutoff, without calling it overdue or its seed stopped', async () => {
     const limits = { seedsMax: 1, budgetMs: 1000, cutoff: createCutoffSignal(1000) };
     const { tally, jobs } = await huntThrough(ALONE, { ...limits, msOf: (position) => (position < 3 ? 100 : 60_000) });
