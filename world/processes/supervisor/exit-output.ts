@@ -14,7 +14,7 @@ export function describeExit({
 
 /** Whether a program may be saying that it lacks privileges. */
 export function isAboutPrivileges(line: string): boolean {
-  return /not permitted|permission|denied|privilege|capabilit|setuid|superuser|\b(?:EPERM|EACCES|e?uid|sudo)\b|\b(?:as|be|not|needs?|requires?) root\b/i.test(
+  return /not permitted|permission denied|\bprivileges\b|setuid|\b(?:EPERM|EACCES)\b|\b(?:as|be|not|needs?|requires?) root\b/i.test(
     line,
   );
 }
