@@ -5,7 +5,6 @@
  */
 
 import fs from 'node:fs';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
@@ -19,7 +18,6 @@ import { flipBitOnDisk } from '../flip-bit.ts';
 import { portNamesOf } from '../network/control.ts';
 import { buildNodeLocation, type NodeCommand, type NodeCommands, type NodeLocation } from '../node-commands.ts';
 import type { Testbed } from '../testbed.ts';
-import { isAboutPrivileges } from './exit-output.ts';
 import { IncarnationProcesses } from './incarnation-processes.ts';
 import { type ExitStatus, NodeProcess, type ProcessEnd } from './node-process.ts';
 import { outputFileOf } from './output-file.ts';
@@ -63,8 +61,6 @@ export class Supervisor {
   readonly #ports: readonly string[];
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
-  #needsPrivileges = false;
-  #filesBeforeFirstStart: readonly string[] | undefined;
 
   constructor(id: NodeId, system: NodeCommands, testbed: Testbed) {
     const lines = () => (this.lifecycle.current?.processes.programs ?? []).flatMap(({ output }) => output.keptLines);
@@ -207,7 +203,6 @@ export class Supervisor {
     let commands: readonly NodeCommand[];
     try {
       fs.mkdirSync(location.directory, { recursive: true });
-      this.#filesBeforeFirstStart ??= fs.readdirSync(location.directory);
       commands = this.#system.start(location);
       for (const command of commands) this.#spawnProgram(incarnation, command);
     } catch (error) {
@@ -257,9 +252,6 @@ export class Supervisor {
       );
     const child: NodeProcess = new NodeProcess({
       ...program,
-      ...(program.connectionWatch && {
-        connectionWatch: { ...program.connectionWatch, needsPrivileges: this.#needsPrivileges },
-      }),
       command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
       environment: {
         ...(namespaces && { HOSTNAME: id }),
@@ -378,37 +370,8 @@ export class Supervisor {
     incarnation.ended = true;
     await incarnation.launched;
     if (child.pid === undefined) this.lifecycle.onLaunchFailed(incarnation, end.output.join(' '));
-    else if (this.#lackedPrivileges(incarnation, child, end)) await this.#startWithPrivileges(incarnation);
     else if (await this.#hasDaemonized(incarnation, end)) this.lifecycle.onDaemonized(incarnation, program, end);
     else this.lifecycle.onExited(incarnation, program, end, child.output);
-  }
-
-  /** Any other failure is the store's own, and a second try would hide it. */
-  #lackedPrivileges(
-    { serving, killing }: ProcessIncarnation,
-    child: NodeProcess,
-    { code, output }: ProcessEnd,
-  ): boolean {
-    const isFirstStart = this.lifecycle.starts === 1 && !serving && !killing;
-    return isFirstStart && child.isRestricted && code !== 0 && output.some(isAboutPrivileges);
-  }
-
-  /** Repeats the first start without the watch on connections. A pass then names the node among its gaps. */
-  async #startWithPrivileges(failed: ProcessIncarnation): Promise<void> {
-    const { id, directory } = this.location;
-    const { clock, observer } = this.#testbed;
-    const text = 'Ordeal starts this node again without watching its connections, so that it can gain privileges';
-    observer.logLine({ at: clock.now(), node: id, level: 'warn', text });
-    this.#needsPrivileges = true;
-    await failed.processes.kill();
-    try {
-      for (const name of fs.readdirSync(directory))
-        if (!this.#filesBeforeFirstStart?.includes(name)) fs.rmSync(path.join(directory, name), { recursive: true });
-    } catch (error) {
-      return this.lifecycle.onLaunchFailed(failed, (error as Error).message);
-    }
-    this.lifecycle.discardFirstStart(failed);
-    failed.resolveStart(await this.start());
   }
 
   /** Whether the program that ended was only a launcher, or the server is none of the node's processes. */
