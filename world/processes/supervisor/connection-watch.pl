@@ -47,10 +47,13 @@ sub install_filter {
 sub start_watch {
   open $log, '+>>', $LOG_PATH or return 0;
   my $descriptor = install_filter();
-  # Without CAP_SYS_ADMIN, a filter needs no_new_privs, under which sudo fails.
+  # Without CAP_SYS_ADMIN, a filter needs no_new_privs, under which setuid and file capabilities have no effect.
   my $PR_SET_NO_NEW_PRIVS = 38;
-  my $may_retry = $descriptor < 0 && $! == $EACCES && !$ENV{WATCH_USES_SUDO};
-  $descriptor = install_filter() if $may_retry && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0;
+  my $may_retry = $descriptor < 0 && $! == $EACCES && !$ENV{WATCH_NEEDS_PRIVILEGES};
+  if ($may_retry && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
+    report('restricted');
+    $descriptor = install_filter();
+  }
   write_log($descriptor < 0 ? 'hidden' : 'watched');
   return 0 if $descriptor < 0;
   open $notifications, '<&=', $descriptor or die "cannot watch connections: $!\n";

@@ -12,6 +12,13 @@ export function describeExit({
   return signal === null ? `exit code ${code}` : `signal ${signal}`;
 }
 
+/** Whether a program may be saying that it lacks privileges. */
+export function isAboutPrivileges(line: string): boolean {
+  return /not permitted|permission denied|\bprivileges\b|setuid|\b(?:EPERM|EACCES)\b|\b(?:as|be|not|needs?|requires?) root\b/i.test(
+    line,
+  );
+}
+
 /**
  * Recognizes three forms: a word such as "error" or "panic", unless it is part of a flag or path ("--log-error",
  * "error.log"); an exception such as "TypeError:"; and a JSON severity such as "level":"error" or "s":"F".

@@ -103,6 +103,7 @@ export class NodeProcess {
   #isFinished = false;
   #wasKilled = false;
   #hadInterruptedCall = false;
+  #isRestricted = false;
 
   constructor(options: NodeProcessOptions) {
     this.#options = options;
@@ -187,6 +188,11 @@ export class NodeProcess {
     return this.#hadInterruptedCall;
   }
 
+  /** Whether the watch on connections keeps it from gaining privileges. */
+  get isRestricted(): boolean {
+    return this.#isRestricted;
+  }
+
   send(message: object): void {
     if (this.#process.connected) this.#process.send(message, () => {});
   }
@@ -234,6 +240,7 @@ export class NodeProcess {
   #onReaperReport(report: ReaperReport): void {
     if (report.kind === 'started') this.#onStarted(report.pid);
     else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
+    else if (report.kind === 'restricted') this.#isRestricted = true;
     else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
     else if (report.kind === 'reaped') this.#options.onOrphanExit?.(report.pid, report);
     else this.#onExit(report);

@@ -48,6 +48,8 @@ const SUDO = /(?:^|[\s/;&|(])(?:sudo|doas)(?:\s|$)/;
 export interface ConnectionWatch {
   readonly node: string;
   readonly log: string;
+  /** The program must be able to gain privileges, even if it then cannot be watched. */
+  readonly needsPrivileges?: boolean;
 }
 
 export interface SpawnCommand {
@@ -56,6 +58,8 @@ export interface SpawnCommand {
 }
 
 export type ReaperReport =
+  /** Precedes `started` if the watch on connections keeps the program from gaining privileges. */
+  | { readonly kind: 'restricted' }
   | { readonly kind: 'started'; readonly pid: number }
   | { readonly kind: 'failed'; readonly error: string }
   /** Precedes `ended` if a signal interrupted a call that the watch on connections held. */
@@ -107,26 +111,26 @@ export function wrapInReaper({ command, env }: SpawnCommand, watch?: ConnectionW
   };
 }
 
-function buildWatchEnv({ node, log }: ConnectionWatch, command: readonly string[]): NodeJS.ProcessEnv {
+function buildWatchEnv({ node, log, needsPrivileges }: ConnectionWatch, command: readonly string[]): NodeJS.ProcessEnv {
   if (release().localeCompare(WATCH_KERNEL_MIN, 'en', { numeric: true }) < 0) return {};
   const column = process.arch === 'x64' ? 0 : 1;
   return {
     WATCH_SCRIPT: path.join(ordealDirectory(), WATCH_SCRIPT),
     WATCH_NODE: node,
     WATCH_LOG: log,
-    ...(command.some((word) => SUDO.test(word)) && { WATCH_USES_SUDO: '1' }),
+    ...((needsPrivileges || command.some((word) => SUDO.test(word))) && { WATCH_NEEDS_PRIVILEGES: '1' }),
     WATCH_CALLS: Object.entries(WATCH_NUMBERS)
       .map(([name, numbers]) => `${name} ${numbers[column]}`)
       .join(' '),
   };
 }
 
-/** Parses "started PID", "failed ERRNO", "interrupted", "ended STATUS" or "reaped STATUS PID". */
+/** Parses "restricted", "started PID", "failed ERRNO", "interrupted", "ended STATUS" or "reaped STATUS PID". */
 export function parseReaperReport(line: string): ReaperReport {
   const [kind, digits, pid] = line.split(' ');
   const number = Number(digits);
   if (kind === 'started') return { kind, pid: number };
-  if (kind === 'interrupted') return { kind };
+  if (kind === 'restricted' || kind === 'interrupted') return { kind };
   if (kind === 'failed') return { kind, error: getSystemErrorName(-number) };
   if (kind === 'reaped') return { kind, pid: Number(pid), ...parseWaitStatus(number) };
   return { kind: 'ended', ...parseWaitStatus(number) };

@@ -5,6 +5,7 @@
  */
 
 import fs from 'node:fs';
+import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
@@ -18,6 +19,7 @@ import { flipBitOnDisk } from '../flip-bit.ts';
 import { portNamesOf } from '../network/control.ts';
 import { buildNodeLocation, type NodeCommand, type NodeCommands, type NodeLocation } from '../node-commands.ts';
 import type { Testbed } from '../testbed.ts';
+import { isAboutPrivileges } from './exit-output.ts';
 import { IncarnationProcesses } from './incarnation-processes.ts';
 import { type ExitStatus, NodeProcess, type ProcessEnd } from './node-process.ts';
 import { outputFileOf } from './output-file.ts';
@@ -34,6 +36,8 @@ const PORT_CLOSE_TIMEOUT_NS = 3_000_000_000;
 /** After a program has failed, the processes that it leaves get this long to pass on its last output. */
 const LAST_OUTPUT_MS = 200;
 const CLOSING_POLL_MS = 5;
+/** One failed start could be the store's own fault. Only a second shows that the watch on connections causes it. */
+const REFUSALS_MIN = 2;
 
 /** One run of the node's programs, from start to exit. */
 interface ProcessIncarnation extends Incarnation {
@@ -61,6 +65,9 @@ export class Supervisor {
   readonly #ports: readonly string[];
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
+  /** What the node said about privileges at each first start that failed under the watch on connections. */
+  readonly #refusals: string[] = [];
+  #filesBeforeFirstStart: readonly string[] | undefined;
 
   constructor(id: NodeId, system: NodeCommands, testbed: Testbed) {
     const lines = () => (this.lifecycle.current?.processes.programs ?? []).flatMap(({ output }) => output.keptLines);
@@ -203,6 +210,7 @@ export class Supervisor {
     let commands: readonly NodeCommand[];
     try {
       fs.mkdirSync(location.directory, { recursive: true });
+      this.#filesBeforeFirstStart ??= fs.readdirSync(location.directory);
       commands = this.#system.start(location);
       for (const command of commands) this.#spawnProgram(incarnation, command);
     } catch (error) {
@@ -252,6 +260,9 @@ export class Supervisor {
       );
     const child: NodeProcess = new NodeProcess({
       ...program,
+      ...(program.connectionWatch && {
+        connectionWatch: { ...program.connectionWatch, needsPrivileges: this.#refusals.length >= REFUSALS_MIN },
+      }),
       command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
       environment: {
         ...(namespaces && { HOSTNAME: id }),
@@ -294,6 +305,8 @@ export class Supervisor {
     if (!this.#isAlive(incarnation)) return;
     if (port !== null)
       return this.lifecycle.onEscaped(incarnation, `answers at port ${port}, but from a process outside its command`);
+    if (this.#refusals.length > 0 && this.#refusals.length < REFUSALS_MIN)
+      return this.lifecycle.onLaunchFailed(incarnation, `it served only at a second try, after "${this.#refusals[0]}"`);
     this.lifecycle.onReady(incarnation, { pids: this.pids });
   }
 
@@ -369,9 +382,38 @@ export class Supervisor {
     if (incarnation.ended || isSideEffect) return;
     incarnation.ended = true;
     await incarnation.launched;
+    const refusal = this.#findRefusal(incarnation, child, end);
     if (child.pid === undefined) this.lifecycle.onLaunchFailed(incarnation, end.output.join(' '));
+    else if (refusal !== undefined) await this.#repeatFirstStart(incarnation, refusal);
     else if (await this.#hasDaemonized(incarnation, end)) this.lifecycle.onDaemonized(incarnation, program, end);
     else this.lifecycle.onExited(incarnation, program, end, child.output);
+  }
+
+  /** Any other failure is the store's own, and a second try would hide it. */
+  #findRefusal({ serving, killing }: ProcessIncarnation, child: NodeProcess, end: ProcessEnd): string | undefined {
+    const isFirstStart = this.lifecycle.starts === this.#refusals.length + 1 && !serving && !killing;
+    return isFirstStart && child.isRestricted && end.code !== 0 ? end.output.findLast(isAboutPrivileges) : undefined;
+  }
+
+  /** The last repeat runs without the watch on connections. A pass then names the node among its gaps. */
+  async #repeatFirstStart(failed: ProcessIncarnation, refusal: string): Promise<void> {
+    const { id, directory } = this.location;
+    const { clock, observer } = this.#testbed;
+    this.#refusals.push(refusal.trim());
+    const text =
+      this.#refusals.length < REFUSALS_MIN
+        ? 'Ordeal starts this node again, to see whether it always lacks privileges'
+        : 'Ordeal starts this node again without watching its connections, so that it can gain privileges';
+    observer.logLine({ at: clock.now(), node: id, level: 'warn', text });
+    await failed.processes.kill();
+    try {
+      for (const name of fs.readdirSync(directory))
+        if (!this.#filesBeforeFirstStart?.includes(name)) fs.rmSync(path.join(directory, name), { recursive: true });
+    } catch (error) {
+      return this.lifecycle.onLaunchFailed(failed, (error as Error).message);
+    }
+    this.lifecycle.discardFirstStart(failed);
+    failed.resolveStart(await this.start());
   }
 
   /** Whether the program that ended was only a launcher, or the server is none of the node's processes. */

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { wrapInReaper } from '../../../../world/processes/supervisor/reaper.ts';
+import { COMMAND } from '../../../cli/command.ts';
 import { lacks } from '../../../needs.ts';
 import { projectWith } from '../../../project/projects.ts';
 
@@ -19,3 +20,41 @@ it.skipIf(lacks('linux', 'perl')).each([
   spawnSync(program, args, { env, stdio: ['ignore', 'ignore', 'inherit', 'pipe'] });
   expect(readFileSync(log, 'utf8')).toBe(logged);
 });
+
+/** Runs a trial of two correct nodes, whose start script first runs `check`. */
+function runAfter(check: string): { readonly status: number | null; readonly stdout: string } {
+  const cwd = projectWith({
+    'store.mjs': `import { connect, createServer } from 'node:net';
+      const [port, peer] = process.argv.slice(2);
+      createServer((socket) => socket.on('error', () => {}).pipe(socket)).listen(port, '127.0.0.1');
+      setInterval(() => connect(peer.split(':')[1], '127.0.0.1').on('error', () => {}).end('hello').resume(), 50);`,
+    'system.mjs': `const values = new Map();
+      export default {
+        name: 'privileged',
+        nodes: 2,
+        command: ({ port, peers, directory }) => ['sh', '-ec', ${JSON.stringify(`mkdir "$1/data"; ${check}; exec node $2 $3 $4`)},
+          'start', directory, './store.mjs', port, peers[0]],
+        client: () => ({ read: (key) => values.get(key) ?? null, write: (key, value) => void values.set(key, value) }),
+      };`,
+  });
+  const flags = 'run --system ./system.mjs --faults partition --time 2s --seed 1 --verbose'.split(' ');
+  const [program = '', ...args] = [...AS_ORDINARY_USER, process.execPath, COMMAND, ...flags];
+  return spawnSync(program, args, { cwd, encoding: 'utf8' });
+}
+
+it.skipIf(lacks('linux', 'perl'))('starts a node that must gain privileges, and names it among the gaps', () => {
+  const { status, stdout } = runAfter(
+    'if grep -q "NoNewPrivs:.1" /proc/self/status; then echo "mlockall: Operation not permitted"; exit 1; fi',
+  );
+  expect(stdout.replace(/\s+/g, ' ')).toContain('could not watch every connection of n1 and n2');
+  expect(status).toBe(0);
+});
+
+it.skipIf(lacks('linux', 'perl')).each(['index out of range', 'lock: Permission denied'])(
+  'does not pass a node whose first start fails just once, with "%s"',
+  (message) => {
+    const { status, stdout } = runAfter(`if mkdir "$1.tried"; then echo "${message}"; exit 1; fi`);
+    expect(stdout.replace(/\s+/g, ' ')).toContain(message);
+    expect(status).toBe(4);
+  },
+);
