@@ -1,5 +1,5 @@
 // Shows the findings (docs/findings/nats.md) without Ordeal, on loopback. It needs `npm install`, and nats-server:
-//   node by-hand.mjs refused-write | refused-write-control | wildcard
+//   node by-hand.mjs refused-write | refused-write-control | wildcard | slow-repair | slow-repair-control
 // refused-write needs strace, with which it delays the syncs of one server.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -135,6 +135,42 @@ async function showWildcard(manager) {
   }
 }
 
+/** A former leader returns with uncommitted entries, and the majority then needs it. The control has no such entries. */
+async function showSlowRepair(first, uncommitted) {
+  const publish = (manager, timeout) => manager.jetstream().publish('log', '', { timeout });
+  const findLeader = async (manager) => {
+    const { leader } = (await manager.streams.info('log')).cluster;
+    return nodes.find(({ id }) => id === leader) ?? Promise.reject(new Error('no leader'));
+  };
+  await retry(() => first.streams.add({ name: 'log', subjects: ['log'], num_replicas: 3 }));
+  const former = await retry(() => findLeader(first));
+  const others = nodes.filter((node) => node !== former);
+  const alone = await open(former);
+  await retry(() => publish(alone, 1000));
+
+  await Promise.all(others.map(kill));
+  for (let count = 0; count < uncommitted; count++) await describe(publish(alone, 50));
+  await kill(former);
+  console.log(`${former.id} is killed, after ${uncommitted} publishes without a quorum`);
+
+  others.forEach(start);
+  const survivor = await open(others[0]);
+  for (let count = 0; count < 100; count++) await retry(() => publish(survivor, 1000));
+  const leader = await retry(() => findLeader(survivor));
+  console.log(`${leader.id} leads, and has acknowledged 100 publishes`);
+
+  const manager = await open(leader);
+  start(former);
+  await open(former);
+  const follower = others.find((node) => node !== leader);
+  await kill(follower);
+  console.log(`${former.id} is back, and ${follower.id} is killed`);
+  const startedAt = Date.now();
+  while ((await describe(publish(manager, 1000))) !== 'acknowledged' && Date.now() - startedAt < 200_000)
+    await sleep(500);
+  console.log(`two of three servers run, and no publish succeeds for ${Math.round((Date.now() - startedAt) / 1000)} s`);
+}
+
 const scripts = {
   // The old leader does not always answer first.
   async 'refused-write'(manager) {
@@ -145,6 +181,8 @@ const scripts = {
   },
   'refused-write-control': (manager) => showRefusedWrite(manager, 'a', true),
   wildcard: showWildcard,
+  'slow-repair': (manager) => showSlowRepair(manager, 30),
+  'slow-repair-control': (manager) => showSlowRepair(manager, 0),
 };
 try {
   writeFileSync(`${directory}/nats.conf`, 'jetstream { sync_interval: always }\n');

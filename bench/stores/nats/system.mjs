@@ -15,8 +15,10 @@ const ADMIN = { user: 'admin', pass: 'admin' };
 
 // The manual ("Evicting a peer") has two rules for a removed server. It restarts only without JetStream, and once its
 // disk is wiped, it needs a new name. So n1 is first called n1-1, and then n1-2. The map's keys are directories.
+// A branch of an aged store loads this file anew, and has only servers with their first names.
 const servers = new Map();
-const nameOf = ({ id, directory }) => `${id}-${servers.get(directory).incarnation}`;
+const serverOf = (directory) => servers.get(directory) ?? { incarnation: 1 };
+const nameOf = ({ id, directory }) => `${id}-${serverOf(directory).incarnation}`;
 const idOf = (name) => name.split('-')[0];
 
 const open = ({ host, port }, login) =>
@@ -64,7 +66,7 @@ export default defineSystem({
         ...['-m', ports.monitor, '--cluster_name', 'ordeal', '--cluster', `nats://${host}:${ports.route}`],
         ...['--routes', routes.join(), '--cluster_advertise', sharedAddress(id, 'route')],
       ],
-      environment: { JETSTREAM: String(!servers.get(directory).isRemoved) },
+      environment: { JETSTREAM: String(!serverOf(directory).isRemoved) },
     };
   },
   async prepare({ nodes }) {
@@ -99,7 +101,7 @@ export default defineSystem({
     transfer: (node, to) => request(node, `STREAM.LEADER.STEPDOWN.${STREAM}`, { placement: { preferred: nameOf(to) } }),
     async remove(node, leaving) {
       const name = nameOf(leaving);
-      const server = servers.get(leaving.directory);
+      const server = serverOf(leaving.directory);
       await requireOtherReplicas(node, name);
       await request(node, 'SERVER.REMOVE', { peer: name }, ADMIN);
       server.isRemoved = true;

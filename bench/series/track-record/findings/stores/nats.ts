@@ -36,4 +36,14 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
       pattern: /replicas: 3, second condition on ORDER\.\*\n +[1-9]\d* of 20 orders were created twice/,
     },
   },
+  {
+    name: 'nats-slow-repair',
+    store,
+    finding: 'a former leader drops its uncommitted entries so slowly that a majority stalls',
+    hunt: { scenario: 'rounds', anomalies: ['no-failover'] },
+    byHand: {
+      command: ['node', 'by-hand.mjs', 'slow-repair'],
+      pattern: /no publish succeeds for (?:[2-9]\d|\d{3}) s/,
+    },
+  },
 ];
