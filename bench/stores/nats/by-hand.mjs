@@ -1,5 +1,6 @@
 // Shows the findings (docs/findings/nats.md) without Ordeal, on loopback. It needs `npm install`, and nats-server:
-//   node by-hand.mjs refused-write | refused-write-control | wildcard | slow-repair | slow-repair-control
+//   node by-hand.mjs refused-write | wildcard | slow-repair | partial-catch-up
+// All but wildcard have a control, such as refused-write-control.
 // refused-write needs strace, with which it delays the syncs of one server.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -135,15 +136,28 @@ async function showWildcard(manager) {
   }
 }
 
+const publish = (manager, timeout) => manager.jetstream().publish('log', '', { timeout });
+
+async function findLogLeader(manager) {
+  const { leader } = (await manager.streams.info('log')).cluster;
+  return nodes.find(({ id }) => id === leader) ?? Promise.reject(new Error('no leader'));
+}
+
+async function createLog(manager) {
+  await retry(() => manager.streams.add({ name: 'log', subjects: ['log'], num_replicas: 3 }));
+  return retry(() => findLogLeader(manager));
+}
+
+async function measureStall(manager, limitMs) {
+  const startedAt = Date.now();
+  while ((await describe(publish(manager, 1000))) !== 'acknowledged' && Date.now() - startedAt < limitMs)
+    await sleep(500);
+  return `no publish succeeds for ${Math.round((Date.now() - startedAt) / 1000)} s`;
+}
+
 /** A former leader returns with uncommitted entries, and the majority then needs it. The control has no such entries. */
 async function showSlowRepair(first, uncommitted) {
-  const publish = (manager, timeout) => manager.jetstream().publish('log', '', { timeout });
-  const findLeader = async (manager) => {
-    const { leader } = (await manager.streams.info('log')).cluster;
-    return nodes.find(({ id }) => id === leader) ?? Promise.reject(new Error('no leader'));
-  };
-  await retry(() => first.streams.add({ name: 'log', subjects: ['log'], num_replicas: 3 }));
-  const former = await retry(() => findLeader(first));
+  const former = await createLog(first);
   const others = nodes.filter((node) => node !== former);
   const alone = await open(former);
   await retry(() => publish(alone, 1000));
@@ -156,7 +170,7 @@ async function showSlowRepair(first, uncommitted) {
   others.forEach(start);
   const survivor = await open(others[0]);
   for (let count = 0; count < 100; count++) await retry(() => publish(survivor, 1000));
-  const leader = await retry(() => findLeader(survivor));
+  const leader = await retry(() => findLogLeader(survivor));
   console.log(`${leader.id} leads, and has acknowledged 100 publishes`);
 
   const manager = await open(leader);
@@ -165,10 +179,33 @@ async function showSlowRepair(first, uncommitted) {
   const follower = others.find((node) => node !== leader);
   await kill(follower);
   console.log(`${former.id} is back, and ${follower.id} is killed`);
-  const startedAt = Date.now();
-  while ((await describe(publish(manager, 1000))) !== 'acknowledged' && Date.now() - startedAt < 200_000)
-    await sleep(500);
-  console.log(`two of three servers run, and no publish succeeds for ${Math.round((Date.now() - startedAt) / 1000)} s`);
+  console.log(`two of three servers run, and ${await measureStall(manager, 200_000)}`);
+}
+
+/** A follower confirms new entries while it still fetches old messages. The control lets it finish before the kills. */
+async function showPartialCatchUp(first, isControl) {
+  const leader = await createLog(first);
+  const [behind, third] = nodes.filter((node) => node !== leader);
+  const manager = await open(leader);
+  await kill(behind);
+  // More entries than the leader keeps in its Raft log.
+  for (let batch = 0; batch < 100; batch++)
+    await Promise.all(
+      Array.from({ length: 200 }, () => manager.jetstream().publish('log', Buffer.alloc(2000), { timeout: 20_000 })),
+    );
+  await sleep(3000);
+  await kill(third);
+  start(behind);
+  const { seq } = await retry(() => publish(manager, 200));
+  console.log(`${third.id} is killed; ${leader.id} and ${behind.id} acknowledge message ${seq}`);
+  if (isControl) await sleep(30_000);
+  await Promise.all([kill(leader), kill(behind)]);
+  start(behind);
+  start(third);
+  const survivor = await open(third);
+  console.log(`${behind.id} and ${third.id} run, and ${await measureStall(survivor, 60_000)}`);
+  start(leader);
+  console.log(`${leader.id} is back, and ${await measureStall(survivor, 60_000)}`);
 }
 
 const scripts = {
@@ -183,6 +220,8 @@ const scripts = {
   wildcard: showWildcard,
   'slow-repair': (manager) => showSlowRepair(manager, 30),
   'slow-repair-control': (manager) => showSlowRepair(manager, 0),
+  'partial-catch-up': (manager) => showPartialCatchUp(manager, false),
+  'partial-catch-up-control': (manager) => showPartialCatchUp(manager, true),
 };
 try {
   writeFileSync(`${directory}/nats.conf`, 'jetstream { sync_interval: always }\n');

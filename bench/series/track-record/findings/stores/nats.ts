@@ -46,4 +46,14 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
       pattern: /no publish succeeds for (?:[2-9]\d|\d{3}) s/,
     },
   },
+  {
+    name: 'nats-partial-catch-up',
+    store,
+    finding: 'a follower that lacks old messages counts for the quorum, but cannot lead',
+    hunt: { scenario: 'aged', anomalies: ['no-failover'] },
+    byHand: {
+      command: ['node', 'by-hand.mjs', 'partial-catch-up'],
+      pattern: /run, and no publish succeeds for 6\d s\n.* is back, and no publish succeeds for [12]?\d s/,
+    },
+  },
 ];
