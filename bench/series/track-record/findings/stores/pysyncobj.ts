@@ -35,8 +35,10 @@ export const PYSYNCOBJ_FINDINGS: readonly FindingRow[] = [
     finding: 'a command that fails with LEADER_CHANGED is committed',
     hunt: {
       scenario: 'rounds',
+      // Without kills, the forgotten term cannot come first.
+      faults: 'partition,slow,pause',
       set: ['leaderChanged=not-done'],
-      anomalies: ['failed-write-read'],
+      anomalies: ['failed-write-read', 'failed-add-seen'],
       message: /LEADER_CHANGED/,
     },
     byHand: runScript('leader-changed', /: LEADER_CHANGED\nn\d reads x = new/),

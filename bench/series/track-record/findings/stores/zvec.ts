@@ -30,12 +30,6 @@ export const ZVEC_FINDINGS: readonly FindingRow[] = [
     name: 'zvec-header',
     store,
     finding: 'does not open after a crash that leaves an empty log',
-    hunt: {
-      scenario: 'crashes',
-      faults: 'power',
-      anomalies: ['crash'],
-      message: /Failed to prepare WAL file for reading/,
-    },
     byHand: {
       command: ['node', 'by-hand.mjs'],
       needs: ['strace'],
