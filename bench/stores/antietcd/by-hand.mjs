@@ -1,11 +1,12 @@
 // Shows the findings (docs/findings/antietcd.md) without Ordeal, on loopback. After `npm install`:
 //   node by-hand.mjs SCRIPT
 // The scripts are power-cut, half-transaction, stale-read, crash, compare, dirty-range, dirty-key, dirty-watch,
-// refused-transaction, missed-delete and forgotten-term.
+// refused-transaction, missed-delete, forgotten-term and candidate-write.
 // power-cut needs root and loop devices: it gives each node an ext4 image.
 import { execFileSync, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, watch as watchFolder } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -59,12 +60,12 @@ async function kill(node) {
   if (node.process.kill('SIGKILL')) await once(node.process, 'exit');
 }
 
-async function post({ port }, path, request) {
+async function post({ port }, path, request, timeoutMs = 1000) {
   const response = await fetch(`http://${HOST}:${port}/v3/${path}`, {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify(request),
-    signal: AbortSignal.timeout(1000),
+    signal: AbortSignal.timeout(timeoutMs),
   });
   if (!response.ok) throw new Error(await response.text());
   return response.json();
@@ -112,7 +113,7 @@ async function startOver(reason) {
   if (--triesLeft === 0) return;
   console.log('the script starts over');
   await Promise.all(nodes.map(kill));
-  for (const node of nodes) node.isCutOff = false;
+  for (const node of nodes) Object.assign(node, { isCutOff: false, delayMs: 0 });
   runForEachNode('rm -f $0/*');
   await runScript();
 }
@@ -156,6 +157,29 @@ const tryReads = (node, names) =>
   Promise.all(names.map((name) => read(node, name).catch(() => console.log(`a read of ${name} gets no value`))));
 
 const scripts = {
+  async 'candidate-write'(leader, [follower]) {
+    // With this value, a node needs some milliseconds to store its state.
+    await retry(() => post(leader, 'kv/put', { key: btoa('y'), value: btoa(randomBytes(500_000).toString('hex')) }));
+    await kill(follower);
+    await retry(() => post(leader, 'kv/range', { key }));
+    console.log(`${follower.id} restarts behind a slow link, and gets a put of x = new`);
+    follower.delayMs = 200;
+    start(follower);
+    const answered = retry(() => post(follower, 'kv/put', { key, value: btoa('new') }, 30_000));
+    const folder = watchFolder(`${directory}/${follower.id}`);
+    await once(folder, 'change');
+    follower.process.kill('SIGSTOP');
+    folder.close();
+    follower.isCutOff = true;
+    console.log(`${follower.id} is cut off and paused for 12 s, while it stores the leader's state`);
+    await sleep(12_000);
+    follower.process.kill('SIGCONT');
+    if (!(await Promise.race([answered.catch(() => false), sleep(3000)])))
+      return startOver('the put is not acknowledged');
+    const { raftState } = await post(follower, 'maintenance/status', {});
+    console.log(`${follower.id}, a ${raftState} that is cut off, acknowledges x = new`);
+    await retry(() => get(leader));
+  },
   async 'forgotten-term'(leader, [forgetful, other]) {
     async function logTerm(node) {
       await retry(() => post(node, 'kv/range', { key }));

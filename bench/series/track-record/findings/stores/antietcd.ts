@@ -87,6 +87,15 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     },
   },
   {
+    name: 'antietcd-candidate',
+    store,
+    finding: 'a candidate acknowledges a write that it never replicates',
+    byHand: {
+      command: ['node', 'by-hand.mjs', 'candidate-write'],
+      pattern: /a candidate that is cut off, acknowledges x = new\nn\d reads x = old/,
+    },
+  },
+  {
     name: 'antietcd-term',
     store,
     finding: 'a restarted node forgets its term, and acknowledged writes are lost',
