@@ -105,8 +105,8 @@ export const GAPS = {
   'bypass-unseen': (unwatched: Names | null) => [
     unwatched === null
       ? 'the platform hides whether a node bypassed a partition'
-      : `Ordeal could not watch every connection of ${joinWithAnd(unwatched)}, so one may have bypassed a network fault`,
-    unwatched === null ? 'test on Linux' : 'use --network namespaces',
+      : `Ordeal could not watch every connection of ${joinWithAnd(unwatched)}, so some may have bypassed a network fault`,
+    unwatched === null ? 'test on Linux' : 'use --network namespaces; if a node needs setuid, run Ordeal as root',
   ],
   'target-unproved': (kind: string) => [
     `a ${kind} may have hit another node than its target: several fell silent together`,

@@ -15,6 +15,11 @@ export function createGap<Code extends GapCode>(code: Code, ...data: Parameters<
   return { code, text, remedy };
 }
 
+const FAULT_DOUBTS: readonly string[] = ['bypass-unseen', 'target-unproved', 'files-spared'] satisfies GapCode[];
+
+/** Whether a fault that counted may not have worked. A trial without that fault does not close such a gap. */
+export const doubtsFault = ({ code }: Gap): boolean => FAULT_DOUBTS.includes(code);
+
 export const textsOf = (gaps: readonly Gap[]): string[] => gaps.map(({ text }) => text);
 
 /** For stored sentences. Those of earlier versions have no code, and no remedy. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { createGap, textsOf } from '../../../history/gaps/gap.ts';
 import { type NightlyItem, type NightlyRun, NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
@@ -39,6 +40,17 @@ const skipped = buildItem({
   wallMs: null,
 });
 const mixed = buildNightlyRun(9, [canary, buildItem(), excused, undecided, broken, stale, skipped]);
+
+it.each([0, 1, 2])('a night keeps a doubt about a fault that only its item %i has', (doubtful) => {
+  const doubt = createGap('bypass-unseen', ['n1']);
+  const items = [0, 1, 2].map((index) => {
+    const codedGaps = index === doubtful ? [doubt, createGap('no-restart')] : [];
+    return buildItem({ id: `trial/${index}`, gaps: textsOf(codedGaps), codedGaps });
+  });
+  const gaps = listNightlyGaps(buildNightlyRun(9, items), []);
+  expect(gaps).toContainEqual(doubt);
+  expect(gaps.map(({ code }) => code)).not.toContain('no-restart');
+});
 
 describe('a night with mixed outcomes', () => {
   it('gives each JUnit suite its own counts and time, and skips an expected violation', () => {
