@@ -14,11 +14,12 @@ const layoutSchema = z
     `must be one of "${LAYOUT_PARTS.join('", "')}", null, or an array or object of these`,
   ) as z.ZodType<DataLayout>;
 
-export const declarationsSchema: z.ZodType<OperationDeclarations> = z.record(
-  z.string(),
-  z.strictObject({
-    readOnly: z.boolean().exactOptional(),
-    argument: layoutSchema.exactOptional(),
-    answer: layoutSchema.exactOptional(),
-  }),
-);
+const declarationSchema = z.strictObject({
+  readOnly: z.boolean().exactOptional(),
+  argument: layoutSchema.exactOptional(),
+  answer: layoutSchema.exactOptional(),
+});
+
+export const DECLARATION_FIELDS: readonly string[] = Object.keys(declarationSchema.shape);
+
+export const declarationsSchema: z.ZodType<OperationDeclarations> = z.record(z.string(), declarationSchema);

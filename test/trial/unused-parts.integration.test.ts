@@ -61,14 +61,29 @@ it("a system's misplaced fields, and a hook without its counterpart, get warning
   expect(err).toContain('"pause" is ignored; it needs "resume" too');
 });
 
-it.each(["['read']", '{ read: 1 }', '{ read() {} }'])('a workload keeps its own operations: %s', async (own) => {
+function runWithOperations(operations: string) {
   const next = "next({ key }) { return { f: this.operations && 'read', key: key() }; }";
-  const file = fileWith('w.mjs', `export default { name: 'w', model: 'register', operations: ${own}, ${next} };`);
+  const file = fileWith(
+    'w.mjs',
+    `export default { name: 'w', model: 'register', operations: ${operations}, ${next} };`,
+  );
   const line = 'run --workload ./w.mjs --world simulator --time 1s --faults none --json';
-  const { out, err } = await ordealIn(path.dirname(file), ...line.split(' '));
-  expect(JSON.parse(out).ok).toBeGreaterThan(0);
-  expect(err).toContain('"operations" is ignored');
-});
+  return ordealIn(path.dirname(file), ...line.split(' '));
+}
+
+it.each(["['read']", '{ read: 1 }', '{ read() {} }', '{ read: { weight: 3 } }'])(
+  'a workload keeps its own operations: %s',
+  async (own) => {
+    const { out, err } = await runWithOperations(own);
+    expect(JSON.parse(out).ok).toBeGreaterThan(0);
+    expect(err).toContain('"operations" is ignored');
+  },
+);
+
+it.each(["{ get: { readOnly: true }, touch: 'key' }", "{ put: { argumnet: 'value' } }"])(
+  'a slip in declarations is refused: %s',
+  async (slip) => expect((await runWithOperations(slip)).err).toContain('has no valid "operations.'),
+);
 
 it('a YAML file that is only the system says which of its settings are set aside', async () => {
   const file = fileWith('s.yaml', 'system: { name: s }\nset: { reads: copy }\n');

@@ -3,7 +3,7 @@
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
 import { type BasicModel, OPTIONAL_FUNCTIONS } from '../../checker/models/user/user-model.ts';
-import { declarationsSchema } from '../../history/schemas/declarations.ts';
+import { DECLARATION_FIELDS, declarationsSchema } from '../../history/schemas/declarations.ts';
 import { REPLACEABLE_FAULTS } from '../../nemesis/lists.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
@@ -72,11 +72,16 @@ export function pickKnownFields<T extends object>(role: ExportKind, value: T): T
   return Object.fromEntries(fields.filter(([field, given]) => given !== null && !isOwnField(role, field, given))) as T;
 }
 
-const declarationsOutline = z.record(z.string(), z.object({}));
+/** One entry with a declaration's field is enough, even a misspelt one. A slip in another is then refused. */
+const isMeantAsDeclarations = (given: unknown): boolean =>
+  declarationsSchema.safeParse(given).success ||
+  Object.values(given ?? {}).some((entry) =>
+    Object.keys(entry ?? {}).some((field) => findClosestName(field, DECLARATION_FIELDS) !== null),
+  );
 
 /** Workloads that are older than declarations may keep a list, weights or functions under that name. */
 const isOwnField = (role: ExportKind, field: string, given: unknown): boolean =>
-  role === 'workload' && field === 'operations' && !declarationsOutline.safeParse(given).success;
+  role === 'workload' && field === 'operations' && !isMeantAsDeclarations(given);
 
 /** Fields that people give a system, and where they belong. */
 const MISPLACED = new Map([
@@ -98,7 +103,7 @@ export function warnOfIgnoredFields(role: ExportKind, name: string, value: objec
 function whyFieldIgnored(field: string, role: ExportKind, value: object): string | null {
   const known = Object.keys(SCHEMAS[role].shape);
   if (isOwnField(role, field, Reflect.get(value, field) ?? {}))
-    return 'it is no object of declarations, so it counts as your own';
+    return 'it has no declarations, so only your own code reads it. To end this warning, rename it';
   if (known.includes(field)) {
     const undo = field === 'kill' || field === 'pause' ? UNDONE_BY[field] : field;
     return undo in value ? null : `it needs "${undo}" too`;
