@@ -92,6 +92,11 @@ export const SENTENCES = {
       `exited after a signal interrupted a system call that Ordeal's watch on its connections held: ` +
       `${ADD_NAMESPACES}, which needs no watch; it wrote: ${output}`,
   ),
+  'privileges-denied': aboutNode(
+    ({ output }: StringFields<'output'>) =>
+      "exited after Ordeal's watch on its connections had kept it from gaining privileges by setuid or a file " +
+      `capability: run Ordeal as root, or without network faults; it wrote: ${output}`,
+  ),
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',

@@ -12,9 +12,9 @@ my ($NODE, $LOG_PATH) = @ENV{qw(WATCH_NODE WATCH_LOG)};
 my %CALL = map { /^\d+$/ ? $_ + 0 : $_ } split / /, $ENV{WATCH_CALLS};
 my ($AF_INET, $AF_INET6, $SIGCHLD, $WNOHANG, $EPERM, $EACCES) = (2, 10, 17, 1, 1, 13);
 my ($NOTIF_RECV, $NOTIF_SEND, $NOTIF_SET_FLAGS) = (0xc0502100, 0xc0182101, 0x40082104);
-my ($EPOCH_BYTES, $MMSGHDR_BYTES, $MESSAGES_MAX) = (16, 64, 1024);
+my ($EPOCH_BYTES, $MMSGHDR_BYTES, $MESSAGES_MAX, $PATH_MAX) = (16, 64, 1024, 4096);
 
-my ($log, $notifications, $child_signals, $last_id, $has_interrupted);
+my ($log, $notifications, $child_signals, $last_id, $has_interrupted, $is_restricted);
 # What has been logged in the current epoch.
 my ($epoch, %logged) = ('');
 
@@ -24,6 +24,7 @@ sub write_log { syswrite $log, "$NODE @_\n" }
 sub install_filter {
   my ($LOAD, $JUMP_IF_EQUAL, $RETURN, $ALLOW, $NOTIFY) = (0x20, 0x15, 0x06, 0x7fff0000, 0x7fc00000);
   my @held = @CALL{qw(connect bind listen sendmsg sendmmsg)};
+  push @held, $CALL{execve} if $is_restricted;
   # An instruction is a code, how many to skip if true and if false, and a value. Offsets are those of seccomp_data.
   my @program = (
     [$LOAD, 0, 0, 4], [$JUMP_IF_EQUAL, 0, @held + 4, $CALL{architecture}],
@@ -51,6 +52,7 @@ sub start_watch {
   my $PR_SET_NO_NEW_PRIVS = 38;
   my $may_retry = $descriptor < 0 && $! == $EACCES && !$ENV{WATCH_NEEDS_PRIVILEGES};
   if ($may_retry && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
+    $is_restricted = 1;
     report('restricted');
     $descriptor = install_filter();
   }
@@ -139,8 +141,21 @@ sub log_destination {
   $logged{$line} = write_log($line, @inodes) if @inodes || $connects_udp;
 }
 
+# Reports a program that would have gained privileges without the filter.
+sub inspect_program {
+  my ($thread, $path_pointer) = @_;
+  open my $memory, '<', "/proc/$thread/mem" or return;
+  my $name = unpack 'Z*', read_at($memory, $path_pointer, $PATH_MAX);
+  my ($path, $attribute) = ("/proc/$thread/" . ($name =~ m{^/} ? 'root' : 'cwd') . "/$name", 'security.capability');
+  my ($user, $group) = (stat $path)[4, 5];
+  return unless -f _;
+  my $changes_id = -u _ && $user != $> || -g _ && $group != $) + 0;
+  report('denied') if $changes_id || syscall($CALL{getxattr}, $path, $attribute, 0, 0) > 0;
+}
+
 sub inspect_call {
   my ($thread, $call, $descriptor, @arguments) = @_;
+  return inspect_program($thread, $descriptor) if $call == $CALL{execve};
   my $socket = "/proc/$thread/fd/" . ($descriptor & 0xffffffff);
   if ($call == $CALL{listen} || $call == $CALL{bind}) {
     return if protocol_of($socket) ne ($call == $CALL{listen} ? 'tcp' : 'udp');
@@ -192,6 +207,17 @@ sub draw_notification_id {
 sub has_interrupted_call {
   draw_notification_id();
   return $has_interrupted;
+}
+
+# Answers the held calls until this pipe has data or is closed.
+sub watch_until_readable {
+  my ($pipe, $wanted) = ($_[0], '');
+  vec($wanted, fileno $_, 1) = 1 for $notifications, $pipe;
+  for (;;) {
+    select(my $ready = $wanted, undef, undef, undef) > 0 or next;
+    return if vec $ready, fileno $pipe, 1;
+    answer_notification();
+  }
 }
 
 # Like `wait`, but answers the held calls meanwhile.

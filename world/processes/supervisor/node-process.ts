@@ -104,6 +104,7 @@ export class NodeProcess {
   #wasKilled = false;
   #hadInterruptedCall = false;
   #isRestricted = false;
+  #wasDeniedPrivileges = false;
 
   constructor(options: NodeProcessOptions) {
     this.#options = options;
@@ -193,6 +194,11 @@ export class NodeProcess {
     return this.#isRestricted;
   }
 
+  /** Whether it has run a program that would have gained privileges. */
+  get wasDeniedPrivileges(): boolean {
+    return this.#wasDeniedPrivileges;
+  }
+
   send(message: object): void {
     if (this.#process.connected) this.#process.send(message, () => {});
   }
@@ -241,6 +247,7 @@ export class NodeProcess {
     if (report.kind === 'started') this.#onStarted(report.pid);
     else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
     else if (report.kind === 'restricted') this.#isRestricted = true;
+    else if (report.kind === 'denied') this.#wasDeniedPrivileges = true;
     else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
     else if (report.kind === 'reaped') this.#options.onOrphanExit?.(report.pid, report);
     else this.#onExit(report);

@@ -49,6 +49,7 @@ if ($program == 0) {
 # Holds neither the program's pipes nor its disk.
 close $_ for $error_out, STDIN, STDOUT, STDERR;
 chdir '/';
+watch_until_readable($error_in) if $is_watched;
 my $error = <$error_in>;
 report($error ? ('failed', $error) : ('started', $program));
 while ((my $pid = $is_watched ? wait_and_watch() : wait) > 0) {

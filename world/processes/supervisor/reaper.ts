@@ -30,6 +30,7 @@ const WATCH_NUMBERS = {
   architecture: [0xc000003e, 0xc00000b7],
   bind: [49, 200],
   connect: [42, 203],
+  execve: [59, 221],
   getxattr: [191, 8],
   listen: [50, 201],
   rt_sigprocmask: [14, 135],
@@ -60,6 +61,8 @@ export interface SpawnCommand {
 export type ReaperReport =
   /** Precedes `started` if the watch on connections keeps the program from gaining privileges. */
   | { readonly kind: 'restricted' }
+  /** Under that restriction, a program with setuid, setgid or a file capability has begun. */
+  | { readonly kind: 'denied' }
   | { readonly kind: 'started'; readonly pid: number }
   | { readonly kind: 'failed'; readonly error: string }
   /** Precedes `ended` if a signal interrupted a call that the watch on connections held. */
@@ -125,12 +128,12 @@ function buildWatchEnv({ node, log, needsPrivileges }: ConnectionWatch, command:
   };
 }
 
-/** Parses "restricted", "started PID", "failed ERRNO", "interrupted", "ended STATUS" or "reaped STATUS PID". */
+/** Parses "restricted", "denied", "started PID", "failed ERRNO", "interrupted", "ended STATUS" or "reaped STATUS PID". */
 export function parseReaperReport(line: string): ReaperReport {
   const [kind, digits, pid] = line.split(' ');
   const number = Number(digits);
   if (kind === 'started') return { kind, pid: number };
-  if (kind === 'restricted' || kind === 'interrupted') return { kind };
+  if (kind === 'restricted' || kind === 'denied' || kind === 'interrupted') return { kind };
   if (kind === 'failed') return { kind, error: getSystemErrorName(-number) };
   if (kind === 'reaped') return { kind, pid: Number(pid), ...parseWaitStatus(number) };
   return { kind: 'ended', ...parseWaitStatus(number) };

@@ -19,7 +19,7 @@ import { flipBitOnDisk } from '../flip-bit.ts';
 import { portNamesOf } from '../network/control.ts';
 import { buildNodeLocation, type NodeCommand, type NodeCommands, type NodeLocation } from '../node-commands.ts';
 import type { Testbed } from '../testbed.ts';
-import { isAboutPrivileges } from './exit-output.ts';
+import { describeExit, isAboutPrivileges } from './exit-output.ts';
 import { IncarnationProcesses } from './incarnation-processes.ts';
 import { type ExitStatus, NodeProcess, type ProcessEnd } from './node-process.ts';
 import { outputFileOf } from './output-file.ts';
@@ -65,7 +65,7 @@ export class Supervisor {
   readonly #ports: readonly string[];
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
-  /** What the node said about privileges at each first start that failed under the watch on connections. */
+  /** What the node said at each first start that may have failed for lack of privileges. */
   readonly #refusals: string[] = [];
   #filesBeforeFirstStart: readonly string[] | undefined;
 
@@ -83,10 +83,12 @@ export class Supervisor {
         this.#cleared = processes.kill();
       },
       status: () => system.status?.(id),
-      findLimitCause: ({ exited }, { output }) =>
-        exited?.hadInterruptedCall
-          ? because('call-interrupted', { node: id, output: output.at(-1)?.trim() ?? 'nothing' })
-          : null,
+      findLimitCause: ({ exited }, { output }) => {
+        const data = { node: id, output: output.at(-1)?.trim() ?? 'nothing' };
+        const hasFailedDifferently = this.#refusals.length > 0 && this.#refusals.length < REFUSALS_MIN;
+        if (exited?.wasDeniedPrivileges || hasFailedDifferently) return because('privileges-denied', data);
+        return exited?.hadInterruptedCall ? because('call-interrupted', data) : null;
+      },
     });
     this.#ports = portNamesOf(testbed, id);
     this.#system = system;
@@ -392,7 +394,11 @@ export class Supervisor {
   /** Any other failure is the store's own, and a second try would hide it. */
   #findRefusal({ serving, killing }: ProcessIncarnation, child: NodeProcess, end: ProcessEnd): string | undefined {
     const isFirstStart = this.lifecycle.starts === this.#refusals.length + 1 && !serving && !killing;
-    return isFirstStart && child.isRestricted && end.code !== 0 ? end.output.findLast(isAboutPrivileges) : undefined;
+    if (!isFirstStart || !child.isRestricted || end.code === 0) return undefined;
+    if (child.wasDeniedPrivileges) return end.output.at(-1) ?? describeExit(end);
+    // The watch cannot read every process, and does not see execveat.
+    const hasCrashed = end.signal !== null || child.output.crash !== null;
+    return hasCrashed ? undefined : end.output.findLast(isAboutPrivileges);
   }
 
   /** The last repeat runs without the watch on connections. A pass then names the node among its gaps. */

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { chmodSync, chownSync, copyFileSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { wrapInReaper } from '../../../../world/processes/supervisor/reaper.ts';
@@ -22,7 +22,7 @@ it.skipIf(lacks('linux', 'perl')).each([
 });
 
 /** Runs a trial of two correct nodes, whose start script first runs `check`. */
-function runAfter(check: string): { readonly status: number | null; readonly stdout: string } {
+function runAfter(check: string, faults = 'partition'): { readonly status: number | null; readonly stdout: string } {
   const cwd = projectWith({
     'store.mjs': `import { connect, createServer } from 'node:net';
       const [port, peer] = process.argv.slice(2);
@@ -32,19 +32,19 @@ function runAfter(check: string): { readonly status: number | null; readonly std
       export default {
         name: 'privileged',
         nodes: 2,
-        command: ({ port, peers, directory }) => ['sh', '-ec', ${JSON.stringify(`mkdir "$1/data"; ${check}; exec node $2 $3 $4`)},
+        command: ({ port, peers, directory }) => ['sh', '-ec', ${JSON.stringify(`${check}; exec node $2 $3 $4`)},
           'start', directory, './store.mjs', port, peers[0]],
         client: () => ({ read: (key) => values.get(key) ?? null, write: (key, value) => void values.set(key, value) }),
       };`,
   });
-  const flags = 'run --system ./system.mjs --faults partition --time 2s --seed 1 --verbose'.split(' ');
+  const flags = `run --system ./system.mjs --faults ${faults} --time 2s --seed 1 --verbose`.split(' ');
   const [program = '', ...args] = [...AS_ORDINARY_USER, process.execPath, COMMAND, ...flags];
   return spawnSync(program, args, { cwd, encoding: 'utf8' });
 }
 
 it.skipIf(lacks('linux', 'perl'))('starts a node that must gain privileges, and names it among the gaps', () => {
   const { status, stdout } = runAfter(
-    'if grep -q "NoNewPrivs:.1" /proc/self/status; then echo "mlockall: Operation not permitted"; exit 1; fi',
+    'mkdir "$1/data"; if grep -q "NoNewPrivs:.1" /proc/self/status; then echo "mlockall: Operation not permitted"; exit 1; fi',
   );
   expect(stdout.replace(/\s+/g, ' ')).toContain('could not watch every connection of n1 and n2');
   expect(status).toBe(0);
@@ -58,3 +58,31 @@ it.skipIf(lacks('linux', 'perl')).each(['index out of range', 'lock: Permission 
     expect(status).toBe(4);
   },
 );
+
+it.skipIf(lacks('linux', 'perl'))('does not pass a node that crashes twice after a warning about privileges', () => {
+  const crash = 'echo "cache: Permission denied"; kill -ABRT $$';
+  expect(runAfter(`if mkdir "$1.1" || mkdir "$1.2"; then ${crash}; fi 2>/dev/null`).status).toBe(4);
+});
+
+/** A shell command that fails, without a word, unless a setuid program gets its owner's id. */
+function buildSetuidCheck(): string {
+  // Only root can give a file away. Others take a setuid program of the system.
+  if (process.getuid?.() !== 0) return '{ passwd --help >/dev/null; grep -q "NoNewPrivs:.0" /proc/self/status; }';
+  const [program, nobody] = [path.join(projectWith({}), 'id'), 65534];
+  copyFileSync('/usr/bin/id', program);
+  chownSync(program, nobody, nobody);
+  chmodSync(program, 0o4755);
+  return `test "$('${program}' -u)" = ${nobody}`;
+}
+
+it.skipIf(lacks('linux', 'perl'))('starts a node that needs setuid, and does not say so', () => {
+  const { status, stdout } = runAfter(buildSetuidCheck());
+  expect(stdout.replace(/\s+/g, ' ')).toContain('could not watch every connection of n1 and n2');
+  expect(status).toBe(0);
+});
+
+it.skipIf(lacks('linux', 'perl'))('does not blame a node that needs setuid only when it restarts', () => {
+  const { status, stdout } = runAfter(`mkdir "$1.started" || ${buildSetuidCheck()}`, 'partition,kill');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('kept it from gaining privileges');
+  expect(status).toBe(4);
+});
