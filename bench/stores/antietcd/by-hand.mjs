@@ -179,6 +179,11 @@ const scripts = {
     const { raftState } = await post(follower, 'maintenance/status', {});
     console.log(`${follower.id}, a ${raftState} that is cut off, acknowledges x = new`);
     await retry(() => get(leader));
+    console.log(`${follower.id} rejoins`);
+    Object.assign(follower, { isCutOff: false, delayMs: 0 });
+    for (const socket of follower.links) socket.destroy();
+    await sleep(3000);
+    for (const node of nodes) await retry(() => get(node));
   },
   async 'forgotten-term'(leader, [forgetful, other]) {
     async function logTerm(node) {

@@ -66,7 +66,7 @@ async function crashTwice(isControl) {
   const tracer = spawn('strace', [...listKillFlags(), '-p', String(members.get(3).pid)]);
   await once(tracer.stderr, 'data');
   await sleep(500);
-  await put(1, 'x');
+  if (!(await put(1, 'x'))) console.log('the put of x is not acknowledged');
   await waitUntil('e3 is killed', () => !isRunning(3));
   if (isControl) runInRoot(`sync ${LOG}`);
   await sleep(500);
@@ -87,6 +87,10 @@ async function runScript(isControl) {
     if (panic === null) continue;
     console.log(`after a kill and a power cut in try ${tries}, e3 exits: ${panic}`);
     console.log(`its next start: ${(await serveThird()) ?? 'it serves'}`);
+    await Promise.all([1, 2].map(kill));
+    for (const id of [1, 2]) start(id);
+    await waitUntil('e1 or e2 leads again', () => put(1, 'probe'));
+    console.log(`its start after an election: ${(await serveThird()) ?? 'it serves'}`);
     return;
   }
   console.log(`e3 serves after each of ${TRIES} tries`);

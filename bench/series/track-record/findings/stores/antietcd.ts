@@ -92,7 +92,7 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     finding: 'a candidate acknowledges a write that it never replicates',
     byHand: {
       command: ['node', 'by-hand.mjs', 'candidate-write'],
-      pattern: /a candidate that is cut off, acknowledges x = new\nn\d reads x = old/,
+      pattern: /a candidate that is cut off, acknowledges x = new\n.*\nn\d rejoins(\nn\d reads x = old){3}/,
     },
   },
   {

@@ -43,7 +43,7 @@ export const NATS_FINDINGS: readonly FindingRow[] = [
     hunt: { scenario: 'rounds', anomalies: ['no-failover'] },
     byHand: {
       command: ['node', 'by-hand.mjs', 'slow-repair'],
-      pattern: /no publish succeeds for (?:[2-9]\d|\d{3}) s/,
+      pattern: /no publish succeeds for (?:[2-9]\d|1\d\d) s/,
     },
   },
   {
