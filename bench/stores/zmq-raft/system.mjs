@@ -10,6 +10,8 @@ export default {
   version: '0.5.0',
   nodes: 3,
   ports: ['client', 'peer'],
+  // The client in server.cjs learns the leader's address from its peers, and so would bypass the proxies.
+  network: 'namespaces',
   failoverMs: 1000,
   raft: true,
   syncsWithFsync: true,
