@@ -49,7 +49,7 @@ export interface Asked {
 }
 
 /** A request to a service over the store. The status is always compared; with `keep`, part of the body is too. */
-export type Route = readonly [path: string, keep?: (body: string) => unknown];
+export type Route = readonly [path: string, keep?: (body: string) => unknown, method?: 'POST'];
 
 interface Answer {
   /** A command's exit code, or a route's HTTP status. A hunt has none, as a seed may come to mean another trial. */
@@ -80,7 +80,7 @@ export function testOpening({ data, opening, running, routes = [] }: Format): st
   it('has every recorded expectation checked', () => {
     const asked = [
       ...[...opening, ...running].flatMap(({ name, followedBy }) => (followedBy ? [name, followedBy.name] : name)),
-      ...routes.map(([path]) => `serve: GET ${path}`),
+      ...routes.map(([path, , method = 'GET']) => `serve: ${method} ${path}`),
       ...(routes.length > 0 ? ['serve: SIGTERM'] : []),
     ];
     expect(asked.sort()).toEqual(Object.keys(expected).sort());
@@ -130,18 +130,26 @@ async function expectServed(
   expected: Answers,
 ): Promise<void> {
   cpSync(join(data, 'store'), join(cwd, 'served'), { recursive: true });
-  const service = spawn(process.execPath, [COMMAND, 'serve', '--store', 'served', '--port', '0', ...serveFlags], {
-    cwd,
-  });
-  const ended = once(service, 'close');
-  try {
-    const url = await addressOf(service.stdout);
-    for (const [path, keep] of routes) {
-      const response = await fetch(url + path);
+  await withService(cwd, ['--store', 'served', ...serveFlags], async (url) => {
+    for (const [path, keep, method = 'GET'] of routes) {
+      const response = await fetch(url + path, { method });
       const body = await response.text();
       const answer = { exit: response.status, answer: keep?.(body) ?? null };
-      expect(answer, path).toEqual(pick(expected[`serve: GET ${path}`]));
+      expect(answer, path).toEqual(pick(expected[`serve: ${method} ${path}`]));
     }
+  });
+}
+
+/** Runs `ordeal serve` while `use` sends requests to its address. The service must then exit with 0 on SIGTERM. */
+export async function withService(
+  cwd: string,
+  flags: readonly string[],
+  use: (url: string) => Promise<void>,
+): Promise<void> {
+  const service = spawn(process.execPath, [COMMAND, 'serve', '--port', '0', ...flags], { cwd });
+  const ended = once(service, 'close');
+  try {
+    await use(await addressOf(service.stdout));
   } finally {
     service.kill('SIGTERM');
   }

@@ -31,6 +31,7 @@ it.concurrent('programs that use the types compile', async () => {
   const flags = '--noEmit --strict --skipDefaultLibCheck --module nodenext --target es2022 --types node'.split(' ');
   copyFileSync(new URL('../format-6-programs/data/programs/library.ts', import.meta.url), join(folder, 'format-6.ts'));
   copyFileSync(new URL('../format-7-programs/data/programs/library.ts', import.meta.url), join(folder, 'format-7.ts'));
-  const programs = ['format-6.ts', 'format-7.ts', 'programs/types.ts', 'programs/workload.ts'];
+  copyFileSync(new URL('../format-8-programs/data/programs/types.ts', import.meta.url), join(folder, 'format-8.ts'));
+  const programs = ['format-6.ts', 'format-7.ts', 'format-8.ts', 'programs/types.ts', 'programs/workload.ts'];
   expect(await tsc('--typeRoots', join(root, 'node_modules/@types'), ...flags, ...programs)).toMatchObject(clean);
 });
