@@ -1,8 +1,8 @@
 // Shows the findings (docs/findings/dqlite.md) without Ordeal, on loopback. Needs `dqlite-demo` and strace.
-//   node by-hand.mjs lost-commit | stall | truncation [control]
-// With DEMO=cowsql-demo, it runs that fork instead.
-// A control has the same steps, but lets the node finish with its files before it is killed.
-import { spawn } from 'node:child_process';
+//   node by-hand.mjs lost-commit | stall | truncation | failed-write [control]
+// With DEMO=cowsql-demo, it runs that fork instead. Only the fork has the bug of failed-write (docs/findings/cowsql.md).
+// A control has the same steps, but lets the node finish with its files before it is killed, or lets its write succeed.
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -143,6 +143,19 @@ async function killDuringInstall() {
 }
 
 const scripts = {
+  async 'failed-write'() {
+    await kill(n3);
+    // A write beyond the limit would otherwise end the process with this signal.
+    start(n3, ['env', '--ignore-signal=XFSZ']);
+    await serve(n3);
+    const pids = String(execFileSync('pgrep', ['-g', n3.process.pid])).match(/\d+/g);
+    if (!control) for (const pid of pids) execFileSync('prlimit', ['--pid', pid, '--fsize=1']);
+    await put(n1, 'x', 'new');
+    console.log(`n1 commits x = new, and the follower n3 ${control ? 'writes' : 'fails to write'} it`);
+    await sleep(15_000);
+    console.log(isRunning(n3) ? 'n3 runs' : `n3 has ended with ${n3.process.signalCode ?? n3.process.exitCode}`);
+  },
+
   async truncation() {
     await Promise.all([n2, n3].map(kill));
     await put(n1, 'x', 'uncommitted').catch(() => {});

@@ -24,4 +24,14 @@ export const COWSQL_FINDINGS: readonly FindingRow[] = [
       pattern: /commit x = new\n.*\nn1 reads x = old\nn2 reads x = old/,
     },
   },
+  {
+    name: 'cowsql-failed-write',
+    store,
+    finding: 'a node crashes when it retries a failed write',
+    hunt: { scenario: 'rounds', faults: 'disk', anomalies: ['crash'], message: /Segmentation fault/ },
+    byHand: {
+      command: ['env', 'DEMO=cowsql-demo', 'node', '../dqlite/by-hand.mjs', 'failed-write'],
+      pattern: /fails to write it\nn3 has ended with SIGSEGV/,
+    },
+  },
 ];
