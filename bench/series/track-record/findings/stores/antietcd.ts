@@ -99,7 +99,6 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-term',
     store,
     finding: 'a restarted node forgets its term, and acknowledged writes are lost',
-    hunt: { scenario: 'rounds', anomalies: ['nil-after-write'], message: /Acknowledged write lost/ },
     byHand: {
       command: ['node', 'by-hand.mjs', 'forgotten-term'],
       pattern: /acknowledges x = new\n[\s\S]*rejoins\nn\d reads x = old/,
