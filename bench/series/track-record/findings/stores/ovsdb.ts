@@ -47,7 +47,6 @@ export const OVSDB_FINDINGS: readonly FindingRow[] = [
     name: 'ovsdb-crash',
     store,
     finding: 'a former leader aborts on a late reply to its snapshot',
-    hunt: { scenario: 'rounds', set: ['reads=writing'], anomalies: ['crash'], message: /SIGABRT/ },
     byHand: { command: ['node', 'by-hand.mjs', 'late-reply'], pattern: /aborts: assertion raft->role == RAFT_LEADER/ },
   },
 ];
