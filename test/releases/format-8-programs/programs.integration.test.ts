@@ -41,6 +41,6 @@ it("the faults of a round take effect, and `same` hits the first fault's node", 
     faults.map(({ targets }) => String(targets) === String(faults[0]?.targets)),
   ));
 
-it.skipIf(noPtrace)('a clean stop takes effect on both nodes', () =>
+it.skipIf(await lacksPtrace())('a clean stop takes effect on both nodes', () =>
   expectFaults('GET the new clean stop', 812, ([stop]) => stop?.targets.toSorted()),
 );

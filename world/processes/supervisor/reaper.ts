@@ -128,7 +128,9 @@ function buildWatchEnv({ node, log, needsPrivileges }: ConnectionWatch, command:
   };
 }
 
-/** Parses "restricted", "denied", "started PID", "failed ERRNO", "interrupted", "ended STATUS" or "reaped STATUS PID". */
+/**
+ * Parses "restricted", "denied", "started PID", "failed ERRNO", "interrupted", "ended STATUS" or "reaped STATUS PID".
+ */
 export function parseReaperReport(line: string): ReaperReport {
   const [kind, digits, pid] = line.split(' ');
   const number = Number(digits);
