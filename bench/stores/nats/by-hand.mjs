@@ -188,11 +188,13 @@ async function showPartialCatchUp(first, isControl) {
   const [behind, third] = nodes.filter((node) => node !== leader);
   const manager = await open(leader);
   await kill(behind);
-  // More entries than the leader keeps in its Raft log.
-  for (let batch = 0; batch < 100; batch++)
+  // More entries than the leader keeps in its Raft log. It compacts that log only every so often, hence the pauses.
+  for (let batch = 0; batch < 100; batch++) {
     await Promise.all(
       Array.from({ length: 200 }, () => manager.jetstream().publish('log', Buffer.alloc(2000), { timeout: 20_000 })),
     );
+    await sleep(300);
+  }
   await sleep(3000);
   await kill(third);
   start(behind);
