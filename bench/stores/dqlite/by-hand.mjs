@@ -71,7 +71,7 @@ async function retry(action) {
 async function request({ api }, key, options) {
   const response = await fetch(`http://${api}/${key}`, { ...options, signal: AbortSignal.timeout(2000) });
   if (!response.ok) throw new Error(await response.text());
-  return response.text();
+  return (await response.text()).trim();
 }
 
 const put = (node, key, body) => request(node, key, { method: 'PUT', body });

@@ -108,11 +108,16 @@ func runScript(uncommittedWrites int) {
 	connect([]*node{old, leader})
 	connect([]*node{rest[0]})
 	fmt.Println("the old leader is connected again, and the third node is cut off")
-	result := make(chan error, 1)
-	go func() { result <- write(leader, 1) }()
+	committed := make(chan bool, 1)
+	go func() {
+		// The old leader may have raised its term meanwhile, which forces another election.
+		for write(leader, 1) != nil {
+			time.Sleep(100 * time.Millisecond)
+		}
+		committed <- true
+	}()
 	select {
-	case err := <-result:
-		must(err)
+	case <-committed:
 		fmt.Print("a write commits")
 	case <-time.After(patience):
 		fmt.Print("no write commits in ", patience)

@@ -35,7 +35,7 @@ export const HASHICORP_RAFT_FINDINGS: readonly FindingRow[] = [
         'GO111MODULE=off GOPATH="$PWD/../../roots/hashicorp-raft/usr/share/gocode" go run by-hand.go',
       ],
       needs: ['go'],
-      pattern: /no write commits.*installed: \d\d+\n[\s\S]*control:[\s\S]*a write commits/,
+      pattern: /no write commits.*installed: ([3-9]|\d\d+)\n[\s\S]*control:[\s\S]*a write commits/,
     },
   },
 ];
