@@ -54,7 +54,7 @@ export default defineConfig({
     // Simulations make much short-lived garbage. Ordeal's own threads have a large young generation too.
     execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=32'],
     // Keeps the compiled sources between runs, which halves the time of a single file.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     // The tests fill the machine, which would turn an expected violation into `unknown`. The tests of that rule supply
     // their own load. A simulated program reads the date, so its trace is certain only with a fixed one.
     env: { ORDEAL_IGNORE_OVERLOAD: '1', ORDEAL_DATE: process.env.ORDEAL_DATE ?? 'legacy' },

@@ -65,7 +65,7 @@ const DEFAULT_JOBS = { cases: availableParallelism() + 1, lives: 2 };
 const CASE_FLAGS = ['only', 'case', 'patience'];
 const NOT_WINDOW_FLAGS = [...CASE_FLAGS, 'lives', 'life'];
 
-const flags = new Command('npx tsx bench/self-test.ts')
+const flags = new Command('node bench/self-test.ts')
   .description("checks Ordeal's verdicts on generated stores whose truth is known")
   .option('--seed <n>', 'the first seed; a new one each time', parseIntegerFlag, randomInt(1e9))
   .option('--seeds <n>', 'how many cases to try', parseIntegerFlag)
@@ -130,20 +130,20 @@ const counts = { cases: 0, commands: 0, trials: 0, wrong: 0, sound: 0, mistaken:
 
 const formatTimeSince = (start: number): string => `${((performance.now() - start) / 1000).toFixed(1)} s`;
 
-function hasWantedCase(seed: number): boolean {
-  const testCase = caseOfSeed(seed);
+async function hasWantedCase(seed: number): Promise<boolean> {
+  const testCase = await caseOfSeed(seed);
   if (needsMount(testCase) && mountProblem !== null) return false;
   return briefly({ ...testCase, ...flags.only }) === briefly(testCase);
 }
 
-function* generateSeeds(isWanted: (seed: number) => boolean = () => true): Generator<number> {
+async function* generateSeeds(isWanted = async (_seed: number) => true): AsyncGenerator<number> {
   const budgetMs = flags.budget ?? (flags.seeds === undefined ? DEFAULT_BUDGET_MS : Infinity);
   const isOver = (): boolean => performance.now() - began > budgetMs || (counts.failed > 0 && !flags.keepGoing);
   let taken = 0;
   let skipped = 0;
   for (let seed = flags.seed; taken < (flags.seeds ?? Infinity) && skipped < SEEDS_SKIPPED_MAX && !isOver(); seed++) {
     skipped++;
-    if (!isWanted(seed)) continue;
+    if (!(await isWanted(seed))) continue;
     taken++;
     skipped = 0;
     yield seed;
@@ -180,9 +180,9 @@ async function runAndCountCase(name: string, testCase: Case): Promise<Tried> {
   return result;
 }
 
-async function runCaseWorker(seeds: Iterable<number>): Promise<void> {
-  for (const seed of seeds) {
-    const result = await runAndCountCase(`seed ${seed}`, caseOfSeed(seed));
+async function runCaseWorker(seeds: AsyncIterable<number>): Promise<void> {
+  for await (const seed of seeds) {
+    const result = await runAndCountCase(`seed ${seed}`, await caseOfSeed(seed));
     if (result.failures.length === 0) continue;
     if (flags.shrink) console.log(`shrinking seed ${seed} for up to ${SHRINK_BUDGET_MS / 1000} s`);
     console.log(
@@ -223,8 +223,8 @@ async function runAndReportLife(life: Life): Promise<void> {
   console.log(describeLifeFailures(shouldShrink ? await shrinkLife(ordealCommand, tried, SHRINK_BUDGET_MS) : tried));
 }
 
-async function runLifeWorker(seeds: Iterable<number>): Promise<void> {
-  for (const seed of seeds) await runAndReportLife(lifeOfSeed(seed));
+async function runLifeWorker(seeds: AsyncIterable<number>): Promise<void> {
+  for await (const seed of seeds) await runAndReportLife(await lifeOfSeed(seed));
 }
 
 async function searchLives(): Promise<void> {
@@ -248,8 +248,8 @@ async function runAndReportWindow(window: CrashWindowCase): Promise<void> {
   console.log(failure);
 }
 
-async function runWindowWorker(seeds: Iterable<number>): Promise<void> {
-  for (const seed of seeds) await runAndReportWindow(windowOfSeed(seed));
+async function runWindowWorker(seeds: AsyncIterable<number>): Promise<void> {
+  for await (const seed of seeds) await runAndReportWindow(windowOfSeed(seed));
 }
 
 async function searchWindows(): Promise<void> {

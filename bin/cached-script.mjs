@@ -1,5 +1,4 @@
-// Loads a CommonJS file with V8's code cache. Node's own cache, from version 22 on, lacks the functions that are
-// compiled as they are called.
+// Loads a CommonJS file with V8's code cache. Node's own cache lacks the functions that are compiled on first call.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { pathToFileURL } from 'node:url';

@@ -3,6 +3,7 @@
 // runs it.
 import { existsSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { exitIfNodeIsTooOld } from './node-version.mjs';
 
 const EXIT_PASS = 0;
 const EXIT_VIOLATION = 1;
@@ -14,11 +15,7 @@ const EXIT_STOPS_BISECT = 128;
 let returnedCode;
 if (process.argv.includes('--bisect')) stopBisectOnAbnormalExit();
 
-const [major] = process.versions.node.split('.').map(Number);
-if (major === undefined || major < 20) {
-  console.error(`ordeal: needs Node 20 or newer, this is ${process.version}`);
-  process.exit(EXIT_USAGE);
-}
+exitIfNodeIsTooOld();
 // An uncaught error is a broken harness (exit code 4), never a violation (1).
 for (const event of ['uncaughtException', 'unhandledRejection'])
   process.on(event, (error) => {

@@ -34,7 +34,7 @@ export function findEveryAnomaly(operations: readonly Operation[], options: Judg
 
   /** Returns whether the whole part was examined. */
   const examine = (part: readonly Operation[]): boolean => {
-    for (let rest = part; performance.now() < deadlineMs; ) {
+    for (let rest = part; performance.now() < deadlineMs;) {
       const verdict = judgeOrError(rest, { ...options, everyAnomaly: true, timeMs: deadlineMs - performance.now() });
       if (verdict instanceof Error || verdict.outcome === 'broken') return false;
       for (const anomaly of verdict.anomalies) anomalies.push(anomaly);

@@ -43,7 +43,7 @@ export const diagnose = (record: TrialRecord): Diagnosis => examineOnce(record).
 export const diagnoseAnomaly = (record: TrialRecord, anomaly: Anomaly): AnomalyDiagnosis =>
   examineOnce(record).examineAnomaly(anomaly);
 
-const examineOnce = (record: TrialRecord) => getOrCompute(diagnoses, record, () => examineRecord(record));
+const examineOnce = (record: TrialRecord) => diagnoses.getOrInsertComputed(record, examineRecord);
 
 function examineRecord(record: TrialRecord) {
   const { trial, verdict, operations, nodeEvents } = record;
@@ -53,7 +53,7 @@ function examineRecord(record: TrialRecord) {
   const history = mayHaveLoss ? findLosses(operations, verdict, collectClusterFacts(record, reportedSpans)) : null;
   const examined = new Map<Anomaly, AnomalyDiagnosis>();
   const examineAnomaly = (anomaly: Anomaly): AnomalyDiagnosis =>
-    getOrCompute(examined, anomaly, () =>
+    examined.getOrInsertComputed(anomaly, () =>
       buildAnomalyDiagnosis(record, periods, history, anomaly, () =>
         anomaly === anomalies[0] ? verdict.blame : undefined,
       ),
@@ -78,9 +78,3 @@ export const collectClusterFacts = ({ trial, faults }: TrialRecord, spans: Diagn
   stops: [...spans.values()].flat().filter(({ up }) => !up),
   wasSentToLeader: ({ node, invokedAt }) => nodeStateAt(spans, node, invokedAt)?.role === 'leader',
 });
-
-function getOrCompute<Key extends object, Value>(cache: WeakMap<Key, Value>, key: Key, compute: () => Value): Value {
-  const value = cache.get(key) ?? compute();
-  cache.set(key, value);
-  return value;
-}

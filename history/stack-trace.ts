@@ -194,7 +194,7 @@ const LINES_BETWEEN_FRAMES_MAX = 5;
 /** All traces in one program's output, including those of errors that it survived. */
 export function findStackTraces(output: readonly string[]): StackTrace[] {
   const traces: StackTrace[] = [];
-  for (let at = 0; at < output.length; ) {
+  for (let at = 0; at < output.length;) {
     let trace: StackTrace | null = null;
     for (const language of LANGUAGES) trace ??= parseTraceAt(language, output, at);
     if (trace !== null) traces.push(trace);

@@ -2,10 +2,7 @@ import { setMaxListeners } from 'node:events';
 
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/**
- * A signal that is aborted after `ms`, or with one of the others. On Node 20, `AbortSignal.timeout` inside `any` may
- * never fire.
- */
+/** A signal that is aborted after `ms`, or with one of the others. `ms` may be negative or infinite. */
 export function abortAfter(ms: number, ...others: readonly AbortSignal[]): AbortSignal {
   const timeout = new AbortController();
   setTimeout(() => timeout.abort(), Math.max(0, Math.min(ms, TIMER_MS_MAX))).unref();

@@ -1,6 +1,6 @@
 /**
  * Locates Ordeal's own files: thread and process entry points, browser code, and the other files in the package. Works
- * both in the compiled program and in sources run by a test or tsx.
+ * both in the compiled program and in sources that a test or Node runs.
  */
 
 import { existsSync, readFileSync, realpathSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * Takes the pictures in docs/: `npx tsx scripts/make-pictures.ts [FILE…]`. Each shows the page of a real run, so the
+ * Takes the pictures in docs/: `node scripts/make-pictures.ts [FILE…]`. Each shows the page of a real run, so the
  * servers must be installed. Uses the same browser as the tests.
  */
 

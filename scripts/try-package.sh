@@ -8,7 +8,7 @@ version=$(cd "$clone" && node --print "require('./package.json').version")
 project=$(mktemp -d)
 trap 'echo "FAILED: the project is kept in $project" >&2' ERR
 cd "$project"
-echo '{ "private": true, "type": "module", "allowScripts": { "better-sqlite3": true } }' >package.json
+echo '{ "private": true, "type": "module" }' >package.json
 ordeal=node_modules/.bin/ordeal
 
 set -x

@@ -1,6 +1,6 @@
 /**
  * Regenerates the anomaly tables in two documentation pages from the definitions that reports use.
- * Run `npx tsx scripts/write-reading-a-report.ts`. A test fails when the tables are out of date.
+ * Run `node scripts/write-reading-a-report.ts`. A test fails when the tables are out of date.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { TRANSACTION_KINDS } from '../checker/explain/kinds/transactions.ts';
 import { WATCH_KINDS } from '../checker/explain/kinds/watches.ts';
 import { ANOMALY_KINDS, type AnomalyKindName } from '../checker/explain/kinds.ts';
 
-const BEGIN = '<!-- anomalies: npx tsx scripts/write-reading-a-report.ts -->';
+const BEGIN = '<!-- anomalies: node scripts/write-reading-a-report.ts -->';
 const END = '<!-- end of anomalies -->';
 
 /** Kinds that mean the same to a reader share one row, which uses the first kind's explanation. */

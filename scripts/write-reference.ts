@@ -1,7 +1,7 @@
 /**
  * Generates docs/reference/catalogue.md from the registries, so that it matches the code.
  *
- * Run `npx tsx scripts/write-reference.ts`.
+ * Run `node scripts/write-reference.ts`.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -53,7 +53,7 @@ export function formatCatalogue(): string {
   return `# Catalogue
 
 The built-in systems, faults, workloads and models that [the flags](commands.md) accept. This page is generated from the code by
-\`npx tsx scripts/write-reference.ts\`; a test fails when it is out of date.
+\`node scripts/write-reference.ts\`; a test fails when it is out of date.
 
 ## Systems (\`--system\`)
 

@@ -1,6 +1,6 @@
 /**
  * Generates the tracer's protocol.h from the tables in world/simulator/protocol/, so that C and TypeScript agree. The
- * header is committed, and a test checks that it is current. Run `npx tsx scripts/write-tracer-header.ts`.
+ * header is committed, and a test checks that it is current. Run `node scripts/write-tracer-header.ts`.
  */
 
 import { writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ const PREAMBLE = `/*
  * The constants, enumerations and binary layouts that the tracer shares with the TypeScript simulator.
  *
  * Generated: do not edit. They are defined and documented in world/simulator/protocol/, and RECENT_FILES_MAX in
- * world/disk/damage.ts. Change them there, and run \`npx tsx scripts/write-tracer-header.ts\`.
+ * world/disk/damage.ts. Change them there, and run \`node scripts/write-tracer-header.ts\`.
  */
 
 #pragma once

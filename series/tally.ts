@@ -181,7 +181,7 @@ export class Tally {
   }
 
   get effort(): Effort {
-    // Node 20 cannot measure processor time per thread.
+    // The whole process counts, because trials run in other threads.
     const { user, system } = process.cpuUsage(this.#cpuUsageAtStart);
     const { trials, virtualNs } = this;
     return { trials, virtualNs, cpuMs: (user + system) / 1000, wallMs: performance.now() - this.#startedAt };

@@ -4,7 +4,6 @@ import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 /**
  * Gives a whole run a temporary folder of its own, for caches and for what killed commands leave. A plain `vitest` uses
@@ -31,12 +30,9 @@ export function confineFiles(): void {
 }
 
 export function speedUpProcesses(): void {
-  const { NODE_OPTIONS = '', PATH = '' } = process.env;
+  const { PATH = '' } = process.env;
   // Node parses these certificates at every start, and no process leaves this machine.
   delete process.env.NODE_EXTRA_CA_CERTS;
-  const preload = fileURLToPath(new URL('optimise-later.cjs', import.meta.url));
-  process.env.NODE_OPTIONS = `${NODE_OPTIONS} --require ${JSON.stringify(preload)}`;
-  // From version 22 on, Node can keep the modules that it has compiled.
   process.env.NODE_COMPILE_CACHE ??= folderForThisRun('compile-cache-');
   // pyenv puts a script in the place of Python, which takes longer than Python's own start.
   const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' });

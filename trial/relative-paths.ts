@@ -32,7 +32,7 @@ export class RelativePaths {
       if (!isInside(root, folder)) this.#add(folder, `…/${path.basename(folder)}/`);
     this.#add(root, './');
     if (nodeFiles !== null) this.#add(nodeFiles, '');
-    const folders = [...this.#replacements.keys()].sort((a, b) => b.length - a.length).map(escapeRegExp);
+    const folders = [...this.#replacements.keys()].sort((a, b) => b.length - a.length).map(RegExp.escape);
     this.#pattern = new RegExp(String.raw`${PATH_START}(${folders.join('|')})${SEPARATOR}([^\s/"'\`:,;()<>[\]]*)`, 'g');
   }
 
@@ -78,5 +78,3 @@ export class RelativePaths {
 /** A top-level folder may match by chance: with a project in /app, "GET /app/k1" is no path. So the file must exist. */
 const isPath = (folder: string, name: string): boolean =>
   path.dirname(folder) !== path.sep || existsSync(path.join(folder, name));
-
-const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');

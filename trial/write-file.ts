@@ -1,8 +1,16 @@
 /** Writes user-named output files atomically, with a clear error on failure. */
 
-import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { makeDirectory } from '../history/store/directory.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { isStaticPage } from '../reports/static-page.ts';
 import { isInside } from '../runtime/slashes.ts';
@@ -18,7 +26,7 @@ export function writeAtomically(path: string, text: string, advice: string): voi
       writeFileSync(path, text);
       return;
     }
-    makeDirectory(dirname(resolve(path)));
+    mkdirSync(dirname(resolve(path)), { recursive: true });
     writeFileSync(temporaryPath, text);
     renameSync(temporaryPath, existing === undefined ? path : realpathSync(path));
   } catch (error) {

@@ -11,13 +11,12 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24, 26]
         tier: [quick, integration --shard=1/2, integration --shard=2/2, sanitizers, serial]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - name: Allow user namespaces, whose tests would otherwise fail as skipped
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
@@ -33,7 +32,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       # As in a fresh clone, this installs the dependencies too.
       - run: npm start

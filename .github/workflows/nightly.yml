@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       # The store tells new failures from those of earlier runs.
@@ -66,14 +66,14 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - run: npm ci
       - name: Self-test
         # Without pipefail, the step would have the exit code of tee.
         run: |
           set -o pipefail
-          npx tsx bench/self-test.ts ${LIVES:+--lives} --budget "${BUDGET:-30m}" 2>&1 | tee self-test.log
+          node bench/self-test.ts ${LIVES:+--lives} --budget "${BUDGET:-30m}" 2>&1 | tee self-test.log
       # A case or life that failed leaves its project and reports. tar keeps their links to this checkout as links.
       - if: failure()
         run: find /tmp -maxdepth 1 -name 'ordeal-self-test-*' -printf '%f\n' | tar -czf self-test.tar.gz -C /tmp -T -
@@ -97,7 +97,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           cache: npm
       - name: Allow user namespaces, whose tests would otherwise fail as skipped
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0

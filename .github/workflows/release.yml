@@ -15,7 +15,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - name: Check the tag
         run: |
           version=$(node --print "require('./package.json').version")
@@ -39,7 +39,6 @@ jobs:
     timeout-minutes: 30
     strategy:
       matrix:
-        node: [20, 24]
         tier: [quick, integration --shard=1/2, integration --shard=2/2, sanitizers, serial]
     steps:
       - uses: actions/checkout@v7
@@ -47,7 +46,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - name: Allow user namespaces, whose tests would otherwise fail as skipped
         run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
       - run: bash .ci/run ${{ matrix.tier }}

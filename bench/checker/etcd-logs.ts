@@ -1,7 +1,7 @@
 /**
  * Times the checker on a folder of Jepsen's etcd logs, and prints the medians of alternating rounds.
  *
- *   npx tsx bench/checker/etcd-logs.ts [FOLDER [PEER…]]
+ *   node bench/checker/etcd-logs.ts [FOLDER [PEER…]]
  *
  * The default folder holds the logs of the tests. PEER is the command of another checker to compare with: it gets the
  * logs as further arguments, and must exit with 0 or 1.

@@ -2,7 +2,7 @@
  * Measures the time and memory needed to judge list-append transactions, with and without reading the file. Each part
  * runs in its own process. CPU time is also reported, because other load on the machine does not affect it.
  *
- *   npx tsx bench/checker/isolation.ts [transactions] [clients]
+ *   node bench/checker/isolation.ts [transactions] [clients]
  */
 
 import { spawnSync } from 'node:child_process';

@@ -1,5 +1,5 @@
 /**
- * Compares porcupine-ts with the textbook search that Porcupine uses (Wing, Gong and Lowe). `npx tsx
+ * Compares porcupine-ts with the textbook search that Porcupine uses (Wing, Gong and Lowe). `node
  * bench/checker/linearizability.ts` takes about 15 minutes. `--quick` skips long histories and gives the textbook
  * search 10 s per history instead of 60. `--cpu` measures CPU time, which is less sensitive to other load. Each
  * generated row and each cold call runs in a fresh process, so they share no compiled code or memory. Warm times are

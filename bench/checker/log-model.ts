@@ -1,7 +1,7 @@
 /**
  * Times `ordeal check` on a million log operations and a million register operations, in turns.
  *
- *   npx tsx bench/checker/log-model.ts
+ *   node bench/checker/log-model.ts
  */
 
 import { execFileSync } from 'node:child_process';

@@ -2,7 +2,7 @@
  * Times a cold check of a million register operations from 10 clients on 5 values. By default the history is
  * linearizable. With an argument, it ends in that kind of invalid read, and the time includes explaining the violation.
  *
- *   npx tsx bench/checker/million-operations.ts [never-written|stale-read]
+ *   node bench/checker/million-operations.ts [never-written|stale-read]
  */
 
 import { judge } from '../../checker/judge.ts';

@@ -2,7 +2,7 @@
  * Compares the time and the peak memory of `ordeal check` on 100,000 operations of each workload that reads ranges with
  * those on registers. Exits with 1 if one takes more than three times as much.
  *
- *   npx tsx bench/checker/ranges.ts
+ *   node bench/checker/ranges.ts
  */
 
 import { execFileSync } from 'node:child_process';

@@ -3,7 +3,7 @@
  * processor times. Each check runs in its own process, and start-up is not counted. Reads of a whole set come 20 times
  * in a history of any size.
  *
- *   npx tsx bench/checker/scaling.ts [--operations 20000] [--rounds 3] [MODEL…]
+ *   node bench/checker/scaling.ts [--operations 20000] [--rounds 3] [MODEL…]
  */
 
 import { execFileSync } from 'node:child_process';

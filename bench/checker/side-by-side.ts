@@ -2,7 +2,7 @@
  * Runs the whole command `ordeal check` of this checkout and of others in turn, on generated histories and on the given
  * files. Prints the medians of the rounds. A ratio is this checkout's figure over the other's. It needs GNU time.
  *
- *   npx tsx bench/checker/side-by-side.ts [CHECKOUT…] [FILE…] [--only kv,csv] [--rounds 1] [--size 1] [--keep FOLDER]
+ *   node bench/checker/side-by-side.ts [CHECKOUT…] [FILE…] [--only kv,csv] [--rounds 1] [--size 1] [--keep FOLDER]
  *
  * `--size` multiplies the lengths, `--only files` generates nothing, and `--keep` saves the histories for a profiler.
  */

@@ -2,7 +2,7 @@
  * Compares the processor time of `ordeal check` on ten operations with a user's model, and with a built-in one. It
  * needs GNU time.
  *
- *   npx tsx bench/checker/start-up.ts
+ *   node bench/checker/start-up.ts
  */
 
 import { writeFileSync } from 'node:fs';

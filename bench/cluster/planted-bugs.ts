@@ -3,7 +3,7 @@
  * cluster, and how far the failing trial shrinks. Each search starts at seed 1. It runs with all checks and, if the bug
  * breaks linearizability, again with the clients' history alone. Prints a Markdown table for the manual.
  *
- *   npx tsx bench/cluster/planted-bugs.ts [SEEDS] [SHRINK_SECONDS] [BUG,BUG,…]
+ *   node bench/cluster/planted-bugs.ts [SEEDS] [SHRINK_SECONDS] [BUG,BUG,…]
  */
 
 import type { Bug } from '../../cluster/bugs/bug.ts';
@@ -86,9 +86,7 @@ const harmfulBugs = selectedBugs.filter(({ breaks }) => breaks.length > 0);
 const clientVisibleBugs = harmfulBugs.filter(({ breaks }) => breaks.includes('linearizability'));
 const missed = harmfulBugs.filter((bug) => !found.some((detection) => detection.bug === bug));
 const cpuOf = (detections: readonly Detection[]): number[] => detections.map(({ cpuMs }) => cpuMs);
-console.log(
-  `\`npx tsx bench/cluster/planted-bugs.ts ${seeds} ${shrinkMs / 1000}\` on ${cores} × ${cpu}, Node ${node}:\n`,
-);
+console.log(`\`node bench/cluster/planted-bugs.ts ${seeds} ${shrinkMs / 1000}\` on ${cores} × ${cpu}, Node ${node}:\n`);
 console.log('| first seed that shows it | planted bugs |\n|---|---|');
 // One row for each range of seeds: 1, 2 to 10, 11 to 100, and so on.
 for (let from = 1; from <= seeds; from = from === 1 ? 2 : (from - 1) * 10 + 1) {

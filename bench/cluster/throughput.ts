@@ -2,7 +2,7 @@
  * Measures the raw throughput of a cluster of real processes, without faults or recording. One process sends requests
  * directly to the leader, and reads to every node.
  *
- *   npx tsx bench/cluster/throughput.ts [--nodes 5] [--concurrency 64] [--seconds 5] [--json]
+ *   node bench/cluster/throughput.ts [--nodes 5] [--concurrency 64] [--seconds 5] [--json]
  */
 
 import fs from 'node:fs';

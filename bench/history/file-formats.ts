@@ -3,7 +3,7 @@
  * With `--other`, another checkout takes turns with this one, and the ratios are the medians of the pairs. It needs GNU
  * time.
  *
- *   npx tsx bench/history/file-formats.ts [--other CHECKOUT] [--logs FOLDER] [--operations 1000000] [--rounds 5]
+ *   node bench/history/file-formats.ts [--other CHECKOUT] [--logs FOLDER] [--operations 1000000] [--rounds 5]
  */
 
 import { createWriteStream } from 'node:fs';

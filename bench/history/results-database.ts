@@ -2,7 +2,7 @@
  * Measures Ordeal's SQLite database of results: its write rate, the time that recording takes on the caller's thread,
  * and how fast operations are read back.
  *
- *   npx tsx bench/history/results-database.ts [operations]
+ *   node bench/history/results-database.ts [operations]
  */
 
 import { mkdtempSync, rmSync, statSync } from 'node:fs';

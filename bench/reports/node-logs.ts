@@ -2,7 +2,7 @@
  * Measures `ordeal logs` and the report of a failure with very many log lines. The command gets a heap that is smaller
  * than the log, so it ends only if it streams.
  *
- *   npx tsx bench/reports/node-logs.ts [lines] [report.html]
+ *   node bench/reports/node-logs.ts [lines] [report.html]
  */
 
 import { spawn } from 'node:child_process';

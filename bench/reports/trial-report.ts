@@ -3,7 +3,7 @@
  * of panning the timeline. Panning is measured at three zoom levels: the anomaly, a tenth of the trial, and the whole
  * trial.
  *
- *   npx tsx bench/reports/trial-report.ts [operations…]
+ *   node bench/reports/trial-report.ts [operations…]
  */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';

@@ -2,7 +2,7 @@
  * Measures the seeds and operations per minute of `ordeal hunt` on real processes, and how the processor time divides
  * between Ordeal and the store under test. Linux only.
  *
- *   npx tsx bench/series/hunt-speed.ts [--rounds 3] [--budget 90s] [--other CHECKOUT] [--store-program etcd] [-- FLAGS]
+ *   node bench/series/hunt-speed.ts [--rounds 3] [--budget 90s] [--other CHECKOUT] [--store-program etcd] [-- FLAGS]
  *
  * FLAGS go to the hunt, and the default is `--system etcd`. With `--other`, each round also runs the Ordeal of that
  * checkout, on the same seeds. All time that is not seen in a process whose command line contains the store's program

@@ -2,10 +2,10 @@
  * Measures `ordeal hunt` (trials of many seeds) and `ordeal shrink` on real processes, with the small stores in
  * bench/series/stores and with Redis.
  *
- *   npx tsx bench/series/hunt.ts runs [--rounds 6]      how often a default `run` finds each bug
- *   npx tsx bench/series/hunt.ts bugs [--rounds 1]      how soon `hunt` finds each; every round begins at another seed
- *   npx tsx bench/series/hunt.ts correct                ten minutes of hunting, shared among the correct stores
- *   npx tsx bench/series/hunt.ts redis                  shrinks Redis's lost writes from a trial with many faults
+ *   node bench/series/hunt.ts runs [--rounds 6]      how often a default `run` finds each bug
+ *   node bench/series/hunt.ts bugs [--rounds 1]      how soon `hunt` finds each; every round begins at another seed
+ *   node bench/series/hunt.ts correct                ten minutes of hunting, shared among the correct stores
+ *   node bench/series/hunt.ts redis                  shrinks Redis's lost writes from a trial with many faults
  *
  * `--only TEXT` chooses stores by a regular expression.
  */
@@ -64,7 +64,7 @@ const benchmarks: Record<string, () => Promise<void>> = {
       const outcomes: string[] = [];
       const run = async (round: number) =>
         outcomes.push((await runOrdeal<HuntOutput>('run', ...systemFlags(store), '--seed', round + 1)).outcome);
-      for (const remaining = listRounds(6); remaining.length > 0; )
+      for (const remaining = listRounds(6); remaining.length > 0;)
         await Promise.all(remaining.splice(0, RUNS_AT_ONCE).map(run));
       const [found, passed] = ['violation', 'pass'].map(
         (kind) => outcomes.filter((outcome) => outcome === kind).length,

@@ -2,7 +2,7 @@
  * Measures the overhead of distributing a hunt's seeds through a Redis queue. It runs the same seeds locally and on one
  * `ordeal worker`, in turns, and counts what a batch of seeds costs Redis. It starts its own redis-server.
  *
- *   npx tsx bench/series/queue.ts [--seeds 1600] [--rounds 2]
+ *   node bench/series/queue.ts [--seeds 1600] [--rounds 2]
  */
 
 import { spawn } from 'node:child_process';

@@ -3,7 +3,7 @@
  * register in week/quorum, this hunts a failure, adds it to the corpus, and fixes the bug. The entry must pass then,
  * and fail in at least 9 of 10 runs once the bug is back.
  *
- *     npx tsx bench/series/regressions.ts [bug1] [bug2]
+ *     node bench/series/regressions.ts [bug1] [bug2]
  */
 
 import { execFileSync, spawnSync } from 'node:child_process';

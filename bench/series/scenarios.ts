@@ -2,7 +2,7 @@
  * Which scenarios earn their time? This runs one plain simulated hunt of each store with known bugs, and prints each
  * scenario's share of the time and the bugs that it found. Progress goes to standard error.
  *
- *   npx tsx bench/series/scenarios.ts --servers DIR [--only REGEX] [--budget 40s] [--cluster-budget 90s] [--results DIR]
+ *   node bench/series/scenarios.ts --servers DIR [--only REGEX] [--budget 40s] [--cluster-budget 90s] [--results DIR]
  *
  * The bugs are the findings of the track record that have a hunt, and the stores are installed as for those. Rows with
  * the same store and settings share a hunt, which is named like "turso,journal=mvcc"; `--only` is matched against that.

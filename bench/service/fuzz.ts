@@ -2,10 +2,10 @@
  * Fuzzes the service with requests generated from its OpenAPI document, and reports status counts and memory use. Exits
  * with code 1 if a response is a 500 or does not match the document, or if memory keeps growing.
  *
- *   npx tsx bench/service/fuzz.ts [requests] [seed]
+ *   node bench/service/fuzz.ts [requests] [seed]
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Contract, type Document } from '../../test/service/contract.ts';
 import { anyRequest, megabytesInUse, sendFuzzRequest } from '../../test/service/fuzzing.ts';
 import { fillResultsFolder } from '../../test/service/many-trials.ts';
@@ -31,7 +31,10 @@ const statuses = new Map<number, number>();
 const problems: string[] = [];
 const memoryMb: number[] = [];
 for (let batch = 0; batch < BATCHES; batch++) {
-  for (const request of fc.sample(requests, { numRuns: Math.ceil(REQUESTS / BATCHES), seed: SEED * 1000 + batch })) {
+  for (const request of await fc.sample(requests, {
+    numRuns: Math.ceil(REQUESTS / BATCHES),
+    seed: SEED * 1000 + batch,
+  })) {
     const response = await sendFuzzRequest(service.url, request);
     const status = response?.status ?? 0;
     statuses.set(status, (statuses.get(status) ?? 0) + 1);

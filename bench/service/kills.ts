@@ -2,7 +2,7 @@
  * Sends SIGKILL to the service, a trial, a worker or a node at random moments. All rounds share one results database.
  * Exits with code 1 if anything is lost, left behind or unreadable (see test/service/killing.ts).
  *
- *   npx tsx bench/service/kills.ts [rounds] [seed]
+ *   node bench/service/kills.ts [rounds] [seed]
  */
 
 import { rmSync } from 'node:fs';

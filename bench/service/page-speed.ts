@@ -4,7 +4,7 @@
  * few seconds. It reports requests per second, p50 and p99 latency, and the service's CPU time per request, which other
  * load on the machine does not affect.
  *
- *   npx tsx bench/service/page-speed.ts [trials]
+ *   node bench/service/page-speed.ts [trials]
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -46,13 +46,9 @@ try {
   console.log(
     `${ids.length} trials, ${megabytes.toFixed(0)} MB, written in ${((performance.now() - began) / 1000).toFixed(1)} s`,
   );
-  service = spawn(
-    process.execPath,
-    ['--import', 'tsx', fileURLToPath(new URL('server-main.ts', import.meta.url)), directory],
-    {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    },
-  );
+  service = spawn(process.execPath, [fileURLToPath(new URL('server-main.ts', import.meta.url)), directory], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const [firstLine] = (await once(service.stdout as NodeJS.ReadableStream, 'data')) as [Buffer];
   const url = String(firstLine).trim();
   console.log(`load before: ${loadavg()[0]?.toFixed(1)} on ${availableParallelism()} cores`);

@@ -2,7 +2,7 @@
  * Tests etcd through the client programs in etcd-clients/, in Python, Go and Java. Prints each one's verdict with
  * linearizable and with serializable reads, and then compares the Go client's throughput with the JavaScript client's.
  *
- *   npx tsx bench/systems/client-programs.ts [--rounds 3]
+ *   node bench/systems/client-programs.ts [--rounds 3]
  */
 
 import { fileURLToPath } from 'node:url';

@@ -3,7 +3,7 @@
  * docs/findings/published.md, and prints a table of the counts, the times and the passes with each remedy.
  * Progress goes to standard error.
  *
- *   npx tsx bench/systems/known-findings.ts [TRIES [PATTERN [TRIES_OF_THE_REMEDY]]]
+ *   node bench/systems/known-findings.ts [TRIES [PATTERN [TRIES_OF_THE_REMEDY]]]
  *
  * PATTERN selects findings by their commands.
  */

@@ -1,7 +1,7 @@
 /**
  * Puts each usual mistake into examples/raft.js and tries seeds until one fails, for at most 30 s of processor time.
  *
- *   npx tsx bench/systems/raft-example.ts [FIRST_SEED] [MISTAKE,MISTAKE,…]
+ *   node bench/systems/raft-example.ts [FIRST_SEED] [MISTAKE,MISTAKE,…]
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
  * Runs a trial with random seeds and counts the outcomes. With --busy, every core also runs an endless loop.
  *
- *     npx tsx bench/trial/outcomes.ts TRIALS [--busy] FLAGS_OF_ORDEAL_RUN...
+ *     node bench/trial/outcomes.ts TRIALS [--busy] FLAGS_OF_ORDEAL_RUN...
  */
 
 import { spawnSync } from 'node:child_process';

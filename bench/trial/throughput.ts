@@ -2,7 +2,7 @@
  * Runs whole trials on real processes, without faults. Reports throughput, latency, and the time for recording and
  * judging as shares of the trial's length.
  *
- *   npx tsx bench/trial/throughput.ts [--clients 64] [--seconds 10] [--rounds 3] [--checkout FOLDER]... [--etcd]
+ *   node bench/trial/throughput.ts [--clients 64] [--seconds 10] [--rounds 3] [--checkout FOLDER]... [--etcd]
  *
  * `--checkout` adds the built-in cluster of another copy of Ordeal, and `--etcd` adds etcd. A machine's speed varies,
  * so they take turns, in an order that reverses each round, and ratios compare trials of the same round.

@@ -2,7 +2,7 @@
  * Measures how many failures of a simulated Maelstrom program still reproduce after print statements are added to it,
  * as someone would do who debugs it.
  *
- *   npx tsx bench/world/added-prints.ts [--language go|python] [--seeds 30] [MISTAKE…]
+ *   node bench/world/added-prints.ts [--language go|python] [--seeds 30] [MISTAKE…]
  *
  * For each mistake that can be planted in the example Raft, it simulates `--seeds` seeds, adds the prints, and reruns
  * the seeds that failed.

@@ -2,7 +2,7 @@
  * Compares etcd's write throughput in a plain folder and on the FUSE file system with which Ordeal simulates power
  * cuts, in short alternating turns.
  *
- *   npx tsx bench/world/mount.ts
+ *   node bench/world/mount.ts
  */
 
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,5 +1,5 @@
 /**
- * Measures Maelstrom programs in the deterministic simulator. Run `npx tsx bench/world/simulated-programs.ts` with:
+ * Measures Maelstrom programs in the deterministic simulator. Run `node bench/world/simulated-programs.ts` with:
  *
  *   repeat [--seeds 50] [--busy]                  for each language: do two runs of a seed have the same trace?
  *   mistakes [--language go] [--set raft=true]    how soon is each planted mistake found, and does it reproduce?

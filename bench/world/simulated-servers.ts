@@ -1,5 +1,5 @@
 /**
- * Measures real servers in the deterministic simulator. Run `npx tsx bench/world/simulated-servers.ts` with:
+ * Measures real servers in the deterministic simulator. Run `node bench/world/simulated-servers.ts` with:
  *
  *   repeat [--seeds 100] [--busy]   with safe settings: are two runs of a seed the same, and free of violations?
  *   findings [--budget 5m]          how much processor time does a hunt need for each known failure, on an idle machine?

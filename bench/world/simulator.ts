@@ -2,7 +2,7 @@
  * Measures the simulator's speed per CPU second, running the register workload on five nodes with and without
  * invariants. Also measures the event heap alone.
  *
- *   npx tsx bench/world/simulator.ts [VIRTUAL_SECONDS]
+ *   node bench/world/simulator.ts [VIRTUAL_SECONDS]
  */
 
 import { InvariantChecker } from '../../cluster/invariants/checker.ts';

@@ -125,7 +125,7 @@ function findUniqueSplit(
         lastPieces.set(at + length, lastPieces.has(at + length) ? null : piece);
     }
   const pieces: Piece[] = [];
-  for (let end = text.length; end > 0; ) {
+  for (let end = text.length; end > 0;) {
     const piece = lastPieces.get(end);
     if (!piece) return null;
     pieces.push(piece);

@@ -161,7 +161,7 @@ function findCycleAnomaly(part: RejectedPartition, core: readonly Transaction[])
   );
   for (const { reader, key, writer } of readsFrom) if (writer !== null) addEdge(writer, reader, 'wr', key);
   const reaches = (from: Transaction, to: Transaction): boolean => findShortestPath(edges, from, to) !== null;
-  for (let hasNewEdge = true; hasNewEdge; ) {
+  for (let hasNewEdge = true; hasNewEdge;) {
     hasNewEdge = false;
     for (const { reader, key, writer } of readsFrom)
       for (const other of core) {

@@ -56,7 +56,7 @@ export function beamSearch(
       path.push(next);
     }
   };
-  for (let beam = [...path]; beam.length > 0; ) {
+  for (let beam = [...path]; beam.length > 0;) {
     const seen = new ConfigurationSet(HASH_WORDS);
     const children: BeamNode[] = [];
     for (const parent of beam) {

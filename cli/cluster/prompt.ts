@@ -19,10 +19,6 @@ export class Prompt {
   constructor(historyFile: string, completer: Completer, onInterrupt: (isRepeated: boolean) => void) {
     const history = { history: readHistory(historyFile), historySize: HISTORY_LINES };
     this.reader = createInterface({ input: process.stdin, output: process.stderr, completer, ...history });
-    // Node 20 turns this off during a paste, and then appends the text to the line wherever the cursor is.
-    process.stdin.prependListener('keypress', (text) => {
-      if (text !== '\t') Object.assign(this.reader, { isCompletionEnabled: true });
-    });
     this.reader.on('history', (lines) => writeHistory(historyFile, lines));
     this.reader.on('line', () => {
       this.#wasWarned = false;

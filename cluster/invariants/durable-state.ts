@@ -102,7 +102,7 @@ export class DurableState {
   }
 
   private readRecords(bytes: Uint8Array, from: number, end: number): void {
-    for (let lineStart = from; lineStart < end; ) {
+    for (let lineStart = from; lineStart < end;) {
       const lineEnd = bytes.indexOf(LINE_END, lineStart);
       const nextLineStart = lineEnd < 0 ? end : Math.min(lineEnd + 1, end);
       switch (bytes[lineStart]) {

@@ -241,7 +241,7 @@ export class SegmentReader {
 
   /** Takes the records of one batch; returns what is wrong with them, or null. */
   readBatch(records: string): { readonly code: 'corrupt' | 'unsupported'; readonly reason: string } | null {
-    for (let from = 0; from < records.length; ) {
+    for (let from = 0; from < records.length;) {
       const lineEnd = records.indexOf('\n', from);
       const to = lineEnd < 0 ? records.length : lineEnd;
       const body: unknown = JSON.parse(records.slice(from + 1, to));

@@ -80,7 +80,7 @@ export default defineSystem({
       append: async (key, message) => (await jetstream(connection).publish(`log.${key}`, JSON.stringify(message))).seq,
       async poll(key, offset) {
         const messages = [];
-        for (let seq = Math.max(1, offset); messages.length < POLLED_MAX; ) {
+        for (let seq = Math.max(1, offset); messages.length < POLLED_MAX;) {
           const message = await streams.getMessage('log', { seq, next_by_subj: `log.${key}` });
           if (message === null) break;
           messages.push([message.seq, message.json()]);

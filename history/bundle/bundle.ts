@@ -7,6 +7,7 @@ import { createHash } from 'node:crypto';
 import {
   closeSync,
   existsSync,
+  mkdirSync,
   mkdtempSync,
   openSync,
   readFileSync,
@@ -19,7 +20,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { emptyBatch, pushOperation } from '../store/batch.ts';
-import { makeDirectory } from '../store/directory.ts';
 import { readReproCounts } from '../store/repro-counts.ts';
 import {
   buildDatabaseImage,
@@ -69,7 +69,7 @@ export function packBundle(database: ResultsDatabase, id: string): Buffer {
 export function writeBundle(database: ResultsDatabase, id: string, file: string): number {
   const bytes = packBundle(database, id);
   try {
-    makeDirectory(dirname(resolve(file)));
+    mkdirSync(dirname(resolve(file)), { recursive: true });
     writeFileSync(`${file}.tmp`, bytes);
     renameSync(`${file}.tmp`, file);
   } catch (error) {

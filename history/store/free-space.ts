@@ -31,7 +31,7 @@ export function reclaimFreeSpace(db: Database, yieldLock: () => void): void {
       enableIncrementalVacuum(db);
       db.exec('VACUUM');
     }
-    for (let freePages = readPragma(db, 'freelist_count'); freePages > 0; ) {
+    for (let freePages = readPragma(db, 'freelist_count'); freePages > 0;) {
       yieldLock();
       if (countMovablePages(db) < PAGES_PER_STEP) checkpointWal(db, 'TRUNCATE');
       const pages = Math.min(PAGES_PER_STEP, countMovablePages(db));

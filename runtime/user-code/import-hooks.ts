@@ -5,21 +5,15 @@
  */
 
 import { readFileSync } from 'node:fs';
-import type { InitializeHook, ResolveFnOutput, ResolveHook } from 'node:module';
+import type { ResolveFnOutput, ResolveHookSync } from 'node:module';
 
-let ordealUrls: { readonly [specifier: string]: string } = {};
-
-/** Receives the URLs of Ordeal's own modules. */
-export const initialize: InitializeHook<typeof ordealUrls> = (urls) => {
-  ordealUrls = urls;
-};
-
-export const resolve: ResolveHook = (specifier, context, next) => {
-  const url = Object.hasOwn(ordealUrls, specifier) ? ordealUrls[specifier] : undefined;
-  if (url !== undefined) return { url, shortCircuit: true };
-  const resolved = next(specifier, context);
-  return resolved instanceof Promise ? resolved.then(markIfEsModule) : markIfEsModule(resolved);
-};
+/** `ordealUrls` has the URLs of Ordeal's own modules. */
+export function createResolveHook(ordealUrls: { readonly [specifier: string]: string }): ResolveHookSync {
+  return (specifier, context, next) => {
+    const url = Object.hasOwn(ordealUrls, specifier) ? ordealUrls[specifier] : undefined;
+    return url === undefined ? markIfEsModule(next(specifier, context)) : { url, shortCircuit: true };
+  };
+}
 
 export const hasModuleSyntax = (source: string): boolean => /^\s*(import|export)\b/m.test(source);
 

@@ -3,11 +3,11 @@
  * needs.
  */
 
-import module from 'node:module';
+import { registerHooks } from 'node:module';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledPath } from '../compiled.ts';
-import { initialize, resolve } from './import-hooks.ts';
+import { createResolveHook } from './import-hooks.ts';
 import { isPlainModule } from './plain-module.ts';
 
 /** A script that starts from a code cache cannot use `import()`, so bin/cached-script.mjs lends it this function. */
@@ -40,8 +40,5 @@ export async function importUserModule(file: string): Promise<{ readonly [name: 
 function registerImportHooks(): void {
   const urlOf = (name: string): string => pathToFileURL(compiledPath(name)).href;
   const ordealUrls = { ordeal: urlOf('index.mjs'), 'ordeal/checker': urlOf('checker.mjs') };
-  if ('registerHooks' in module) {
-    initialize(ordealUrls);
-    (module.registerHooks as (hooks: object) => void)({ resolve });
-  } else module.register(urlOf('import-hooks.mjs'), { data: ordealUrls });
+  registerHooks({ resolve: createResolveHook(ordealUrls) });
 }

@@ -26,7 +26,10 @@ const TESTS = [
   ...SERVER_TOPICS.map((topic) => `${TRACER_TESTS}/${topic}.integration.test.ts`),
   `${PROGRAM_TESTS}/languages.integration.test.ts`,
 ];
-/** The first needs tsx. The others are slow under emulation, and show little that C, Go and Python do not. */
+/**
+ * The first starts Ordeal from its sources. The others are slow under emulation, and show little that C, Go and Python
+ * do not.
+ */
 const EXCLUDED_TESTS = /when Ordeal is killed| in (node|python-asyncio) /;
 const COPIED_PATHS = [
   'package.json',

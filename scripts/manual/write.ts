@@ -1,4 +1,4 @@
-/** Rewrites the generated tables of the reference: npx tsx scripts/manual/write.ts */
+/** Rewrites the generated tables of the reference: node scripts/manual/write.ts */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { Declarations } from './declarations.ts';

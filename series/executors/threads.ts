@@ -4,7 +4,6 @@
  */
 
 import type { Piscina } from 'piscina';
-import { toImportOnlyPath } from '../../checker/porcupine-ts/src/import-only.ts';
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { compiledPath } from '../../runtime/compiled.ts';
@@ -51,7 +50,7 @@ export class TrialThreadPool {
       onTaken = () => {},
     }: SummaryExtras & { readonly onTaken?: (() => void) | undefined } = {},
   ): Promise<TrialSummary | null> {
-    const filename = toImportOnlyPath(compiledPath('trial-thread.mjs'));
+    const filename = compiledPath('trial-thread.mjs');
     const options = {
       filename,
       name: 'simulate',

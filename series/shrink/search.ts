@@ -33,7 +33,7 @@ export async function searchSmallest<Trial extends FailingTrial>(
   findAccepted: AcceptanceTest<Trial>,
   signal: AbortSignal,
 ): Promise<SearchEnd & { readonly best: Trial }> {
-  for (let best = start; ; ) {
+  for (let best = start; ;) {
     const round = await applySteps(best, SHRINK_STEPS, findAccepted, signal);
     if (round.best === best || signal.aborted) return round;
     best = round.best;

@@ -4,7 +4,6 @@
  */
 
 import { Piscina } from 'piscina';
-import { toImportOnlyPath } from '../../checker/porcupine-ts/src/import-only.ts';
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -33,7 +32,7 @@ export class BackgroundTasks {
   constructor(resultsFolder: string) {
     this.#resultsFolder = resultsFolder;
     this.#pool = new Piscina({
-      filename: toImportOnlyPath(compiledPath('background-tasks.mjs')),
+      filename: compiledPath('background-tasks.mjs'),
       minThreads: 0,
       maxThreads: 1,
       maxQueue: WAITING_MAX,

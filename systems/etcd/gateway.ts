@@ -161,14 +161,13 @@ function sendHttp(url: string, body: string | null, { agent, timeoutMs, headers 
     agent.dispatch(
       { origin, path, method: body === null ? 'GET' : 'POST', body, headers, ...timeouts },
       {
-        onConnect() {},
-        onHeaders(code) {
+        onRequestStart() {},
+        onResponseStart(_, code) {
           status = code;
-          return true;
         },
-        onData: (chunk) => chunks.push(chunk) > 0,
-        onComplete: () => resolve({ status, text: Buffer.concat(chunks).toString() }),
-        onError: (error) => reject(translateError(error)),
+        onResponseData: (_, chunk) => chunks.push(chunk),
+        onResponseEnd: () => resolve({ status, text: Buffer.concat(chunks).toString() }),
+        onResponseError: (_, error) => reject(translateError(error)),
       },
     ),
   );

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import * as explainer from '../../checker/explain/explain.ts';
 import { judge, judgeOrError } from '../../checker/judge.ts';
@@ -30,7 +30,7 @@ function operation(index: number, f: string, over: Partial<Operation> = {}): Ope
 test('verdicts agree with brute force', async () => {
   const violations = { found: 0, passed: 0 };
   await fc.assert(
-    fc.asyncProperty(fc.array(drawnOperation(3), { maxLength: 6 }), async (drawn) => {
+    fc.property(fc.array(drawnOperation(3), { maxLength: 6 }), async (drawn) => {
       const operations = runOnRegister(drawn);
       const verdict = await judge(operations, { model: 'cas-register' });
       const expected = hasOrder(operations);
@@ -48,7 +48,7 @@ test('verdicts agree with brute force', async () => {
 
 test('a history from a correct register passes, despite failed and open operations', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(drawnOperation(4), { maxLength: 40 }), async (drawn) => {
+    fc.property(fc.array(drawnOperation(4), { maxLength: 40 }), async (drawn) => {
       const honest = runOnRegister(drawn.map((one) => ({ ...one, lie: null })));
       expect((await judge(honest)).outcome).toBe('pass');
     }),
@@ -58,7 +58,7 @@ test('a history from a correct register passes, despite failed and open operatio
 
 test('a long correct history with unique values passes on the first search', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(drawnOperation(9), { minLength: 10, maxLength: 120 }), async (drawn) => {
+    fc.property(fc.array(drawnOperation(9), { minLength: 10, maxLength: 120 }), async (drawn) => {
       const verdict = await judge(runWithUniqueValues(drawn));
       expect(verdict).toMatchObject({ outcome: 'pass', reasons: [] });
     }),

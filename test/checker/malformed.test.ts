@@ -1,7 +1,7 @@
 /** A malformed answer rules out a pass, accuses no other answer, and hides no contradiction among the others. */
 
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isAbsence } from '../../checker/absence.ts';
 import { checkHistory } from '../../checker/files/check-history.ts';
@@ -56,7 +56,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
 
   it('garbling a correct history gives no pass, and accuses no other answer', async () => {
     const correct = movesOf('change', 'look', mayLag ? 'stale' : 'look');
-    const property = fc.asyncProperty(correct, picks, forms, fc.boolean(), async (moves, numbers, form, atEnd) => {
+    const property = fc.property(correct, picks, forms, fc.boolean(), async (moves, numbers, form, atEnd) => {
       const history = playMoves(subject, moves);
       expect((await judged(history)).outcome).toBe('pass');
       const all = history.filter(canGarble);
@@ -76,7 +76,7 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
   it('garbling answers outside the core keeps a violation, and its report', async () => {
     let isRendered = false;
     const flawed = movesOf('change', 'change', 'look', 'forget');
-    const property = fc.asyncProperty(flawed, picks, forms, async (moves, numbers, form) => {
+    const property = fc.property(flawed, picks, forms, async (moves, numbers, form) => {
       const history = playMoves(subject, moves);
       const before = await judged(history);
       const [anomaly] = before.anomalies;

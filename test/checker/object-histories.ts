@@ -2,7 +2,7 @@
  * Random small histories of queues, sets, counters, locks and transactions, produced by a correct or a faulty object.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Json, Operation } from '../../history/operation.ts';
 
 export interface ObjectCall {

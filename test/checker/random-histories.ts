@@ -1,6 +1,6 @@
 /** Small random histories of one register, and a brute-force checker to compare against. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Json, Operation } from '../../history/operation.ts';
 
 export interface DrawnOperation {

@@ -1,6 +1,6 @@
 /** Every recorded argument and answer is judged, or the verdict says that it was not. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { applyExportedJudging, buildExportedJudging } from '../../checker/files/exported-judging.ts';
 import { judge } from '../../checker/judge.ts';
@@ -30,7 +30,7 @@ const moves = fc.array(fc.constantFrom<ClientMove>('change', 'look'), { minLengt
 test.each(OFFERED_MODELS)('$name gives no plain pass if any one answer is spoiled', async ({ name, blindSpot }) => {
   const subject = SUBJECTS[name] as ModelSubject;
   const options = { ...subject.options, model: name, everyAnswer: true };
-  const property = fc.asyncProperty(moves, fc.nat(), async (played, choice) => {
+  const property = fc.property(moves, fc.nat(), async (played, choice) => {
     const history = playMoves(subject, played);
     const correct = await judge(history, options);
     expect(correct.outcome).toBe('pass');

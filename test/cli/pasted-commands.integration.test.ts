@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { reportFatalError } from '../../cli/fatal-error.ts';
 import { formatHuntResult } from '../../cli/hunt/output.ts';
@@ -41,12 +41,12 @@ const VIOLATION = [
   .join('');
 
 describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
-  it('is split by a shell into its original words, and contains no control characters', () => {
+  it('is split by a shell into its original words, and contains no control characters', async () => {
     const nasty = fc.string({
       unit: fc.constantFrom(...'a$`\'"\\ \n\t;&|<>*?[]{}()~!#=%\u001b\u007f\u009b\u202eé→'),
       minLength: 1,
     });
-    const lists = fc.sample(fc.array(nasty, { minLength: 1, maxLength: 20 }), 200);
+    const lists = await fc.sample(fc.array(nasty, { minLength: 1, maxLength: 20 }), { numRuns: 200 });
     const commands = lists.map((words) => words.map(quoteForPosixShell).join(' '));
     for (const command of commands) expect(escapeToOneLine(command)).toBe(command);
     expect(wordsOf(commands.join(' '))).toEqual(lists.flat());

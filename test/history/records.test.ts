@@ -1,6 +1,6 @@
 /** How verdicts and reports read the records of a trial. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { findMostCommonError } from '../../history/common-error.ts';
 import { namesOfFault } from '../../history/fault-names.ts';
@@ -28,10 +28,10 @@ test('outcomes rank from pass to violation, and none at all is vacuous', () => {
   expect(worstOf([])).toBe('vacuous');
 });
 
-test('a stored fault is written back unchanged, whatever it holds', () => {
+test('a stored fault is written back unchanged, whatever it holds', async () => {
   const names = fc.constantFrom('drawn', 'summary', 'crashPoint', 'atBegin', 'whileItLasted', 'struck', 'constructor');
   const json = fc.oneof(fc.jsonValue(), fc.dictionary(names, fc.jsonValue())) as fc.Arbitrary<Json>;
-  fc.assert(
+  await fc.assert(
     fc.property(json, json, fc.boolean(), (asked, effect, bit) => {
       const stored = { index: 0, kind: 'kill', targets: [], startedAt: 0, endedAt: 1, asked, effect, bit };
       expect(JSON.stringify(toStoredFault(parseFault(stored)))).toBe(JSON.stringify(stored));

@@ -1,6 +1,6 @@
 /** Trials and operations for tests. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 import type { Json, Operation } from '../../history/operation.ts';
 import type { NewTrial } from '../../history/store/stored-trial.ts';

@@ -1,6 +1,6 @@
 /** Histories that a recorder could have written: invocations in order, one operation at a time for each process. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Operation } from '../../history/operation.ts';
 import { anyJson, signedZero } from './sample.ts';
 

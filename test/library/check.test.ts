@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   check,
@@ -90,7 +90,7 @@ describe('a list of operations', () => {
       ...[{ process: undefined }, { process: 'a' }, { index: 0 }, { key: 1 }, { result: false }, { reslt: 1 }],
     );
     return fc.assert(
-      fc.asyncProperty(fc.constantFrom(FINE, STALE), fc.nat(2), changes, async (history, position, change) => {
+      fc.property(fc.constantFrom(FINE, STALE), fc.nat(2), changes, async (history, position, change) => {
         const list = history.map((one, at) => (at === position ? { ...one, ...change } : one));
         writeFileSync(file, list.map((one) => `${JSON.stringify(one)}\n`).join(''));
         const { outcome = 'broken' } = await check(list, 'auto', { reports }).catch((error) => error);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { check, type Model, NotDone, type OrdealError, record } from '../../index.ts';
 
@@ -122,7 +122,7 @@ it.each([
     write: (_key: string, value: number) => (value === 1 ? undefined : new Promise<void>((done) => (answer = done))),
     read: async (_key: string) => 1,
   });
-  store.write('a', 1);
+  void store.write('a', 1);
   const writing = store.write('a', 2);
   if (when === 'before') await store.read('a');
   answer();
@@ -241,7 +241,7 @@ describe('the session of a recorded client', () => {
     const batches = fc.array(fc.array(fc.constantFrom<Write>(a, b, timeout), { maxLength: 3 }), { maxLength: 3 });
     const promises = fc.constantFrom('read-your-writes', 'sequential', 'sequential-across-keys');
     return fc.assert(
-      fc.asyncProperty(batches, promises, async ([first = [], ...rest], promise) => {
+      fc.property(batches, promises, async ([first = [], ...rest], promise) => {
         const all = [[...first, a], ...rest];
         expect(await outcomeAfter(all, false, promise)).toBe('pass');
         expect(await outcomeAfter(all, true, promise)).toMatch(/violation|unknown/);

@@ -46,7 +46,7 @@ const listDescribedFields = (subject: string): string[] =>
 const sortUnique = (names: Iterable<string>): string[] => [...new Set(names)].sort();
 
 describe('the tables', () => {
-  it.each([...pages])('of %s are up to date (else: npx tsx scripts/manual/write.ts)', (_, page) => {
+  it.each([...pages])('of %s are up to date (else: node scripts/manual/write.ts)', (_, page) => {
     expect(page).toBe(refreshTables(page, declarations));
   });
 

@@ -62,7 +62,7 @@ function cloneInto(clone: string): void {
 }
 
 /**
- * In place of `npm install`, which needs a registry and may compile SQLite, unpacks the package and links what it
+ * In place of `npm install`, which needs a registry, unpacks the package and links what it
  * declares.
  */
 async function install(script: string, project: string): Promise<void> {

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { AnySystem, Node, Program } from '../../systems/define/system.ts';
 import { toTrialSystem } from '../../systems/define/user-system.ts';
@@ -88,14 +88,14 @@ describe('a start', () => {
     expect(String(execFileSync(file))).toBe('n2\n');
   });
 
-  it('runs the setup only without data, with any value as one argument', () => {
+  it('runs the setup only without data, with any value as one argument', async () => {
     const system = systemOf(
       'options: { x: a }',
       'setup: [printf, "<%s>", "{options.x}"]',
       'command: [printf, "[%s]", "{options.x}"]',
     );
     const values = fc.string({ unit: fc.constantFrom(...' "\'$*\\1') });
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.boolean(), (x, firstStart) => {
         const [file = '', ...words] = commandOf(system, { firstStart, options: { x } });
         expect(String(execFileSync(file, words))).toBe(`${firstStart ? `<${x}>` : ''}[${x}]`);

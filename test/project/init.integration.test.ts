@@ -5,8 +5,6 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
-import { formatRebuildCommand } from '../../history/store/sqlite.ts';
-import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { ignoreOutput } from '../../trial/project/gitignore.ts';
 import { planProjectFiles } from '../../trial/project/init.ts';
 import { guessBuildCommand } from '../../trial/project/install-steps.ts';
@@ -134,29 +132,9 @@ describe('namespaces', () => {
   });
 });
 
-describe('with pnpm', () => {
-  const APPROVED = { 'pnpm-workspace.yaml': 'allowBuilds:\n  better-sqlite3: true\n' };
-  const remedyIn = (root: string) =>
-    formatRebuildCommand(`${root}/node_modules/.pnpm/ordeal@0.1.0/node_modules/ordeal`);
-
-  it("init and a missing SQLite ask for approval in pnpm's words", async () => {
-    const root = projectWith({ 'pnpm-lock.yaml': '' });
-    expect(remedyIn(root)).toContain(`cd ${quoteForPosixShell(root)} && pnpm approve-builds better-sqlite3`);
-    expect((await init(root)).notes).toContain('pnpm approve-builds better-sqlite3');
-  });
-
-  it("the remedy takes back none of the project's approvals", () => {
-    const root = projectWith({ 'pnpm-workspace.yaml': 'allowBuilds:\n  esbuild: true\n' });
-    expect(remedyIn(root)).toMatch(/better-sqlite3 '!msgpackr-extract'$/);
-  });
-
-  it('an approved SQLite only needs a rebuild, also in a package of a workspace', async () => {
-    const top = projectWith({ 'pnpm-lock.yaml': '', ...APPROVED, '.git': '', 'tests/package.json': '{}' });
-    expect(remedyIn(top)).toBe(`cd ${quoteForPosixShell(top)} && pnpm rebuild better-sqlite3`);
-    const { script, notes } = await init(path.join(top, 'tests'));
-    expect(script).toContain('pnpm install');
-    expect(notes).not.toContain('pnpm');
-  });
+it('installs pnpm for a package of its workspace, because Node comes without Corepack', async () => {
+  const top = projectWith({ 'pnpm-lock.yaml': '', 'pnpm-workspace.yaml': '', '.git': '', 'tests/package.json': '{}' });
+  expect((await init(path.join(top, 'tests'))).script).toMatch(/npm install --global .*corepack && pnpm install/);
 });
 
 describe('.gitignore', () => {

@@ -2,7 +2,7 @@
 
 import { symlinkSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { resolveJudgeFlags } from '../../cli/flags/checker.ts';
 import { buildRunSpec } from '../../cli/run/spec.ts';
@@ -86,7 +86,7 @@ const PLACEMENTS = fc.tuple(
 );
 
 it('stating a default, or moving a setting between the project, a spec and flags, changes nothing', async () => {
-  const property = fc.asyncProperty(CHOICES, PLACEMENTS, async (chosen, placements) => {
+  const property = fc.property(CHOICES, PLACEMENTS, async (chosen, placements) => {
     write('ordeal.yaml', chosen);
     const plain = await run({});
     const wanted = essence({ ...specFieldsOf(chosen), definitions: plain.definitions });
@@ -130,7 +130,7 @@ it('stating a default, or moving a setting between the project, a spec and flags
   await fc.assert(property, { numRuns: seriesLength({ suite: 15, nightly: 40 }) });
 });
 
-it('each model, consistency model and option of the project either holds or is named in a note', () => {
+it('each model, consistency model and option of the project either holds or is named in a note', async () => {
   const target = fc.record(
     {
       system: fc.constantFrom('raft', 'etcd', 'redis'),
@@ -156,7 +156,7 @@ it('each model, consistency model and option of the project either holds or is n
       expect(resolved.notes.join().includes(`the ${name}`)).toBe(was !== undefined && was !== is);
     }
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 it('another workload sets the model aside, and says so', async () => {

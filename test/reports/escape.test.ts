@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { escapeMarkdown, escapeScriptJson, escapeText, html, trustMarkup } from '../../reports/escape.ts';
 import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 
 describe('text that becomes part of a page', () => {
-  test('is never markup, whatever it holds', () => {
-    fc.assert(
+  test('is never markup, whatever it holds', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), (text) => {
         const markup = html`<p title="${text}">${text}</p>`.markup;
         expect(/[<>"']/.test(escapeText(text)) || markup.split('<').length !== 3).toBe(false);

@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { measureText, truncateToFit, wrapText } from '../../reports/text-layout.ts';
 
-test('wrapped lines fit, and lose nothing but spaces', () => {
-  fc.assert(
+test('wrapped lines fit, and lose nothing but spaces', async () => {
+  await fc.assert(
     fc.property(fc.string({ size: 'medium' }), fc.integer({ min: 20, max: 300 }), (text, width) => {
       const lines = wrapText(text, (line) => measureText(line) <= width);
       expect(lines.filter((line) => measureText(line) > width)).toEqual([]);

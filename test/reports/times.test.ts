@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import { chooseAxisTicks } from '../../reports/axis-ticks.ts';
@@ -20,7 +20,7 @@ import { judgeWithFixedTiming } from './fixtures.ts';
 const length = fc.integer({ min: 0, max: 53 }).chain((bits) => fc.integer({ min: 0, max: 2 ** bits - 1 }));
 
 describe('the timestamps of one record', () => {
-  test('share one unit, and print differently if they differ', () => {
+  test('share one unit, and print differently if they differ', async () => {
     const record = length.chain((end) =>
       fc.record({
         end: fc.constant(end),
@@ -29,7 +29,7 @@ describe('the timestamps of one record', () => {
         timeless: fc.boolean(),
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(record, ({ end, from, to, timeless }) => {
         const scale = refineToDistinguish(chooseTimeScale(end, { timeless }), from, to);
         const texts = [formatTime(from, scale), formatTime(to, scale)];
@@ -52,8 +52,8 @@ describe('the timestamps of one record', () => {
     expect(formatTimeRange(3, 12345, chooseTimeScale(20000, { timeless: true }))).toBe('event 3 to 12,345');
   });
 
-  test('are precise enough to recompute the interval between two', () => {
-    fc.assert(
+  test('are precise enough to recompute the interval between two', async () => {
+    await fc.assert(
       fc.property(length, length, (a, b) => {
         const from = Math.min(a, b);
         const to = Math.max(a, b);
@@ -63,8 +63,8 @@ describe('the timestamps of one record', () => {
     );
   });
 
-  test('give distinct axis labels', () => {
-    fc.assert(
+  test('give distinct axis labels', async () => {
+    await fc.assert(
       fc.property(length, fc.integer({ min: 1, max: 2000 }), fc.boolean(), (end, width, timeless) => {
         const { at, step } = chooseAxisTicks(0, Math.max(1, end), width);
         const texts = at.map((tick) => formatTime(tick, chooseAxisScale(chooseTimeScale(end, { timeless }), step)));

@@ -21,7 +21,7 @@ const folder = mkdtempSync(join(tmpdir(), 'ordeal-loading-'));
 function listLoadedPackages(words: readonly string[], cwd = folder): string[] {
   const list = join(folder, 'loaded');
   writeFileSync(list, '');
-  const env = { ...process.env, LOADED_FILES: list, NODE_OPTIONS: `${process.env.NODE_OPTIONS} --require ${PRELOAD}` };
+  const env = { ...process.env, LOADED_FILES: list, NODE_OPTIONS: `--require ${PRELOAD}` };
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
   expect(status, stdout + stderr).toBe(0);
   const files = readFileSync(list, 'utf8').replaceAll('\\', '/');

@@ -93,12 +93,12 @@ it('no dependency requires a newer Node than the package declares', () => {
   const { packages } = JSON.parse(read('package-lock.json')) as {
     packages: { [name: string]: { dev?: boolean; engines?: { node?: string } } };
   };
-  const promised = /^>=(\d+)\.(\d+)$/.exec(packages['']!.engines!.node!)!.slice(1).map(Number) as [number, number];
+  const promised = Number(packages['']!.engines!.node!.replace('>=', ''));
   const admits = (range: string): boolean => {
     const [, operator, major, minor] = /^\s*(>=|\^|~)?\s*v?(\d+)?(?:\.(\d+))?/.exec(range)!;
     if (major === undefined) return true;
-    const isSame = Number(major) === promised[0] && Number(minor ?? 0) <= promised[1];
-    return isSame || (operator === '>=' && Number(major) < promised[0]);
+    const isSame = Number(major) === promised && Number(minor ?? 0) === 0;
+    return isSame || (operator === '>=' && Number(major) < promised);
   };
   const wanting = Object.entries(packages).filter(
     ([, { dev, engines }]) => !dev && engines?.node !== undefined && !engines.node.split('||').some(admits),

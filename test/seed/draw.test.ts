@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { below, between, chance, draws, pick, SEED_MAX, shuffle } from '../../seed/draw.ts';
 
 const seeds = fc.integer({ min: 0, max: SEED_MAX });
 
 describe('keyed draws', () => {
-  it('depend only on seed, purpose and index, not on other draws', () => {
-    fc.assert(
+  it('depend only on seed, purpose and index, not on other draws', async () => {
+    await fc.assert(
       fc.property(seeds, fc.string(), fc.nat(), fc.nat(), (seed, purpose, a, b) => {
         const draw = draws(seed, purpose);
         const first = draw(a, b);
@@ -53,8 +53,8 @@ describe('keyed draws', () => {
     for (const seed of [-1, 1.5, SEED_MAX + 1, Number.NaN]) expect(() => draws(seed, 'x')).toThrow(RangeError);
   });
 
-  it('map to ranges without leaving them', () => {
-    fc.assert(
+  it('map to ranges without leaving them', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: 2 ** 32 - 1 }), fc.nat(1000), fc.nat(1000), (drawn, min, more) => {
         expect(between(drawn, min, min + more)).toBeGreaterThanOrEqual(min);
         expect(between(drawn, min, min + more)).toBeLessThanOrEqual(min + more);
@@ -64,8 +64,8 @@ describe('keyed draws', () => {
     );
   });
 
-  it('shuffle into a permutation and pick an element', () => {
-    fc.assert(
+  it('shuffle into a permutation and pick an element', async () => {
+    await fc.assert(
       fc.property(seeds, fc.array(fc.nat(), { minLength: 1 }), (seed, list) => {
         const draw = draws(seed, 'shuffle');
         expect(shuffle(draw, 0, list).sort((a, b) => a - b)).toEqual([...list].sort((a, b) => a - b));

@@ -3,7 +3,7 @@
  * together.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   bypassesLinks,
   type Case,

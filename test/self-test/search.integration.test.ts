@@ -28,15 +28,14 @@ const LONG = { seeds: 10, takes: isQuick, patiences: GROWING_PATIENCE, found: Ob
 /** Only the usual seeds are known to be decided in one try. */
 const SEARCH = process.env.ORDEAL_TEST_SEED === undefined ? seriesLength({ suite: SHORT, nightly: LONG }) : LONG;
 
-function quickSeeds(): number[] {
-  const seeds: number[] = [];
-  for (let seed = FIRST_SEED; seeds.length < SEARCH.seeds; seed++) if (SEARCH.takes(caseOfSeed(seed))) seeds.push(seed);
-  return seeds;
+const quickCases = new Map<number, Case>();
+for (let seed = FIRST_SEED; quickCases.size < SEARCH.seeds; seed++) {
+  const one = await caseOfSeed(seed);
+  if (SEARCH.takes(one)) quickCases.set(seed, one);
 }
 
 describe.skipIf(await lacksPtrace())("Ordeal agrees with the store's own journal", () => {
-  for (const seed of quickSeeds()) {
-    const one = caseOfSeed(seed);
+  for (const [seed, one] of quickCases) {
     it.skipIf(needsPython(one) && lacks('python3'))(`in seed ${seed}`, async () => {
       const tried = await tryCase(COMMAND, one, SEARCH.patiences);
       expectNoFailure(tried.failures.length === 0 ? tried : await shrink(COMMAND, seed, tried, SHRINK_BUDGET_MS));

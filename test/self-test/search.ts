@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { type Case, PLAIN } from './case.ts';
 import { cases } from './draw-case.ts';
@@ -34,9 +34,10 @@ export const GROWING_PATIENCE = [1, 2, 3, 4, 5];
 const MUST_PASS: keyof typeof PROPERTIES = 'a sound description of a correct store passes';
 const SEED_STEP = 101;
 
-const buildDrawOptions = (seed: number) => ({ seed, numRuns: 1, unbiased: true });
+const buildDrawOptions = (seed: number) => ({ seed, numRuns: 1, plugins: [fc.unbiased()] });
 
-export const caseOfSeed = (seed: number): Case => fc.sample(cases, buildDrawOptions(seed))[0] as Case;
+export const caseOfSeed = async (seed: number): Promise<Case> =>
+  (await fc.sample(cases, buildDrawOptions(seed)))[0] as Case;
 
 /**
  * `ordeal` is the path of the command. `patiences` has an entry for each try that is allowed. Every try is checked
@@ -93,7 +94,7 @@ export async function shrink(ordeal: string, seed: number, failed: Tried, budget
   // Many draws are fitted to the same case.
   const holds = new Map([[JSON.stringify(failed.case), false]]);
   let smallest = failed;
-  const property = fc.asyncProperty(cases, async (one) => {
+  const property = fc.property(cases, async (one) => {
     const known = holds.get(JSON.stringify(one));
     if (known !== undefined || performance.now() > deadline) return known ?? true;
     const tried = await tryCase(ordeal, one, failed.patiences);
@@ -103,7 +104,8 @@ export async function shrink(ordeal: string, seed: number, failed: Tried, budget
     holds.set(JSON.stringify(one), !isSame);
     return !isSame;
   });
-  await fc.check(property, buildDrawOptions(seed));
+  // Without its default plugins, a failed property does not throw.
+  await fc.assert(property, { ...buildDrawOptions(seed), noDefaultPlugins: true });
   return smallest;
 }
 
@@ -125,7 +127,7 @@ export function describeFailures(ordeal: string, { case: one, patiences, failure
     ),
     ...runs.map((run) => describeRun(ordeal, run)),
     '  to repeat the case, on any machine:',
-    `    npx tsx bench/self-test.ts --case ${quoteForPosixShell(briefly(one))}${patienceFlag}`,
+    `    node bench/self-test.ts --case ${quoteForPosixShell(briefly(one))}${patienceFlag}`,
   ].join('\n');
 }
 

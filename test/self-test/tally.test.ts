@@ -3,7 +3,7 @@
  * trials that end in a certain order. So these series are drawn, and no trial runs.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { parseIdentity } from '../../series/identity/text.ts';
 import type { TrialSummary } from '../../series/summary.ts';
@@ -51,8 +51,8 @@ function summarizeCrash({ id, isStackUnread }: Crash) {
   } satisfies Partial<TrialSummary>;
 }
 
-it('a series is green only if the user expects the failures of all its runs', () => {
-  fc.assert(
+it('a series is green only if the user expects the failures of all its runs', async () => {
+  await fc.assert(
     fc.property(fc.array(runs, { maxLength: 4 }), (series) => {
       const tally = new Tally({ isExcused: ({ fingerprints }) => fingerprints?.[0]?.id === EXPECTED });
       for (const [seed, { purpose, isSurplus, crashes }] of series.entries()) {

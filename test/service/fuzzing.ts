@@ -3,7 +3,7 @@
 import { request } from 'node:http';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ApiOperation, type Document, operationsOf, type Parameter } from './contract.ts';
 
 export interface FuzzRequest {

@@ -4,7 +4,7 @@
  */
 
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import { verdictSchema } from '../../checker/verdict-schema.ts';
@@ -111,7 +111,7 @@ it('no trial of a correct store is a violation, at whatever moment it is interru
   ];
   for (const [tested, options] of stores)
     await fc.assert(
-      fc.asyncProperty(fc.nat(), fc.integer({ min: 1, max: 3000 }), async (seed, ms) => {
+      fc.property(fc.nat(), fc.integer({ min: 1, max: 3000 }), async (seed, ms) => {
         const stop = new AbortController();
         const trace: SimulateOptions['trace'] = ({ at }) => void (at >= ms * 1e6 && stop.abort());
         const { verdict } = await simulate({ ...tested, seed }, options, {
@@ -139,7 +139,7 @@ it.each(EXACT)(
     const { recording, virtualNs } = await simulate(tested);
     const judging = buildJudgeOptions(specOf(tested));
     await fc.assert(
-      fc.asyncProperty(fc.nat(1000), async (share) => {
+      fc.property(fc.nat(1000), async (share) => {
         const verdict = await judge(cutAt(recording.operations, (share * virtualNs) / 1000), judging);
         expect(verdict.anomalies).toEqual([]);
         expect(verdict.outcome === 'broken').toBe(false);

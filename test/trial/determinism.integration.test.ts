@@ -28,7 +28,7 @@ async function traceOf(seed: number): Promise<TraceEvent[]> {
 }
 
 function inAnotherProcess(...args: readonly (string | number)[]): unknown {
-  const command = ['--import', 'tsx', CHILD, ...args.map(String)];
+  const command = [CHILD, ...args.map(String)];
   return JSON.parse(execFileSync(process.execPath, command, { encoding: 'utf8', maxBuffer: 2 ** 30 }));
 }
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { IoEvent } from '../../history/io-events.ts';
@@ -20,11 +20,11 @@ const mask = (...payloads: string[]): string =>
     .map((event) => ('bytes' in event ? event.bytes : ''))
     .join('');
 
-it('masks secrets wherever calls split them, and leaves all other bytes in place', () => {
+it('masks secrets wherever calls split them, and leaves all other bytes in place', async () => {
   learnSecrets({ STORE_PASSWORD: 'sésame-ouvre' });
   const secret = encodeAsBytes('sésame-ouvre');
   const bytes = `\xff${secret}\x00password=abc\x017310014`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(bytes.length), (cut) => {
       expect(mask(bytes.slice(0, cut), bytes.slice(cut))).toBe('\xff*************\x00password=***\x017310014');
     }),

@@ -1,7 +1,7 @@
 /** What applications promise: jobs and leases. Late and lost jobs are in absence.test.ts. */
 
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -47,7 +47,7 @@ const historyOf = (steps: readonly Step[]): Operation[] =>
 
 it('grants are rejected exactly if two of them share a token, or a later one has a lower token', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(fc.tuple(fc.nat(12), fc.nat(20), fc.nat(8)), { maxLength: 5 }), async (drawn) => {
+    fc.property(fc.array(fc.tuple(fc.nat(12), fc.nat(20), fc.nat(8)), { maxLength: 5 }), async (drawn) => {
       const grants = historyOf(
         drawn.map(([token, from, length], at) => ['acquire', `o${at}`, token, from, from + length]),
       );

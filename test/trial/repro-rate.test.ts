@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { describeRate, wilsonInterval } from '../../trial/repro-rate.ts';
 
@@ -8,8 +8,8 @@ describe('a rate', () => {
     expect(describeRate(0, 20)).toBe('0 of 20, 0 %, 95 % CI 0–16 %');
   });
 
-  it('lies within its interval, which stays between 0 and 1 and is mirrored for the opposite rate', () => {
-    fc.assert(
+  it('lies within its interval, which stays between 0 and 1 and is mirrored for the opposite rate', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 5000 }), fc.nat(), (tries, drawn) => {
         const found = drawn % (tries + 1);
         const { low, high } = wilsonInterval(found, tries);

@@ -1,5 +1,5 @@
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Invocation, Json } from '../../history/operation.ts';
@@ -29,9 +29,9 @@ const buildSpec = (options: CompleteSpec['options'], bulkKeys = 128, fields = {}
   ownSpec({ ...BASE, options, shapes: { ...HUNTED, bulkKeys }, ...fields });
 const simulate = (...args: Parameters<typeof buildSpec>) => simulateTrial(buildSpec(...args));
 
-it('encoded keys keep their order, and decode to themselves', () => {
+it('encoded keys keep their order, and decode to themselves', async () => {
   const key = fc.stringMatching(/^k\d{1,5}(-[a-z])?$/);
-  fc.assert(
+  await fc.assert(
     fc.property(key, key, fc.integer({ min: 1, max: 300 }), (a, b, keyPrefixBytes) => {
       const encoding = new DataEncoding({ keyPrefixBytes });
       expect(encoding.encodeKey(a) < encoding.encodeKey(b)).toBe(a < b);
@@ -40,9 +40,9 @@ it('encoded keys keep their order, and decode to themselves', () => {
   );
 });
 
-it("the values of a user's workload keep their order, and decode under any key", () => {
+it("the values of a user's workload keep their order, and decode under any key", async () => {
   const encoding = new DataEncoding({ keyPrefixBytes: 6, valueBytes: [24, 100] }, true);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.nat(), fc.constantFrom(-1, 0.5, 'text', true), (a, b, other) => {
       expect(String(encoding.encodeValue('a', a)) < String(encoding.encodeValue('b', b))).toBe(a < b);
       for (const value of [a, other]) expect(encoding.decodeValue('b', encoding.encodeValue('a', value))).toBe(value);

@@ -1,5 +1,5 @@
 import { Socket } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MS } from '../../history/time-units.ts';
 import { ByteLink } from '../../world/byte-link.ts';
@@ -8,8 +8,8 @@ import { CLEAR_LINK } from '../../world/world.ts';
 
 const SECOND = 1_000_000_000;
 
-test('bytes arrive after the delay plus at most the jitter', () => {
-  fc.assert(
+test('bytes arrive after the delay plus at most the jitter', async () => {
+  await fc.assert(
     fc.property(fc.nat(SECOND), fc.nat(SECOND), fc.nat(SECOND), (now, delayNs, jitterNs) => {
       const link = new ByteLink('n1', 'n2', 1);
       link.setRule({ ...CLEAR_LINK, delayNs, jitterNs });
@@ -20,8 +20,8 @@ test('bytes arrive after the delay plus at most the jitter', () => {
   );
 });
 
-test('a bandwidth limit applies across all connections of a link', () => {
-  fc.assert(
+test('a bandwidth limit applies across all connections of a link', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 5000 }), { minLength: 1 }), (pieces) => {
       const link = new ByteLink('n1', 'n2', 1);
       link.setRule({ ...CLEAR_LINK, bytesPerSecond: 1000 });

@@ -105,14 +105,14 @@ export class Journal {
     }
     const entry = this.entries[this.#position++];
     if (entry === undefined || !('call' in entry) || entry.call !== call) return this.#fail(`it lacks ${call}`);
-    for (const end = this.#position + entry.nested; this.#position < end; ) this.replayEvent();
+    for (const end = this.#position + entry.nested; this.#position < end;) this.replayEvent();
     return entry.result as Result;
   }
 
   /** Notes the time, as at the end of the system's start. A replay goes on to that note. */
   mark(): void {
     if (this.#position === null) this.entries.push({ at: this.clock.now(), timer: 0 });
-    else for (let entry = this.replayEvent(); !('timer' in entry); ) entry = this.replayEvent();
+    else for (let entry = this.replayEvent(); !('timer' in entry);) entry = this.replayEvent();
   }
 
   /** Replays one callback or timer, with all that the trial does in it. */

@@ -53,7 +53,7 @@ export function* followWatch(
   let deadline = clock.now() + spec.recoveryMs * MS;
   let invocation = first;
   let hasAnswered = false;
-  for (let idleTries = 0, failures = 0; ; ) {
+  for (let idleTries = 0, failures = 0; ;) {
     const isLast = clock.now() > deadline;
     const last = { invocation, answer: yield* clients.runFaultFree(client, invocation, failures) };
     const { outcome, result } = last.answer;

@@ -26,7 +26,7 @@ export function* isReadableInParts(
       key,
       value: replaceInArgument(invocation, { key: (end) => keys[position + 1] ?? end }),
     };
-    for (let failures = 0; (yield* clients.runAside(client, part, failures)).answer.outcome !== 'ok'; )
+    for (let failures = 0; (yield* clients.runAside(client, part, failures)).answer.outcome !== 'ok';)
       if (++failures === TRIES_PER_PART) return false;
   }
   return true;

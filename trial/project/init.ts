@@ -4,7 +4,6 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { isMap, parseDocument } from 'yaml';
 import { z } from 'zod';
-import { formatSqliteApproval } from '../../runtime/pnpm.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
 import { parseSpec } from '../spec/spec.ts';
@@ -13,7 +12,7 @@ import { listDefaultWorkloads } from './default-trials.ts';
 import { removeKey, setKey } from './edit-config.ts';
 import { findSystemFiles } from './find-system.ts';
 import { hasUnignoredGoClient } from './go-build.ts';
-import { buildInstallCommands, findPnpmFolder, guessBuildCommand, readPackageJson } from './install-steps.ts';
+import { buildInstallCommands, guessBuildCommand, readPackageJson } from './install-steps.ts';
 import { type NetworkMode, rejectUnusableNamespaces, usesNamespaces } from './network.ts';
 import {
   loadTarget,
@@ -80,8 +79,6 @@ export async function planProjectFiles(
   const tested = [...new Set(targets.flatMap((entry) => entry.node ?? entry.system ?? []))];
   const names = tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name));
   const { dependencies, devDependencies } = readPackageJson(root);
-  const pnpm = findPnpmFolder(root, repositoryRoot);
-  const approval = pnpm === undefined ? null : formatSqliteApproval(pnpm);
   return {
     files: [
       ...(keptConfig === null
@@ -102,9 +99,6 @@ export async function planProjectFiles(
       ...((devDependencies?.ordeal ?? dependencies?.ordeal) === undefined
         ? ['The workflow needs Ordeal among the devDependencies in package.json.']
         : []),
-      ...(approval === null
-        ? []
-        : [`The workflow needs your approval to build SQLite. Run this, and commit pnpm-workspace.yaml: ${approval}`]),
     ],
   };
 }

@@ -38,10 +38,12 @@ fi`;
 /** Ubuntu's AppArmor rules leave ordinary users no rights inside a namespace of their own. */
 const ALLOW_NAMESPACES = 'sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0';
 
-const PNPM_INSTALL = 'corepack enable && pnpm install --frozen-lockfile';
+/** Corepack runs the project's version of pnpm or Yarn. --force replaces the runner's own `yarn`. */
+const INSTALL_COREPACK = 'npm install --global --force corepack';
+const PNPM_INSTALL = `${INSTALL_COREPACK} && pnpm install --frozen-lockfile`;
 /** Commands by the file that calls for them. Only the first that applies is used. */
 const PACKAGE_MANAGERS = [
-  ['yarn.lock', 'corepack enable && yarn install'],
+  ['yarn.lock', `${INSTALL_COREPACK} && yarn install`],
   ['package-lock.json', 'npm ci'],
 ] as const;
 const PIP_INSTALL = 'python3 -m pip install -r requirements.txt';
@@ -58,10 +60,10 @@ export function readPackageJson(root: string): z.output<typeof manifestSchema> {
   }
 }
 
-/** The folder of pnpm's lock file, if the project uses pnpm. The packages of a workspace share the one at the top. */
-export function findPnpmFolder(root: string, repositoryRoot: string): string | undefined {
+/** The packages of a workspace share the lock file at the top. */
+function usesPnpm(root: string, repositoryRoot: string): boolean {
   const folders = existsSync(path.join(repositoryRoot, 'pnpm-workspace.yaml')) ? [root, repositoryRoot] : [root];
-  return folders.find((folder) => existsSync(path.join(folder, 'pnpm-lock.yaml')));
+  return folders.some((folder) => existsSync(path.join(folder, 'pnpm-lock.yaml')));
 }
 
 export function buildInstallCommands(
@@ -71,10 +73,9 @@ export function buildInstallCommands(
   hasNamespaces = false,
 ): string[] {
   const applies = ([file]: readonly [string, string]): boolean => existsSync(path.join(root, file));
-  const install =
-    findPnpmFolder(root, repositoryRoot) === undefined
-      ? (PACKAGE_MANAGERS.find(applies)?.[1] ?? 'npm install')
-      : PNPM_INSTALL;
+  const install = usesPnpm(root, repositoryRoot)
+    ? PNPM_INSTALL
+    : (PACKAGE_MANAGERS.find(applies)?.[1] ?? 'npm install');
   const systems = targets.flatMap(({ system }) => system ?? []);
   if (systems.length === 0) return [install];
   const sourceOf = (file: string): string[] => readSystemSources(path.resolve(root, file)).map(({ text }) => text);

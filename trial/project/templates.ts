@@ -168,7 +168,7 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       # Ordeal is one of the project's devDependencies. Add anything else that your system needs to start.
       # The nightly run itself builds the store, with the command under "build" in ordeal.yaml.
 ${install.map((command) => `      - run: ${formatRunValue(command)}`).join('\n')}

@@ -143,7 +143,7 @@ function drawAlternatingSchedule(fault: Fault, spec: CompleteSpec, intervalMs: n
   const drawWaitMs = (occurrence: number, drawIndex: number): number =>
     Math.ceil(intervalMs / 2) + between(timingDraws(occurrence, drawIndex), 0, intervalMs);
   const schedule: ScheduledFault[] = [];
-  for (let at = Math.min(drawWaitMs(0, DRAW.pauseBefore), Math.floor(timeMs / 4)); at < timeMs; ) {
+  for (let at = Math.min(drawWaitMs(0, DRAW.pauseBefore), Math.floor(timeMs / 4)); at < timeMs;) {
     const occurrence = schedule.length;
     const durationMs = Math.min(drawWaitMs(occurrence, DRAW.duration), timeMs - at);
     // Maelstrom's partitions cut both directions.

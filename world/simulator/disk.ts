@@ -263,7 +263,7 @@ function damageUnsyncedSectors(
   let bytes = 0;
   let holes = 0;
   let end = safeLength;
-  for (let offset = safeLength; offset < file.length; ) {
+  for (let offset = safeLength; offset < file.length;) {
     const sector = Math.floor(offset / SECTOR_BYTES);
     const sectorEnd = Math.min(file.length, (sector + 1) * SECTOR_BYTES);
     const fate = below(draw(sector, DRAW_KEY.sectorFate), 1_000_000);

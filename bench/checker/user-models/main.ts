@@ -3,7 +3,7 @@
  * milliseconds of the first check in a fresh process, and in brackets those of the fastest repeat. The column
  * "by contents" has neither `key` nor `equal`, and is judged as `ordeal check` does: certified, and explained.
  *
- *   npx tsx bench/checker/user-models/main.ts [PEER] [--seed 1] [--limit-ms 10000] [--only jobs]
+ *   node bench/checker/user-models/main.ts [PEER] [--seed 1] [--limit-ms 10000] [--only jobs]
  *
  * PEER is a program that behaves like `peer.go`.
  */

@@ -2,7 +2,7 @@
  * Measures which branches of cluster/ are taken, as Istanbul counts them, by a hunt (simulated trials of many seeds) of
  * the built-in cluster without planted bugs.
  *
- *   npx tsx bench/cluster/blind-spots/coverage.ts [--seeds 1000] [--missed]
+ *   node bench/cluster/blind-spots/coverage.ts [--seeds 1000] [--missed]
  *
  * `--missed` lists the lines with a branch that was never taken.
  */

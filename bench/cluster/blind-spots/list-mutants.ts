@@ -50,6 +50,7 @@ async function listMutantsOfFile(file: string): Promise<Mutant[]> {
     plugins: null,
     excludedMutations: EXCLUDED_MUTATORS,
     ignorers: [],
+    legacyDecorators: false,
   });
   const ids = new Set<string>();
   return mutants

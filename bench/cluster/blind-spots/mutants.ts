@@ -2,7 +2,7 @@
  * Mutation testing of Ordeal's checks: for a seeded sample of mutants of the built-in cluster, counts those that a
  * short hunt (simulated trials of many seeds) detects. No unit test runs.
  *
- *   npx tsx bench/cluster/blind-spots/mutants.ts [--sample 1] [--count 100] [--seeds 150] [--jobs N] [--only ID,ID]
+ *   node bench/cluster/blind-spots/mutants.ts [--sample 1] [--count 100] [--seeds 150] [--jobs N] [--only ID,ID]
  *
  * A surviving mutant needs a new input or check, or its reason in survivors.yaml. Reasons do not change the score.
  */

@@ -3,7 +3,7 @@
  * anomalies that others published, and whether it passes their remedies. Findings: whether each bug of docs/findings.md
  * reproduces. Progress goes to standard error, and the tables to standard output.
  *
- *   npx tsx bench/series/track-record/main.ts --servers DIR [--only REGEX] [--rounds 5] [--fixed-rounds 1] [--results
+ *   node bench/series/track-record/main.ts --servers DIR [--only REGEX] [--rounds 5] [--fixed-rounds 1] [--results
  *   DIR]
  *
  * `--only` is matched against "ROW/flawed" and "ROW/fixed" for a published row, and "ROW/finding" for a finding. So
@@ -46,7 +46,7 @@ function parsePattern(text: string): RegExp {
   }
 }
 
-const command = new Command('npx tsx bench/series/track-record/main.ts')
+const command = new Command('node bench/series/track-record/main.ts')
   .requiredOption('--servers <dir>', 'where to install the stores')
   .option('--results <dir>', 'where to keep the hunts (default: "results" in --servers)')
   .option('--only <regex>', 'rows to run: a name, "finding" for all findings, or "flawed|fixed"', parsePattern)

@@ -3,7 +3,7 @@
  * read's write-back, and `bug2` loses writes at a node's second restart. Exits with 1 if a nightly run reports a bug's
  * state wrongly. The results stay in the folder that it prints.
  *
- *     npx tsx bench/series/week/main.ts
+ *     node bench/series/week/main.ts
  */
 
 import { cpSync, mkdtempSync } from 'node:fs';

@@ -211,7 +211,7 @@ function logOperations({ manager, stream }) {
     },
     async poll(key, offset) {
       const messages = [];
-      for (let seq = Math.max(1, offset); messages.length < POLLED_MAX; ) {
+      for (let seq = Math.max(1, offset); messages.length < POLLED_MAX;) {
         const message = await manager.streams.getMessage(STREAM, { seq, next_by_subj: subjectOf(key) });
         if (message === null) break;
         messages.push([message.seq, message.json()]);

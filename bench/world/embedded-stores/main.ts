@@ -2,7 +2,7 @@
  * Hunts LMDB and SQLite with power cuts, in each of their modes. Each must pass with syncs and fail without them;
  * otherwise the exit code is 1. It needs Debian's python3-lmdb.
  *
- *   npx tsx bench/world/embedded-stores/main.ts [--seeds 50] [--world simulator]
+ *   node bench/world/embedded-stores/main.ts [--seeds 50] [--world simulator]
  */
 
 import { fileURLToPath } from 'node:url';

@@ -2,8 +2,8 @@
  * A differential test of Ordeal's model of ext4 ("ours") against real ext4: it makes the same file system calls on
  * both, cuts the power, and compares the files. It needs root and a loop device, and touches only images of its own.
  *
- *     npx tsx bench/world/ext4/compare.ts [SEQUENCES [FIRST_SEED]]    random sequences; prints each difference, shrunk
- *     npx tsx bench/world/ext4/compare.ts 'append a 100, fsync b' …   these sequences; calls.py has the calls
+ *     node bench/world/ext4/compare.ts [SEQUENCES [FIRST_SEED]]    random sequences; prints each difference, shrunk
+ *     node bench/world/ext4/compare.ts 'append a 100, fsync b' …   these sequences; calls.py has the calls
  */
 
 import fs from 'node:fs';

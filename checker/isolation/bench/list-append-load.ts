@@ -63,7 +63,7 @@ export const runLoad = (load: ListAppendLoad, events: LoadEvents): void => {
     return { isRead, key: chosen.key, element: chosen.planned, list: chosen.list, length: chosen.list.length };
   };
   const inFlight = new Map<number, ReturnType<typeof drawStep>[]>();
-  for (let begun = 0; begun < transactions || inFlight.size > 0; ) {
+  for (let begun = 0; begun < transactions || inFlight.size > 0;) {
     const client = draw(clients);
     const steps = inFlight.get(client);
     if (steps === undefined) {

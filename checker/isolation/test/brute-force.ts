@@ -140,7 +140,7 @@ class Judge {
     if (isWithoutConflict)
       for (const a of order) for (const b of order) if (isBefore(a, b) && share(a, b)) sees[b]![a] = true;
     if (level !== 'read-atomic')
-      for (let changes = true; changes; ) {
+      for (let changes = true; changes;) {
         changes = false;
         for (const c of order)
           for (const b of order)

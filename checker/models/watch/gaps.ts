@@ -86,7 +86,7 @@ class Claims {
     const rankAt = (revision: number): number => countLeading(this.#claims, (claim) => claim.from <= revision) - 1;
     if ((this.#reach[rankAt(from)] ?? -1) < to) return [];
     const cover: Operation[] = [];
-    for (let position = from; position < to; ) {
+    for (let position = from; position < to;) {
       const claim = this.#claims[rankAt(position)] as Claim;
       cover.push(claim.watch);
       position = claim.to;

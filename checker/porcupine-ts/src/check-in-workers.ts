@@ -7,7 +7,6 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { check, createProgressReporter, summariseResults } from './check.ts';
-import { toImportOnlyPath } from './import-only.ts';
 import { ignoreLateReplies } from './late-replies.ts';
 import { DEFAULT_MEMORY_BYTES, EXPLAIN_MAX } from './limits.ts';
 import type { Partition } from './model.ts';
@@ -79,7 +78,7 @@ export const checkInWorkers = async (
   if (signal?.aborted) onAbort();
   const timer = options.timeMs === undefined ? null : setTimeout(() => stopFor('time'), options.timeMs + GRACE_MS);
   const pool = new Piscina({
-    filename: toImportOnlyPath(fileURLToPath(file)),
+    filename: fileURLToPath(file),
     name: 'judgePart',
     maxThreads: workers,
     minThreads: 1,

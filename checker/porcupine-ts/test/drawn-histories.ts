@@ -1,6 +1,6 @@
 /** Small random histories as fast-check arbitraries, so that failures shrink. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { CheckOperation } from '../src/operation.ts';
 import { createRandom, type Subject } from './histories.ts';
 

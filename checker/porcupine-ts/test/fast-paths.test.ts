@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ENUMERATION_MAX, enumerate } from '../src/enumerate.ts';
 import type { Value } from '../src/model.ts';
@@ -59,14 +59,15 @@ const objection = <S, I, O>(
 };
 
 /** Whether some history shows that the decision is wrong. */
-const isCaught = <S, I, O>(subject: Subject<S, I, O>, decide: Decide<I, O>): boolean =>
-  fc.check(
-    fc.property(
-      drawHistory(subject, LENGTH_MAX),
-      (operations) => objection(subject, operations, decide(buildTimeline(operations))) === null,
-    ),
-    { numRuns: 4000, seed: 1, endOnFailure: true },
-  ).failed;
+async function isCaught<S, I, O>(subject: Subject<S, I, O>, decide: Decide<I, O>): Promise<boolean> {
+  let hasObjection = false;
+  const property = fc.property(drawHistory(subject, LENGTH_MAX), (operations) => {
+    hasObjection = objection(subject, operations, decide(buildTimeline(operations))) !== null;
+    return !hasObjection;
+  });
+  await fc.assert(property, { numRuns: 4000, seed: 1, endOnFailure: true, noDefaultPlugins: true });
+  return hasObjection;
+}
 
 const path = <S, I, O>(
   name: string,
@@ -75,9 +76,9 @@ const path = <S, I, O>(
   unsound: { readonly [what: string]: Decide<I, O> },
 ): void => {
   describe(name, () => {
-    it('decides as the textbook search and enumeration do, with certificates', () => {
+    it('decides as the textbook search and enumeration do, with certificates', async () => {
       const decided = { pass: 0, violation: 0 };
-      fc.assert(
+      await fc.assert(
         fc.property(drawHistory(subject, LENGTH_MAX), (operations) => {
           const decision = decide(buildTimeline(operations));
           if (decision !== null) decided[decision.outcome]++;
@@ -88,7 +89,7 @@ const path = <S, I, O>(
       expect(Math.min(decided.pass, decided.violation)).toBeGreaterThan((HISTORIES / 100) * DECIDED_MIN);
     });
     for (const [what, variant] of Object.entries(unsound))
-      it(`fails this comparison with ${what}`, () => expect(isCaught(subject, variant)).toBe(true));
+      it(`fails this comparison with ${what}`, async () => expect(await isCaught(subject, variant)).toBe(true));
   });
 };
 

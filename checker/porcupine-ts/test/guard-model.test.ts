@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { check } from '../src/check.ts';
 import { enumerate } from '../src/enumerate.ts';
@@ -140,7 +140,7 @@ describe('a model that compares states', () => {
   };
   const hashed: typeof compared = { ...compared, hash: ({ count }) => count % 2 };
 
-  it('gives the same verdicts as one that provides state keys', () => {
+  it('gives the same verdicts as one that provides state keys', async () => {
     const operation = fc.record({
       isAdd: fc.boolean(),
       output: fc.nat(3),
@@ -149,7 +149,7 @@ describe('a model that compares states', () => {
       returns: fc.nat(9),
     });
     let violations = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 9 }), (drawn) => {
         const operations = drawn.map(
           ({ isAdd, output, call, takes, returns }, id): Operation => ({

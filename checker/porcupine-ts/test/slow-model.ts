@@ -13,7 +13,7 @@ export const slow: Model<number, string, unknown> = {
   init: () => 0,
   step(state, input) {
     while (input === 'hang');
-    for (const hoard: unknown[] = []; input === 'hoard'; ) hoard.push(new Array(500_000).fill(hoard));
+    for (const hoard: unknown[] = []; input === 'hoard';) hoard.push(new Array(500_000).fill(hoard));
     if (input === 'crawl') busyFor(10);
     return input === 'wrong' ? undefined : state + 1;
   },

@@ -13,7 +13,7 @@ export function splitCells(line: string, separator: string): string[] {
   if (separator === BLANKS) return line.trim().split(/\s+/);
   // Even without quotes, this loop is faster than `split`.
   const cells: string[] = [];
-  for (let at = 0; at <= line.length; ) {
+  for (let at = 0; at <= line.length;) {
     const quoted = line[at] === '"' ? /^"((?:[^"]|"")*)"/.exec(line.slice(at)) : null;
     const end = line.indexOf(separator, at + (quoted?.[0].length ?? 0));
     const to = end < 0 ? line.length : end;

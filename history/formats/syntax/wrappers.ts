@@ -128,7 +128,7 @@ export class WrapperScanner {
     const { position, line } = reader;
     const names: string[] = [];
     try {
-      for (reader.position++; reader.next() !== CLOSE_BRACE; ) {
+      for (reader.position++; reader.next() !== CLOSE_BRACE;) {
         names.push(reader.name(1));
         const isObject = reader.next() === OPEN_BRACE;
         const value = reader.readLeniently(1);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { CheckedCall, ClassifiedAnomaly, RejectedPartition } from '../../../checker/explain/detection.ts';
 import { findRegisterAnomalies } from '../../../checker/explain/registers.ts';
@@ -33,8 +33,8 @@ function partOf(operations: readonly Operation[], name: string): RejectedPartiti
   return { initial: null, calls, recorded: operations, finalFrom: 0, isOutOfTime: () => false };
 }
 
-test('a correct register never yields an anomaly', () => {
-  fc.assert(
+test('a correct register never yields an anomaly', async () => {
+  await fc.assert(
     fc.property(fc.array(drawnOperation(3), { maxLength: 25 }), (drawn) => {
       const honest = runOnRegister(drawn.map((one) => ({ ...one, lie: null })));
       const part = partOf(honest, 'cas-register');
@@ -50,9 +50,9 @@ const WHOLE: { readonly [name: string]: (part: RejectedPartition) => Iterable<Cl
   'kv, of texts that grow': findTextAnomalies,
 };
 
-test.each(Object.entries(WHOLE))('a correct object never yields an anomaly: %s', (name, find) => {
+test.each(Object.entries(WHOLE))('a correct object never yields an anomaly: %s', async (name, find) => {
   const kind = OBJECT_KINDS.find((one) => (one.name ?? one.model) === name) as (typeof OBJECT_KINDS)[number];
-  fc.assert(
+  await fc.assert(
     fc.property(drawnCalls(24), (drawn) => {
       expect([...find(partOf(runOnObject(kind, drawn, false), kind.model))]).toEqual([]);
     }),
@@ -66,7 +66,7 @@ test.each(OBJECT_KINDS.map((kind) => [kind.name ?? kind.model, kind] as const))(
     let named = 0;
     let all = 0;
     await fc.assert(
-      fc.asyncProperty(drawnCalls(14), async (drawn) => {
+      fc.property(drawnCalls(14), async (drawn) => {
         const initial = kind.initial === null ? {} : { initial: kind.initial };
         const { anomalies } = await judge(runOnObject(kind, drawn, true), { model: kind.model, ...initial });
         all += Math.min(1, anomalies.length);
@@ -82,7 +82,7 @@ test.each(OBJECT_KINDS.map((kind) => [kind.name ?? kind.model, kind] as const))(
 test('every explanation is self-contained: its core has no order, and its steps name operations of the history', async () => {
   const shapes = new Map<string, number>();
   await fc.assert(
-    fc.asyncProperty(fc.array(drawnOperation(4), { minLength: 2, maxLength: 12 }), async (drawn) => {
+    fc.property(fc.array(drawnOperation(4), { minLength: 2, maxLength: 12 }), async (drawn) => {
       const operations = runOnRegister(drawn);
       for (const anomaly of (await judge(operations)).anomalies) {
         shapes.set(anomaly.shape, (shapes.get(anomaly.shape) ?? 0) + 1);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
@@ -105,7 +105,7 @@ function extractClaim(operations: readonly Operation[], { facts }: Anomaly): Cla
 describe.each(OBJECT_KINDS.map((kind) => [kind.model, kind] as const))('%s', (_, kind) => {
   test('when a report says that nobody did something, the history agrees', async () => {
     await fc.assert(
-      fc.asyncProperty(drawnCalls(14), async (drawn) => {
+      fc.property(drawnCalls(14), async (drawn) => {
         const operations = runOnObject(kind, drawn, true);
         const options = { model: kind.model, ...(kind.initial === null ? {} : { initial: kind.initial }) };
         const verdict = await judge(operations, options);

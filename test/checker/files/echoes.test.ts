@@ -1,7 +1,7 @@
 /** An answer that happens to equal its argument must count in a file of events as it does in a table. */
 
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkRun } from '../../../checker/files/check-run.ts';
 import type { FileCheckOptions } from '../../../checker/files/checked-file.ts';
@@ -114,7 +114,7 @@ const moves = fc.array(
 
 it.each(STORES)('%s gives a table and events the same verdict, with %s', (model, _, { change, look, key, options }) =>
   fc.assert(
-    fc.asyncProperty(moves, async (drawn) => {
+    fc.property(moves, async (drawn) => {
       let held: number[] = [];
       const calls = [change(held, 1), look(held, 1)];
       const outcomes: Operation['outcome'][] = ['ok', 'ok'];

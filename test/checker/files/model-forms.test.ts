@@ -2,7 +2,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkFiles } from '../../../checker/files/check-files.ts';
 import type { FileCheckOptions } from '../../../checker/files/checked-file.ts';
@@ -94,7 +94,7 @@ describe.each(OFFERED_MODELS)('the model $name', ({ name, traits, acceptedOption
   const options = { model: name, ...subject.options };
 
   it('gives the same verdict in every form', async () => {
-    const property = fc.asyncProperty(drawnMoves, async (moves) => {
+    const property = fc.property(drawnMoves, async (moves) => {
       const history = playMoves(subject, moves);
       const outcome = await checkTexts([toJson(history)], options);
       expect(outcome).toMatch(/^(?:pass|violation|unknown|vacuous)$/);

@@ -1,7 +1,7 @@
 /** What the updates of a key-value store answer: previous values, "existed", present values and versions. */
 
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { kindOf } from '../../../checker/explain/kinds.ts';
 import { checkRun } from '../../../checker/files/check-run.ts';
@@ -109,7 +109,7 @@ test.each([
 
 test.each(['new', 'previous'] as const)('a file of %s totals passes, wherever the counter is 0', async (meaning) => {
   const amounts = fc.array(fc.integer({ min: -2, max: 2 }), { minLength: 2, maxLength: 6 });
-  const property = fc.asyncProperty(amounts, fc.boolean(), async (drawn, hasDec) => {
+  const property = fc.property(amounts, fc.boolean(), async (drawn, hasDec) => {
     let total = 0;
     const changes = drawn.map((amount) => {
       total += amount;
@@ -181,7 +181,7 @@ const call = fc.record({
 
 test.each(Object.entries(ANSWER_STYLES))('a correct store whose updates return %s passes', async (_, answer) => {
   const calls = fc.array(call, { minLength: 2, maxLength: 30, size: 'max' });
-  const property = fc.asyncProperty(calls, fc.nat(2), async (drawn, valueStyle) => {
+  const property = fc.property(calls, fc.nat(2), async (drawn, valueStyle) => {
     const store = new Map<string, { value: Json; version: number }>();
     const history = drawn.map(({ f, key, number, lateBy, timesOut }, index): Operation => {
       const { value: before = null, version = 0 } = store.get(key) ?? {};
@@ -211,7 +211,7 @@ test.each(['previous', 'new'] as const)(
       lateBy: fc.nat(25),
       putsByTxn: fc.boolean(),
     });
-    const property = fc.asyncProperty(shape, async ({ length, otherTextEvery, lateBy, putsByTxn }) => {
+    const property = fc.property(shape, async ({ length, otherTextEvery, lateBy, putsByTxn }) => {
       let stored = '';
       const history = Array.from({ length }, (_, index): Operation => {
         const f = index % 100 === 0 ? 'put' : 'append';

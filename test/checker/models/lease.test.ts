@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { ClockFault, JudgeOptions } from '../../../checker/judge-options.ts';
@@ -44,7 +44,7 @@ const faultsOf = (all: readonly { at: number; length: number; gainMs: number }[]
 
 it('finds two holders exactly if asking at every millisecond does', () =>
   fc.assert(
-    fc.asyncProperty(calls, jumps, fc.constantFrom(0, 100), async (all, faults, holdMs) => {
+    fc.property(calls, jumps, fc.constantFrom(0, 100), async (all, faults, holdMs) => {
       type Call = (typeof all)[number];
       const isGranted = ({ f, outcome, chance }: Call) => f === 'acquire' && outcome === 'ok' && chance % 5 > 0;
       const saysYes = ({ outcome, chance }: Call) => outcome === 'ok' && chance % 5 > 0;
@@ -75,7 +75,7 @@ it('finds two holders exactly if asking at every millisecond does', () =>
 
 it('never blames a correct server, whenever requests reach it and however its clock jumps', () =>
   fc.assert(
-    fc.asyncProperty(calls, jumps, fc.constantFrom(1, -1), async (all, faults, sign) => {
+    fc.property(calls, jumps, fc.constantFrom(1, -1), async (all, faults, sign) => {
       const clockAt = (now: number): number =>
         faults.reduce((sum, { at, length, gainMs }) => sum + (at <= now && now < at + length ? sign * gainMs : 0), now);
       let held = { owner: '', until: -Infinity };

@@ -1,6 +1,6 @@
 /** Increments that return a total are understood, whatever the history's length and its first timeouts. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -18,7 +18,7 @@ const shape = fc.record({
 test.each(['previous', 'new'] as const)(
   'a correct counter whose increments return the %s total passes',
   async (total) => {
-    const property = fc.asyncProperty(shape, async ({ length, readEvery, failsAroundReads, firstTimeouts, lateBy }) => {
+    const property = fc.property(shape, async ({ length, readEvery, failsAroundReads, firstTimeouts, lateBy }) => {
       let count = 0;
       const history = Array.from({ length }, (_, index): Operation => {
         const fromRead = Math.abs((index % readEvery) - 5);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { translateOperations } from '../../../checker/linearizability.ts';
 import { unorderedQueueModel } from '../../../checker/models/collections.ts';
@@ -7,7 +7,7 @@ import { textbookSearch } from '../../../checker/porcupine-ts/src/textbook-searc
 import { verify } from '../../../checker/porcupine-ts/src/verify.ts';
 import { drawnCalls, OBJECT_KINDS, type ObjectKind, runOnObject } from '../object-histories.ts';
 
-it('judges the parts of an unordered queue as it judges the whole', () => {
+it('judges the parts of an unordered queue as it judges the whole', async () => {
   const model = unorderedQueueModel.createStateMachine(null);
   const queue = OBJECT_KINDS.find((kind) => kind.model === 'queue') as ObjectKind;
   const property = fc.property(drawnCalls(12), (drawn) => {
@@ -19,5 +19,5 @@ it('judges the parts of an unordered queue as it judges the whole', () => {
     for (const part of parts)
       if (part.result?.linearization) expect(verify(model, part.operations, part.result.linearization)).toBeNull();
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

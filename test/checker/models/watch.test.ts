@@ -1,6 +1,6 @@
 /** Compares the model `watch` with a search for a feed that explains every answer. They share no code. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createRandom } from '../../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../../checker/judge.ts';
@@ -171,7 +171,7 @@ function drawHistory(seed: number, { hasDeletes, hasTransactions, hasTwoRanges, 
 
 async function compare(store: Store) {
   const counts = { violations: 0, passes: 0, kinds: new Set<string>() };
-  const property = fc.asyncProperty(fc.noBias(fc.nat()), async (seed) => {
+  const property = fc.property(fc.noBias(fc.nat()), async (seed) => {
     const history = drawHistory(seed, store);
     const { outcome, anomalies, reasons } = await judge(history, { model: 'watch' });
     const text = history.map((operation) => JSON.stringify(operation)).join('\n');

@@ -80,7 +80,7 @@ export function runThroughOutages(workload: KnownWorkload, store: StoreStateMach
     next.act();
   }
   for (const first of run.finalOperations())
-    for (let request: ReturnType<typeof run.readOn> = first; request !== null && request !== 'behind'; ) {
+    for (let request: ReturnType<typeof run.readOn> = first; request !== null && request !== 'behind';) {
       now += NS.link;
       const operation = invoke(request, clients * (operations + 1));
       now += NS.link;

@@ -66,13 +66,13 @@ it('a flag that several commands show takes one kind of value, and has one state
   expect(spellings.sort()).toEqual(Object.keys(SHARED_FLAGS).sort());
 });
 
-it('docs/reference/commands.md matches the commands (else: npx tsx scripts/manual/commands.ts)', async () => {
+it('docs/reference/commands.md matches the commands (else: node scripts/manual/commands.ts)', async () => {
   expect(readFileSync(new URL('../../../docs/reference/commands.md', import.meta.url), 'utf8')).toBe(
     await formatCommandsPage(),
   );
 });
 
-it('the page on compatibility has the old spellings (else: npx tsx scripts/manual/commands.ts)', async () => {
+it('the page on compatibility has the old spellings (else: node scripts/manual/commands.ts)', async () => {
   const page = readFileSync(new URL('../../../docs/reference/compatibility.md', import.meta.url), 'utf8');
   expect(page).toBe(await refreshOldSpellings(page));
 });

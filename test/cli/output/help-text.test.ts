@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { formatExamples, wrapHelp } from '../../../cli/output/help-text.ts';
 
@@ -19,12 +19,12 @@ test('paragraphs are reflowed; headings, blank lines and indented lines are pres
   expect(wrapHelp(text, 24)).toBe('Examples:\n  one\n\nEach file is judged for\nitself. So it is.\n');
 });
 
-test('no word is lost or cut, and no line is longer than it has to be', () => {
+test('no word is lost or cut, and no line is longer than it has to be', async () => {
   const word = fc.stringMatching(/^[a-z→é.]{1,12}$/);
   const line = fc
     .tuple(fc.nat(20), fc.array(word, { minLength: 1, maxLength: 30 }))
     .map(([indent, words]) => ' '.repeat(indent) + words.join(' '));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), fc.integer({ min: 50, max: 120 }), (lines, columns) => {
       const wrapped = wrapHelp(lines.join('\n'), columns);
       expect(wrapped.split(/\s+/)).toEqual(lines.join('\n').split(/\s+/));

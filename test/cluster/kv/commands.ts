@@ -3,7 +3,7 @@
  * ones.
  */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { KvCommand } from '../../../cluster/kv/command.ts';
 import type { LoggedCommand } from '../../../cluster/kv/machine.ts';
 import type { KvStep } from '../../../cluster/kv/store.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { hashJson, isJson, jsonEqual } from '../../../cluster/kv/json-value.ts';
 import type { Json } from '../../../history/operation.ts';
@@ -12,8 +12,8 @@ function canonical(value: Json): string {
   return `{${fields.map(([name, field]) => `${JSON.stringify(name)}:${canonical(field)}`).join()}}`;
 }
 
-test('values are equal exactly when their canonical texts are, and then have the same hash', () => {
-  fc.assert(
+test('values are equal exactly when their canonical texts are, and then have the same hash', async () => {
+  await fc.assert(
     fc.property(values, values, (a, b) => {
       const equal = canonical(a) === canonical(b);
       expect(jsonEqual(a, b)).toBe(equal);
@@ -23,8 +23,8 @@ test('values are equal exactly when their canonical texts are, and then have the
   );
 });
 
-test('a value equals its copy with the keys in another order', () => {
-  fc.assert(
+test('a value equals its copy with the keys in another order', async () => {
+  await fc.assert(
     fc.property(fc.dictionary(fc.string(), values), (fields) => {
       const turned = Object.fromEntries(Object.entries(fields).reverse());
       expect(jsonEqual(fields, turned)).toBe(true);

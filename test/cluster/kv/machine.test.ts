@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { KvCommand } from '../../../cluster/kv/command.ts';
 import { KvMachine, type LoggedCommand, type MachineOutcome } from '../../../cluster/kv/machine.ts';
@@ -18,8 +18,8 @@ function run(session: number, sequence: number, command: KvCommand): LoggedComma
   return { op: 'run', session, sequence, command };
 }
 
-test('returns the same results and holds the same values as the naive machine', () => {
-  fc.assert(
+test('returns the same results and holds the same values as the naive machine', async () => {
+  await fc.assert(
     fc.property(logs, (log) => {
       const machine = new KvMachine();
       const naive = new NaiveMachine();
@@ -34,8 +34,8 @@ test('returns the same results and holds the same values as the naive machine', 
   );
 });
 
-test('a machine restored from a snapshot has the same serialization, hash and later behaviour', () => {
-  fc.assert(
+test('a machine restored from a snapshot has the same serialization, hash and later behaviour', async () => {
+  await fc.assert(
     fc.property(logs, fc.array(loggedCommands, { maxLength: 20 }), (log, more) => {
       const machine = applyLog(log);
       const restored = new KvMachine();
@@ -53,8 +53,8 @@ test('a machine restored from a snapshot has the same serialization, hash and la
   );
 });
 
-test('a command retried in the same session applies once and gets the original response', () => {
-  fc.assert(
+test('a command retried in the same session applies once and gets the original response', async () => {
+  await fc.assert(
     fc.property(fc.array(commands, { minLength: 1, maxLength: 20 }), fc.array(fc.nat(3)), (list, repeats) => {
       const open: LoggedCommand = { op: 'open', nonce: 'n', sessionsMax: 2 };
       const once = applyLog([open]);
@@ -100,8 +100,8 @@ test('the hash depends on the state, not on how it came about', () => {
   expect(differs.hash()).not.toBe(other.hash());
 });
 
-test('different states have different hashes', () => {
-  fc.assert(
+test('different states have different hashes', async () => {
+  await fc.assert(
     fc.property(logs, logs, (one, other) => {
       const a = applyLog(one);
       const b = applyLog(other);
@@ -111,8 +111,8 @@ test('different states have different hashes', () => {
   );
 });
 
-test("a preview returns the command's result without changing the state", () => {
-  fc.assert(
+test("a preview returns the command's result without changing the state", async () => {
+  await fc.assert(
     fc.property(logs, commands, (log, command) => {
       const machine = applyLog([...log, { op: 'open', nonce: 'last', sessionsMax: 3 }]);
       const before = machine.serialize();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { estimateJsonBytes, RaftLog } from '../../../cluster/raft/log.ts';
 import type { Entry } from '../../../cluster/raft/ready.ts';
@@ -53,8 +53,8 @@ class NaiveLog {
 }
 
 describe('the log', () => {
-  it('matches a naive map under any appends, truncations, compactions and replacements', () => {
-    fc.assert(
+  it('matches a naive map under any appends, truncations, compactions and replacements', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 20 }), fc.nat(40), fc.nat(6), (steps, probe, term) => {
         const log = new RaftLog(0, 0, []);
         const naive = new NaiveLog();
@@ -82,8 +82,8 @@ describe('the log', () => {
     );
   });
 
-  it('returns slices within both limits, with at least one entry when reading forward', () => {
-    fc.assert(
+  it('returns slices within both limits, with at least one entry when reading forward', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.nat(200), { minLength: 1, maxLength: 20 }),
         fc.integer({ min: 1, max: 8 }),
@@ -115,10 +115,10 @@ describe('the log', () => {
     expect(() => log.append([{ index: 5, term: 1, kind: 'noop' }])).toThrow('does not continue a log that ends at 3');
   });
 
-  it('estimates the size of plain JSON at roughly 1/3 to 8 times the true size', () => {
+  it('estimates the size of plain JSON at roughly 1/3 to 8 times the true size', async () => {
     const word = fc.string({ unit: fc.constantFrom('a', 'b', ' ', '0') });
     const values = [word, fc.integer(), fc.boolean(), fc.constant(null)];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.object({ key: word, values, maxDepth: 3 }), (value) => {
         const exact = JSON.stringify(value).length;
         expect(estimateJsonBytes(value as Json)).toBeGreaterThan(exact / 3 - 8);

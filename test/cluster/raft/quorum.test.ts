@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { countVotes, reachedByQuorum } from '../../../cluster/raft/quorum.ts';
 
 const majority = (n: number): number => Math.floor(n / 2) + 1;
-const node = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g');
+const node = fc.constantFrom<string>('a', 'b', 'c', 'd', 'e', 'f', 'g');
 const voters = fc.uniqueArray(node, { minLength: 1, maxLength: 7 });
 const sets = fc.array(voters, { minLength: 1, maxLength: 2 });
 
@@ -25,8 +25,8 @@ function naiveReached(votingSets: readonly string[][], values: Record<string, nu
 }
 
 describe('a quorum', () => {
-  it('reaches the same index as the best choice of majorities', () => {
-    fc.assert(
+  it('reaches the same index as the best choice of majorities', async () => {
+    await fc.assert(
       fc.property(sets, fc.dictionary(node, fc.nat(9)), (votingSets, values) => {
         expect(reachedByQuorum(votingSets, (id) => values[id] ?? 0, majority)).toBe(naiveReached(votingSets, values));
       }),
@@ -34,9 +34,9 @@ describe('a quorum', () => {
     );
   });
 
-  it('decides an election exactly when the outstanding votes cannot change the result', () => {
+  it('decides an election exactly when the outstanding votes cannot change the result', async () => {
     const vote = fc.constantFrom(true, false, undefined);
-    fc.assert(
+    await fc.assert(
       fc.property(sets, fc.dictionary(node, vote), (votingSets, votes) => {
         const has = (yes: (id: string) => boolean): boolean =>
           votingSets.every((set) => majorities(set).some((subset) => subset.every(yes)));

@@ -1,6 +1,6 @@
 /** Ticks that only advance counters can be delivered late, in one batch. Compares a core driven each way. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { RaftMessage } from '../../../cluster/raft/messages.ts';
 import { Raft } from '../../../cluster/raft/raft.ts';
@@ -145,10 +145,10 @@ const step: fc.Arbitrary<Step> = fc.record({
   b: fc.nat(20),
 });
 
-it('a core behaves the same when ticks are batched until something is due or input arrives', () => {
+it('a core behaves the same when ticks are batched until something is due or input arrives', async () => {
   const reached = new Set<string>();
   let passed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(step, { minLength: 40, maxLength: 160, size: 'max' }),
       fc.constantFrom('read-index' as const, 'lease' as const),

@@ -114,7 +114,7 @@ export class MemoryDisk implements HostDisk {
       const kept = new Uint8Array(file.bytes.length);
       kept.set(file.bytes.subarray(0, file.durable));
       let end = file.durable;
-      for (let at = file.durable; at < file.bytes.length; ) {
+      for (let at = file.durable; at < file.bytes.length;) {
         const sector = Math.floor(at / SECTOR);
         const sectorEnd = Math.min(file.bytes.length, (sector + 1) * SECTOR);
         const length = fate(name, sector, sectorEnd - at);

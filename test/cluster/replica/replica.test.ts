@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
@@ -323,7 +323,7 @@ test('a local snapshot does not replace a received one that is still being writt
   cluster.until(() => sameHashEverywhere(cluster), 'the late node has caught up');
 });
 
-test('every request gets exactly one response, and malformed ones are rejected as bad requests', () => {
+test('every request gets exactly one response, and malformed ones are rejected as bad requests', async () => {
   const cluster = new MemoryCluster(1);
   cluster.openSession('s');
   const { running } = cluster.node('n1');
@@ -345,7 +345,7 @@ test('every request gets exactly one response, and malformed ones are rejected a
     { requiredKeys: ['id'] },
   );
   let connection = 1_000_000;
-  fc.assert(
+  await fc.assert(
     fc.property(nonsense, (request) => {
       const answers = cluster.responses.size;
       running.onRequest(++connection, request);

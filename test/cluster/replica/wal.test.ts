@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Entry, HardState, Snapshot, SnapshotMeta } from '../../../cluster/raft/ready.ts';
 import { encodeBatch, formatStartRecord } from '../../../cluster/replica/log-format.ts';
@@ -203,8 +203,8 @@ function fateOf(salt: number): SectorFate {
   };
 }
 
-test('a crash between any two disk operations loses nothing that was reported durable', () => {
-  fc.assert(
+test('a crash between any two disk operations loses nothing that was reported durable', async () => {
+  await fc.assert(
     fc.property(fc.array(actions, { minLength: 1, maxLength: 25 }), fc.nat(), fc.boolean(), (list, salt, ghosts) => {
       const bench = new Bench();
       const check = (): void => {
@@ -225,8 +225,8 @@ test('a crash between any two disk operations loses nothing that was reported du
   );
 });
 
-test('a log keeps working after repeated crashes', () => {
-  fc.assert(
+test('a log keeps working after repeated crashes', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.array(actions, { minLength: 1, maxLength: 8 }), fc.nat(), fc.boolean()), {
         minLength: 2,

@@ -1,5 +1,5 @@
 /**
- * One trial of the correct replica in a random swarm configuration: used by tests, and by `npx tsx
+ * One trial of the correct replica in a random swarm configuration: used by tests, and by `node
  * test/cluster/simulated/chaos.ts FROM COUNT`.
  */
 

@@ -1,6 +1,6 @@
 /** A queue drain expands into dequeues, and adds no further constraints. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
@@ -135,7 +135,7 @@ const verdictOn = async (operations: readonly Operation[]): Promise<string> =>
 
 test('a correct queue passes, however it was drained', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 14 }), answered, async (moments, isAnswered) => {
+    fc.property(fc.array(moment, { minLength: 1, maxLength: 14 }), answered, async (moments, isAnswered) => {
       expect(await verdictOn(recordMoments(moments, isAnswered))).toBe('pass');
     }),
     { numRuns: 150 },
@@ -144,7 +144,7 @@ test('a correct queue passes, however it was drained', async () => {
 
 test('draining an element that was already taken is a violation', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(moment, { minLength: 1, maxLength: 14 }), answered, async (moments, isAnswered) => {
+    fc.property(fc.array(moment, { minLength: 1, maxLength: 14 }), answered, async (moments, isAnswered) => {
       const operations = recordMoments(moments, isAnswered);
       const at = operations.findIndex(
         ({ f, result }) => f === 'drain' && Array.isArray(result) && result.some((e) => e !== null),

@@ -1,6 +1,6 @@
 /** What a file says decides how it is read. Its size, the order of its fields and what else it holds do not. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../../../checker/files/check-history.ts';
 import { runLoad } from '../../../checker/isolation/bench/list-append-load.ts';
@@ -46,7 +46,7 @@ const EXTRAS: Fields = [
 describe.each(Object.entries(DIALECTS))('%s', (_name, { records, text, isNamed }) => {
   test('reads back the same, and every record is accounted for', async () => {
     await fc.assert(
-      fc.asyncProperty(calls, async (written) => {
+      fc.property(calls, async (written) => {
         const history = await readText(text(records(written)));
         expect(callsOf(history)).toEqual(inOrder(written));
         expect(history.reading).toMatchObject({ used: records(written).length, ignored: [] });
@@ -58,7 +58,7 @@ describe.each(Object.entries(DIALECTS))('%s', (_name, { records, text, isNamed }
   if (isNamed)
     test('unknown fields and the order of fields change nothing', async () => {
       await fc.assert(
-        fc.asyncProperty(calls, fc.gen(), async (written, draw) => {
+        fc.property(calls, fc.gen(), async (written, draw) => {
           const varied = records(written).map((fields) => {
             const all = [...fields, ...draw(fc.subarray<Fields[number]>, [...EXTRAS])];
             return draw(fc.shuffledSubarray<Fields[number]>, all, { minLength: all.length });
@@ -70,7 +70,7 @@ describe.each(Object.entries(DIALECTS))('%s', (_name, { records, text, isNamed }
     });
 
   test('more operations before them do not change how the last ones are read', async () => {
-    const [written = []] = fc.sample(calls, { numRuns: 1, seed: 1 });
+    const [written = []] = await fc.sample(calls, { numRuns: 1, seed: 1 });
     const PADDING = 4000;
     const write = { client: 9, f: 'write', key: 'a', value: 0, result: null, outcome: 'ok' } as const;
     const padding = Array.from({ length: PADDING }, (_, at) => ({ ...write, start: 2 * at, end: 2 * at + 1 }));
@@ -84,7 +84,7 @@ test('a row that gains or loses a cell is refused or noted with its line', async
   const { records } = DIALECTS['a table of operations'] as (typeof DIALECTS)[string];
   const change = fc.constantFrom<string[]>([], [''], ['5'], ['read']);
   await fc.assert(
-    fc.asyncProperty(calls, fc.nat(), fc.nat(7), change, async (written, some, column, added) => {
+    fc.property(calls, fc.nat(), fc.nat(7), change, async (written, some, column, added) => {
       const rows = table('\t')(records(written))
         .trimEnd()
         .split('\r\n')

@@ -1,6 +1,6 @@
 /** Random histories of registers, and the many ways in which tools write them. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Json } from '../../../history/operation.ts';
 
 export interface Call {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Operation } from '../../../history/operation.ts';
 import { readText } from './text.ts';
@@ -22,7 +22,7 @@ const listPrecedences = (operations: readonly Operation[]): string[] =>
 
 it('times under an unknown name give the same order as known ones, or a refusal that names them', async () => {
   await fc.assert(
-    fc.asyncProperty(writes, fc.boolean(), async (calls, isSorted) => {
+    fc.property(writes, fc.boolean(), async (calls, isSorted) => {
       const events = calls.flatMap(({ id, start, end }) => [
         { process: id, type: 'invoke', f: 'write', value: id, tick: start },
         { process: id, type: 'ok', f: 'write', value: id, tick: end },
@@ -40,7 +40,7 @@ it('times under an unknown name give the same order as known ones, or a refusal 
 it('ids pair events, however calls overlap, and whatever a completion leaves out', async () => {
   const repeated = fc.subarray(['process', 'f'] as const);
   await fc.assert(
-    fc.asyncProperty(writes, fc.constantFrom(0, 'ann', undefined), repeated, async (calls, process, names) => {
+    fc.property(writes, fc.constantFrom(0, 'ann', undefined), repeated, async (calls, process, names) => {
       const common = { process, f: 'write' };
       const rest = Object.fromEntries(names.map((name) => [name, common[name]]));
       const events = calls.flatMap(({ id, start, end, returns }) => [

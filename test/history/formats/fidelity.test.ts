@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkFiles } from '../../../checker/files/check-files.ts';
 import { judge } from '../../../checker/judge.ts';
@@ -45,7 +45,7 @@ const touching: fc.Arbitrary<Operation[]> = fc
 
 test('operations that touch survive a round trip, and EDN lists them in time order', async () => {
   await fc.assert(
-    fc.asyncProperty(touching, async (operations) => {
+    fc.property(touching, async (operations) => {
       const text = [...writeJepsenEdn(operations)].join('');
       expect((await readText(text, { format: 'jepsen-edn' })).operations).toEqual(operations);
       // Read it as Knossos does, using only line order and process numbers.
@@ -128,7 +128,7 @@ test('any JSON value survives a round trip through EDN, even if it resembles oth
     .chain((text) => fc.constantFrom<Json>(text, { [text]: 1 }, [text]));
   const exact = anyJson.filter((value) => !/\d{16}/.test(JSON.stringify(value)));
   await fc.assert(
-    fc.asyncProperty(fc.oneof(odd, exact), async (value) => {
+    fc.property(fc.oneof(odd, exact), async (value) => {
       const written = [operation({ f: 'put', value, error: typeof value === 'string' ? value : null })];
       expect((await readText([...writeJepsenEdn(written)].join(''))).operations).toEqual(written);
     }),

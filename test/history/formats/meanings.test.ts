@@ -1,6 +1,6 @@
 /** One run says the same, whichever habits its logger has. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../../../checker/files/check-history.ts';
 import { meansAbsent } from '../../../history/formats/dialect/absence.ts';
@@ -110,7 +110,7 @@ function stepOf({ f, value, result, outcome }: Operation): string {
 
 test.each(Object.entries(ANSWERS))('a run with %s reads back the same in every style', async (_habit, answer) => {
   await fc.assert(
-    fc.asyncProperty(runs, styles, async (steps, style) => {
+    fc.property(runs, styles, async (steps, style) => {
       expect((await readText(formatSteps(steps, answer, style))).operations.map(stepOf)).toEqual(steps);
     }),
     RUNS,
@@ -129,7 +129,7 @@ test('stored values that look like statuses or replies stay values', async () =>
   });
   const field = fc.constantFrom('result', 'output');
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(value, { minLength: 1 }),
       field,
       fc.constantFrom(null, 'OK', 'echo'),
@@ -189,7 +189,7 @@ describe('numbers in answers', () => {
 
   test('a total or a token that comes twice is a violation, quoted or not', async () => {
     await fc.assert(
-      fc.asyncProperty(amounts, spellings, fc.boolean(), fc.nat(4), async (list, spelled, isPrevious, spoiled) => {
+      fc.property(amounts, spellings, fc.boolean(), fc.nat(4), async (list, spelled, isPrevious, spoiled) => {
         const numbers = sums(list).map((sum, at) => spelled(isPrevious ? sum - (list[at] as number) : sum));
         if (spoiled > 0) numbers[spoiled] = numbers[spoiled - 1] as Json;
         const counted = list.map((value, at) => ({ f: 'inc', value, result: numbers[at] }));
@@ -212,7 +212,7 @@ describe('numbers in answers', () => {
   test('a correct counter with timeouts passes, whichever total it returns', async () => {
     const step = fc.record({ value: fc.constantFrom(0, 1, 1, 1, 2, -1), fate: fc.nat(5) });
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 12 }), fc.boolean(), async (steps, isPrevious) => {
+      fc.property(fc.array(step, { maxLength: 12 }), fc.boolean(), async (steps, isPrevious) => {
         let count = 0;
         const rows = steps.map(({ value, fate }, process): Row => {
           if (value === 0) return { process, f: 'read', result: count };
@@ -232,7 +232,7 @@ describe('numbers in answers', () => {
 
   test('counts of rows, echoes and revisions accuse nobody, and the pass says that they were not judged', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.oneof(
           amounts,
           amounts.map((list) => list.map(() => 1)),
@@ -265,7 +265,7 @@ describe('times', () => {
   test('logs that are put one after another keep their times, with or without open calls', async () => {
     const call = fc.record({ log: fc.nat(2), start: fc.nat(99), length: fc.option(fc.integer({ min: 1, max: 40 })) });
     await fc.assert(
-      fc.asyncProperty(fc.uniqueArray(call, { minLength: 2, selector: ({ start }) => start }), async (calls) => {
+      fc.property(fc.uniqueArray(call, { minLength: 2, selector: ({ start }) => start }), async (calls) => {
         const logs = [0, 1, 2].map((own) =>
           calls
             .filter(({ log }) => log === own)
@@ -306,7 +306,7 @@ describe('times', () => {
       (name) => `:${name}`,
     );
     await fc.assert(
-      fc.asyncProperty(unit, unit, suffix, async ([one, oneNs], [other, otherNs], spelled) => {
+      fc.property(unit, unit, suffix, async ([one, oneNs], [other, otherNs], spelled) => {
         const start = `sent${spelled(one)}`;
         const duration = `rtt${spelled(other)}`;
         const text = `op,${start},${duration}\nread,3,7`.replace(/:\w+/g, '');

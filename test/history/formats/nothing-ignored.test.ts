@@ -1,6 +1,6 @@
 /** Nothing in a file is silently ignored: it is read, rejected with its line number, or mentioned in a note. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import { checkProcessesAreSequential } from '../../../history/formats/builder/sequential-processes.ts';
@@ -108,10 +108,10 @@ test('a process that continues after an unknown outcome gets a note, with or wit
   await expect(readText(gaveUp(',"completedAt":5') + next)).rejects.toThrow('line 2: process 0 invokes');
 });
 
-test('two operations of one process overlap exactly if they share more than an instant, in either order', () => {
+test('two operations of one process overlap exactly if they share more than an instant, in either order', async () => {
   const drawn = fc.record({ process: fc.nat(2), invokedAt: fc.nat(12), length: fc.option(fc.nat(4)) });
   const seen = { overlap: 0, none: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(drawn, { maxLength: 7 }), (list) => {
       const operations = list.map(({ process, invokedAt, length }, index) =>
         operation({ index, process, invokedAt, completedAt: length === null ? null : invokedAt + length }),
@@ -351,7 +351,7 @@ test('every double survives a round trip through both export formats', async () 
   const halfWay = fc.nat({ max: 2 ** 50 }).map((n) => 2 ** 47 + n / 8);
   const doubles = fc.array(fc.oneof(fc.double({ noNaN: true, noDefaultInfinity: true }), halfWay), { minLength: 1 });
   await fc.assert(
-    fc.asyncProperty(doubles, async (value) => {
+    fc.property(doubles, async (value) => {
       const written = [operation({ f: 'write', value })];
       for (const write of [writeNdjson, writeJepsenEdn])
         expect((await readText([...write(written)].join(''))).operations).toStrictEqual(written);

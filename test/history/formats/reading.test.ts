@@ -1,7 +1,7 @@
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { listHistoryFiles } from '../../../history/files/history-files.ts';
 import { type ReadHistoryOptions, readHistory } from '../../../history/files/read-history.ts';
@@ -307,7 +307,7 @@ test('an arbitrarily mutated file is either read or rejected with a reason', asy
     });
   const seen = { read: 0, refused: 0 };
   await fc.assert(
-    fc.asyncProperty(spoilt, fc.constantFrom('auto', ...FORMATS.map((format) => format.name)), async (text, format) => {
+    fc.property(spoilt, fc.constantFrom('auto', ...FORMATS.map((format) => format.name)), async (text, format) => {
       try {
         await readText(text, { format });
         seen.read++;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { emptyBatch } from '../../../history/store/batch.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
@@ -16,10 +16,10 @@ function naive(all: readonly MessageRecord[], moments: readonly number[], max: n
     .map(({ message }) => message);
 }
 
-test('the query for the messages nearest to given times agrees with a full sort', () => {
+test('the query for the messages nearest to given times agrees with a full sort', async () => {
   const store = openResultsDatabase(scratchDirectory(), 'write');
   const time = fc.nat({ max: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(time, { maxLength: 40 }),
       fc.array(time, { minLength: 1, maxLength: 4 }),

@@ -1,7 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Operation } from '../../../history/operation.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
@@ -11,11 +10,10 @@ import { scratchDirectory } from '../scratch.ts';
 
 const KILLS_PER_LANE = seriesLength({ suite: 2, nightly: 6 });
 
-const TSX = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
 const CHILD = fileURLToPath(new URL('./recording-child.ts', import.meta.url));
 
 function child(directory: string): ChildProcess {
-  return spawn(process.execPath, ['--import', TSX, CHILD, directory], { stdio: ['pipe', 'pipe', 'inherit'] });
+  return spawn(process.execPath, [CHILD, directory], { stdio: ['pipe', 'pipe', 'inherit'] });
 }
 
 const waitForExit = (process: ChildProcess) => new Promise<void>((resolve) => process.once('exit', () => resolve()));

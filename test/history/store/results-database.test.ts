@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import BetterSqlite from 'better-sqlite3';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { copyTrial } from '../../../history/bundle/bundle.ts';
 import { parseFault } from '../../../history/fault-record.ts';
@@ -15,9 +15,9 @@ import { editFault } from '../../reports/records.ts';
 import { anyOperations, newTrial, signedZero } from '../sample.ts';
 import { scratchDirectory } from '../scratch.ts';
 
-test('arbitrary operations survive a round trip', () => {
+test('arbitrary operations survive a round trip', async () => {
   const store = openResultsDatabase(scratchDirectory(), 'write');
-  fc.assert(
+  await fc.assert(
     fc.property(anyOperations, signedZero, (drawn, zero) => {
       const operations = drawn.map((operation, at) =>
         at === 0 ? { ...operation, value: zero, result: zero } : operation,
@@ -112,8 +112,8 @@ test('ids are made of the time, the workload and the seed, and stay unique; any 
   store.close();
 });
 
-test('different histories have different digests', () => {
-  fc.assert(
+test('different histories have different digests', async () => {
+  await fc.assert(
     fc.property(anyOperations, anyOperations, (one, other) => {
       expect(historyDigest(structuredClone(one))).toBe(historyDigest(one));
       expect(historyDigest(one) === historyDigest(other)).toBe(isDeepStrictEqual(one, other));

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DATABASE_FILE, openConnection, openResultsDatabase } from '../../../history/store/results-database.ts';
 import { indexTrials, type TrialFilter, TrialListing } from '../../../history/store/trial-listing.ts';
@@ -33,8 +33,8 @@ const anyFilter: fc.Arbitrary<TrialFilter> = fc.record(
 );
 
 describe('the listing of trials', () => {
-  it('returns, across its pages, the same trials in the same order as a full scan', () => {
-    fc.assert(
+  it('returns, across its pages, the same trials in the same order as a full scan', async () => {
+    await fc.assert(
       fc.property(
         fc.array(drawn, { maxLength: 25 }),
         anyFilter,

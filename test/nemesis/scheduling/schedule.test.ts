@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { choosePace, drawSchedule } from '../../../nemesis/scheduling/schedule.ts';
@@ -9,8 +9,8 @@ const kinds = [...FAULTS.values()];
 const seeds = fc.integer({ min: 0, max: SEED_MAX });
 
 describe('a schedule of faults', () => {
-  it('has every kind, lies within its window, and never two of one kind at once', () => {
-    fc.assert(
+  it('has every kind, lies within its window, and never two of one kind at once', async () => {
+    await fc.assert(
       fc.property(seeds, fc.integer({ min: 5, max: 60 }), (seed, seconds) => {
         const windowNs = seconds * 1e9;
         const schedule = drawSchedule(seed, kinds, nodes, windowNs);
@@ -27,8 +27,8 @@ describe('a schedule of faults', () => {
     );
   });
 
-  it('schedules each kind independently of the others, given the same pace', () => {
-    fc.assert(
+  it('schedules each kind independently of the others, given the same pace', async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const two = drawSchedule(seed, kinds.slice(0, 2), nodes, 20e9).filter((planned) => planned.kind === 'kill');
         const three = drawSchedule(seed, kinds.slice(0, 3), nodes, 20e9).filter((planned) => planned.kind === 'kill');
@@ -37,10 +37,10 @@ describe('a schedule of faults', () => {
     );
   });
 
-  it('gives each of many kinds more than one chance in a short trial, yet none comes sooner than it would alone', () => {
+  it('gives each of many kinds more than one chance in a short trial, yet none comes sooner than it would alone', async () => {
     expect(choosePace(3, 1e9)).toBe(1);
     expect(choosePace(kinds.length, 60e9)).toBe(1);
-    fc.assert(
+    await fc.assert(
       fc.property(seeds, fc.integer({ min: 8, max: 30 }), (seed, seconds) => {
         const windowNs = seconds * 1e9;
         const schedule = drawSchedule(seed, kinds, nodes, windowNs, choosePace(kinds.length, windowNs));

@@ -1,6 +1,6 @@
 /** Faults hit the role that they aim at, and "leader" is meant within a role or shard. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ActiveFault, NemesisContext } from '../../../nemesis/fault.ts';
 import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
@@ -68,7 +68,7 @@ function begun(faults: readonly string[], seed: number, changes: object = {}) {
 }
 
 const seeds = fc.nat(1e6);
-const holds = (check: (seed: number) => void): void =>
+const holds = (check: (seed: number) => void): Promise<void> =>
   fc.assert(fc.property(seeds, check), { numRuns: seriesLength({ suite: 5, nightly: 15 }) });
 
 it('a fault that names a role hits only that role', () =>

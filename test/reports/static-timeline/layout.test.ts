@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { buildTimeAxis, packRows } from '../../../reports/static-timeline/layout.ts';
 
-test('the axis keeps its times visibly apart and in order, however uneven they are', () => {
-  fc.assert(
+test('the axis keeps its times visibly apart and in order, however uneven they are', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(
         fc.nat(3000).map((root) => root ** 3),
@@ -18,9 +18,9 @@ test('the axis keeps its times visibly apart and in order, however uneven they a
   );
 });
 
-test('rows hold every item, and no two items of a row overlap', () => {
+test('rows hold every item, and no two items of a row overlap', async () => {
   const extents = fc.tuple(fc.nat(500), fc.nat(200)).map(([left, width]) => ({ left, right: left + width }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(extents), (items) => {
       const rows = packRows(items);
       expect(rows.flat()).toHaveLength(items.length);

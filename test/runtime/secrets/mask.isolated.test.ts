@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import fs from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { PRINTERS, secretName, secretValue } from './planted.ts';
@@ -17,7 +17,7 @@ function loadMasker(variables: { readonly [name: string]: string } = {}) {
 
 it('masks a secret of any name however it is printed, and keeps the text around it', async () => {
   const { learnSecrets, maskBytes, maskSecrets } = await loadMasker();
-  fc.assert(
+  await fc.assert(
     fc.property(secretName, secretValue, (name, secret) => {
       learnSecrets({ [name]: secret });
       for (const [printer, print] of Object.entries(PRINTERS)) {

@@ -1,7 +1,7 @@
 /** Draws secrets, and prints them as servers do. Shares no code with the masker. */
 
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const hex = (code: number, digits: number): string => code.toString(16).padStart(digits, '0');
 const escapeJson = (text: string, also: RegExp): string =>

@@ -4,15 +4,15 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, inflateRawSync } from 'node:zlib';
 import Database from 'better-sqlite3';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, vi } from 'vitest';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { projectWith, shellIn } from '../../project/projects.ts';
 import { listTelltales, PRINTERS, secretName, secretValue } from './planted.ts';
 
-const NAMES = fc.sample(fc.uniqueArray(secretName, { minLength: 2, maxLength: 2 }), 1).flat();
-const [FILE_SECRET = '', ...SECRETS] = fc.sample(secretValue, 3);
+const NAMES = (await fc.sample(fc.uniqueArray(secretName, { minLength: 2, maxLength: 2 }), { numRuns: 1 })).flat();
+const [FILE_SECRET = '', ...SECRETS] = await fc.sample(secretValue, { numRuns: 3 });
 const printAll = (secrets: string[]): string[] =>
   secrets.flatMap((secret) => Object.values(PRINTERS).map((print) => `leak ${print(secret)}`));
 const TELLTALES = new RegExp(

@@ -1,6 +1,6 @@
 /** Draws a life with fast-check's model-based commands: many random steps, of which the model accepts a dozen. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Life, Step } from './life.ts';
 import { advance, createModel, hasDone, isEdit, isPossible, isQuestion, type Model } from './model.ts';
 
@@ -109,11 +109,11 @@ const toCommand = (step: Step): fc.Command<Model, null> => ({
 
 const commandLists = fc.commands([steps.map(toCommand)], { maxCommands: DRAWN_STEPS_MAX, size: 'max' });
 
-export function lifeOfSeed(seed: number): Life {
+export async function lifeOfSeed(seed: number): Promise<Life> {
   const lives = fc.tuple(subjects, circumstances, commandLists).map(([subject, circumstance, commands]): Life => {
     const model = createModel({ seed, ...subject, ...circumstance });
     fc.modelRun(() => ({ model, real: null }), commands);
     return { ...model.life, steps: model.past };
   });
-  return fc.sample(lives, { seed, numRuns: 1, unbiased: true })[0] as Life;
+  return (await fc.sample(lives, { seed, numRuns: 1, plugins: [fc.unbiased()] }))[0] as Life;
 }

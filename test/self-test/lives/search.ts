@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { findRoundTripLoss } from '../oracle/round-trip.ts';
 import { findObjection, NAIVE_VERDICT_AGREES } from '../properties.ts';
@@ -87,6 +87,6 @@ export function describeLifeFailures({ life, failures, folder }: TriedLife): str
       ...quoteOutput(run),
     ]),
     `  the project is in ${folder}; to repeat its life, on any machine:`,
-    `    npx tsx bench/self-test.ts --life ${quoteForPosixShell(JSON.stringify(life))}`,
+    `    node bench/self-test.ts --life ${quoteForPosixShell(JSON.stringify(life))}`,
   ].join('\n');
 }

@@ -77,7 +77,7 @@ export async function findWindowFailure(
       `    (cd ${quoteForPosixShell(folder)} && node ${[ordeal, ...ended.words].map(quoteForPosixShell).join(' ')})`,
       ...quoteOutput(ended),
       '  to repeat the case, on any machine:',
-      `    npx tsx bench/self-test.ts --window ${quoteForPosixShell(JSON.stringify(window))}`,
+      `    node bench/self-test.ts --window ${quoteForPosixShell(JSON.stringify(window))}`,
     ].join('\n');
 
   const flawed = await run(`${hunt} --set flaw=${flaw} --json${shrinks ? '' : ' --no-shrink'}`);

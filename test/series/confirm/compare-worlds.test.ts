@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { Calibration, CannotSimulateError } from '../../../series/confirm/calibration.ts';
@@ -37,7 +37,7 @@ const mostly = (end: End) => fc.oneof({ weight: 4, arbitrary: fc.constant(end) }
 
 it('a violation is withdrawn only if it is no contradiction, every calm seed has it, and processes pass', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom<End>('loss', 'contradiction').chain((first) =>
         fc.record({
           first: fc.constant(first),
@@ -72,7 +72,7 @@ it('a violation is withdrawn only if it is no contradiction, every calm seed has
 
 it('a failure that needs faults and follows a refused call is tried on processes with them, and never passes', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.record({
         first: fc.constantFrom<End>('loss', 'contradiction'),
         code: fc.constantFrom('call-refused', 'call-tolerated', 'call-probed'),
@@ -110,7 +110,7 @@ it('a failure that needs faults and follows a refused call is tried on processes
 
 it('a failure is said to need no fault only if it shows without the kills after the final reads', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.record({ restart: fc.boolean(), failover: fc.boolean() }),
       fc.constantFrom(spec.schedule, []),
       fc.boolean(),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { paramsOf } from '../../../nemesis/scheduling/params.ts';
 import { CATALOGUE, listScenarioNames } from '../../../series/hunt/catalogue.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
@@ -14,6 +14,6 @@ it("a hunt crashes a user's node only if it may kill it", async () => {
     return Boolean(simulation?.process.crashAtDiskPpm || simulation?.process.crashAtEventPpm);
   };
   const gentle = fc.subarray(['partition', 'pause', 'clock', 'slow']);
-  fc.assert(fc.property(fc.nat(1e6), gentle, (seed, faults) => !crashes(seed, faults)));
+  await fc.assert(fc.property(fc.nat(1e6), gentle, (seed, faults) => !crashes(seed, faults)));
   expect(Array.from({ length: 20 }, (_, seed) => crashes(seed, ['kill']))).toContain(true);
 });

@@ -1,6 +1,6 @@
 /** Hunts whose trials have drawn outcomes, and end in a drawn order. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
@@ -39,7 +39,7 @@ async function hunt(main: Hunt, drawn: readonly { outcome: TrialOutcome; turns: 
 
 it('a hunt is a violation exactly if a trial that ran was one', () =>
   fc.assert(
-    fc.asyncProperty(hunts, seeds, threads, async (main, drawn, atOnce) => {
+    fc.property(hunts, seeds, threads, async (main, drawn, atOnce) => {
       const { tally, ran } = await hunt(main, drawn, atOnce);
       expect(tally.outcome === 'violation').toBe(ran.some((seed) => drawn[seed]?.outcome === 'violation'));
     }),
@@ -48,7 +48,7 @@ it('a hunt is a violation exactly if a trial that ran was one', () =>
 
 it('more threads run every seed that one thread runs, unless they find a violation first', () =>
   fc.assert(
-    fc.asyncProperty(hunts, seeds, threads, async (main, drawn, atOnce) => {
+    fc.property(hunts, seeds, threads, async (main, drawn, atOnce) => {
       const one = await hunt(main, drawn, 1);
       const many = await hunt(main, drawn, atOnce);
       if (many.tally.outcome === 'violation') return;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { isRoundStep } from '../../../nemesis/scheduling/schedule.ts';
 import { buildSeedSpec } from '../../../series/hunt/hunt.ts';
@@ -39,7 +39,7 @@ describe('a hunt on processes', () => {
 
   it('that had no time for them names a budget that does', () =>
     fc.assert(
-      fc.asyncProperty(fc.nat(30_000), fc.nat(1000), fc.constantFrom(1, 2), async (startMs, from, atOnce) => {
+      fc.property(fc.nat(30_000), fc.nat(1000), fc.constantFrom(1, 2), async (startMs, from, atOnce) => {
         const machine = { startMs, from, atOnce, overheadMs: () => startMs };
         const budgetMs = computeStandardCoverage(hunt, (await huntFor(6000, null, machine)).tally)?.budgetMs ?? 0;
         expect(budgetMs).toBeGreaterThan(6000);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { readBundle } from '../../../history/bundle/bundle.ts';
@@ -56,7 +56,7 @@ describe('the fingerprint of a failure', () => {
     expect(fingerprintOf(verdict('pass', null), raft)).toBeNull();
   });
 
-  it('is unchanged when only key, times, operations or their number differ', () => {
+  it('is unchanged when only key, times, operations or their number differ', async () => {
     const particulars = fc.record({
       key: fc.option(fc.string()),
       core: fc.array(fc.nat(), { maxLength: 9 }),
@@ -64,7 +64,7 @@ describe('the fingerprint of a failure', () => {
       culprit: fc.option(fc.nat()),
     });
     const same = idOf({});
-    fc.assert(fc.property(particulars, (different) => idOf(different) === same));
+    await fc.assert(fc.property(particulars, (different) => idOf(different) === same));
   });
 
   it('tells shapes, invariants, systems and outcomes apart', () => {

@@ -1,6 +1,6 @@
 /** Nights whose items and replays are scripted, on a virtual clock. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NightlyRun } from '../../../history/store/nightly-run.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
@@ -109,7 +109,7 @@ const listIds = (items: readonly Pick<PlanItem, 'id' | 'kind'>[], ...kinds: stri
 
 it('with any budget, speed and shards, a sound store passes a harsh trial, and the run says what it left out', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(...CONFIGS),
       between(10, 400),
       between(5, 40),
@@ -140,7 +140,7 @@ it('with any budget, speed and shards, a sound store passes a harsh trial, and t
 
 it('from one minute on, a run partitions and kills before any mild fault, and ends within 10 % of its budget', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.constantFrom(...CONFIGS.slice(1)),
       between(60, 600),
       between(5, 14),

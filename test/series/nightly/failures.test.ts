@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { computeFailureId } from '../../../history/reasons/failure-id.ts';
 import type { Fingerprint, NightlyRun } from '../../../history/store/nightly-run.ts';
@@ -34,8 +34,8 @@ const showing = (...symptoms: Fingerprint[]) =>
   }) satisfies ItemResult;
 
 describe('a failure', () => {
-  it('is new once and never gone while its replays fail, whatever they show', () => {
-    fc.assert(
+  it('is new once and never gone while its replays fail, whatever they show', async () => {
+    await fc.assert(
       fc.property(fc.array(someSymptoms, { minLength: 2, maxLength: 4 }), (days) => {
         const nights: NightlyRun[] = [];
         for (const [day, symptoms] of days.entries()) {
@@ -71,7 +71,7 @@ describe('a failure', () => {
     expect(buildNightlyPage(buildNightlyRun(3, [showing(stale, older)]), nights).gone).toEqual([]);
   });
 
-  it('is gone exactly if the latest replay has said so, and it was not seen since', () => {
+  it('is gone exactly if the latest replay has said so, and it was not seen since', async () => {
     const days = {
       fails: (day: number) => buildNightlyRun(day, [showing(stale)]),
       missed: (day: number) => buildNightlyRun(day, [buildItem()]),
@@ -80,7 +80,7 @@ describe('a failure', () => {
       failsAfterReplay: (day: number) => buildNightlyRun(day, [showing(stale)], buildReplays(showing(stale))),
     };
     const kind = fc.constantFrom(...(Object.keys(days) as (keyof typeof days)[]));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(kind, { maxLength: 10 }), (kinds) => {
         const nights = [days.fails(1), ...kinds.map((name, at) => days[name](at + 2))];
         const { gone, open } = buildNightlyPage(days.missed(20), nights);
@@ -100,8 +100,8 @@ describe('a failure', () => {
     expect(known.identify(showing(stale), 'raft').fingerprint).toEqual(stored[0]?.fingerprint);
   });
 
-  it('that is expected hides no other symptom, not even in its replay, and nothing once it has expired', () => {
-    fc.assert(
+  it('that is expected hides no other symptom, not even in its replay, and nothing once it has expired', async () => {
+    await fc.assert(
       fc.property(someSymptoms, fc.boolean(), fc.boolean(), (symptoms, isReplay, hasExpired) => {
         const entry = { failure: stale.id, reason: 'later', until: '2026-11-30', hasExpired };
         const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [showing(stale, older)])]), [entry]);

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { buildSeedSpec, createHostedHunt } from '../../../series/hunt/hunt.ts';
 import { type NightlyPlan, planNightlyRun, selectShard } from '../../../series/nightly/plan.ts';
@@ -93,9 +93,9 @@ describe('the plan of a night', () => {
     expect(large).toEqual(expect.arrayContaining(small));
   });
 
-  it('runs each trial and regression in exactly one shard, every canary in all, and hunts different seeds', () => {
+  it('runs each trial and regression in exactly one shard, every canary in all, and hunts different seeds', async () => {
     const whole = plan();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), (count) => {
         const shards = Array.from({ length: count }, (_, at) => selectShard(whole, { index: at + 1, count }));
         for (const kind of ['trial', 'corpus'])

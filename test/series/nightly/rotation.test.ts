@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { CorpusEntry } from '../../../series/corpus/corpus.ts';
 import { planNightlyRun, selectShard, whyRegressionTooLong } from '../../../series/nightly/plan.ts';
@@ -22,8 +22,8 @@ const ENTRY: CorpusEntry = {
   spec: parseSpec({ seed: 1 }),
 };
 
-it('a cycle of nights runs every try that fits a night, and no night exceeds its room', () => {
-  fc.assert(
+it('a cycle of nights runs every try that fits a night, and no night exceeds its room', async () => {
+  await fc.assert(
     fc.property(demands, upTo(300_000), (all, roomMs) => {
       const turns = packTurns(all, roomMs);
       for (const turn of turns)
@@ -46,8 +46,8 @@ it.each([1, 7])('a job that runs every %i days reaches every turn', (step) => {
     expect(new Set(range(turns.length + 1).map((at) => selectTurn(dateOf(at * step), turns)))).toEqual(new Set(turns));
 });
 
-it('every regression runs on every date, but further tries wait rather than take half of a shard', () => {
-  fc.assert(
+it('every regression runs on every date, but further tries wait rather than take half of a shard', async () => {
+  await fc.assert(
     fc.property(demands, upTo(10), upTo(3), upTo(31), (all, minutes, shards, day) => {
       const regressions = all.map((one, at) => ({ directory: '.', entry: { ...ENTRY, ...one, name: `e${at}` } }));
       const budget = minutes * 60_000;

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
@@ -41,7 +41,7 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
       bugs: fc.subarray(['ack-at-append']),
       operations: fc.constantFrom(null, []),
     });
-    const property = fc.asyncProperty(oracles, specs, async (oracle, spec) => {
+    const property = fc.property(oracles, specs, async (oracle, spec) => {
       const entry = { name: 'drawn', oracle, commit: null, spec: { ...SHRUNK, ...spec } };
       writeFileSync(join(folder, 'drawn.json'), JSON.stringify(entry));
       expect(await ordealInProcess(folder, 'repro', '--threads', '1', 'drawn.json')).toMatchObject({

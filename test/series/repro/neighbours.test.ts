@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { buildProgramSpec, defaultProgramTimeMs } from '../../../series/hunt/programs/seed-spec.ts';
 import { buildScenarioSpec } from '../../../series/hunt/scenario-spec.ts';
@@ -23,7 +23,7 @@ function drawnFor(seed: number, electionMs: number): CompleteSpec {
 
 const chaseOf = ({ schedule }: CompleteSpec) => schedule.find(({ kind }) => kind === 'chase');
 
-it('a scenario that is fitted to another election timeout has the times that a hunt would draw for it', () => {
+it('a scenario that is fitted to another election timeout has the times that a hunt would draw for it', async () => {
   const timesOf = (spec: CompleteSpec): number[] => [
     spec.timeMs,
     chaseOf(spec)?.durationNs,
@@ -32,7 +32,7 @@ it('a scenario that is fitted to another election timeout has the times that a h
     spec.simulation?.network.troubledUntilNs,
     spec.simulation?.process.downNs.max,
   ];
-  fc.assert(
+  await fc.assert(
     fc.property(seeds, timeouts, timeouts, (seed, before, now) => {
       const spec = drawnFor(seed, before);
       fc.pre(chaseOf(spec) !== undefined && Math.abs(now / before - 1) > 0.1);
@@ -45,8 +45,8 @@ it('a scenario that is fitted to another election timeout has the times that a h
   );
 });
 
-it('every neighbour is a valid spec', () => {
-  fc.assert(
+it('every neighbour is a valid spec', async () => {
+  await fc.assert(
     fc.property(seeds, timeouts, fc.nat(1000), (seed, ms, n) => {
       for (const spec of [drawnFor(seed, ms), buildScenarioSpec(seed, { bugs: [], timeMs: ms })])
         expect(parseSpec(buildNeighbourSpec(spec, n)).seed).toBe(seed + n);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseIdentity } from '../../../series/identity/text.ts';
 import { decideRecurrence, type RecurrenceOptions } from '../../../series/repro/recurrence.ts';
@@ -146,20 +146,24 @@ describe.each(['simulator', 'processes'] as const)('a shrunk failure in the worl
       fc.constantFrom<Result>('same', 'other', 'broken'),
     );
     return fc.assert(
-      fc.asyncProperty(fc.infiniteStream(results), fc.constantFrom(shrunk, withItsOriginal), async (stream, spec) => {
-        const seen: Result[] = [];
-        const drawResult = (): Result => {
-          const result: Result = stream.next().value;
-          seen.push(result);
-          return result;
-        };
-        const { answer, outcome } = await decide(drawResult, {}, spec);
-        expect(outcome === 'violation').toBe(seen.includes('same') || seen.includes('other'));
-        expect(answer === 'recurs').toBe(seen.includes('same'));
-        if (answer !== 'gone') return;
-        expect(seen).not.toContain('broken');
-        expect(seen.filter((result) => result === 'clean').length).toBeGreaterThanOrEqual(6);
-      }),
+      fc.property(
+        fc.iterator(results, { minLength: Number.POSITIVE_INFINITY }),
+        fc.constantFrom(shrunk, withItsOriginal),
+        async (stream, spec) => {
+          const seen: Result[] = [];
+          const drawResult = (): Result => {
+            const result = stream.next().value as Result;
+            seen.push(result);
+            return result;
+          };
+          const { answer, outcome } = await decide(drawResult, {}, spec);
+          expect(outcome === 'violation').toBe(seen.includes('same') || seen.includes('other'));
+          expect(answer === 'recurs').toBe(seen.includes('same'));
+          if (answer !== 'gone') return;
+          expect(seen).not.toContain('broken');
+          expect(seen.filter((result) => result === 'clean').length).toBeGreaterThanOrEqual(6);
+        },
+      ),
     );
   });
 

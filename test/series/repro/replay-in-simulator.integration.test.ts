@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { ReplayCandidate } from '../../../series/repro/replay-in-simulator.ts';
 import {
@@ -63,8 +63,8 @@ describe('a trial on processes, replayed in the simulator', () => {
     });
   });
 
-  it('keeps the faults from the window before the anomaly, at their original times or slightly shifted', () => {
-    fc.assert(
+  it('keeps the faults from the window before the anomaly, at their original times or slightly shifted', async () => {
+    await fc.assert(
       fc.property(fc.nat(10_000), (which) => {
         const { spec } = buildReplayCandidate(plan, which);
         expect(spec).toEqual(buildReplayCandidate(plan, which).spec);

@@ -88,7 +88,7 @@ describe('the API', () => {
     const from = all[5]?.invokedAt ?? 0;
     const expected = all.filter((o) => o.key === key && o.invokedAt >= from).map(({ index }) => index);
     const found: number[] = [];
-    for (let after: number | null = -1; after !== null; ) {
+    for (let after: number | null = -1; after !== null;) {
       const path: string = `/trials/${trial}/operations?key=${encodeURIComponent(key)}&from=${from}&limit=7&after=${after}`;
       const { json: page }: { json: Operations } = await call<Operations>('listOperations', 'GET', path);
       found.push(...page.operations.map(({ index }) => index));

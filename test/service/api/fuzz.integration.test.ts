@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { writeBundle } from '../../../history/bundle/bundle.ts';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
@@ -38,7 +38,7 @@ describe('any request to the API', () => {
     const contract = new Contract(document);
     const statuses = new Map<number, number>();
     const round = async (seed: number, count: number): Promise<void> => {
-      for (const odd of fc.sample(requests, { numRuns: count, seed })) {
+      for (const odd of await fc.sample(requests, { numRuns: count, seed })) {
         const answer = await sendFuzzRequest(service.url, odd);
         const status = answer?.status ?? 0;
         statuses.set(status, (statuses.get(status) ?? 0) + 1);
@@ -73,7 +73,7 @@ describe('an upload', () => {
       fc.constantFrom(...Buffer.from('{}[]":,-0e\n\\\x00\xff', 'latin1')),
     );
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(change, { maxLength: 5 }),
         fc.nat({ max: text.length }),
         fc.boolean(),
@@ -108,7 +108,7 @@ describe('an upload', () => {
     const sqlite = gunzipSync(bytes.subarray(head));
     const into = openResultsDatabase(join(directory, 'into'), 'write');
     let refused = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat({ max: sqlite.length - 1 }), fc.nat({ max: 255 })), { minLength: 1, maxLength: 8 }),
         (changes) => {

@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:http';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { acceptSpec } from '../../../service/accept-spec.ts';
@@ -136,14 +136,14 @@ describe('a Host header', () => {
 });
 
 describe('a token', () => {
-  it('is accepted only directly or as its derived cookie', () => {
+  it('is accepted only directly or as its derived cookie', async () => {
     const token = new Token(TOKEN);
     const cookie = token.sessionCookie.split(';')[0] ?? '';
     expect(token.isInHeaders({ authorization: `Bearer ${TOKEN}` })).toBe(true);
     expect(token.isInHeaders({ cookie: `other=1; ${cookie}` })).toBe(true);
     expect(new Token(`${TOKEN}2`).isInHeaders({ cookie })).toBe(false);
     expect(token.sessionCookie).not.toContain(TOKEN);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         fc.pre(text !== TOKEN && !text.includes(cookie));
         expect(token.isInHeaders({ authorization: `Bearer ${text}`, cookie: `ordeal-session=${text}` })).toBe(false);

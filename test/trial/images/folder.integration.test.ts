@@ -19,7 +19,7 @@ describe.skipIf(await lacksPtrace())('the folder of the images', () => {
 
   it('goes after a SIGKILL of its process', async () => {
     const file = fileURLToPath(new URL('doomed-cache.ts', import.meta.url));
-    const doomed = spawn(process.execPath, ['--import', 'tsx', file]);
+    const doomed = spawn(process.execPath, [file]);
     onTestFinished(() => void doomed.kill('SIGKILL'));
     const folder = String(await once(doomed.stdout, 'data')).trim();
     expect(readdirSync(folder)).toContain('image');

@@ -1,12 +1,12 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { completeLine, parseCommand } from '../../../trial/repl/commands.ts';
 import { formatToken } from '../../../trial/repl/tokens.ts';
 
 describe('a typed line', () => {
-  it('can hold any key and value', () => {
+  it('can hold any key and value', async () => {
     const text = fc.string({ unit: fc.constantFrom(...' \t"\'\\#|,aé🙂', '(nil)', 'via'), maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(text, fc.option(text), text, (key, old, value) => {
         expect(parseCommand(`cas ${[key, old, value].map(formatToken).join(' ')} via N2 # it's a comment`)).toEqual({
           name: 'operation',

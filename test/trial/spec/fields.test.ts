@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { readSpecFlags } from '../../../cli/flags/spec.ts';
 import { buildProgram } from '../../../cli/main.ts';
@@ -94,7 +94,7 @@ const general = {
 
 it('the command that is printed for a spec parses back to that spec', async () => {
   await fc.assert(
-    fc.asyncProperty(tested, fc.record(general), async (system, fields) => {
+    fc.property(tested, fc.record(general), async (system, fields) => {
       const spec = parseSpec({ ...withoutUndefined({ ...system, ...fields }), definitions });
       expect(parseSpec({ ...(await fieldsIn(formatRunCommand(spec))), definitions })).toEqual(spec);
     }),
@@ -119,7 +119,7 @@ it('the command that is printed for a seed of a hunt draws the same trial', asyn
     return { kind: 'processes', world, target, bugs, plan };
   };
   await fc.assert(
-    fc.asyncProperty(pinned, fc.constantFrom('simulator', 'processes'), seed, async (fields, world, from) => {
+    fc.property(pinned, fc.constantFrom('simulator', 'processes'), seed, async (fields, world, from) => {
       const hunt = await huntOf({ ...withoutUndefined(fields), world, bugs: ['no-dedupe'] });
       const again = await huntOf(await fieldsIn(formatHuntCommand(hunt, from, 1)));
       expect(buildSeedSpec(from, again)).toEqual(buildSeedSpec(from, hunt));

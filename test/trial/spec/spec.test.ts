@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { exitCodeOf, worstOf } from '../../../history/outcome.ts';
 import { InputError } from '../../../trial/input-error.ts';
@@ -13,8 +13,8 @@ describe('a spec', () => {
     expect(parseSpec(JSON.parse(JSON.stringify(spec)))).toEqual(spec);
   });
 
-  it('generates the same schedule for the same seed and a different one for another seed', () => {
-    fc.assert(
+  it('generates the same schedule for the same seed and a different one for another seed', async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         expect(parseSpec({ seed }).schedule).toEqual(parseSpec({ seed }).schedule);
         expect(parseSpec({ seed }).schedule).not.toEqual(parseSpec({ seed: seed + 1 }).schedule);

@@ -37,7 +37,7 @@ function clients(url) {
     'ignores-errors': { write: async (key, value) => void (await write(key, value)) },
     retries: {
       async write(key, value) {
-        for (let refused = !(await send(`${url}/busy`)).ok; refused; ) refused = !(await write(key, value)).ok;
+        for (let refused = !(await send(`${url}/busy`)).ok; refused;) refused = !(await write(key, value)).ok;
       },
     },
     stray: { write: (key, value) => write(key, value).finally(() => void Promise.reject(new Error('lost'))) },

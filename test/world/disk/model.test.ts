@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Inode } from '../../../world/disk/inode.ts';
 import { inMemory, resized, written } from './in-memory.ts';
@@ -13,12 +13,12 @@ const step = fc.record({
 });
 
 describe('the disk model', () => {
-  it('keeps the whole pages of a synced range, whatever came before', () => {
+  it('keeps the whole pages of a synced range, whatever came before', async () => {
     const range = fc.tuple(fc.nat(20_000), fc.integer({ min: 1, max: 5000 }));
     const earlier = fc.array(
       fc.tuple(fc.constantFrom('write', 'write', 'direct', 'truncate', 'punch', 'range'), range),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(earlier, range, fc.option(fc.nat()), (steps, last, seed) => {
         const { disk, open, read } = inMemory();
         const file = open('a');
@@ -37,7 +37,7 @@ describe('the disk model', () => {
     );
   });
 
-  it('cut in order, leaves each file and directory as at some moment since its last sync, within its memory limit', () => {
+  it('cut in order, leaves each file and directory as at some moment since its last sync, within its memory limit', async () => {
     const steps = fc.array(step, { maxLength: 40, size: 'max' });
     const property = fc.property(steps, fc.nat(), fc.constantFrom(1000, 6000, 1e9), (all, seed, undoBytesMax) => {
       const { disk, open, read } = inMemory(undoBytesMax);
@@ -76,7 +76,7 @@ describe('the disk model', () => {
       for (const file of disk.root.entries.values())
         expect(states.get(file)?.some((state) => state.equals(read(file)))).toBe(true);
     });
-    fc.assert(property, { seed: 1, numRuns: 1000 });
+    await fc.assert(property, { seed: 1, numRuns: 1000 });
   });
 
   it('loses recent writes, says which, and keeps those older than 30 s', () => {
@@ -139,7 +139,7 @@ describe('the disk model', () => {
     expect(String(read(file))).toBe('o'.repeat(4096));
   });
 
-  it('never loses a synced byte that was not written again, whatever else survives', () => {
+  it('never loses a synced byte that was not written again, whatever else survives', async () => {
     const f = fc.constantFrom('write', 'writeDirect', 'truncate', 'punch', 'close', 'fsync', 'fdatasync', 'commit');
     const steps = fc.array(fc.record({ f, at: fc.nat(24), length: fc.integer({ min: 1, max: 12 }) }), {
       maxLength: 20,
@@ -170,7 +170,7 @@ describe('the disk model', () => {
       expect(disk.undoBytes).toBe(0);
       expect(safe.size === 0 || disk.root.entries.has('a')).toBe(true);
     });
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
   });
 
   it('frees a deleted file once it is closed', () => {

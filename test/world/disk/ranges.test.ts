@@ -1,8 +1,8 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { RangeSet } from '../../../world/disk/ranges.ts';
 
-it('a set of ranges agrees with one flag for each byte', () => {
+it('a set of ranges agrees with one flag for each byte', async () => {
   const step = fc.tuple(fc.nat(20), fc.integer({ min: 1, max: 10 }), fc.boolean());
   const property = fc.property(fc.array(step), step, (steps, [at, length, isIn]) => {
     const ranges = new RangeSet();
@@ -17,5 +17,5 @@ it('a set of ranges agrees with one flag for each byte', () => {
       part.flatMap((flag, index) => (index > 0 && flag !== part[index - 1] ? at + index : [])),
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TearSeed } from '../../../world/world.ts';
 import { inMemory, resized, written } from './in-memory.ts';
@@ -29,7 +29,7 @@ function cutAfter(size: number, writes: readonly (readonly [at: number, length: 
 }
 
 describe('a power cut with a seed', () => {
-  it('leaves the size and each sector as at some moment, within the order that ext4 keeps', () => {
+  it('leaves the size and each sector as at some moment, within the order that ext4 keeps', async () => {
     const property = fc.property(
       offset,
       fc.array(step, { maxLength: 12, size: 'max' }),
@@ -86,7 +86,7 @@ describe('a power cut with a seed', () => {
         }
       },
     );
-    fc.assert(property, { seed: 1, numRuns: 500 });
+    await fc.assert(property, { seed: 1, numRuns: 500 });
   });
 
   it.each([

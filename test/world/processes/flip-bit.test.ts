@@ -1,16 +1,16 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { flipBitOnDisk } from '../../../world/processes/flip-bit.ts';
 
 const draw32 = fc.integer({ min: 0, max: 0xffff_ffff });
 
 describe('flipping a bit on disk', () => {
-  it('changes exactly one bit of one file, the one its evidence names', () => {
+  it('changes exactly one bit of one file, the one its evidence names', async () => {
     const contents = fc.array(fc.uint8Array({ minLength: 1, maxLength: 40 }), { minLength: 1, maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(contents, draw32, draw32, (files, file, bit) => {
         const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-flip-'));
         try {

@@ -1,6 +1,6 @@
 /** A hook's fault counts only with evidence. The store is in memory and has no ports, and time is faked. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
@@ -83,7 +83,7 @@ const trials = fc.record({ seed: fc.nat(1e6), clients: fc.constantFrom(3, 6), fa
 
 it('an empty hook never takes effect, whatever the working hooks do meanwhile', () =>
   fc.assert(
-    fc.asyncProperty(stores, trials, fc.constantFrom(...KINDS), async (quirks, fields, kind) => {
+    fc.property(stores, trials, fc.constantFrom(...KINDS), async (quirks, fields, kind) => {
       const { outcome, proved } = await trialOf({ ...store(quirks).system, ...EMPTY[kind] }, fields);
       expect(proved).not.toContain(kind);
       expect(outcome).toBe('vacuous');
@@ -93,7 +93,7 @@ it('an empty hook never takes effect, whatever the working hooks do meanwhile', 
 
 it('working hooks pass, also if they act late or clients fail over', () =>
   fc.assert(
-    fc.asyncProperty(stores, trials, async (quirks, fields) => {
+    fc.property(stores, trials, async (quirks, fields) => {
       expect(await trialOf(store(quirks).system, fields)).toMatchObject({ outcome: 'pass', told: '' });
     }),
     RUNS,
@@ -126,7 +126,7 @@ it.each([
 
 it('hooks that never heal get no store accused, also if faults hide each other or act late', () =>
   fc.assert(
-    fc.asyncProperty(stores, fc.shuffledSubarray([...KINDS], { minLength: 2 }), async (quirks, faults) => {
+    fc.property(stores, fc.shuffledSubarray([...KINDS], { minLength: 2 }), async (quirks, faults) => {
       const { system } = store(quirks);
       const cut: System['cut'] = (links) => links.length > 0 && system.cut?.(links);
       const definitions = withSystem(BUILT_IN_DEFINITIONS, 'memory', system, '.');

@@ -1,11 +1,11 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { NodeClock } from '../../../world/simulator/clock.ts';
 import { MS, SECOND } from './stub-replica.ts';
 
 describe("a node's clock", () => {
-  it('matches exact arithmetic over hours, at any rate', () => {
-    fc.assert(
+  it('matches exact arithmetic over hours, at any rate', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 3600 * SECOND }),
         fc.integer({ min: -500_000, max: 500_000 }),
@@ -20,8 +20,8 @@ describe("a node's clock", () => {
     );
   });
 
-  it('computes when it will first reach a given reading', () => {
-    fc.assert(
+  it('computes when it will first reach a given reading', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: 100 * SECOND }),
         fc.integer({ min: -500_000, max: 500_000 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { draws } from '../../../seed/draw.ts';
 import { SECTOR_BYTES, SimulatedFiles } from '../../../world/simulator/disk.ts';
@@ -8,8 +8,8 @@ const bytes = (length: number, value: number) => new Uint8Array(length).fill(val
 const LOSE_ALL = { ...FAULT_FREE_DISK, keptSectorPpm: 0, tornSectorPpm: 0 };
 
 describe("a simulated node's disk", () => {
-  it('keeps all synced data in a crash, and only sector prefixes of unsynced data', () => {
-    fc.assert(
+  it('keeps all synced data in a crash, and only sector prefixes of unsynced data', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ length: fc.integer({ min: 1, max: 1500 }), sync: fc.boolean() }), { maxLength: 12 }),
         fc.integer({ min: 0, max: 1000 }),
@@ -30,7 +30,7 @@ describe("a simulated node's disk", () => {
           expect(left.length).toBeGreaterThanOrEqual(synced);
           expect(left.length).toBeLessThanOrEqual(written.length);
           expect([...left.subarray(0, synced)]).toEqual(written.slice(0, synced));
-          for (let start = synced; start < left.length; ) {
+          for (let start = synced; start < left.length;) {
             const end = Math.min(left.length, (Math.floor(start / SECTOR_BYTES) + 1) * SECTOR_BYTES);
             let kept = start;
             while (kept < end && left[kept] === written[kept]) kept++;

@@ -1,14 +1,14 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EventHeap } from '../../../world/simulator/heap.ts';
 
 describe('the event heap', () => {
-  it('returns events as a stable sort by time would, whatever the mix of pushes and pops', () => {
+  it('returns events as a stable sort by time would, whatever the mix of pushes and pops', async () => {
     const step = fc.oneof(
       { weight: 3, arbitrary: fc.record({ push: fc.integer({ min: 0, max: 12 }) }) },
       { weight: 2, arbitrary: fc.constant('pop' as const) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 400 }), (steps) => {
         const heap = new EventHeap<string>();
         // The naive version: a linear search for the first event with the earliest time.

@@ -42,7 +42,7 @@ export class FilePool implements FileContents {
   }
 
   write(id: number, at: number, bytes: Uint8Array): void {
-    for (let written = 0; written < bytes.length; )
+    for (let written = 0; written < bytes.length;)
       written += fs.writeSync(this.#open(id), bytes, written, bytes.length - written, at + written);
   }
 

@@ -1,6 +1,6 @@
 /**
  * Answers the kernel's FUSE requests from a disk model. It speaks the protocol itself because the bindings to libfuse
- * need a compiler or a newer Node.js, and their path-based interface gets hard links and deleted open files wrong.
+ * have a path-based interface, which gets hard links and deleted open files wrong.
  */
 
 import fs from 'node:fs';

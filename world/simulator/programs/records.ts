@@ -45,7 +45,7 @@ export function writeRecords(records: readonly StepRecord[], bytes: Buffer, offs
 /** The records' data are views of `bytes`. */
 export function readRecords(bytes: Buffer): EmittedRecord[] {
   const records: EmittedRecord[] = [];
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const readValue = (index: number): number => bytes.readDoubleLE(start + offsetOfValue(index));
     const end = start + RECORD.bytes + bytes.readUInt32LE(start + RECORD.offsets.length);
     records.push({

@@ -1,6 +1,6 @@
 /**
  * The constants that the simulator shares with the tracer, its ptrace program in C. Each export becomes a macro of the
- * same name. After a change, regenerate tracer/protocol.h with `npx tsx scripts/write-tracer-header.ts`.
+ * same name. After a change, regenerate tracer/protocol.h with `node scripts/write-tracer-header.ts`.
  */
 
 /** The FIFOs in the tracer's folder, and the line that the tracer prints once they exist. */

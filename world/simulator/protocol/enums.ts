@@ -1,7 +1,7 @@
 /**
  * The enumerations that the simulator shares with the tracer, its ptrace program in C. A name's index is its number on
  * the wire. Some names and numbers enter trace hashes, so only append. After a change, regenerate tracer/protocol.h
- * with `npx tsx scripts/write-tracer-header.ts`.
+ * with `node scripts/write-tracer-header.ts`.
  */
 
 /** What a request asks the tracer to do. */

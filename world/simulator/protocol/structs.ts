@@ -1,7 +1,7 @@
 /**
  * The binary layouts that the simulator shares with the tracer, its ptrace program in C. They are little-endian, and
  * their fields must be ordered so that C adds no padding. After a change, regenerate tracer/protocol.h with
- * `npx tsx scripts/write-tracer-header.ts`.
+ * `node scripts/write-tracer-header.ts`.
  */
 
 const BYTES_OF_TYPE = { uint16_t: 2, int32_t: 4, uint32_t: 4, double: 8, 'double[4]': 32 };

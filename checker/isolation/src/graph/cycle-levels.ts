@@ -167,7 +167,7 @@ const collectOverwrittenVersions = (edges: Edges): OverwrittenVersions => {
     count: targets.length,
     readers: (version) => readersOf.get(targets[version]!)!,
     forEachOverwriter(version, visit) {
-      for (const stack = [targets[version]!]; stack.length > 0; ) {
+      for (const stack = [targets[version]!]; stack.length > 0;) {
         const node = stack.pop()!;
         if (node < edges.transactions) visit(node);
         else for (const next of links.get(node) ?? []) stack.push(next);

@@ -216,7 +216,7 @@ const createMutableHeap = (): MutableContainer => {
   return {
     put(value) {
       values.push(value);
-      for (let at = values.length - 1; at > 0; ) {
+      for (let at = values.length - 1; at > 0;) {
         const parent = (at - 1) >> 1;
         if (!precedes(values[at]!, values[parent]!)) break;
         swap(at, parent);

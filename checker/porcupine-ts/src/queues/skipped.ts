@@ -58,7 +58,7 @@ export const findSkips = (timeline: Timeline<ContainerInput, Value>, discipline:
     const seenPut = onlyPut.get(values[reader]!) ?? NONE;
     // An output proves nothing if it is unknown, or if its value does not identify one put.
     if (seenPut === NONE && values[reader] !== NOTHING) return;
-    for (let at = 0; at < waiting.length && skips.length <= unknownTakes.length; ) {
+    for (let at = 0; at < waiting.length && skips.length <= unknownTakes.length;) {
       const put = operations[waiting[at]!]!;
       if (seenPut !== NONE && !discipline.isAhead(put, operations[seenPut]!)) return;
       if (put.return! < operations[reader]!.call) skips.push({ put: waiting.splice(at, 1)[0]!, reader, seenPut });

@@ -128,7 +128,7 @@ const decompose = (spans: Spans, ids: readonly number[], empties: readonly numbe
     }
     const to = coverage.nextFree(from + 1) - 1;
     let end = start;
-    for (let high = level.end; end < high; ) {
+    for (let high = level.end; end < high;) {
       const middle = (end + high) >>> 1;
       if (firstReturn[forward[middle]!]! <= to) end = middle + 1;
       else high = middle;

@@ -158,7 +158,7 @@ export class RegisterCandidates {
     }
     const { stack } = this;
     let end = this.count - 1;
-    for (let i = start; i <= end; ) {
+    for (let i = start; i <= end;) {
       if (to[stack[i]!] === goal) {
         const swapped = stack[end]!;
         stack[end] = stack[i]!;
@@ -285,7 +285,7 @@ export class RegisterCandidates {
    */
   private preferCas(start: number): void {
     const { stack, kinds, returns, configuration } = this;
-    for (let i = start, end = this.count; i < end; ) {
+    for (let i = start, end = this.count; i < end;) {
       const candidate = stack[i]!;
       if (candidate === SKIP || kinds[candidate] === WRITE || configuration.isNeverReturning(candidate)) {
         i++;

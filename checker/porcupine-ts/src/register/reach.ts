@@ -109,7 +109,7 @@ export class RegisterReach {
       leading[from[index]!] = walk;
       return true;
     };
-    for (let hasChanged = true; hasChanged; ) {
+    for (let hasChanged = true; hasChanged;) {
       hasChanged = false;
       for (let id = 0; id < classes.count; id++) {
         const index = classes.members[id]![0]!;

@@ -68,7 +68,7 @@ export const listCalledBefore = <I, O>(timeline: Timeline<I, O>, event: number, 
   const { operations, events, returns } = timeline;
   let begin = event;
   let calledCount = 0;
-  for (let calls = 0; begin > 0 && calls < last; ) {
+  for (let calls = 0; begin > 0 && calls < last;) {
     // A call event is its operation's index, and a return is negative. So this counts the operations called so far.
     calledCount = Math.max(calledCount, events[--begin]! + 1);
     if (events[begin]! >= 0) calls++;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { check } from '../../src/check.ts';
 import type { Model, Value } from '../../src/model.ts';
@@ -95,7 +95,7 @@ describe('a priority queue', () => {
     }
   });
 
-  it('has a total order', () => {
+  it('has a total order', async () => {
     const value = fc.oneof(
       fc.integer(),
       fc.double({ noNaN: true }),
@@ -103,7 +103,7 @@ describe('a priority queue', () => {
       fc.boolean(),
       fc.array(fc.nat(3)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(value, value, value, (a, b, c) => {
         expect(precedes(a, b) && precedes(b, a)).toBe(false);
         if (precedes(a, b) && precedes(b, c)) expect(precedes(a, c)).toBe(true);

@@ -1,6 +1,6 @@
 /** The searches for users' models guess what hints would have said. A wrong guess may cost time, but no verdict. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { check } from '../../src/check.ts';
 import { enumerate } from '../../src/enumerate.ts';
@@ -119,7 +119,7 @@ describe('a model that misleads the guesses', () => {
   it.each([
     { length: 7, reference: 'brute force', judge: enumerate },
     { length: 24, reference: 'the textbook search', judge: textbookSearch },
-  ])('gets the verdict of $reference on $length operations', ({ length, judge }) => {
+  ])('gets the verdict of $reference on $length operations', async ({ length, judge }) => {
     const counts = { found: 0, misled: 0, violations: 0 };
     const cases = fc.record({
       machine: machines,
@@ -151,7 +151,11 @@ describe('a model that misleads the guesses', () => {
       expect(check(model, history, { explainMax: 0 }).outcome).toBe(outcome);
       counts[isFound ? 'found' : outcome === 'pass' ? 'misled' : 'violations']++;
     });
-    fc.assert(property, { seed: length, unbiased: true, numRuns: seriesLength({ suite: 600, nightly: 20_000 }) });
+    await fc.assert(property, {
+      seed: length,
+      plugins: [fc.unbiased()],
+      numRuns: seriesLength({ suite: 600, nightly: 20_000 }),
+    });
     expect(Math.min(...Object.values(counts)), JSON.stringify(counts)).toBeGreaterThan(5);
   });
 });

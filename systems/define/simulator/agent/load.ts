@@ -3,7 +3,7 @@
  * file and its packages, so they work as they do outside the simulator.
  */
 
-import module from 'node:module';
+import { registerHooks } from 'node:module';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledPath } from '../../../../runtime/compiled.ts';
@@ -17,7 +17,7 @@ import { locateMethod } from '../../client/client-mistakes.ts';
 import type { AnySystem } from '../../system.ts';
 import { translateDescription } from '../../yaml/translate.ts';
 import type { PreparedModules, PreparedSource } from '../source.ts';
-import * as hooks from './imports.ts';
+import { servePreparedModules } from './imports.ts';
 
 const LOAD_TIMEOUT_MS = 30_000;
 /** The agent is compiled to CommonJS, where a plain `import()` would become a `require`. */
@@ -29,7 +29,8 @@ export async function loadSystem(
   reportCall: (location: string) => void,
 ): Promise<LoadedSystem> {
   if (source.is === 'built-in') {
-    redirectRequires({ [source.driver]: source.bundledDriver });
+    const { driver, bundledDriver } = source;
+    registerHooks({ resolve: (name, context, next) => next(name === driver ? bundledDriver : name, context) });
     return { system: SERVERS.find(({ system }) => system.name === source.name)?.system as AnySystem, folder: '.' };
   }
   const { file, fields } = source;
@@ -63,20 +64,7 @@ function unwrapDefaultExport(exported: { default?: unknown }): AnySystem {
 
 function importFile(file: string, modules: PreparedModules): ReturnType<typeof importModule> {
   const own = { ordeal: compiledPath('agent-library.cjs'), 'ordeal/checker': compiledPath('agent-checker.cjs') };
-  const data = { own, modules };
-  redirectRequires(own);
   process.setSourceMapsEnabled(true);
-  if ('registerHooks' in module) {
-    hooks.initialize(data);
-    (module.registerHooks as (hooks: object) => void)(hooks);
-  } else module.register(pathToFileURL(compiledPath('agent-imports.cjs')), { data });
+  servePreparedModules(own, modules);
   return importModule(pathToFileURL(file).href);
-}
-
-/** Before version 22, Node has no hooks for `require`. */
-function redirectRequires(files: { readonly [name: string]: string }): void {
-  const { require: original } = module.prototype;
-  module.prototype.require = function (this: unknown, name: string) {
-    return original.call(this, Object.hasOwn(files, name) ? (files[name] as string) : name);
-  };
 }

@@ -1,6 +1,6 @@
 /** A user's model gets the same treatment from `judge` and from `ordeal/checker`. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../../../checker/judge.ts';
 import type { Model } from '../../../../checker/models/user/user-model.ts';
@@ -107,7 +107,7 @@ it('a history is vacuous only if the model could have rejected none of it, whate
   });
   const limits = fc.constantFrom(1, 4, Infinity);
   return fc.assert(
-    fc.asyncProperty(names, limits, fc.constantFrom(null, true, 'OK'), async ([up = '', down = ''], limit, answer) => {
+    fc.property(names, limits, fc.constantFrom(null, true, 'OK'), async ([up = '', down = ''], limit, answer) => {
       const own: Model<number> = {
         init: () => 0,
         step: (held, { f }) => (f === down ? held - 1 : held < limit ? held + 1 : undefined),
@@ -211,7 +211,7 @@ describe('a nondeterministic model', () => {
     const hinted: typeof rough = { ...rough, equal: (a, b) => a.sum === b.sum, observes: ({ f }) => f === 'level' };
     const outcomes = new Set<string>();
     await fc.assert(
-      fc.asyncProperty(fc.array(call, { minLength: 1, maxLength: 7 }), async (calls) => {
+      fc.property(fc.array(call, { minLength: 1, maxLength: 7 }), async (calls) => {
         const outcome = rough.init().some((state) => hasOrder(state, historyOf(calls))) ? 'pass' : 'violation';
         outcomes.add(outcome);
         const answered = calls.filter(([, , result]) => result !== undefined);

@@ -2,7 +2,7 @@
 
 import { Readable } from 'node:stream';
 import { isDeepStrictEqual } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkRun } from '../../../../checker/files/check-run.ts';
 import { translateOperations } from '../../../../checker/linearizability.ts';
@@ -148,7 +148,7 @@ it('every way in gives step the same arguments', async () => {
     maxLength: 6,
   });
   await fc.assert(
-    fc.asyncProperty(histories, async (calls) => {
+    fc.property(histories, async (calls) => {
       const expected = calls.map(([f, value, result]) => [{ f, key: 'x', value }, result]);
       expect(listArguments(await parseListedOperations(toList(calls), ANYTHING)), 'a list').toEqual(expected);
       for (const [way, write] of Object.entries(FILES)) {
@@ -176,7 +176,7 @@ it('every way in gives step the same arguments', async () => {
 
 it('large integers stay exact as times, clients, keys and values, for built-in models too', () =>
   fc.assert(
-    fc.asyncProperty(largeIntegers, fc.constantFrom<string | object>('kv', ANYTHING), async (n, model) => {
+    fc.property(largeIntegers, fc.constantFrom<string | object>('kv', ANYTHING), async (n, model) => {
       const rows = [n, n + 44n].map((m) => ({ process: m, f: 'put', key: m, value: m, start: m, end: m + 1n }));
       const table = [Object.keys(rows[0] ?? {}), ...rows.map(Object.values)].join('\n');
       const edn = toLines(rows).replace(/"(\w+)":/g, ':$1 ');
@@ -226,7 +226,7 @@ it('renaming the functions in both a model and its history changes no verdict', 
   );
   const outcomes = new Set<string>();
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.uniqueArray(names, { minLength: 3, maxLength: 3 }),
       steps,
       scalars,
@@ -283,7 +283,7 @@ describe('a model that knows only a synonym', () => {
       "`a 'set'`;",
     );
     return fc.assert(
-      fc.asyncProperty(fc.array(remarks, { maxLength: 3 }), fc.nat(1), async (lines, found) => {
+      fc.property(fc.array(remarks, { maxLength: 3 }), fc.nat(1), async (lines, found) => {
         // The compiler would drop the comments of a function in this file.
         const body = "return f === 'put' ? value : f !== 'get' || (result ?? state) === state ? state : undefined";
         const step = new Function('state, { f, value }, result', [...lines, body].join('\n')) as Model['step'];

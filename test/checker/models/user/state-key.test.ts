@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judge } from '../../../../checker/judge.ts';
 import { translateOperations } from '../../../../checker/linearizability.ts';
@@ -109,7 +109,7 @@ const inPackage = (operations: Operation[], model: object) =>
   );
 const agrees = (outcomeOf: (operations: Operation[]) => Promise<{ outcome: string }>) =>
   fc.assert(
-    fc.asyncProperty(histories, async (operations) => {
+    fc.property(histories, async (operations) => {
       // The package has no outcome for a history that tests nothing.
       expect((await outcomeOf(operations)).outcome.replace('vacuous', 'pass')).toBe(
         inPackage(operations, { ...PLAIN, key: Number }).outcome,

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { logModel } from '../../../../checker/models/whole/log.ts';
 import type { Invocation, Json, Operation } from '../../../../history/operation.ts';
@@ -59,7 +59,7 @@ describe('committed offsets', () => {
     expect(judgeLog(history)).toBe(expected);
   });
 
-  it('has the final reads wait for exactly those listings that the checker rejects, and never for a correct store', () => {
+  it('has the final reads wait for exactly those listings that the checker rejects, and never for a correct store', async () => {
     const property = fc.property(fc.nat(), fc.array(fc.nat(2), { minLength: 150, maxLength: 200 }), (seed, turns) => {
       const run = new WorkloadRun(kafka, { seed, keys: 1, operationsPerKey: 1000 });
       const history: Operation[] = [];
@@ -94,6 +94,6 @@ describe('committed offsets', () => {
         expect(judgeLog(history) === 'lost-commit').toBe(run.readOn(listing, listed) === 'behind');
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { judgeOrError } from '../../../../checker/judge.ts';
 import type { Operation } from '../../../../history/operation.ts';
@@ -67,7 +67,7 @@ describe('the log model', () => {
     expect(() => judgeSteps([{ f: 'poll', value: 0, result: ['a'] }])).toThrow('[[offset, message]');
   });
 
-  it('passes any correct log, and notices any acknowledged message that a final read lacks', () => {
+  it('passes any correct log, and notices any acknowledged message that a final read lacks', async () => {
     const turn = fc.record({
       gap: fc.nat(2),
       fate: fc.constantFrom('ok', 'kept', 'dropped'),
@@ -90,6 +90,6 @@ describe('the log model', () => {
       for (const { result } of steps.filter(({ outcome }) => outcome === 'ok'))
         expect(ending(offsets.filter((one) => one !== result))).toMatch(/lost|skipped/);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { judgeOrError } from '../../../../checker/judge.ts';
 import type { Json, Operation } from '../../../../history/operation.ts';
@@ -92,9 +92,9 @@ function isValid(history: readonly Operation[], needsSnapshots: boolean, initial
   return needsSnapshots ? hasOrder(calls, initial, KEYS) : KEYS.every((key) => hasOrder(calls, initial, [key]));
 }
 
-it('both models agree with a search through every order, and name only recorded operations', () => {
+it('both models agree with a search through every order, and name only recorded operations', async () => {
   const kinds = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(startsAndHistories, fc.boolean(), ([initial, history], needsSnapshots) => {
       const model = needsSnapshots ? 'ordered-map-snapshot' : 'ordered-map';
       const verdict = judgeOrError(history, { model, ...(history.some(({ f }) => f === 'scan') && { initial }) });
@@ -104,14 +104,14 @@ it('both models agree with a search through every order, and name only recorded 
       const named = verdict.anomalies.flatMap(({ core, culprit }) => [...core, culprit ?? 0]);
       expect(named.filter((index) => history[index] === undefined)).toEqual([]);
     }),
-    { numRuns: 3000, unbiased: true },
+    { numRuns: 3000, plugins: [fc.unbiased()] },
   );
   const wanted = ['pass', 'key-outside-range', 'unsorted-range', 'range-not-snapshot', 'stale-read', 'nil-after-write'];
   expect([...kinds]).toEqual(expect.arrayContaining(wanted));
 });
 
-it('a running trial is stopped only by what the whole history shows', () => {
-  fc.assert(
+it('a running trial is stopped only by what the whole history shows', async () => {
+  await fc.assert(
     fc.property(histories, (history) => {
       const isRejected = new GrowingHistory({ model: 'ordered-map' }, 500).addAndReject(history);
       if (isRejected) expect(isValid(history, false)).toBe(false);

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readHistory } from '../../../../history/files/read-history.ts';
 import { writeJepsenEdn } from '../../../../history/formats/writers/jepsen-edn.ts';
@@ -27,7 +27,7 @@ const formats = [
 for (const { name, write } of formats) {
   test(`${name} round-trips without loss`, async () => {
     await fc.assert(
-      fc.asyncProperty(saneOperations, async (operations) => {
+      fc.property(saneOperations, async (operations) => {
         const read = await readHistory(stream(write(operations)), { format: name });
         expect(read.operations).toEqual(operations);
       }),
@@ -37,7 +37,7 @@ for (const { name, write } of formats) {
 
   test(`${name} is recognised and read identically for any chunking, compressed or not`, async () => {
     await fc.assert(
-      fc.asyncProperty(saneOperations, fc.integer({ min: 1, max: 40 }), async (operations, size) => {
+      fc.property(saneOperations, fc.integer({ min: 1, max: 40 }), async (operations, size) => {
         fc.pre(operations.length > 0);
         const text = write(operations);
         const read = await readHistory(pieces(text, size));
@@ -91,7 +91,7 @@ const ofSets = fc.oneof(
 test('operations rewritten for other checkers survive a round trip', async () => {
   const callLists = fc.oneof(fc.array(known, { minLength: 25, maxLength: 25 }), fc.array(ofSets, { minLength: 25 }));
   await fc.assert(
-    fc.asyncProperty(saneOperations, callLists, async (sane, list) => {
+    fc.property(saneOperations, callLists, async (sane, list) => {
       const operations = sane.map((o, at) => {
         const { f, value, result } = list[at % list.length] ?? o;
         return { ...o, f, value, result: o.completedAt === null ? null : result };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../../history/operation.ts';
 import { findPrecedenceArrows, hasCompletedBefore } from '../../../../reports/trial/core/precedence.ts';
@@ -27,8 +27,8 @@ const operations = fc
   );
 
 describe('the real-time order of a core', () => {
-  test('has only the arrows needed to imply the order between clients', () => {
-    fc.assert(
+  test('has only the arrows needed to imply the order between clients', async () => {
+    await fc.assert(
       fc.property(operations, (list) => {
         const arrows = findPrecedenceArrows(list);
         // Naive twin: the transitive closure of the arrows and of each client's own order.

@@ -1,6 +1,6 @@
 /** The picture under a headline shows each fault that the sentences name, on wide and narrow screens. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Anomaly } from '../../../../checker/verdict.ts';
 import { renderProofPictures } from '../../../../reports/trial/first-screen/proof.ts';
@@ -48,7 +48,7 @@ const pictureOf = (data: TrialData): string =>
 test.each(Object.entries(TRIALS))('the picture of %s shows the faults that its sentences name', async (_, make) => {
   const trial = await make();
   let named = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(drawnFaults, (faults) => {
       const data = { ...trial, faults };
       const { lead: fact, details: more } = buildHeadline(data);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Operation } from '../../../../history/operation.ts';
 import { packOperations, unpackOperations } from '../../../../reports/trial/page-data/columns.ts';
@@ -30,8 +30,8 @@ const operation: fc.Arbitrary<Omit<Operation, 'index'>> = fc.record({
 });
 
 describe('operations in columns', () => {
-  test('survive a round trip for any history', () => {
-    fc.assert(
+  test('survive a round trip for any history', async () => {
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 40 }), fc.nat(5), (drafts, step) => {
         const operations = drafts.map((draft, i) => ({ index: i * (step + 1), ...draft }));
         expect(unpackOperations(packOperations(operations))).toEqual(operations);
@@ -66,11 +66,11 @@ describe('operations in columns', () => {
   });
 });
 
-test('places in a file come back as they were written', () => {
+test('places in a file come back as they were written', async () => {
   const place = fc
     .tuple(fc.nat(), fc.constantFrom('', ' of ann.csv', ' of 10.log'))
     .map((parts) => `line ${parts.join('')}`);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.option(place)), (texts) => {
       const places = packLocations(texts);
       expect(texts.map((_, position) => unpackLocation(places, position))).toEqual(texts);

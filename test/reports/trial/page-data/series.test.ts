@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../../../history/operation.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
@@ -21,13 +21,13 @@ describe('time series', () => {
     expect(ok[Math.floor((first?.completedAt ?? 0) / binNs)]).toBeGreaterThan(0);
   });
 
-  test('count every operation once, whatever its outcome', () => {
+  test('count every operation once, whatever its outcome', async () => {
     const row = fc.record({
       at: fc.nat(1e9),
       took: fc.option(fc.nat(1e8)),
       outcome: fc.constantFrom('ok' as const, 'fail' as const, 'info' as const),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(row, { maxLength: 60 }), (rows) => {
         const operations = rows.map(
           ({ at, took, outcome }, index): Operation => ({

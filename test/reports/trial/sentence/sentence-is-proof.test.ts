@@ -1,6 +1,6 @@
 /** The operations that a sentence names, with the writes that they refer to, must be a violation by themselves. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { WEAK_CONSISTENCY_MODELS } from '../../../../checker/expectations.ts';
 import { createRandom, drawHistory } from '../../../../checker/isolation/test/random-histories.ts';
@@ -84,7 +84,7 @@ async function expectProofs(histories: fc.Arbitrary<Operation[]>, options: Judge
         sentences++;
       }
   };
-  await fc.assert(fc.asyncProperty(histories, isProved), { numRuns, endOnFailure: true });
+  await fc.assert(fc.property(histories, isProved), { numRuns, endOnFailure: true });
   expect(sentences).toBeGreaterThan(0);
 }
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../../../checker/verdict.ts';
 import { diagnose } from '../../../../diagnosis/diagnose.ts';
@@ -163,8 +163,8 @@ describe('the line of facts', () => {
     expect(facts(await trial(ofKey('k', MISSED), [partition(1.35e9, 2e9, HALVES)]))).toEqual([]);
   });
 
-  test('finds the sides of any clean partition, and none if one link differs', () => {
-    fc.assert(
+  test('finds the sides of any clean partition, and none if one link differs', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(2), { minLength: 4, maxLength: 4 }), fc.nat(11), (groups, wrong) => {
         const all = NODES.flatMap((a) => NODES.filter((b) => a !== b).map((b) => `${a}>${b}`));
         const side = (node: string): number => groups[NODES.indexOf(node)] ?? 0;
@@ -212,7 +212,7 @@ describe('the line of facts', () => {
 describe('the times of a sentence', () => {
   test('are precise enough to recompute the stated interval', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.integer({ min: 1, max: 2e9 }), fc.integer({ min: 1, max: 1e6 }), async (gap, length) => {
+      fc.property(fc.integer({ min: 1, max: 2e9 }), fc.integer({ min: 1, max: 1e6 }), async (gap, length) => {
         const acknowledged = 6_006_088_711;
         const from = acknowledged + gap;
         const data = await trial(

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { attachTraits, resolveDeclarations } from '../../../../history/declarations/built-in.ts';
 import type { DataLayout } from '../../../../history/declarations/declaration.ts';
@@ -28,7 +28,7 @@ const { argument } = fc.letrec<{ argument: Argument }>((tie) => ({
 
 it('the declared keys of any argument get the prefix, and no answer shows it', async () => {
   await fc.assert(
-    fc.asyncProperty(argument, async ({ layout, given, sent }) => {
+    fc.property(argument, async ({ layout, given, sent }) => {
       let received: unknown;
       const mirror = (key: string, value: Json) => {
         received = [key, value];

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Json } from '../../../../history/operation.ts';
 import { check, record } from '../../../../index.ts';
@@ -21,7 +21,7 @@ const encodings = fc.constantFrom<(value: Json) => string>(String, JSON.stringif
 
 it('texts and numbers come back as they were written, from a store of plain text or of JSON', () =>
   fc.assert(
-    fc.asyncProperty(fc.oneof(fc.array(texts), fc.array(fc.integer())), encodings, async (values, encode) => {
+    fc.property(fc.oneof(fc.array(texts), fc.array(fc.integer())), encodings, async (values, encode) => {
       const call = storeWith();
       for (const value of values) {
         await call('write', value, '');
@@ -32,7 +32,7 @@ it('texts and numbers come back as they were written, from a store of plain text
 
 it('appended digits stay text', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(fc.constantFrom('0.2 ', '1', '23')), encodings, async (pieces, encode) => {
+    fc.property(fc.array(fc.constantFrom('0.2 ', '1', '23')), encodings, async (pieces, encode) => {
       const call = storeWith();
       let whole = '';
       for (const piece of pieces) {

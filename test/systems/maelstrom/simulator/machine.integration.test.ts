@@ -27,7 +27,7 @@ function run(command: readonly string[], { seed = 1, inputs = [] as string[], di
   tracer.start(0, { command, environment: [`PATH=${process.env.PATH}`], directory: folder, seed, run: 0 });
   let text = '';
   for (const [second, input] of ['', ...inputs].entries()) {
-    for (let at: number | null = second * SECOND; at !== null && at < (second + 1) * SECOND; ) {
+    for (let at: number | null = second * SECOND; at !== null && at < (second + 1) * SECOND;) {
       const step = tracer.step(0, at, 0, at === second * SECOND ? input : '', disk);
       if (step.outcome !== 'waiting')
         expect({ outcome: step.outcome, detail: step.detail }, String(step.errors)).toEqual({

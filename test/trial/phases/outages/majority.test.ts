@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FaultRecord } from '../../../../history/trial-records.ts';
 import { findHealthyMajority } from '../../../../trial/phases/outages/majority.ts';
@@ -13,14 +13,14 @@ const find = ({ context }: ScriptedCluster, faults: FaultRecord[]) =>
 
 const SUBSETS = Array.from({ length: 2 ** order.length }, (_, bits) => order.filter((_, at) => bits & (1 << at)));
 
-it('finds a majority exactly if some subset of the nodes is one that nothing else reaches', () => {
+it('finds a majority exactly if some subset of the nodes is one that nothing else reaches', async () => {
   const states = fc.array(fc.constantFrom<NodeState>('running', 'running', 'running', 'killed', 'paused'), {
     minLength: order.length,
     maxLength: order.length,
   });
   const strayLinks = fc.subarray(allLinks(order), { maxLength: 1 });
   const answers = new Set<boolean>();
-  fc.assert(
+  await fc.assert(
     fc.property(states, fc.subarray(order), strayLinks, (drawn, side, flipped) => {
       const cluster = new ScriptedCluster();
       for (const [at, node] of order.entries()) cluster.states[node] = drawn[at] as NodeState;

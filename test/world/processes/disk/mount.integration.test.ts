@@ -2,7 +2,7 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { MountedDisk } from '../../../../world/processes/disk/mounted-disk.ts';
 import { lacks } from '../../../needs.ts';
@@ -53,7 +53,7 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
   ] as const)('keeps mapped pages for the next process under "%s", and fails only syncs', async (kind, failsSyncs) => {
     const { directory, file, disk } = await mount();
     const sequences = fc.array(fc.constantFrom('msync', 'grow', 'close'), { minLength: 1, maxLength: 5 });
-    const keepsPages = fc.asyncProperty(sequences, async (calls) => {
+    const keepsPages = fc.property(sequences, async (calls) => {
       // This sync also shows that the healthy disk reports no error of an earlier sequence.
       fs.writeFileSync(file, OLD, { flag: 'rs+' });
       await disk.ask({ order: 'trouble', trouble: { kind } });
@@ -83,7 +83,7 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
           expect(fs.readFileSync(file).equals(before)).toBe(true);
         },
       );
-      fc.assert(hidesWrite, { numRuns: 20 });
+      await fc.assert(hidesWrite, { numRuns: 20 });
     },
   );
 

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { adjustClock, readClock, TRUE_CLOCK, toTrialDuration } from '../../../../world/processes/hosted/node-clock.ts';
 import { NodeDisk } from '../../../../world/processes/hosted/node-disk.ts';
@@ -13,8 +13,8 @@ const setting = fc.record({
 });
 
 describe("a node's clock", () => {
-  it('jumps by exactly its offset at the moment it is set, and always reads an integer', () => {
-    fc.assert(
+  it('jumps by exactly its offset at the moment it is set, and always reads an integer', async () => {
+    await fc.assert(
       fc.property(time, time, setting, (at, later, change) => {
         const piece = adjustClock(TRUE_CLOCK, at, change);
         expect(readClock(piece, at)).toBe(at + change.offsetNs);
@@ -23,8 +23,8 @@ describe("a node's clock", () => {
     );
   });
 
-  it('runs at its rate, and converts delays to trial time accordingly', () => {
-    fc.assert(
+  it('runs at its rate, and converts delays to trial time accordingly', async () => {
+    await fc.assert(
       fc.property(setting, fc.integer({ min: 1_000_000, max: 1_000_000_000 }), (change, delay) => {
         const piece = adjustClock(TRUE_CLOCK, 0, change);
         const passed = readClock(piece, Math.round(toTrialDuration(piece, delay))) - readClock(piece, 0);

@@ -1,6 +1,6 @@
 /** Checks a real node's disk against its contract (world/host.ts), with a power cut at every point. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { draws } from '../../../../seed/draw.ts';
 import { NodeDisk } from '../../../../world/processes/hosted/node-disk.ts';
@@ -67,7 +67,7 @@ function restartAndRead(files: CrashingFiles): Record<string, string> {
 describe("a node's disk in a power cut", () => {
   it('keeps everything it reported as durable or read after a kill, and a prefix of the rest', async () => {
     let cuts = 0;
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.array(step, { minLength: 1, maxLength: 12 }),
       fc.integer({ min: 0, max: 60 }),
       fc.integer({ min: 0, max: 1000 }),

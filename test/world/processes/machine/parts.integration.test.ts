@@ -22,7 +22,7 @@ function scratch(): string {
 it.skipIf(lacks('mount'))('SIGKILL during a stalled sync leaves no process and no mount', async () => {
   const folder = scratch();
   const program = fileURLToPath(new URL('stalled-trial.ts', import.meta.url));
-  const trial = spawn(process.execPath, ['--import', 'tsx', program, folder], {
+  const trial = spawn(process.execPath, [program, folder], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   onTestFinished(() => void trial.kill('SIGKILL'));

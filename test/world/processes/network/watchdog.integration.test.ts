@@ -19,7 +19,7 @@ describe('a trial that is killed with SIGKILL', () => {
 
   it('leaves no process, not even a paused one', async () => {
     const program = fileURLToPath(new URL('doomed-trial.ts', import.meta.url));
-    const trial = spawn(process.execPath, ['--import', 'tsx', program, directory], {
+    const trial = spawn(process.execPath, [program, directory], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const pids = await new Promise<number[]>((resolve) => {

@@ -68,7 +68,7 @@ describe.skipIf(lacks('linux'))('a server that its command detaches', () => {
 
   it('ends when the trial and its watchdog are both killed', async () => {
     const program = fileURLToPath(new URL('doomed-trial.ts', import.meta.url));
-    const trial = spawn(process.execPath, ['--import', 'tsx', program, scratch(), 'detached']);
+    const trial = spawn(process.execPath, [program, scratch(), 'detached']);
     const pids: number[] = JSON.parse(String(await once(trial.stdout, 'data')));
     process.kill(pids[3] as number, 'SIGKILL');
     trial.kill('SIGKILL');

@@ -11,7 +11,7 @@ const source = new URL('../../../../world/processes/supervisor/sock-diag.ts', im
 
 async function listSockets(only?: readonly SocketPorts[]): Promise<TcpSocket[]> {
   const script = `import(${JSON.stringify(source)}).then((found) => console.log(JSON.stringify(found.listSocketsByNetlink(${JSON.stringify(only)}))))`;
-  const [program = '', ...words] = withSockDiag([process.execPath, '--import', 'tsx', '-e', script]).command;
+  const [program = '', ...words] = withSockDiag([process.execPath, '-e', script]).command;
   return JSON.parse((await promisify(execFile)(program, words, { maxBuffer: 2 ** 26 })).stdout);
 }
 

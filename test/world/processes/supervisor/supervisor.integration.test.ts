@@ -280,7 +280,7 @@ describe('a start', () => {
 describe('a trial that is killed with SIGKILL', () => {
   it('leaves no process, not even a paused one or one that a node started', async () => {
     const program = fileURLToPath(new URL('doomed-trial.ts', import.meta.url));
-    const trial = spawn(process.execPath, ['--import', 'tsx', program, path.join(directory, 'doomed')], {
+    const trial = spawn(process.execPath, [program, path.join(directory, 'doomed')], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
     const pids = await new Promise<number[]>((resolve) => {

@@ -14,7 +14,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated host', (
   it.skipIf(lacks('namespaces'))('has the names, addresses and ports of a host in namespaces', async () => {
     const { prefix, env } = planPrivateNetwork();
     const [unshare, ...args] = prefix;
-    const probe = [process.execPath, '--import', 'tsx', fileURLToPath(new URL('host-probe.ts', import.meta.url))];
+    const probe = [process.execPath, fileURLToPath(new URL('host-probe.ts', import.meta.url))];
     const { stdout } = await promisify(execFile)(unshare, [...args, ...probe, projectWith({})], { env });
 
     const simulated = await probeHosts(await simulatedShells(PROBES, { networkMode: 'namespaces' }));

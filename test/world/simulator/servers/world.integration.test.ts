@@ -166,11 +166,10 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
 
   it.each(['process', 'thread'])('leaves nothing behind when its %s is ended by force', async (kind) => {
     const file = new URL('doomed-world.ts', import.meta.url);
-    const load = `import('tsx/esm/api').then(({ register }) => (register(), import(${JSON.stringify(file)})))`;
     const doomed =
       kind === 'thread'
-        ? new Worker(load, { eval: true, stdout: true, execArgv: [] })
-        : spawn(process.execPath, ['--import', 'tsx', fileURLToPath(file)]);
+        ? new Worker(file, { stdout: true, execArgv: [] })
+        : spawn(process.execPath, [fileURLToPath(file)]);
     const folder = String(await once(doomed.stdout, 'data')).trim();
     const before = processesIn(folder);
     await (doomed instanceof Worker ? doomed.terminate() : doomed.kill('SIGKILL'));

@@ -41,7 +41,7 @@ async function expectAsOnLinux(words: string, seeds: readonly number[]): Promise
 /** The wall clock jumps after ten seconds. */
 function afterJump(words: string, jumpMs: number): string[] {
   start([CASES, ...words.split(' ')]);
-  for (let next = 0; next < 1e10; ) next = tracer.step(0, next, WALL_MS, '').nextNs ?? 1e10;
+  for (let next = 0; next < 1e10;) next = tracer.step(0, next, WALL_MS, '').nextNs ?? 1e10;
   return runToEnd(tracer, 1e10 + 5e7, WALL_MS + jumpMs).lines;
 }
 
@@ -191,7 +191,7 @@ describe.skipIf(await lacksPtrace())('the tracer', () => {
       tracer.step(0, 0, 0, '');
       console.log(tracer.folder);
       process.stdin.resume();`;
-    const owner = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script]);
+    const owner = spawn(process.execPath, ['--input-type=module', '-e', script]);
     const left = String(await once(owner.stdout, 'data')).trim();
     expect(processesOf('leaves_children').length).toBe(4);
     expect(existsSync(left)).toBe(true);

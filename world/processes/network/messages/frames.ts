@@ -77,7 +77,7 @@ export function frameEnd(batch: Buffer, start: number): number {
  * it.
  */
 export function forEachFrame(batch: Buffer, each: (start: number, end: number) => void): void {
-  for (let start = 0; start < batch.length; ) {
+  for (let start = 0; start < batch.length;) {
     const end = frameEnd(batch, start);
     each(start, end);
     start = end;

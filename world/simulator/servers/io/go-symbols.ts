@@ -95,7 +95,7 @@ export class GoSymbols {
     if (start === undefined || index === functionCount) return [];
     const description = functions + this.#readAddress(functionIndex, 2 * index + 1) + addressBytes;
     const frames: CallFrame[] = [];
-    for (let codeOffset = address - start; frames.length < STACK_FRAMES_MAX; ) {
+    for (let codeOffset = address - start; frames.length < STACK_FRAMES_MAX;) {
       const call = this.#findInlinedCall(description, codeOffset);
       const nameField = call === null ? description + FUNCTION.name : call + inlinedCall.name;
       frames.push(this.#buildFrame(description, codeOffset, nameField));

@@ -181,7 +181,7 @@ const minimiseCore = (all: readonly Effect[], initial: number, budget: Budget): 
   }
   core = core.slice(0, high);
   for (let size = core.length >>> 1; size > 0; size >>>= 1)
-    for (let from = 0; from < core.length && tries.left > 0; ) {
+    for (let from = 0; from < core.length && tries.left > 0;) {
       const smaller = [...core.slice(0, from), ...core.slice(from + size)];
       if (smaller.length > 0 && isBroken(smaller)) core = smaller;
       else from += size;
@@ -338,7 +338,7 @@ const linearize = (
     reads.every((value, at) => at % 2 === 0 || currentValue(reads[at - 1]!) === value);
   /** A read-only transaction that matches the current state can safely be placed at once. */
   const placeReaders = (): void => {
-    for (let node = next[0]!; node > 0 && node <= count; ) {
+    for (let node = next[0]!; node > 0 && node <= count;) {
       const following = next[node]!;
       if (isMatchingReadOnly(effects[node - 1]!)) {
         place(node, true);
@@ -349,7 +349,7 @@ const linearize = (
 
   const visitedMax = Math.min(VISITED_MAX, tries.budget.memoryBytes / VISITED_BYTES);
   placeReaders();
-  for (let node = next[0]!; unplacedCompletedCount > 0; ) {
+  for (let node = next[0]!; unplacedCompletedCount > 0;) {
     if (tries.left % 256 === 0 && (tries.budget.isSpent || visited.size > visitedMax)) tries.left = 0;
     if (tries.left-- <= 0) return 'unknown';
     if (node > 0 && node <= count) {

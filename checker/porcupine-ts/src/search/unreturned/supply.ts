@@ -57,7 +57,7 @@ export class Supply {
   }
 
   restore(spent: Spent): void {
-    for (let from = this.spent, to = spent; from !== to; )
+    for (let from = this.spent, to = spent; from !== to;)
       if (from.length > to.length) {
         this.counts[from.account]!--;
         from = from.earlier!;

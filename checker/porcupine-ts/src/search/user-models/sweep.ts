@@ -86,7 +86,7 @@ export class Sweep<S, I, O> implements Attempt {
   advance(budget: number, interrupted: () => boolean): AttemptStatus {
     const { events, slots } = this.timeline;
     this.table.begin(interrupted);
-    for (const end = this.steps + budget; this.steps < end && !this.table.mustStop; ) {
+    for (const end = this.steps + budget; this.steps < end && !this.table.mustStop;) {
       if (this.furthestEvent === events.length) return 'pass';
       const event = events[this.furthestEvent]!;
       const slot = slots[event < 0 ? ~event : event]!;
@@ -148,7 +148,7 @@ export class Sweep<S, I, O> implements Attempt {
     if (from.isDominated) return;
     const { occupants, nextStates, returning, table } = this;
     let changing = 0;
-    for (let rest = this.open & ~from.used & ~from.tried; rest !== 0; ) {
+    for (let rest = this.open & ~from.used & ~from.tried; rest !== 0;) {
       const bit = rest & -rest;
       rest ^= bit;
       const slot = 31 - Math.clz32(bit);

@@ -21,16 +21,7 @@ function datagramTrial(nodes: string[], asUser: string[] = []) {
   if (asUser.length > 0) vi.spyOn(process as { getuid(): number }, 'getuid').mockReturnValueOnce(1234);
   const { prefix, env } = planPrivateNetwork();
   const program = fileURLToPath(new URL('datagram-trial.ts', import.meta.url));
-  const [file = '', ...rest] = [
-    ...asUser,
-    ...prefix,
-    process.execPath,
-    '--import',
-    'tsx',
-    program,
-    directory,
-    ...nodes,
-  ];
+  const [file = '', ...rest] = [...asUser, ...prefix, process.execPath, program, directory, ...nodes];
   return spawnSync(file, rest, { encoding: 'utf8', timeout: 50_000, env });
 }
 

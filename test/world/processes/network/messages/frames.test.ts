@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   encodeFrame,
@@ -53,8 +53,8 @@ function fakeSocket(takes: boolean): { socket: Socket; writes: Buffer[] } {
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(() => setImmediate(resolve)));
 
 describe('frames', () => {
-  it('come out as they went in, however the stream is cut into chunks', () => {
-    fc.assert(
+  it('come out as they went in, however the stream is cut into chunks', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.json()), fc.array(fc.integer({ min: 1, max: 40 })), (texts, lengths) => {
         const stream = Buffer.concat(texts.map(encodeFrame));
         expect(valuesOf(cut(stream, lengths))).toEqual(texts.map((text) => JSON.parse(text)));
@@ -70,7 +70,7 @@ describe('frames', () => {
 
   it('from one event-loop turn reach the socket in one write, in order, even under backpressure', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.array(fc.json(), { minLength: 1 })), fc.boolean(), async (turns, takes) => {
+      fc.property(fc.array(fc.array(fc.json(), { minLength: 1 })), fc.boolean(), async (turns, takes) => {
         const { socket, writes } = fakeSocket(takes);
         const writer = new FrameWriter(socket);
         for (const texts of turns) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeFrame, forEachFrame, parseFrame } from '../../../../../world/processes/network/messages/frames.ts';
 import { MessageLink, QUEUE_BYTES_MAX } from '../../../../../world/processes/network/messages/link.ts';
@@ -77,8 +77,8 @@ describe('a link', () => {
     expect(bench.link.counts()).toMatchObject({ sent: 7, delivered: 0, dropped: 7 });
   });
 
-  it('accounts for every copy of every message under any rules', () => {
-    fc.assert(
+  it('accounts for every copy of every message under any rules', async () => {
+    await fc.assert(
       fc.property(anyRule, fc.integer({ min: 0, max: 1000 }), (rule, seed) => {
         const bench = new Bench(rule, seed);
         for (let i = 0; i < 40; i++) {
@@ -101,8 +101,8 @@ describe('a link', () => {
     );
   });
 
-  it('keeps the order unless it is told to reorder, and holds every message for its delay', () => {
-    fc.assert(
+  it('keeps the order unless it is told to reorder, and holds every message for its delay', async () => {
+    await fc.assert(
       fc.property(anyRule, fc.array(fc.integer({ min: 0, max: 5 * MS }), { maxLength: 60 }), (rule, gaps) => {
         const bench = new Bench({ ...rule, reorderPpm: 0, duplicatePpm: 0, lossPpm: 0 });
         const sentAt: number[] = [];
