@@ -39,13 +39,7 @@ need ip iproute2
 need jemalloc libjemalloc2 '/usr/lib/*-linux-gnu/libjemalloc.so.2'
 need lsof lsof
 need nft nftables
-# On x86-64, an npm package brings a browser, but not its libraries and fonts.
-if [ "$(uname -m)" = x86_64 ]; then
-  need chromium libnss3 '/usr/lib/*-linux-gnu/libnss3.so'
-  need chromium libfontconfig1 '/usr/lib/*-linux-gnu/libfontconfig.so.1'
-else
-  need chromium chromium
-fi
+command -v google-chrome >/dev/null || need chromium chromium
 
 as_root=()
 if [ "$(id -u)" != 0 ]; then

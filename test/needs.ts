@@ -19,7 +19,7 @@ import { createTracerFolder } from '../world/simulator/programs/folder.ts';
 import { findUnhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { whyNoSimulator } from '../world/simulator/programs/site.ts';
 import { CONFINED, MISSING, SKIPPING } from './closing-notes.ts';
-import { installedChromium, packagedChromiumRuns } from './reports/chromium.ts';
+import { installedChromium } from './reports/chromium.ts';
 
 export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
 
@@ -153,7 +153,7 @@ function isMariaDbConfined(): boolean {
 }
 
 function isInstalled(program: Program): boolean {
-  if (program === 'chromium') return installedChromium() !== undefined || packagedChromiumRuns();
+  if (program === 'chromium') return installedChromium() !== undefined;
   if (program === 'jemalloc') return existsSync(JEMALLOC);
   if (program === 'zookeeper') return existsSync('/usr/share/java/zookeeper.jar');
   if (program === 'kazoo') return existsSync('/usr/lib/python3/dist-packages/kazoo');

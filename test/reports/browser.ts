@@ -1,18 +1,13 @@
-/** Finds a Chromium for page tests: from CHROME_PATH, from the system, or else from an npm package. */
+/** Drives the machine's Chromium for page tests. */
 
-import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { installedChromium } from './chromium.ts';
 
 const USER = process.getuid?.() ?? 'user';
-/** The packaged browser's own flags are left out: they emulate a GPU, and turn off the same-origin policy. */
 const ARGUMENTS = [
-  '--no-sandbox',
   // With a zygote, `time` would count none of the renderers.
   '--no-zygote',
   '--disable-gpu',
@@ -26,44 +21,16 @@ export const BROWSER_TIMEOUT_MS = 120_000;
 
 /** Starts a headless browser. Throws if none is available. */
 export async function launchBrowser(): Promise<Browser> {
+  const executablePath = installedChromium();
+  if (executablePath === undefined) throw new Error('no Chromium was found: install it, or set CHROME_PATH');
   // Whatever its profile, Chromium keeps crash reports and certificates in these folders.
   const own = join(tmpdir(), `ordeal-browser-${USER}`);
   return chromium.launch({
-    executablePath: installedChromium() ?? (await unpackChromium()),
+    executablePath,
     args: ARGUMENTS,
     env: { ...process.env, XDG_CONFIG_HOME: own, XDG_DATA_HOME: own },
     timeout: BROWSER_TIMEOUT_MS,
   });
-}
-
-/**
- * Unpacks the packaged browser into a directory for its version. By default the package uses one shared location, and
- * assumes that anything there is complete, even while another process is writing it.
- */
-async function unpackChromium(): Promise<string> {
-  const entry = createRequire(import.meta.url).resolve('@sparticuz/chromium');
-  const { version } = JSON.parse(readFileSync(join(dirname(entry), '../../package.json'), 'utf8')) as {
-    version: string;
-  };
-  const place = join(tmpdir(), `ordeal-chromium-${version}-${USER}`);
-  const executable = join(place, 'chromium');
-  if (existsSync(executable)) return executable;
-  const making = mkdtempSync(`${place}-`);
-  const program =
-    "import('@sparticuz/chromium').then(({ default: carried }) => carried.executablePath()).then(console.log)";
-  try {
-    // Use a child process, because the environment determines where it unpacks.
-    execFileSync(process.execPath, ['--input-type=module', '-e', program], {
-      cwd: dirname(fileURLToPath(import.meta.url)),
-      env: { ...process.env, TMPDIR: making },
-    });
-    renameSync(making, place);
-  } catch (error) {
-    rmSync(making, { recursive: true, force: true });
-    // Another process finished first.
-    if (!existsSync(executable)) throw error;
-  }
-  return executable;
 }
 
 /** A page that records console errors, uncaught errors, and requests for anything but its own file. */

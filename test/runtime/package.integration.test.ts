@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
-  copyFileSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -78,8 +78,7 @@ it('the packed types compile in a project without SQLite types', () => {
 it('a package that npm installed without compiling it says so', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'ordeal-uncompiled-'));
   try {
-    mkdirSync(path.join(directory, 'bin'));
-    copyFileSync(path.join(root, 'bin/ordeal.mjs'), path.join(directory, 'bin/ordeal.mjs'));
+    cpSync(path.join(root, 'bin'), path.join(directory, 'bin'), { recursive: true });
     const { status, stderr } = spawnSync(process.execPath, [path.join(directory, 'bin/ordeal.mjs'), 'check', 'x.csv'], {
       encoding: 'utf8',
     });

@@ -25,11 +25,17 @@ const rows = Array.from(page.matchAll(/^\| `(\w+)` \|[^|]+\| (.*) \|$/gm), ([, n
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-platform-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
+/** SQLite is opened first, because it chooses its binary by the platform. */
+const pretendToBe = (platform: string): string => `
+  import Database from '${import.meta.resolve('better-sqlite3')}';
+  new Database(':memory:').close();
+  Object.defineProperty(process, 'platform', { value: '${platform}' });`;
+
 function ordealOn(platform: string, words: readonly string[], { input = '', env = {} } = {}) {
   const main = join(folder, 'main.mjs');
   writeFileSync(
     main,
-    `Object.defineProperty(process, 'platform', { value: '${platform}' });
+    `${pretendToBe(platform)}
     process.exitCode = await (await import(${JSON.stringify(compiledPath('main.mjs'))})).start();`,
   );
   const options = { cwd: folder, input, env: { ...process.env, ...env }, timeout: 300_000 };
@@ -44,7 +50,7 @@ function runAllOn(platform: string, commands: Record<string, readonly string[]>)
   const script = join(folder, 'all.mjs');
   writeFileSync(
     script,
-    `Object.defineProperty(process, 'platform', { value: '${platform}' });
+    `${pretendToBe(platform)}
     const { main } = await import(${JSON.stringify(compiledPath('main.mjs'))});
     const print = process.stdout.write.bind(process.stdout);
     const results = {};
