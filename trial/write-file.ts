@@ -1,16 +1,8 @@
 /** Writes user-named output files atomically, with a clear error on failure. */
 
-import {
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { makeDirectory } from '../history/store/directory.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { isStaticPage } from '../reports/static-page.ts';
 import { isInside } from '../runtime/slashes.ts';
@@ -26,7 +18,7 @@ export function writeAtomically(path: string, text: string, advice: string): voi
       writeFileSync(path, text);
       return;
     }
-    mkdirSync(dirname(resolve(path)), { recursive: true });
+    makeDirectory(dirname(resolve(path)));
     writeFileSync(temporaryPath, text);
     renameSync(temporaryPath, existing === undefined ? path : realpathSync(path));
   } catch (error) {

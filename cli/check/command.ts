@@ -3,7 +3,7 @@
  * optionally writes HTML reports.
  */
 
-import { mkdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Command, Option } from 'commander';
 import { checkFiles } from '../../checker/files/check-files.ts';
@@ -15,6 +15,7 @@ import { HistoryError } from '../../history/formats/format.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import type { Json } from '../../history/operation.ts';
 import { exitCodeOf, worstOf } from '../../history/outcome.ts';
+import { makeDirectory } from '../../history/store/directory.ts';
 import { describeConsistencyLevels } from '../../reports/trial/sentence/levels.ts';
 import { describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { type ReportProvenance, type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
@@ -277,7 +278,7 @@ function buildTrialData(checked: CheckedFile, flags: CheckFlags, provenance: Rep
 /** Runs before any check, so that a bad report folder fails fast. */
 function makeReportDirectory(directory: string): void {
   try {
-    mkdirSync(directory, { recursive: true });
+    makeDirectory(directory);
     if (!statSync(directory).isDirectory()) throw new Error('it is a file');
   } catch (error) {
     throw createWriteError(directory, error, 'give --out another folder');

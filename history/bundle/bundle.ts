@@ -7,7 +7,6 @@ import { createHash } from 'node:crypto';
 import {
   closeSync,
   existsSync,
-  mkdirSync,
   mkdtempSync,
   openSync,
   readFileSync,
@@ -20,6 +19,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { emptyBatch, pushOperation } from '../store/batch.ts';
+import { makeDirectory } from '../store/directory.ts';
 import { readReproCounts } from '../store/repro-counts.ts';
 import {
   buildDatabaseImage,
@@ -69,7 +69,7 @@ export function packBundle(database: ResultsDatabase, id: string): Buffer {
 export function writeBundle(database: ResultsDatabase, id: string, file: string): number {
   const bytes = packBundle(database, id);
   try {
-    mkdirSync(dirname(resolve(file)), { recursive: true });
+    makeDirectory(dirname(resolve(file)));
     writeFileSync(`${file}.tmp`, bytes);
     renameSync(`${file}.tmp`, file);
   } catch (error) {

@@ -5,7 +5,7 @@
  * more. Verdicts are synced.
  */
 
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import type { Database } from 'better-sqlite3';
 import type { z } from 'zod';
@@ -17,6 +17,7 @@ import type { reproCountSchema } from '../schemas/trial.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
 import { createBatchWriter, emptyBatch, parseOperationRow, pushOperation, type RecordBatch } from './batch.ts';
 import { deleteTrialRows } from './delete-trial.ts';
+import { makeDirectory } from './directory.ts';
 import { reclaimFreeSpace } from './free-space.ts';
 import { historyDigest } from './history-digest.ts';
 import { type IoRecordRow, packIoRecord, unpackIoRecord } from './io-record.ts';
@@ -83,7 +84,7 @@ export function openConnection(file: string, mode: 'read' | 'write'): Database {
     );
   let db: Database | null = null;
   try {
-    if (mode === 'write') mkdirSync(dirname(file), { recursive: true });
+    if (mode === 'write') makeDirectory(dirname(file));
     db = openSqlite(file, { readonly: mode === 'read', timeout: BUSY_TIMEOUT_MS });
     if (mode === 'write' && isEmpty(db)) createSchema(db);
     if (mode === 'write') upgradeSchema(db);

@@ -20,5 +20,8 @@ export const hasModuleSyntax = (source: string): boolean => /^\s*(import|export)
 function markIfEsModule(resolved: ResolveFnOutput): ResolveFnOutput {
   const { protocol, pathname } = new URL(resolved.url);
   if (protocol !== 'file:' || pathname.includes('/node_modules/') || !/\.[jt]sx?$/.test(pathname)) return resolved;
-  return hasModuleSyntax(readFileSync(new URL(resolved.url), 'utf8')) ? { ...resolved, format: 'module' } : resolved;
+  if (!hasModuleSyntax(readFileSync(new URL(resolved.url), 'utf8'))) return resolved;
+  // tsx names one of these two formats for each file that it will compile. Otherwise Node strips the types.
+  const hasTypes = pathname.endsWith('.ts') && resolved.format !== 'module' && resolved.format !== 'commonjs';
+  return { ...resolved, format: hasTypes ? 'module-typescript' : 'module' };
 }

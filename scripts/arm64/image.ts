@@ -8,7 +8,7 @@ import path from 'node:path';
 import { ensureCacheFolder } from '../../runtime/c-compiler.ts';
 import { DebianPackages } from '../debian-packages.ts';
 
-/** The first Debian release whose Node is new enough. */
+/** Its Node is older than Ordeal needs, but only has to run the bundled tests of the tracer. */
 export const RELEASE = 'trixie';
 const PACKAGES = ['busybox', 'coreutils', 'dash', 'nodejs', 'python3'];
 const UNUSED_FOLDERS = ['usr/share/doc', 'usr/share/locale', 'usr/share/man', 'usr/lib/aarch64-linux-gnu/gconv'];

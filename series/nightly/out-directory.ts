@@ -1,17 +1,9 @@
 /** A nightly run's output directory. Preparing it leaves unrelated files alone, and every write is atomic. */
 
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  realpathSync,
-  renameSync,
-  rmdirSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, readdirSync, realpathSync, renameSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { textsOf } from '../../history/gaps/gap.ts';
+import { makeDirectory } from '../../history/store/directory.ts';
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { identifyThisProcess, mayBeAlive } from '../../history/store/writer-identity.ts';
 import { buildBisectCommand } from '../../reports/nightly/commit-range.ts';
@@ -85,7 +77,7 @@ function removeStaleLock(directory: string): void {
  * would overwrite.
  */
 function claimDirectory(directory: string): void {
-  mkdirSync(directory, { recursive: true });
+  makeDirectory(directory);
   removeStaleLock(directory);
   const own = listOutput(directory);
   const others = readdirSync(directory).filter((name) => !own.includes(name) && !name.endsWith('.tmp'));
@@ -130,7 +122,7 @@ export function writeOnlySummary(directory: string, summary: string, hasResults:
   if (!hasResults && existsSync(join(directory, RESULT_FILE))) {
     for (const name of listOutput(directory)) {
       const target = join(directory, PREVIOUS_RUN_FOLDER, name);
-      mkdirSync(dirname(target), { recursive: true });
+      makeDirectory(dirname(target));
       renameSync(join(directory, name), target);
       removeEmptyParents(directory, name);
     }

@@ -50,9 +50,10 @@ function loadCredentials({ options }: EtcdEndpoint): Credentials {
     throw new Error('ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY need https:// addresses');
   const [name = '', ...rest] = (readVariable('USER') ?? '').split(':');
   const login = name === '' ? null : { name, password: readVariable('PASSWORD') || rest.join(':') };
-  // Loaded on first use, so that other commands start no slower.
+  // Loaded on first use, so that other commands start no slower. Over HTTP/2, undici would resend refused requests,
+  // and one dead connection would stall all clients of a member.
   const agent = import('undici').then(
-    ({ Agent }) => new Agent({ connect: { ...certificates, timeout: CONNECT_TIMEOUT_MS } }),
+    ({ Agent }) => new Agent({ allowH2: false, connect: { ...certificates, timeout: CONNECT_TIMEOUT_MS } }),
   );
   const loaded = { agent, login, tokens: new Map() };
   credentialsByTrial.set(options, loaded);

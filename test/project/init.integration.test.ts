@@ -137,6 +137,10 @@ it('installs pnpm for a package of its workspace, because Node comes without Cor
   expect((await init(path.join(top, 'tests'))).script).toMatch(/npm install --global .*corepack && pnpm install/);
 });
 
+it('has Yarn write node_modules, from which the workflow runs Ordeal', async () => {
+  expect((await init(projectWith({ 'yarn.lock': '' }))).script).toContain('YARN_NODE_LINKER=node-modules yarn install');
+});
+
 describe('.gitignore', () => {
   it.each([
     ['', 'node_modules/\n'],

@@ -1,5 +1,6 @@
-import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { makeDirectory } from '../../history/store/directory.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { createWriteError } from '../write-file.ts';
@@ -9,7 +10,7 @@ import { readTrialLog } from './read.ts';
 export function writeTrialLog(database: ResultsDatabase, id: string, file: string): void {
   const { text, hint } = readTrialLog(database, database.getTrial(id));
   try {
-    mkdirSync(dirname(resolve(file)), { recursive: true });
+    makeDirectory(dirname(resolve(file)));
     writeFileSync(file, hint === null ? '' : `${escapeToOneLine(hint)}\n`);
     for (const chunk of text) appendFileSync(file, chunk);
   } catch (error) {

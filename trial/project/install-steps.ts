@@ -43,7 +43,8 @@ const INSTALL_COREPACK = 'npm install --global --force corepack';
 const PNPM_INSTALL = `${INSTALL_COREPACK} && pnpm install --frozen-lockfile`;
 /** Commands by the file that calls for them. Only the first that applies is used. */
 const PACKAGE_MANAGERS = [
-  ['yarn.lock', `${INSTALL_COREPACK} && yarn install`],
+  // By default, Yarn writes no node_modules, from which the workflow runs Ordeal.
+  ['yarn.lock', `${INSTALL_COREPACK} && YARN_NODE_LINKER=node-modules yarn install`],
   ['package-lock.json', 'npm ci'],
 ] as const;
 const PIP_INSTALL = 'python3 -m pip install -r requirements.txt';

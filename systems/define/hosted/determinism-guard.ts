@@ -28,7 +28,15 @@ interface ForbiddenGlobal {
 const HOST_CLOCK = 'host.now()';
 const HOST_RANDOM = 'host.random(purpose, which)';
 const HOST_TIMER = 'host.after(delayNs, fire)';
+/** Node can be built without Temporal. */
+const TEMPORAL_NOW: object = Reflect.get(globalThis, 'Temporal')?.Now ?? {};
 const FORBIDDEN_GLOBALS: readonly ForbiddenGlobal[] = [
+  ...Object.getOwnPropertyNames(TEMPORAL_NOW).map((name) => ({
+    holder: TEMPORAL_NOW,
+    name,
+    label: `Temporal.Now.${name}`,
+    alternative: HOST_CLOCK,
+  })),
   { holder: Date, name: 'now', label: 'Date.now', alternative: HOST_CLOCK },
   { holder: performance, name: 'now', label: 'performance.now', alternative: HOST_CLOCK },
   { holder: process, name: 'hrtime', label: 'process.hrtime', alternative: HOST_CLOCK },

@@ -43,3 +43,10 @@ it('a user’s TypeScript may import it too, even with syntax that needs compili
     export default { level: Level.High as number, port };`;
   expect(loadExport('system.ts', text)).toEqual({ level: 3, port: 5, isOurs: true });
 });
+
+it('a user’s JavaScript may import TypeScript, as in plain Node', () => {
+  writeFileSync(path.join(directory, 'typed.ts'), 'export const port: number = 5;');
+  expect(loadExport('plain.mjs', "import { port } from './typed.ts'; export default { port };")).toMatchObject({
+    port: 5,
+  });
+});

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { join } from 'node:path';
-import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { requestGateway, toBase64 } from '../../../systems/etcd/gateway.ts';
 import { lacks } from '../../needs.ts';
 import { EXPECTED, runOperations } from '../operations.ts';
@@ -35,6 +36,18 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
     await run.stop();
     const all = { key: toBase64('\0'), range_end: toBase64('\0') };
     expect(await ask('kv/range', all)).toMatchObject({ kvs: [{ key: toBase64('theirs') }] });
+  });
+
+  it('gives each waiting request its own connection, so that a dead one cannot stall the others', async () => {
+    const sockets = new Set<unknown>();
+    const note = (message: unknown): void => void sockets.add((message as { socket: unknown }).socket);
+    const endpoint = { url, options: { url } };
+    const put = () => requestGateway(endpoint, 'kv/put', { key: toBase64('theirs') });
+    await put();
+    subscribe('undici:client:sendHeaders', note);
+    onTestFinished(() => void unsubscribe('undici:client:sendHeaders', note));
+    await Promise.all([put(), put(), put()]);
+    expect(sockets.size).toBe(3);
   });
 
   it('says what to do about a certificate with a common name', async () => {

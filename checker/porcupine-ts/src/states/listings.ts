@@ -11,13 +11,17 @@ import { collectionKindOf } from '../value.ts';
 type Callable = (this: unknown, ...args: unknown[]) => unknown;
 
 const COLLECTION_LISTINGS = [Symbol.iterator, 'entries', 'keys', 'values', 'forEach'];
+/** These pass the members of a Set, in order, to their argument's `has`. */
+const SET_COMPARISONS = ['difference', 'intersection', 'isDisjointFrom', 'isSubsetOf'];
 const OBJECT_LISTINGS = ['entries', 'keys', 'values', 'getOwnPropertyNames', 'getOwnPropertySymbols'];
 
 const { ownKeys } = Reflect;
+const BUILT_IN_LOOKUPS: readonly unknown[] = [Map.prototype.has, Set.prototype.has];
 
 /** The built-in functions that a watch replaces, apart from the constructors. */
 export const listWatchedFunctions = (): unknown[] => [
   ...COLLECTION_LISTINGS.flatMap((name) => [Reflect.get(Map.prototype, name), Reflect.get(Set.prototype, name)]),
+  ...SET_COMPARISONS.map((name) => Reflect.get(Set.prototype, name)),
   ...OBJECT_LISTINGS.map((name) => Reflect.get(Object, name)),
   Reflect.ownKeys,
   JSON.stringify,
@@ -60,9 +64,13 @@ export class ListingWatch {
     const original = globalThis[kind];
     const { prototype } = original;
     const listKeys = prototype.keys as Callable;
-    for (const name of COLLECTION_LISTINGS)
-      this.#wrap(prototype, name, (collection) => {
-        if (collection !== this.#copied) this.#note([...(listKeys.call(collection) as Iterable<unknown>)]);
+    const noteKeys = (collection: unknown): void => {
+      if (collection !== this.#copied) this.#note([...(listKeys.call(collection) as Iterable<unknown>)]);
+    };
+    for (const name of COLLECTION_LISTINGS) this.#wrap(prototype, name, noteKeys);
+    for (const name of kind === 'Set' ? SET_COMPARISONS : [])
+      this.#wrap(prototype, name, (set, other) => {
+        if (!BUILT_IN_LOOKUPS.includes(Object(other).has)) noteKeys(set);
       });
     const watched: typeof original = new Proxy(original, {
       construct: (target, args, subclass) => {

@@ -73,6 +73,16 @@ const CONTAINERS: Record<string, Container<unknown>> = {
     has: (set, name) => set.has(name),
     list: (set) => [...set],
   }),
+  'a Set that asks another about each member': container({
+    empty: () => new Set<string>(),
+    add: (set, name) => new Set(set).add(name),
+    has: (set, name) => set.has(name),
+    list(set) {
+      const names: string[] = [];
+      set.isSubsetOf(Object.assign(new Set(set), { has: (name: string) => names.push(name) > 0 }));
+      return names;
+    },
+  }),
   'an instance': container({
     empty: () => new Registry({}),
     add: ({ names }, name) => new Registry({ ...names, [name]: true }),

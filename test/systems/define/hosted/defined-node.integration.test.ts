@@ -120,6 +120,7 @@ describe('a user-defined node', () => {
   it.each([
     ['clock', 'Date.now();', /clock\.js:11:14: Date\.now differs from run to run; use host\.now\(\)/],
     ['date', 'new Date();', /date\.js:11:9: new Date\(\) differs/],
+    ['temporal', 'Temporal.Now.instant();', /temporal\.js:11:22: Temporal\.Now\.instant differs/],
     ['chance', 'Math.random();', /chance\.js:11:14: Math\.random differs/],
     ['timer', 'setTimeout(() => {}, 1);', /timer\.js:11:9: setTimeout differs .* use host\.after/],
     ['caught', 'try { Math.random(); } catch {}', /caught\.js:11:20: Math\.random differs/],
