@@ -8,8 +8,9 @@ import path from 'node:path';
 import { ensureCacheFolder } from '../../runtime/c-compiler.ts';
 import { DebianPackages } from '../debian-packages.ts';
 
-/** Its Node is older than Ordeal needs, but only has to run the bundled tests of the tracer. */
-export const RELEASE = 'trixie';
+export const KERNEL_RELEASE = 'trixie';
+/** No Debian release has Node 26. This one has 24, which is enough for the bundled tests. */
+const RELEASE = 'forky';
 const PACKAGES = ['busybox', 'coreutils', 'dash', 'nodejs', 'python3'];
 const UNUSED_FOLDERS = ['usr/share/doc', 'usr/share/locale', 'usr/share/man', 'usr/lib/aarch64-linux-gnu/gconv'];
 

@@ -10,7 +10,7 @@ import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { findProgram } from '../../systems/installed-server.ts';
-import { CACHE, createCpioArchive, ensureKernel, ensureSystemArchive, RELEASE } from './image.ts';
+import { CACHE, createCpioArchive, ensureKernel, ensureSystemArchive, KERNEL_RELEASE } from './image.ts';
 import { CROSS_COMPILER, writeTests } from './tests.ts';
 
 const QEMU = 'qemu-system-aarch64';
@@ -51,7 +51,7 @@ async function runGuestTests(folder: string): Promise<boolean> {
     options: {
       only: { type: 'string', default: '' },
       kernel: { type: 'string', default: 'linux-image-cloud-arm64' },
-      'kernel-from': { type: 'string', default: RELEASE },
+      'kernel-from': { type: 'string', default: KERNEL_RELEASE },
     },
   });
   const missing = Object.entries(PACKAGES_BY_PROGRAM).flatMap(([program, name]) =>
