@@ -36,5 +36,15 @@ function measureOldGenerationShare(): number {
     if (space.space_name === 'new_space') limitBytes -= 1.5 * space.space_size;
     else usedBytes += space.space_used_size;
   }
-  return usedBytes / limitBytes;
+  return usedBytes / Math.min(limitBytes, readOldGenerationFlagBytes());
+}
+
+/**
+ * V8 shrinks the young generation as the heap fills, but still counts its largest size in the limit. That matters in a
+ * heap that was made small with this flag.
+ */
+function readOldGenerationFlagBytes(): number {
+  const flags = [process.env.NODE_OPTIONS, ...process.execArgv].join(' ');
+  const megabytes = [...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
+  return Number(megabytes) * 2 ** 20 || Number.POSITIVE_INFINITY;
 }
