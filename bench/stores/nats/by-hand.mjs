@@ -182,8 +182,12 @@ async function showSlowRepair(first, uncommitted) {
   console.log(`two of three servers run, and ${await measureStall(manager, 200_000)}`);
 }
 
-/** A follower confirms new entries while it still fetches old messages. The control lets it finish before the kills. */
+/**
+ * A follower confirms new entries while it still fetches old messages. The control lets it finish before the kills.
+ * Returns whether the stream stalled until the leader was back.
+ */
 async function showPartialCatchUp(first, isControl) {
+  const LIMIT_MS = 60_000;
   const leader = await createLog(first);
   const [behind, third] = nodes.filter((node) => node !== leader);
   const manager = await open(leader);
@@ -205,9 +209,12 @@ async function showPartialCatchUp(first, isControl) {
   start(behind);
   start(third);
   const survivor = await open(third);
-  console.log(`${behind.id} and ${third.id} run, and ${await measureStall(survivor, 60_000)}`);
+  const startedAt = Date.now();
+  console.log(`${behind.id} and ${third.id} run, and ${await measureStall(survivor, LIMIT_MS)}`);
+  const hasStalled = Date.now() - startedAt >= LIMIT_MS;
   start(leader);
-  console.log(`${leader.id} is back, and ${await measureStall(survivor, 60_000)}`);
+  console.log(`${leader.id} is back, and ${await measureStall(survivor, LIMIT_MS)}`);
+  return hasStalled;
 }
 
 const scripts = {
@@ -222,7 +229,13 @@ const scripts = {
   wildcard: showWildcard,
   'slow-repair': (manager) => showSlowRepair(manager, 30),
   'slow-repair-control': (manager) => showSlowRepair(manager, 0),
-  'partial-catch-up': (manager) => showPartialCatchUp(manager, false),
+  // The follower may have all the messages before the kills.
+  async 'partial-catch-up'() {
+    for (let attempt = 1; attempt <= 3; attempt++) {
+      console.log(`attempt ${attempt}`);
+      if (await showPartialCatchUp(await open(nodes[0]), false)) return;
+    }
+  },
   'partial-catch-up-control': (manager) => showPartialCatchUp(manager, true),
 };
 try {
