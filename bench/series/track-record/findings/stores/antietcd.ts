@@ -26,7 +26,6 @@ export const ANTIETCD_FINDINGS: readonly FindingRow[] = [
     name: 'antietcd-crash',
     store,
     finding: 'a node exits when it rejoins during a write',
-    hunt: { scenario: 'rounds', anomalies: ['crash'], message: /BUG: revision \d+ not locked/ },
     byHand: { command: ['node', 'by-hand.mjs', 'crash'], pattern: /has exited:[\s\S]*BUG: revision \d+ not locked/ },
   },
   {

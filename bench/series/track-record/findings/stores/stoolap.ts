@@ -75,8 +75,10 @@ export const STOOLAP_FINDINGS: readonly FindingRow[] = [
     store,
     finding: 'a snapshot changes if it begins during a commit',
     hunt: {
-      scenario: 'many-keys',
+      scenario: 'variety',
+      seed: 2,
       workload: 'rw-register',
+      faults: 'pause,late-request',
       set: ['isolation=snapshot'],
       anomalies: ['internal-inconsistency'],
     },

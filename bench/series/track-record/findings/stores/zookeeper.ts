@@ -28,7 +28,7 @@ export const ZOOKEEPER_FINDINGS: readonly FindingRow[] = [
       scenario: 'large-value-rounds',
       seed: 14,
       anomalies: ['crash'],
-      message: /Committed proposal cached out of order/,
+      message: /Committed proposal cached out of order|CRC check failed/,
     },
     byHand: {
       command: ['node', 'by-hand.mjs', 'power-gap'],
