@@ -4,8 +4,12 @@
  * node's directory.
  */
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { randomUUID } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { open, rename, utimes, writeFile } from 'node:fs/promises';
 import { setTimeout as wait } from 'node:timers/promises';
+import { IS_WINDOWS } from '../../runtime/platform.ts';
+import { CONFIG_FILE_MTIME } from '../../world/disk/damage.ts';
 import type { Node } from '../define/system.ts';
 import { requestGateway } from './gateway.ts';
 
@@ -38,6 +42,22 @@ export function readStartupSettings(node: EtcdNode): StartupSettings {
   if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8')) as StartupSettings;
   const cluster = node.nodes.map((id) => `${id}=${peerUrlOf(node, id)}`).join();
   return { data: 'data', cluster, state: 'new' };
+}
+
+/**
+ * The file is on the node's disk, so no fault of that disk may leave it empty or damaged. The calls are asynchronous,
+ * because a stalled disk answers a sync only after this thread has healed it.
+ */
+async function writeStartupSettings(node: EtcdNode, settings: StartupSettings): Promise<void> {
+  const file = settingsFileOf(node);
+  const temporary = `${file}.${randomUUID()}`;
+  await writeFile(temporary, JSON.stringify(settings), { flush: true });
+  await utimes(temporary, CONFIG_FILE_MTIME, CONFIG_FILE_MTIME);
+  await rename(temporary, file);
+  // Windows syncs no directory, and has no power cuts either.
+  if (IS_WINDOWS) return;
+  await using directory = await open(node.directory);
+  await directory.sync();
 }
 
 /** Caches the members' names until the trial first tries to change the membership. */
@@ -73,8 +93,7 @@ export async function addMember(node: EtcdNode, joining: EtcdNode): Promise<void
   }
   const data = `data-${members.find(isJoining)?.ID}`;
   const cluster = members.map((member) => `${isJoining(member) ? joining.id : member.name}=${member.peerURLs[0]}`);
-  const settings: StartupSettings = { data, cluster: cluster.join(), state: 'existing' };
-  writeFileSync(settingsFileOf(joining), JSON.stringify(settings));
+  await writeStartupSettings(joining, { data, cluster: cluster.join(), state: 'existing' });
   const deadline = Date.now() + JOIN_TIMEOUT_MS;
   while (!(await fetchMembers(joining).catch(() => [])).some(isJoining)) {
     if (Date.now() > deadline) throw new Error(`${joining.id} was added, but does not serve`);
