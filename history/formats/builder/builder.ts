@@ -36,6 +36,8 @@ export type ClientId = number | string | undefined;
  */
 export const PENDING = Number.NaN;
 
+const LOOKALIKE_KEYS_NOTE = 'keys that differ from another only in their type, like 1 and "1", taken as separate keys';
+
 export abstract class HistoryBuilder {
   readonly dialect: Dialect;
   readonly fields: RecordFields;
@@ -58,7 +60,7 @@ export abstract class HistoryBuilder {
   readonly missingResultNote: string;
   /** How many operations have a key. */
   keyedCount = 0;
-  readonly #keys = new KeyNames();
+  readonly #keys = new KeyNames(() => this.audit.assume(LOOKALIKE_KEYS_NOTE, this.fields.line));
 
   constructor(
     dialect: Dialect,

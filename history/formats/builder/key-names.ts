@@ -8,12 +8,19 @@ export class KeyNames {
   readonly #primitiveNames = new Map<Json, string>();
   readonly #compositeNames = new Map<string, string>();
   readonly #taken = new Set<string>();
+  readonly #onLookalike: () => void;
+
+  /** `onLookalike` is called for each key that differs from an earlier one only in its type. */
+  constructor(onLookalike: () => void) {
+    this.#onLookalike = onLookalike;
+  }
 
   nameOf(key: Json): string {
     const isPrimitive = typeof key !== 'object' || key === null;
     const known = isPrimitive ? this.#primitiveNames.get(key) : this.#compositeNames.get(canonicalJson(key));
     if (known !== undefined) return known;
     let name = typeof key === 'string' ? key : canonicalJson(key);
+    if (this.#taken.has(name)) this.#onLookalike();
     while (this.#taken.has(name)) name = JSON.stringify(name);
     this.#taken.add(name);
     if (isPrimitive) this.#primitiveNames.set(key, name);

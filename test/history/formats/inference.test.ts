@@ -89,6 +89,11 @@ test.each<[string, object[], Partial<Operation>]>([
   expect((await readRows(rows)).operations.at(-1)).toMatchObject(last);
 });
 
+test('keys that differ only in their type get a note', async () => {
+  const { notes } = await readRows([put({ key: 1 }), put({ key: '1' })]);
+  expect(notes.join()).toContain('taken as separate keys: 1, the first on line 2');
+});
+
 test.each([
   ['says what it wrote', [{ op: 'put' }, get({ result: 1 })]],
   ['two operations have the index 3', [put({ index: 3 }), put({ index: 1 }), put({ index: 3 })]],
