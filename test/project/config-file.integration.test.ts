@@ -1,10 +1,13 @@
 /** Which file is the configuration, and what it means if that file says nothing. */
 
+import { spawnSync } from 'node:child_process';
 import { existsSync, renameSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { findProjectRoot } from '../../trial/project/root.ts';
+import { COMMAND } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
+import { lacks } from '../needs.ts';
 import { CHECKOUT, projectWith, read } from './projects.ts';
 
 const ordeal = (folder: string, line: string) => ordealInProcess(folder, ...line.split(' '));
@@ -86,5 +89,21 @@ describe('an empty file', () => {
     const root = projectWith({ 's.mjs': "export default { name: 's', urls: ['http://127.0.0.1:1'], client() {} };" });
     const { out } = await ordeal(root, `${PLAN} --config /dev/null --system ./s.mjs`);
     expect(out).toContain(' ./s.mjs');
+  });
+});
+
+describe.skipIf(lacks('linux', 'bash'))('a configuration that the shell passes', () => {
+  it.each([
+    'cat k.yaml | ordeal --config /dev/stdin',
+    'ordeal --config <(cat k.yaml)',
+    'ordeal --config /dev/stdin <k.yaml',
+  ])('is read whole, and its files are found: %s', (line) => {
+    const cwd = projectWith({
+      'k.yaml': 'workload: ./w.mjs',
+      'w.mjs': "export default { name: 'mine', model: 'register', next: ({ key }) => ({ f: 'read', key: key() }) };",
+    });
+    const define = `ordeal() { "$0" "${COMMAND}" run --world simulator --time 1s --faults none --json "$@"; }`;
+    const { stdout } = spawnSync('bash', ['-c', `${define}; ${line}`, process.execPath], { cwd, encoding: 'utf8' });
+    expect(JSON.parse(stdout).workload).toBe('./w.mjs');
   });
 });

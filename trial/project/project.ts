@@ -3,7 +3,7 @@
  * loads the user's files that the target names. Every command that runs trials starts here.
  */
 
-import { existsSync, statSync } from 'node:fs';
+import { existsSync, realpathSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
 import { BUILT_IN_DEFINITIONS, type Definitions, FILE_ROLES, type FileRole } from '../spec/definitions.ts';
@@ -46,8 +46,13 @@ export interface Project {
 /** Such as /dev/null or a pipe, whose folder is no project. */
 const isStream = (file: string): boolean => existsSync(file) && !statSync(file).isFile();
 
+/** If the shell has redirected a file to /dev/stdin or /dev/fd/3, that file's folder is the project. */
+const resolveDescriptor = (file: string): string =>
+  /^\/(dev\/(stdin|fd\/)|proc\/)/.test(file) && existsSync(file) && !isStream(file) ? realpathSync(file) : file;
+
 /** Reads the configuration, or `text` in its place, without running any of its files. Throws InputError. */
-export function openProject(configPath?: string, text?: string): Project {
+export function openProject(givenPath?: string, text?: string): Project {
+  const configPath = givenPath && resolveDescriptor(givenPath);
   if (configPath !== undefined && !isStream(configPath)) setProjectRoot(path.dirname(configPath));
   const root = projectRoot();
   const defaultFile = path.relative('.', path.join(root, configName(root)));

@@ -8,13 +8,18 @@ import { describeUnknownName, InputError } from '../input-error.ts';
 const FILE_BYTES_MAX = 1_000_000;
 const PROBLEMS_MAX = 10;
 
+/** A command may read its configuration several times, but a pipe gives its text only once. */
+const streamedTexts = new Map<string, string>();
+
 /** Throws InputError. */
 export function readYamlText(file: string): string {
   try {
-    if (statSync(file).size > FILE_BYTES_MAX)
+    const status = statSync(file);
+    if (status.size > FILE_BYTES_MAX)
       throw new InputError(`${file} is larger than ${FILE_BYTES_MAX} bytes: is it a configuration?`);
     // The parser does not end a line at a lone CR, so a first comment would hide the whole file.
-    return readFileSync(file, 'utf8').replace(/\r(?!\n)/g, '\n');
+    const read = (): string => readFileSync(file, 'utf8').replace(/\r(?!\n)/g, '\n');
+    return status.isFile() ? read() : streamedTexts.getOrInsertComputed(file, read);
   } catch (error) {
     if (error instanceof InputError) throw error;
     throw new InputError(
