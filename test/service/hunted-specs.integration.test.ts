@@ -92,6 +92,10 @@ it.each([
   ['long faults to heal', Array(3).fill({ ...KILL, durationNs: 3e12, awaitServiceNs: 3e12 })],
   ['service, thousands of times', Array(3000).fill({ ...KILL, awaitServiceNs: 3e10 })],
   ['the writes of rounds', Array(3).fill({ ...KILL, round: { number: 1, waitAfterBeginNs: 36e11, writes: 1e6 } })],
+  [
+    'the writes of optional rounds',
+    Array(3).fill({ ...KILL, optional: true, round: { number: 1, waitAfterBeginNs: 36e11, writes: 1e6 } }),
+  ],
   ['crash sites', Array(20).fill(killAtSite(3e12))],
 ])('the service refuses a short trial that waits hours for %s', (_, schedule) => {
   expect(() => accept({ ...SERVER, schedule })).toThrow('prolong a trial');

@@ -31,12 +31,10 @@ export const countShapeCalls = ({ shapes, largeValues }: CompleteSpec): number =
  */
 export function serviceWaitsMs({ schedule }: Pick<CompleteSpec, 'schedule'>, eachMs = Infinity): number {
   return schedule
-    .filter(({ optional }) => !optional)
-    .flatMap(({ awaitServiceNs = 0, lingerNs, durationNs, round }) => [
+    .flatMap(({ awaitServiceNs = 0, lingerNs, durationNs, round, optional }) => [
       round?.waitAfterBeginNs ?? 0,
       round?.waitAfterHealNs ?? 0,
-      awaitServiceNs,
-      lingerNs === undefined ? 0 : durationNs,
+      ...(optional ? [] : [awaitServiceNs, lingerNs === undefined ? 0 : durationNs]),
     ])
     .reduce((sum, limitNs) => sum + Math.min(eachMs, Math.ceil(limitNs / MS)), 0);
 }
