@@ -71,18 +71,28 @@ function runWithOperations(operations: string) {
   return ordealIn(path.dirname(file), ...line.split(' '));
 }
 
-it.each(["['read']", '{ read: 1 }', '{ read() {} }', '{ read: { weight: 3 } }'])(
-  'a workload keeps its own operations: %s',
-  async (own) => {
-    const { out, err } = await runWithOperations(own);
-    expect(JSON.parse(out).ok).toBeGreaterThan(0);
-    expect(err).toContain('"operations" is ignored');
-  },
-);
+it.each([
+  "['read']",
+  '{ read: 1 }',
+  '{ read() {} }',
+  '{ read: { weight: 3 } }',
+  "[{ f: 'read', readOnly: true }]",
+  "{ read: { weight: 1, document: 'small' } }",
+  '{ read: { weight: 3, readOnly: true } }',
+])('a workload keeps its own operations: %s', async (own) => {
+  const { out, err } = await runWithOperations(own);
+  expect(JSON.parse(out).ok).toBeGreaterThan(0);
+  expect(err).toContain('"operations" is ignored');
+});
 
-it.each(["{ get: { readOnly: true }, touch: 'key' }", "{ put: { argumnet: 'value' } }"])(
-  'a slip in declarations is refused: %s',
-  async (slip) => expect((await runWithOperations(slip)).err).toContain('has no valid "operations.'),
+it.each([
+  "{ get: { readOnly: true }, touch: 'key' }",
+  "{ put: { argumnet: 'value' } }",
+  "{ peek: { args: { other: 'key' } } }",
+  "{ move: { argument: { to: 'key' }, note: 'moves' } }",
+  '{ get: { readonly: true } }',
+])('a slip in declarations is refused: %s', async (slip) =>
+  expect((await runWithOperations(slip)).err).toContain('has no valid "operations.'),
 );
 
 it('a YAML file that is only the system says which of its settings are set aside', async () => {

@@ -3,10 +3,11 @@
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
 import { type BasicModel, OPTIONAL_FUNCTIONS } from '../../checker/models/user/user-model.ts';
-import { DECLARATION_FIELDS, declarationsSchema } from '../../history/schemas/declarations.ts';
+import { DECLARATION_FIELDS, declarationsSchema, namesLayoutParts } from '../../history/schemas/declarations.ts';
 import { REPLACEABLE_FAULTS } from '../../nemesis/lists.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
+import { joinWithAnd } from '../../runtime/text.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';
 import type { System } from '../../systems/define/system.ts';
 import type { Workload } from '../../workload/workload.ts';
@@ -72,12 +73,17 @@ export function pickKnownFields<T extends object>(role: ExportKind, value: T): T
   return Object.fromEntries(fields.filter(([field, given]) => given !== null && !isOwnField(role, field, given))) as T;
 }
 
-/** One entry with a declaration's field is enough, even a misspelt one. A slip in another is then refused. */
+/** It has a layout under any name, or only the fields of a declaration, even if they are misspelt. */
+function resemblesDeclaration(entry: unknown): boolean {
+  const fields = Object.entries(entry ?? {});
+  if (fields.some(([, value]) => namesLayoutParts(value))) return true;
+  return fields.length > 0 && fields.every(([name]) => findClosestName(name, DECLARATION_FIELDS) !== null);
+}
+
+/** One entry that resembles a declaration is enough. A slip in any entry is then refused. */
 const isMeantAsDeclarations = (given: unknown): boolean =>
   declarationsSchema.safeParse(given).success ||
-  Object.values(given ?? {}).some((entry) =>
-    Object.keys(entry ?? {}).some((field) => findClosestName(field, DECLARATION_FIELDS) !== null),
-  );
+  (!Array.isArray(given) && Object.values(given ?? {}).some(resemblesDeclaration));
 
 /** Workloads that are older than declarations may keep a list, weights or functions under that name. */
 const isOwnField = (role: ExportKind, field: string, given: unknown): boolean =>
@@ -103,7 +109,7 @@ export function warnOfIgnoredFields(role: ExportKind, name: string, value: objec
 function whyFieldIgnored(field: string, role: ExportKind, value: object): string | null {
   const known = Object.keys(SCHEMAS[role].shape);
   if (isOwnField(role, field, Reflect.get(value, field) ?? {}))
-    return 'it has no declarations, so only your own code reads it. To end this warning, rename it';
+    return `it has no declarations, whose only fields are ${joinWithAnd(DECLARATION_FIELDS)}. If it is for your own code, rename it to end this warning`;
   if (known.includes(field)) {
     const undo = field === 'kill' || field === 'pause' ? UNDONE_BY[field] : field;
     return undo in value ? null : `it needs "${undo}" too`;
@@ -126,7 +132,10 @@ export function whyInvalidExport(role: ExportKind, value: unknown): string | nul
     }
   const fields = pickKnownFields(role, value);
   const [issue] = SCHEMAS[role].safeParse(fields).error?.issues ?? [];
-  if (issue !== undefined) return `has no valid "${issue.path.join('.')}": ${issue.message}`;
+  if (issue !== undefined) {
+    const advice = issue.path[0] === 'operations' ? '; if "operations" is for your own code, rename it' : '';
+    return `has no valid "${issue.path.join('.')}": ${issue.message}${advice}`;
+  }
   return role === 'system' ? whyInvalidSystem(fields as System) : null;
 }
 
