@@ -83,6 +83,15 @@ it.each([
   expect(JSON.parse(out).outcome, out).toBe(outcome);
 });
 
+it("does not blame the store for an undeclared key in a user's operation that has a usual name", async () => {
+  const [system, own] = [describeSystem('range'), describeWorkload('{}')].map((text) =>
+    text.replaceAll('scan', 'peek'),
+  );
+  const root = projectWith({ 'system.mjs': system as string, 'own.mjs': own as string });
+  const { out } = await ordealIn(root, 'run', ...BRIEF, '--workload', './own.mjs', '--seed', '1');
+  expect(JSON.parse(out).outcome, out).toBe('unknown');
+});
+
 it('a hunt passes a client whose watch takes a callback', async () => {
   const watch = 'watch: (key, callback) => void Promise.resolve(key).then((name) => callback(name)),';
   const root = projectWith({ 'system.mjs': describeSystem('range').replace(/scan: call.*?\)/, watch) });

@@ -7,7 +7,7 @@ import { CONVENTIONAL_OPERATIONS, operationTraitsOf } from '../../history/declar
 import { replaceInArgument } from '../../history/declarations/keys-and-values.ts';
 import { collectScalars, isRecord, type Json, type Operation } from '../../history/operation.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
-import { systemOf } from '../spec/definitions.ts';
+import { systemOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 
 const GENERATED_KEY = /^k\d+/;
@@ -21,9 +21,11 @@ const listTexts = (json: Json): string[] => [
 export function explainUnprefixedKeys(spec: CompleteSpec, operations: readonly Operation[]): Reason | null {
   if (!systemOf(spec).prefixesKeys) return null;
   const keys = new Set(operations.map(({ key }) => key));
+  // Under a user's model, a name such as `peek` or `insert` says nothing about its argument.
+  const followsConventions = typeof workloadOf(spec).model === 'string';
   for (const operation of operations) {
     const { argument } = operationTraitsOf(operation);
-    if (Object.hasOwn(CONVENTIONAL_OPERATIONS, operation.f) || argument === null) continue;
+    if ((followsConventions && Object.hasOwn(CONVENTIONAL_OPERATIONS, operation.f)) || argument === null) continue;
     // What does not fit the declared layout is left over.
     const rest =
       argument === undefined ? operation.value : replaceInArgument(operation, { key: () => '', value: () => null });
