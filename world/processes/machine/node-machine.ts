@@ -134,7 +134,8 @@ export class NodeMachine {
     const askedAt = this.#testbed.clock.now();
     const serving = this.#serving;
     const fileWrittenOutside =
-      serving && findFileWrittenOutside(this.#supervisor.allPids(), this.#mountPoint, serving.sinceMs);
+      serving &&
+      findFileWrittenOutside(this.#supervisor.allPids(), this.#mountPoint, serving.sinceMs, this.#connectionLog);
     const { killed, reply } = (await this.#enqueue(() => this.#kill({ order: 'cut', tearSeed }))) ?? {};
     const countWhileServing = (name: keyof DiskCounts): number =>
       reply && serving ? Math.max(0, reply.counts[name] - serving.counts[name]) : 0;
