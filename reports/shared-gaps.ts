@@ -1,9 +1,9 @@
 /**
  * Intersects the coverage gaps of passing trials. A gap is something that a trial did not put to the test. A summary of
- * several trials mentions only the gaps that all of them have, and those of any that doubt a fault.
+ * several trials mentions only the gaps that all of them have, and those of any that doubt its own pass.
  */
 
-import { createGap, decodeGaps, doubtsFault, type Gap, textsOf } from '../history/gaps/gap.ts';
+import { createGap, decodeGaps, doubtsPass, type Gap, textsOf } from '../history/gaps/gap.ts';
 
 /** Nodes that never answered and client methods that were never called are lists, so that they can be intersected. */
 export interface SharedGaps {
@@ -20,8 +20,8 @@ export const kindOfGap = (text: string): string => text.replace(/\b\d[\d,.]*/g, 
 export function intersectGaps(first: SharedGaps, second: SharedGaps): SharedGaps {
   const kinds = second.gaps?.map(kindOfGap);
   const [own = [], others = []] = [first, second].map(({ gaps, codedGaps }) => decodeGaps(gaps, codedGaps));
-  const kept = own.filter((gap) => doubtsFault(gap) || kinds?.includes(kindOfGap(gap.text)));
-  const added = others.filter((gap) => doubtsFault(gap) && !kept.some(({ code }) => code === gap.code));
+  const kept = own.filter((gap) => doubtsPass(gap) || kinds?.includes(kindOfGap(gap.text)));
+  const added = others.filter((gap) => doubtsPass(gap) && !kept.some(({ code }) => code === gap.code));
   return {
     silentNodes: first.silentNodes?.filter((node) => second.silentNodes?.includes(node)),
     uncalledMethods: first.uncalledMethods?.filter((name) => second.uncalledMethods?.includes(name)),

@@ -6,11 +6,12 @@
 import { judge } from '../checker/judge.ts';
 import type { Anomaly, RaftClue, Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
-import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
+import { because, type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import { parseFailureDetail } from '../history/schemas/failure.ts';
 import type { TrialRecorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { learnSecrets, maskSecrets } from '../runtime/secrets/mask.ts';
+import { joinWithAnd } from '../runtime/text.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
@@ -189,7 +190,12 @@ export class TrialRun {
     });
     listening.abort();
     this.#refusals = run.simulated?.refusals?.() ?? [];
-    this.#obstacles = run.simulated?.obstacles?.() ?? [];
+    const isDenialReported = this.failures.some(({ reason }) => reason.code === 'privileges-denied');
+    const deniedNodes = isDenialReported ? [] : (world.listDeniedNodes?.() ?? []);
+    this.#obstacles = [
+      ...(run.simulated?.obstacles?.() ?? []),
+      ...(deniedNodes.length > 0 ? [because('privileges-withheld', { nodes: joinWithAnd(deniedNodes) })] : []),
+    ];
     this.#coverage.inspectSimulator(run);
     this.#liveJudge?.stop();
     if (this.#driveResult === null)

@@ -15,10 +15,15 @@ export function createGap<Code extends GapCode>(code: Code, ...data: Parameters<
   return { code, text, remedy };
 }
 
-const FAULT_DOUBTS: readonly string[] = ['bypass-unseen', 'target-unproved', 'files-spared'] satisfies GapCode[];
+const DOUBTS: readonly string[] = [
+  'bypass-unseen',
+  'target-unproved',
+  'files-spared',
+  'starts-repeated',
+] satisfies GapCode[];
 
-/** Whether a fault that counted may not have worked. A trial without that fault does not close such a gap. */
-export const doubtsFault = ({ code }: Gap): boolean => FAULT_DOUBTS.includes(code);
+/** Whether a fault or a start that counted may not have worked. Another trial's pass does not close such a gap. */
+export const doubtsPass = ({ code }: Gap): boolean => DOUBTS.includes(code);
 
 export const textsOf = (gaps: readonly Gap[]): string[] => gaps.map(({ text }) => text);
 
@@ -26,9 +31,15 @@ export const textsOf = (gaps: readonly Gap[]): string[] => gaps.map(({ text }) =
 export const decodeGaps = (texts: readonly string[] = [], coded: readonly Gap[] = []): Gap[] =>
   texts.map((text) => coded.find((gap) => gap.text === text) ?? { code: '', text, remedy: '' });
 
-/** Sorts by importance, and divides the gaps into those that stand beside the verdict and the rest. */
+/**
+ * Sorts by importance, and divides the gaps into those that stand beside the verdict and the rest. Doubts about the
+ * pass itself come before what was not tried.
+ */
 export function rankGaps(gaps: readonly Gap[]): { readonly shown: Gap[]; readonly rest: Gap[] } {
-  const rankOf = ({ code }: Gap): number => (CODES.includes(code) ? CODES.indexOf(code) : CODES.length);
+  const rankOf = (gap: Gap): number => {
+    if (doubtsPass(gap)) return -1;
+    return CODES.includes(gap.code) ? CODES.indexOf(gap.code) : CODES.length;
+  };
   const ranked = [...new Map(gaps.map((gap) => [gap.text, gap])).values()].sort((a, b) => rankOf(a) - rankOf(b));
   return { shown: ranked.slice(0, SHOWN_MAX), rest: ranked.slice(SHOWN_MAX) };
 }

@@ -97,6 +97,9 @@ export const SENTENCES = {
       "exited after Ordeal's watch on its connections had kept it from gaining privileges by setuid or a file " +
       `capability: run Ordeal as root, or without network faults; it wrote: ${output}`,
   ),
+  'privileges-withheld': ({ nodes }: StringFields<'nodes'>) =>
+    `Ordeal's watch on connections kept ${nodes} from gaining privileges by setuid or a file capability. ` +
+    'To rule that out as the cause, run Ordeal as root, or without network faults',
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',

@@ -78,7 +78,7 @@ export interface TrialEvidence {
   readonly unconnected?: readonly string[];
   /** The calls that the simulator has refused, the latest first. */
   readonly refusals?: readonly RefusedCall[];
-  /** What else may have hindered simulated servers, such as a leftover file. Any verdict but a pass tells of it. */
+  /** What else may have hindered the nodes, such as a leftover file. Any verdict but a pass tells of it. */
   readonly obstacles?: readonly Reason[];
 }
 
@@ -128,6 +128,7 @@ const PRECEDENCE: readonly Rule[] = [
   },
   { outcome: 'untrusted', applies: (assessment) => whyHistoryUnreliable(assessment, spoilsHistory) },
   { outcome: 'untrusted', applies: whyHarnessStalled },
+  { outcome: 'untrusted', applies: whyPrivilegesLacking },
   { outcome: 'violation', applies: ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && [] },
   { outcome: 'untrusted', applies: whyPreflightFailed },
   { outcome: 'broken', applies: ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason) },
@@ -315,6 +316,11 @@ function whyHarnessStalled({ drive, found }: Assessment): Reasons | false {
     share > STALLED_SHARE_MAX &&
     areAllMissedDeadlines(found) && [because('messages-stalled', { share: formatPercent(share, 1) })]
   );
+}
+
+/** A node that was denied privileges may wait for them, or refuse to serve. The obstacle itself is the reason. */
+function whyPrivilegesLacking({ obstacles = [], found }: Assessment): Reasons | false {
+  return obstacles.some(({ code }) => code === 'privileges-withheld') && areAllMissedDeadlines(found) && [];
 }
 
 function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Reasons): Verdict {

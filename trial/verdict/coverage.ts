@@ -9,6 +9,7 @@ import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -42,6 +43,8 @@ export class CoverageCounter {
   #peersConnected: boolean | null = null;
   #areIndependent = false;
   #unwatchedNodes: readonly NodeId[] = [];
+  /** Tells of the first node whose failed starts were discarded. */
+  #repeatedStarts: Gap | undefined;
   #hasSimulatedThreads = false;
   #datagrams: DatagramCounts | undefined;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
@@ -51,6 +54,8 @@ export class CoverageCounter {
 
   onNodeEvent(event: NodeEvent): void {
     const { kind, node, role, term, at } = event;
+    if (event.detail?.failedStart !== undefined)
+      this.#repeatedStarts ??= createGap('starts-repeated', node, escapeToOneLine(event.detail.failedStart));
     if (kind === 'started' && this.#started.has(node)) this.#restarts++;
     if (kind === 'started' || kind === 'exited') this.#started.add(node);
     if (kind === 'exited' && event.detail?.faultedDependency !== undefined)
@@ -82,6 +87,8 @@ export class CoverageCounter {
     let hasTimedOut = false;
     const cancel = world.clock.after(COUNTS_TIMEOUT_NS, () => {
       hasTimedOut = true;
+      // Without the report, nothing shows that any node was watched.
+      if (links.listUnwatchedNodes !== undefined) this.#unwatchedNodes = world.nodes;
     });
     links.counts?.((counts) => {
       if (hasTimedOut) return;
@@ -130,7 +137,7 @@ export class CoverageCounter {
     const valueLengths = shapesOf(spec)?.valueBytes;
     const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
     const impossible = listImpossibleEffects(spec, this.#killLosesUnsynced);
-    const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes);
+    const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes).concat(this.#repeatedStarts ?? []);
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.mainBeganAt).length,

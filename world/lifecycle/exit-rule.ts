@@ -55,6 +55,7 @@ export function findExcuse(kind: ExitKind, excuses: readonly Excuse[]): Excuse |
   return excuses.find((excuse) => EXCUSED_EXITS[excuse].some((excused) => excused === kind));
 }
 
-function signalOf({ code, signal }: ExitStatus): string | undefined {
+/** The signal that ended the program, also if a shell reports it as an exit code. */
+export function signalOf({ code, signal }: ExitStatus): string | undefined {
   return signal ?? Object.entries(constants.signals).find(([, number]) => SHELL_SIGNAL_BASE + number === code)?.[0];
 }

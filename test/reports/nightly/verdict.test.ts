@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createGap, textsOf } from '../../../history/gaps/gap.ts';
+import { createGap, rankGaps, textsOf } from '../../../history/gaps/gap.ts';
 import { type NightlyItem, type NightlyRun, NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
@@ -40,6 +40,12 @@ const skipped = buildItem({
   wallMs: null,
 });
 const mixed = buildNightlyRun(9, [canary, buildItem(), excused, undecided, broken, stale, skipped]);
+
+it('a doubt about a fault stands beside the verdict, before what was not tried', () => {
+  const doubt = createGap('bypass-unseen', ['n1']);
+  const untried = [createGap('no-hunt', true), createGap('no-restart'), createGap('no-power-loss')];
+  expect(rankGaps([...untried, doubt]).shown[0]).toEqual(doubt);
+});
 
 it.each([0, 1, 2])('a night keeps a doubt about a fault that only its item %i has', (doubtful) => {
   const doubt = createGap('bypass-unseen', ['n1']);

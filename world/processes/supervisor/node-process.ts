@@ -70,6 +70,8 @@ export interface NodeProcessOptions extends ProgramLaunch {
   watch?(pid: number, isRunning: boolean): void;
   /** Called when the reaper has seen an orphan of the program end. */
   onOrphanExit?(pid: number, exit: ExitStatus): void;
+  /** It runs a program that would have gained privileges without the watch on connections. */
+  onPrivilegesDenied?(): void;
   /** The file that keeps the child's full output. */
   readonly outputFile?: string;
   /** Lets several processes share one limit. By default, each has its own. */
@@ -247,8 +249,10 @@ export class NodeProcess {
     if (report.kind === 'started') this.#onStarted(report.pid);
     else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
     else if (report.kind === 'restricted') this.#isRestricted = true;
-    else if (report.kind === 'denied') this.#wasDeniedPrivileges = true;
-    else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
+    else if (report.kind === 'denied') {
+      this.#wasDeniedPrivileges = true;
+      this.#options.onPrivilegesDenied?.();
+    } else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
     else if (report.kind === 'reaped') this.#options.onOrphanExit?.(report.pid, report);
     else this.#onExit(report);
   }

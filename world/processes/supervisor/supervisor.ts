@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
 import { addCrash, type ClosingExit, INTERRUPTED_CLOSING, ProcessExits } from '../../lifecycle/closing.ts';
+import { signalOf } from '../../lifecycle/exit-rule.ts';
 import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
@@ -54,6 +55,9 @@ interface ProcessIncarnation extends Incarnation {
   exited?: NodeProcess;
 }
 
+const findLastLine = (lines: readonly string[]): string | undefined =>
+  lines.findLast((line) => line.trim() !== '')?.trim();
+
 export class Supervisor {
   readonly location: NodeLocation;
   readonly lifecycle: ProgramNodeLifecycle<ProcessIncarnation>;
@@ -68,6 +72,7 @@ export class Supervisor {
   /** What the node said at each first start that may have failed for lack of privileges. */
   readonly #refusals: string[] = [];
   #filesBeforeFirstStart: readonly string[] | undefined;
+  #wasDeniedPrivileges = false;
 
   constructor(id: NodeId, system: NodeCommands, testbed: Testbed) {
     const lines = () => (this.lifecycle.current?.processes.programs ?? []).flatMap(({ output }) => output.keptLines);
@@ -84,7 +89,7 @@ export class Supervisor {
       },
       status: () => system.status?.(id),
       findLimitCause: ({ exited }, { output }) => {
-        const data = { node: id, output: output.at(-1)?.trim() ?? 'nothing' };
+        const data = { node: id, output: findLastLine(output) ?? 'nothing' };
         const hasFailedDifferently = this.#refusals.length > 0 && this.#refusals.length < REFUSALS_MIN;
         if (exited?.wasDeniedPrivileges || hasFailedDifferently) return because('privileges-denied', data);
         return exited?.hadInterruptedCall ? because('call-interrupted', data) : null;
@@ -97,6 +102,11 @@ export class Supervisor {
 
   get state(): NodeState {
     return this.lifecycle.state;
+  }
+
+  /** Whether the watch on connections has ever kept the node from gaining privileges, apart from discarded starts. */
+  get wasDeniedPrivileges(): boolean {
+    return this.#wasDeniedPrivileges;
   }
 
   /** Ids of all the node's processes, detached ones included. */
@@ -236,8 +246,14 @@ export class Supervisor {
     const outputs = incarnation.processes.programs.map(({ output }) => output);
     incarnation.stopWaiting = waitUntilReady(location, { ...(ready && { ready }) }, this.#testbed.startMs, {
       ready: () => void this.#onReady(incarnation),
-      late: (why) =>
-        this.lifecycle.onStartTimeout(incarnation, why + this.#describeListeners(), outputs, customCheck !== undefined),
+      late: (why) => {
+        // A node may keep trying to gain privileges instead of exiting.
+        if (this.#isFirstStart(incarnation) && this.#wasDeniedPrivileges && !incarnation.ended) {
+          const lastLine = findLastLine(outputs.flatMap(({ lastLines }) => lastLines));
+          return void this.#repeatFirstStart(incarnation, lastLine ?? 'it was not ready in time');
+        }
+        this.lifecycle.onStartTimeout(incarnation, why + this.#describeListeners(), outputs, customCheck !== undefined);
+      },
     });
   }
 
@@ -278,6 +294,9 @@ export class Supervisor {
       onLogLine: (level, text) => observer.logLine({ at: clock.now(), node: id, level, text }),
       adoptsOrphans: program.channel === undefined,
       watch: (pid, isRunning) => network.send(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),
+      onPrivilegesDenied: () => {
+        this.#wasDeniedPrivileges = true;
+      },
       onOrphanExit: (pid, exit) => {
         if (incarnation.processes.wasAliveAtSigterm(pid)) noteClosingExit(exit);
       },
@@ -309,7 +328,8 @@ export class Supervisor {
       return this.lifecycle.onEscaped(incarnation, `answers at port ${port}, but from a process outside its command`);
     if (this.#refusals.length > 0 && this.#refusals.length < REFUSALS_MIN)
       return this.lifecycle.onLaunchFailed(incarnation, `it served only at a second try, after "${this.#refusals[0]}"`);
-    this.lifecycle.onReady(incarnation, { pids: this.pids });
+    const failedStart = this.#isFirstStart(incarnation) ? this.#refusals.at(-1) : undefined;
+    this.lifecycle.onReady(incarnation, { pids: this.pids, ...(failedStart !== undefined && { failedStart }) });
   }
 
   async #close(incarnation: ProcessIncarnation, limit: ClosingLimit): Promise<Closing> {
@@ -391,20 +411,25 @@ export class Supervisor {
     else this.lifecycle.onExited(incarnation, program, end, child.output);
   }
 
-  /** Any other failure is the store's own, and a second try would hide it. */
-  #findRefusal({ serving, killing }: ProcessIncarnation, child: NodeProcess, end: ProcessEnd): string | undefined {
-    const isFirstStart = this.lifecycle.starts === this.#refusals.length + 1 && !serving && !killing;
-    if (!isFirstStart || !child.isRestricted || end.code === 0) return undefined;
-    if (child.wasDeniedPrivileges) return end.output.at(-1) ?? describeExit(end);
-    // The watch cannot read every process, and does not see execveat.
-    const hasCrashed = end.signal !== null || child.output.crash !== null;
-    return hasCrashed ? undefined : end.output.findLast(isAboutPrivileges);
+  #isFirstStart({ serving, killing }: ProcessIncarnation): boolean {
+    return this.lifecycle.starts === this.#refusals.length + 1 && !serving && !killing;
   }
 
-  /** The last repeat runs without the watch on connections. A pass then names the node among its gaps. */
+  /** Any other failure, such as an abort, is the store's own, and a second try would hide it. */
+  #findRefusal(incarnation: ProcessIncarnation, child: NodeProcess, end: ProcessEnd): string | undefined {
+    if (!this.#isFirstStart(incarnation) || !child.isRestricted || end.code === 0 || signalOf(end) !== undefined)
+      return undefined;
+    if (child.wasDeniedPrivileges) return child.output.crash ?? findLastLine(end.output) ?? describeExit(end);
+    // The watch cannot read every process, and does not see execveat.
+    return child.output.crash === null ? end.output.findLast(isAboutPrivileges) : undefined;
+  }
+
+  /** The last repeat runs without the watch on connections. A pass then names the failed starts among its gaps. */
   async #repeatFirstStart(failed: ProcessIncarnation, refusal: string): Promise<void> {
     const { id, directory } = this.location;
     const { clock, observer } = this.#testbed;
+    failed.ended = true;
+    failed.stopWaiting?.();
     this.#refusals.push(refusal.trim());
     const text =
       this.#refusals.length < REFUSALS_MIN
@@ -419,6 +444,7 @@ export class Supervisor {
       return this.lifecycle.onLaunchFailed(failed, (error as Error).message);
     }
     this.lifecycle.discardFirstStart(failed);
+    this.#wasDeniedPrivileges = false;
     failed.resolveStart(await this.start());
   }
 

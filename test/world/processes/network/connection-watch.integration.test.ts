@@ -22,7 +22,11 @@ it.skipIf(lacks('linux', 'perl')).each([
 });
 
 /** Runs a trial of two correct nodes, whose start script first runs `check`. */
-function runAfter(check: string, faults = 'partition'): { readonly status: number | null; readonly stdout: string } {
+function runAfter(
+  check: string,
+  faults = 'partition',
+  moreFlags = '--verbose',
+): { readonly status: number | null; readonly stdout: string } {
   const cwd = projectWith({
     'store.mjs': `import { connect, createServer } from 'node:net';
       const [port, peer] = process.argv.slice(2);
@@ -37,7 +41,7 @@ function runAfter(check: string, faults = 'partition'): { readonly status: numbe
         client: () => ({ read: (key) => values.get(key) ?? null, write: (key, value) => void values.set(key, value) }),
       };`,
   });
-  const flags = `run --system ./system.mjs --faults ${faults} --time 2s --seed 1 --verbose`.split(' ');
+  const flags = `run --system ./system.mjs --faults ${faults} --time 2s --seed 1 ${moreFlags}`.split(' ');
   const [program = '', ...args] = [...AS_ORDINARY_USER, process.execPath, COMMAND, ...flags];
   return spawnSync(program, args, { cwd, encoding: 'utf8' });
 }
@@ -80,6 +84,28 @@ it.skipIf(lacks('linux', 'perl'))('starts a node that needs setuid, and does not
   expect(stdout.replace(/\s+/g, ' ')).toContain('could not watch every connection of n1 and n2');
   expect(status).toBe(0);
 });
+
+it.skipIf(lacks('linux', 'perl'))('starts a node that waits for setuid instead of exiting', () => {
+  const wait = `until ${buildSetuidCheck()}; do echo retrying; sleep 1; done`;
+  const { status, stdout } = runAfter(wait, 'partition', '--start-time 10s');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('failed to start twice ("retrying")');
+  expect(status).toBe(0);
+});
+
+it.skipIf(lacks('linux', 'perl'))('does not blame a node that waits for setuid only when it restarts', () => {
+  const wait = `mkdir "$1.started" || until ${buildSetuidCheck()}; do sleep 1; done`;
+  const { status, stdout } = runAfter(wait, 'partition,kill', '--recovery-time 5s --start-time 10s');
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/kept n\d.* from gaining privileges/);
+  expect(status).toBe(4);
+});
+
+it.skipIf(lacks('linux', 'perl')).each(['kill -ABRT $$', 'exit 134'])(
+  'does not pass a node that twice runs a setuid program and then %s',
+  (abort) => {
+    const crash = `if mkdir "$1.1" || mkdir "$1.2"; then ${abort}; fi 2>/dev/null`;
+    expect(runAfter(`${buildSetuidCheck()} || true; ${crash}`).status).toBe(4);
+  },
+);
 
 it.skipIf(lacks('linux', 'perl'))('does not blame a node that needs setuid only when it restarts', () => {
   const { status, stdout } = runAfter(`mkdir "$1.started" || ${buildSetuidCheck()}`, 'partition,kill');
