@@ -33,6 +33,8 @@ const SMALLER_SHAPES: readonly Shape[] = [
   { operations: 14, processes: 5, openPercent: 10, wrongPercent: 60 },
 ];
 
+const MANY_TIMEOUTS: Shape = { operations: 12, processes: 4, openPercent: 45, wrongPercent: 60 };
+
 const agrees = <S, I, O>(subject: Subject<S, I, O>, shape: Shape, seed: number): void => {
   const { model } = subject;
   const operations = randomHistory(subject, shape, seed);
@@ -100,6 +102,8 @@ differential('cas-register, unique writes', subjects.uniqueSubject(true));
 differential('kv', subjects.kvSubject());
 differential('kv, one key that grows', subjects.appendSubject(false), SMALLER_SHAPES);
 differential('kv, one key that grows and is reset', subjects.appendSubject(true), SMALLER_SHAPES);
+differential('kv, snapshots', subjects.snapshotSubject(2, false), [...SHAPES, MANY_TIMEOUTS]);
+differential('kv, snapshots of unique writes', subjects.snapshotSubject(3, true), [...SHAPES, MANY_TIMEOUTS]);
 differential('kv, not split by key', notSplit(subjects.kvSubject()), SMALLER_SHAPES);
 differential('set', subjects.setSubject());
 differential('set, each element added and removed once', subjects.uniqueSetSubject());

@@ -140,6 +140,26 @@ export const kvSubject = (initial: Value = null): Subject<KvState, KvInput, KvOu
   };
 };
 
+/** Single writes, and transactions that only read. Unless values are unique, a put may write what a delete leaves. */
+export const snapshotSubject = (keyCount: number, areValuesUnique: boolean): Subject<KvState, KvInput, KvOutput> => {
+  const keys = Array.from({ length: keyCount }, (_, at) => `k${at}`);
+  const drawValue = (random: Random): Value => [null, 0, 1, 2, 3][random.nextInt(5)] as Value;
+  return {
+    ...kvSubject(),
+    input(random, index) {
+      const first = random.nextInt(keyCount);
+      const key = keys[first]!;
+      const choice = random.nextInt(10);
+      if (choice < 4) return { f: 'put', key, value: areValuesUnique ? index : drawValue(random) };
+      if (choice < 6) return { f: 'delete', key };
+      if (choice < 7) return { f: 'get', key };
+      return { f: 'txn', steps: keys.slice(choice < 9 ? 0 : first).map((key) => ({ f: 'get', key })) };
+    },
+    wrong: (random, _input, output) =>
+      Array.isArray(output) ? output.with(random.nextInt(output.length), drawValue(random)) : drawValue(random),
+  };
+};
+
 /** One key that mostly grows. */
 export const appendSubject = (puts: boolean, initial: Value = null): Subject<KvState, KvInput, KvOutput> => {
   const model = kv({ initial });

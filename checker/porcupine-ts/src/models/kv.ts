@@ -4,6 +4,7 @@ import { type Model, partitionBy, partitionByConnected, type Value, VETTED } fro
 import type { CheckOperation } from '../operation.ts';
 import { createRegisterFastPath } from '../register/fast-path.ts';
 import type { Relaxation, Search } from '../search/search.ts';
+import { createSnapshotSearch } from '../snapshots/search.ts';
 import { createAppendFastPath } from '../strings/appends.ts';
 import type { StringSemantics } from '../strings/semantics.ts';
 import type { Timeline } from '../timeline.ts';
@@ -135,19 +136,19 @@ export const kv = (options: KvOptions = {}): KvModel => {
 
   /**
    * A history of one key without transactions gets a faster search: for strings if it has appends, otherwise for
-   * registers.
+   * registers. So does one whose transactions only read.
    */
   const specialised = (timeline: Timeline<KvInput, KvOutput>, relaxation?: Relaxation<KvState>): Search | null => {
     const { operations } = timeline;
     const key = onlyKeyOf(operations);
-    if (key === undefined) return null;
+    if (key === undefined) return relaxation ? null : createSnapshotSearch(model, timeline, initial, valueIn);
     const single = timeline as Timeline<KvStep, KvOutput>;
     const { initial: start, ...rest } = relaxation ?? {};
     const relaxed = start === undefined ? rest : { ...rest, initial: valueIn(start, key) };
     return (operations.some(({ input }) => input.f === 'append') ? searchAsString : asRegister.search)(single, relaxed);
   };
 
-  return {
+  const model: KvModel = {
     name: 'kv',
     [VETTED]: true,
     init: () => new Map(),
@@ -203,6 +204,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
         ? 'empty'
         : Array.from(state, ([key, value]) => `${displayValue(key)} = ${displayValue(value)}`).join(', '),
   };
+  return model;
 };
 
 /** The key of all these operations; undefined if they have several, or one is a transaction. */
