@@ -5,7 +5,7 @@
  */
 
 import type { Model, Value } from '../model.ts';
-import type { KvInput, KvOutput, KvStep } from '../models/kv.ts';
+import type { KvInput, KvOutput, KvStep } from '../models/kv-operations.ts';
 import type { CheckOperation } from '../operation.ts';
 import { createGeneralSearch } from '../search/general.ts';
 import type { Search } from '../search/search.ts';
