@@ -12,7 +12,7 @@ import type { Timeline } from '../timeline.ts';
 import { isSameValue } from '../value.ts';
 
 /** How far beyond the open reads the check looks. Later reads would cost time at every step, and rarely prune. */
-const HORIZON_EVENTS = 128;
+const HORIZON_EVENTS = 32;
 
 /** A key with one of its values. Operations that write or read the same value share this object. */
 export interface Version {
@@ -33,6 +33,8 @@ interface Need {
 }
 
 export class NeededValuesCheck<S> implements DeadEndCheck<S> {
+  /** The furthest event from which it has looked ahead. */
+  reachedEvent = 0;
   private readonly timeline: Timeline<unknown, unknown>;
   private readonly accesses: readonly Access[];
   private readonly valueIn: (state: S, key: string) => Value;
@@ -65,7 +67,8 @@ export class NeededValuesCheck<S> implements DeadEndCheck<S> {
   lookAhead(state: S, position: number, open: OpenSlots): number {
     const { events, returns } = this.timeline;
     const { occupants } = open;
-    // The earliest return of a read that cannot be explained. An explanation of a violation starts there.
+    this.reachedEvent = Math.max(this.reachedEvent, position);
+    // The earliest return of a read that cannot be explained.
     let deadEnd = events.length;
     const checkRead = (index: number): void => {
       if (index >= 0 && returns[index]! < deadEnd && !this.canRead(index, state, position, open))

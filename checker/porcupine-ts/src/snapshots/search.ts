@@ -11,6 +11,7 @@ import { createGeneralSearch } from '../search/general.ts';
 import type { Search } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
 import { toCanonicalJson } from '../value.ts';
+import { withFirstFailure } from './first-failure.ts';
 import { type Access, NeededValuesCheck, type Version } from './needed-values.ts';
 
 type KvOperation = CheckOperation<KvInput, KvOutput>;
@@ -23,9 +24,12 @@ export const createSnapshotSearch = <S>(
   valueIn: (state: S, key: string) => Value,
 ): Search | null => {
   if (!timeline.operations.every(({ input }) => isPlainWrite(input) || stepsOf(input).every(isGet))) return null;
-  const accesses = listAccesses(timeline.operations, initial);
-  const merged = { ...timeline, operations: mergeUnreadValues(timeline.operations, accesses) };
-  return createGeneralSearch(model, merged, {}, new NeededValuesCheck(timeline, accesses, valueIn));
+  return withFirstFailure(timeline, (part) => {
+    const accesses = listAccesses(part.operations, initial);
+    const merged = { ...part, operations: mergeUnreadValues(part.operations, accesses) };
+    const lookahead = new NeededValuesCheck(part, accesses, valueIn);
+    return { search: createGeneralSearch(model, merged, {}, lookahead), reachedEvent: () => lookahead.reachedEvent };
+  });
 };
 
 const isPlainWrite = ({ f }: KvInput): boolean => f === 'put' || f === 'delete';

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { check } from '../../src/check.ts';
 import { kv } from '../../src/models/kv.ts';
+import { createGeneralSearch } from '../../src/search/general.ts';
+import { buildTimeline } from '../../src/timeline.ts';
 import { randomHistory } from '../histories.ts';
 import { snapshotSubject } from '../subjects.ts';
 
@@ -8,6 +10,22 @@ it.each([1, 2, 3, 4, 5])('snapshots of five keys with 16 clients and timeouts ta
   const shape = { operations: 400, processes: 16, openPercent: 10, wrongPercent: 0 };
   const history = randomHistory(snapshotSubject(5, true), shape, seed);
   expect(check(kv(), history, { stepsMax: 100_000 }).outcome).toBe('pass');
+});
+
+it('a violation is placed at the same return as without the lookahead', () => {
+  const model = kv();
+  let violations = 0;
+  for (let seed = 0; seed < 300; seed++) {
+    const shape = { operations: 30, processes: 6, openPercent: 0, wrongPercent: 100 };
+    const timeline = buildTimeline(randomHistory(snapshotSubject(3, true), shape, seed));
+    const plain = createGeneralSearch(model, timeline);
+    const pruning = model.specialised?.(timeline);
+    if (plain.advance(Infinity, () => false) === 'pass') continue;
+    violations++;
+    pruning?.advance(Infinity, () => false);
+    expect(pruning?.furthestEvent, `seed ${seed}`).toBe(plain.furthestEvent);
+  }
+  expect(violations).toBeGreaterThan(50);
 });
 
 it('a timed-out delete and a timed-out put of nothing can each explain a read', () => {
