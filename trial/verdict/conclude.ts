@@ -320,7 +320,8 @@ function whyHarnessStalled({ drive, found }: Assessment): Reasons | false {
 
 /** A node that was denied privileges may wait for them, or refuse to serve. The obstacle itself is the reason. */
 function whyPrivilegesLacking({ obstacles = [], found }: Assessment): Reasons | false {
-  return obstacles.some(({ code }) => code === 'privileges-withheld') && areAllMissedDeadlines(found) && [];
+  const hasOutage = found.some(({ violation }) => violation === 'liveness') && areAllMissedDeadlines(found);
+  return hasOutage && obstacles.some(({ code }) => code === 'privileges-withheld') && [];
 }
 
 function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Reasons): Verdict {

@@ -39,6 +39,7 @@ const LAST_OUTPUT_MS = 200;
 const CLOSING_POLL_MS = 5;
 /** One failed start could be the store's own fault. Only a second shows that the watch on connections causes it. */
 const REFUSALS_MIN = 2;
+const DENIED_HINT = "; Ordeal's watch on its connections kept it from gaining privileges, so try Ordeal as root";
 
 /** One run of the node's programs, from start to exit. */
 interface ProcessIncarnation extends Incarnation {
@@ -247,14 +248,21 @@ export class Supervisor {
     incarnation.stopWaiting = waitUntilReady(location, { ...(ready && { ready }) }, this.#testbed.startMs, {
       ready: () => void this.#onReady(incarnation),
       late: (why) => {
-        // A node may keep trying to gain privileges instead of exiting.
-        if (this.#isFirstStart(incarnation) && this.#wasDeniedPrivileges && !incarnation.ended) {
-          const lastLine = findLastLine(outputs.flatMap(({ lastLines }) => lastLines));
-          return void this.#repeatFirstStart(incarnation, lastLine ?? 'it was not ready in time');
-        }
-        this.lifecycle.onStartTimeout(incarnation, why + this.#describeListeners(), outputs, customCheck !== undefined);
+        const complaint = this.#findComplaintOfWaitingNode(incarnation);
+        if (complaint !== undefined) return void this.#repeatFirstStart(incarnation, complaint);
+        const hint = this.#wasDeniedPrivileges ? DENIED_HINT : '';
+        const details = why + this.#describeListeners() + hint;
+        this.lifecycle.onStartTimeout(incarnation, details, outputs, customCheck !== undefined);
       },
     });
+  }
+
+  /** A node may keep trying to gain privileges instead of exiting. Without a complaint, any hang would count. */
+  #findComplaintOfWaitingNode(incarnation: ProcessIncarnation): string | undefined {
+    const outputs = incarnation.processes.programs.map(({ output }) => output);
+    const hasFailed = incarnation.ended || incarnation.exited || outputs.some(({ crash }) => crash !== null);
+    if (!this.#isFirstStart(incarnation) || !this.#wasDeniedPrivileges || hasFailed) return undefined;
+    return outputs.map(({ lastLines }) => findLastLine(lastLines) ?? '').find(isAboutPrivileges);
   }
 
   /** Only on a host of its own are all listeners the node's. */

@@ -86,10 +86,17 @@ it.skipIf(lacks('linux', 'perl'))('starts a node that needs setuid, and does not
 });
 
 it.skipIf(lacks('linux', 'perl'))('starts a node that waits for setuid instead of exiting', () => {
-  const wait = `until ${buildSetuidCheck()}; do echo retrying; sleep 1; done`;
+  const wait = `until ${buildSetuidCheck()}; do echo 'Permission denied'; sleep 1; done`;
   const { status, stdout } = runAfter(wait, 'partition', '--start-time 10s');
-  expect(stdout.replace(/\s+/g, ' ')).toContain('failed to start twice ("retrying")');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('failed to start twice ("Permission denied")');
   expect(status).toBe(0);
+});
+
+it.skipIf(lacks('linux', 'perl'))('does not pass a node that hangs twice after it ran a setuid program', () => {
+  const hang = 'if mkdir "$1.1" || mkdir "$1.2"; then sleep 100; fi 2>/dev/null';
+  const { status, stdout } = runAfter(`${buildSetuidCheck()} || true; ${hang}`, 'partition', '--start-time 5s');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('kept it from gaining privileges');
+  expect(status).toBe(4);
 });
 
 it.skipIf(lacks('linux', 'perl'))('does not blame a node that waits for setuid only when it restarts', () => {
