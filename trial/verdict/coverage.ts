@@ -10,6 +10,7 @@ import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/tr
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { maskSecrets } from '../../runtime/secrets/mask.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -55,7 +56,11 @@ export class CoverageCounter {
   onNodeEvent(event: NodeEvent): void {
     const { kind, node, role, term, at } = event;
     if (event.detail?.failedStart !== undefined)
-      this.#repeatedStarts ??= createGap('starts-repeated', node, escapeToOneLine(event.detail.failedStart));
+      this.#repeatedStarts ??= createGap(
+        'starts-repeated',
+        node,
+        escapeToOneLine(maskSecrets(event.detail.failedStart)),
+      );
     if (kind === 'started' && this.#started.has(node)) this.#restarts++;
     if (kind === 'started' || kind === 'exited') this.#started.add(node);
     if (kind === 'exited' && event.detail?.faultedDependency !== undefined)

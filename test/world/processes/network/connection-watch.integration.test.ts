@@ -48,9 +48,11 @@ function runAfter(
 
 it.skipIf(lacks('linux', 'perl'))('starts a node that must gain privileges, and names it among the gaps', () => {
   const { status, stdout } = runAfter(
-    'mkdir "$1/data"; if grep -q "NoNewPrivs:.1" /proc/self/status; then echo "mlockall: Operation not permitted"; exit 1; fi',
+    'mkdir "$1/data"; if grep -q "NoNewPrivs:.1" /proc/self/status; then echo "db://ann:tulip-$((40 + 2))@host: Permission denied"; exit 1; fi',
   );
   expect(stdout.replace(/\s+/g, ' ')).toContain('could not watch every connection of n1 and n2');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('failed to start twice ("db://ann:');
+  expect(stdout).not.toContain('tulip-42');
   expect(status).toBe(0);
 });
 
