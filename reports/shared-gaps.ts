@@ -1,6 +1,6 @@
 /**
  * Intersects the coverage gaps of passing trials. A gap is something that a trial did not put to the test. A summary of
- * several trials mentions only the gaps that all of them have, and those of any that doubt its own pass.
+ * several trials mentions only the gaps that all of them have, and any gap that casts doubt on a pass.
  */
 
 import { createGap, decodeGaps, doubtsPass, type Gap, textsOf } from '../history/gaps/gap.ts';

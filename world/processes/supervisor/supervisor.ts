@@ -257,7 +257,10 @@ export class Supervisor {
     });
   }
 
-  /** A node may keep trying to gain privileges instead of exiting. Without a complaint, any hang would count. */
+  /**
+   * A node may keep trying to gain privileges instead of exiting. Its last line must complain of them, so that a node
+   * that hangs for another reason is not started again.
+   */
   #findComplaintOfWaitingNode(incarnation: ProcessIncarnation): string | undefined {
     const outputs = incarnation.processes.programs.map(({ output }) => output);
     const hasFailed = incarnation.ended || incarnation.exited || outputs.some(({ crash }) => crash !== null);

@@ -8,7 +8,7 @@ import { listCalledBefore } from '../search/relaxed.ts';
 import type { Search, SearchStatus } from '../search/search.ts';
 import { buildTimeline, type Timeline } from '../timeline.ts';
 
-/** A prefix gets this many steps, and twice those of the whole history. If they run out, it counts as valid. */
+/** A prefix gets this many steps, and twice those of the whole history. One that needs more is skipped. */
 const PREFIX_STEPS_MIN = 10_000;
 
 export interface LookaheadSearch {
