@@ -12,6 +12,9 @@ export function describeExit({
   return signal === null ? `exit code ${code}` : `signal ${signal}`;
 }
 
+export const findLastLine = (lines: readonly string[]): string | undefined =>
+  lines.findLast((line) => line.trim() !== '')?.trim();
+
 /** Whether a program may be saying that it lacks privileges. */
 export function isAboutPrivileges(line: string): boolean {
   return /not permitted|permission denied|\bprivileges\b|setuid|\b(?:EPERM|EACCES)\b|\b(?:as|be|not|needs?|requires?) root\b/i.test(

@@ -5,25 +5,25 @@
  */
 
 import fs from 'node:fs';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { because } from '../../../history/reasons/reason.ts';
+import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
 import { addCrash, type ClosingExit, INTERRUPTED_CLOSING, ProcessExits } from '../../lifecycle/closing.ts';
-import { signalOf } from '../../lifecycle/exit-rule.ts';
 import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
 import { LogLimit } from '../../log-limit.ts';
-import type { BitChoice, Closing, ClosingLimit, Evidence, NodeId, NodeState } from '../../world.ts';
+import type { BitChoice, Closing, ClosingLimit, Evidence, NodeId, NodeState, WorldObserver } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
 import { portNamesOf } from '../network/control.ts';
 import { buildNodeLocation, type NodeCommand, type NodeCommands, type NodeLocation } from '../node-commands.ts';
 import type { Testbed } from '../testbed.ts';
-import { describeExit, isAboutPrivileges } from './exit-output.ts';
+import { findLastLine } from './exit-output.ts';
+import { removeLaterFiles, withoutLaterFiles } from './first-files.ts';
 import { IncarnationProcesses } from './incarnation-processes.ts';
 import { type ExitStatus, NodeProcess, type ProcessEnd } from './node-process.ts';
 import { outputFileOf } from './output-file.ts';
+import { findRefusalAtExit, findRefusalOfWaitingNode, PrivilegeEvidence } from './privileges.ts';
 import { hasEnded, MARKER_VARIABLE, processState } from './process-tree.ts';
 import { createOutgoingTrafficCheck, waitUntilReady } from './readiness.ts';
 import { findForeignPort } from './sockets.ts';
@@ -37,9 +37,8 @@ const PORT_CLOSE_TIMEOUT_NS = 3_000_000_000;
 /** After a program has failed, the processes that it leaves get this long to pass on its last output. */
 const LAST_OUTPUT_MS = 200;
 const CLOSING_POLL_MS = 5;
-/** One failed start could be the store's own fault. Only a second shows that the watch on connections causes it. */
-const REFUSALS_MIN = 2;
 const DENIED_HINT = "; Ordeal's watch on its connections kept it from gaining privileges, so try Ordeal as root";
+const NO_OBSERVER: WorldObserver = { nodeEvent() {}, logLine() {}, message() {}, failure() {} };
 
 /** One run of the node's programs, from start to exit. */
 interface ProcessIncarnation extends Incarnation {
@@ -54,10 +53,9 @@ interface ProcessIncarnation extends Incarnation {
   readonly processExits: ProcessExits;
   /** The first of its programs to exit on its own. */
   exited?: NodeProcess;
+  /** While it started, it complained of privileges as its first start had not. */
+  hasComplained?: true;
 }
-
-const findLastLine = (lines: readonly string[]): string | undefined =>
-  lines.findLast((line) => line.trim() !== '')?.trim();
 
 export class Supervisor {
   readonly location: NodeLocation;
@@ -70,10 +68,8 @@ export class Supervisor {
   readonly #ports: readonly string[];
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
-  /** What the node said at each first start that may have failed for lack of privileges. */
-  readonly #refusals: string[] = [];
+  readonly #privileges = new PrivilegeEvidence();
   #filesBeforeFirstStart: readonly string[] | undefined;
-  #wasDeniedPrivileges = false;
 
   constructor(id: NodeId, system: NodeCommands, testbed: Testbed) {
     const lines = () => (this.lifecycle.current?.processes.programs ?? []).flatMap(({ output }) => output.keptLines);
@@ -89,10 +85,10 @@ export class Supervisor {
         this.#cleared = processes.kill();
       },
       status: () => system.status?.(id),
-      findLimitCause: ({ exited }, { output }) => {
+      findLimitCause: ({ exited, hasComplained }, { output }) => {
         const data = { node: id, output: findLastLine(output) ?? 'nothing' };
-        const hasFailedDifferently = this.#refusals.length > 0 && this.#refusals.length < REFUSALS_MIN;
-        if (exited?.wasDeniedPrivileges || hasFailedDifferently) return because('privileges-denied', data);
+        if (exited?.wasDeniedPrivileges || hasComplained || this.#privileges.isRetrying)
+          return because('privileges-denied', data);
         return exited?.hadInterruptedCall ? because('call-interrupted', data) : null;
       },
     });
@@ -105,9 +101,13 @@ export class Supervisor {
     return this.lifecycle.state;
   }
 
-  /** Whether the watch on connections has ever kept the node from gaining privileges, apart from discarded starts. */
   get wasDeniedPrivileges(): boolean {
-    return this.#wasDeniedPrivileges;
+    return this.#privileges.wasDenied;
+  }
+
+  /** Whether the node failed under the watch on connections, and then ran without it. */
+  get needsPrivileges(): boolean {
+    return this.#privileges.needsPrivileges;
   }
 
   /** Ids of all the node's processes, detached ones included. */
@@ -217,6 +217,34 @@ export class Supervisor {
     await Promise.all([this.kill(), this.#cleared]);
   }
 
+  /**
+   * Repeats the first start under the watch on connections, for a node that `needsPrivileges` and has been shut down.
+   * Resolves to null if that keeps failing as it did before the trial, and otherwise to why the trial cannot pass.
+   */
+  async confirmNeedForPrivileges(): Promise<Reason | null> {
+    const { id, directory } = this.location;
+    try {
+      const isConfirmed = await withoutLaterFiles(directory, this.#filesBeforeFirstStart ?? [], () =>
+        this.#privileges.confirmRefusals(() => this.#tryFirstStart()),
+      );
+      const output = this.#privileges.refusals.at(-1) ?? '';
+      return isConfirmed ? null : because('starts-unexplained', { node: id, output });
+    } catch (error) {
+      return because('node-not-started', { node: id, cause: (error as Error).message });
+    }
+  }
+
+  /** Starts the node once, unrecorded, and stops it. Resolves to what it said if it seemed to lack privileges. */
+  async #tryFirstStart(): Promise<string | undefined> {
+    const control = new Supervisor(this.location.id, this.#system, { ...this.#testbed, observer: NO_OBSERVER });
+    const starting = control.start();
+    // This rules out a second start.
+    control.lifecycle.isTrialOver = true;
+    await starting;
+    await control.shutDown();
+    return control.#privileges.refusals[0];
+  }
+
   async #launch(incarnation: ProcessIncarnation): Promise<void> {
     const { location } = this;
     const { programs } = incarnation.processes;
@@ -248,24 +276,14 @@ export class Supervisor {
     incarnation.stopWaiting = waitUntilReady(location, { ...(ready && { ready }) }, this.#testbed.startMs, {
       ready: () => void this.#onReady(incarnation),
       late: (why) => {
-        const complaint = this.#findComplaintOfWaitingNode(incarnation);
-        if (complaint !== undefined) return void this.#repeatFirstStart(incarnation, complaint);
-        const hint = this.#wasDeniedPrivileges ? DENIED_HINT : '';
+        const isWaiting = this.#isFirstStart(incarnation) && !incarnation.ended && !incarnation.exited;
+        const refusal = isWaiting ? findRefusalOfWaitingNode(incarnation.processes.programs) : undefined;
+        if (refusal !== undefined) return void this.#repeatFirstStart(incarnation, refusal);
+        const hint = this.#privileges.wasDenied ? DENIED_HINT : '';
         const details = why + this.#describeListeners() + hint;
         this.lifecycle.onStartTimeout(incarnation, details, outputs, customCheck !== undefined);
       },
     });
-  }
-
-  /**
-   * A node may keep trying to gain privileges instead of exiting. Its last line must complain of them, so that a node
-   * that hangs for another reason is not started again.
-   */
-  #findComplaintOfWaitingNode(incarnation: ProcessIncarnation): string | undefined {
-    const outputs = incarnation.processes.programs.map(({ output }) => output);
-    const hasFailed = incarnation.ended || incarnation.exited || outputs.some(({ crash }) => crash !== null);
-    if (!this.#isFirstStart(incarnation) || !this.#wasDeniedPrivileges || hasFailed) return undefined;
-    return outputs.map(({ lastLines }) => findLastLine(lastLines) ?? '').find(isAboutPrivileges);
   }
 
   /** Only on a host of its own are all listeners the node's. */
@@ -290,7 +308,7 @@ export class Supervisor {
     const child: NodeProcess = new NodeProcess({
       ...program,
       ...(program.connectionWatch && {
-        connectionWatch: { ...program.connectionWatch, needsPrivileges: this.#refusals.length >= REFUSALS_MIN },
+        connectionWatch: { ...program.connectionWatch, needsPrivileges: this.needsPrivileges },
       }),
       command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
       environment: {
@@ -301,13 +319,14 @@ export class Supervisor {
       directory: program.directory ?? directory,
       outputFile: outputFileOf(directory, incarnation.processes.programs.length),
       logLimit: this.#logLimit,
-      onOutputLine: (text) => sanitizers.read(text),
+      onOutputLine: (text) => {
+        sanitizers.read(text);
+        if (program.connectionWatch) this.#watchForComplaint(incarnation, child, text);
+      },
       onLogLine: (level, text) => observer.logLine({ at: clock.now(), node: id, level, text }),
       adoptsOrphans: program.channel === undefined,
       watch: (pid, isRunning) => network.send(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),
-      onPrivilegesDenied: () => {
-        this.#wasDeniedPrivileges = true;
-      },
+      onPrivilegesDenied: () => this.#privileges.noteDenial(),
       onOrphanExit: (pid, exit) => {
         if (incarnation.processes.wasAliveAtSigterm(pid)) noteClosingExit(exit);
       },
@@ -327,6 +346,14 @@ export class Supervisor {
     incarnation.processes.programs.push(child);
   }
 
+  #watchForComplaint(incarnation: ProcessIncarnation, { isRestricted }: NodeProcess, line: string): void {
+    if (!this.#hasRestarted) this.#privileges.noteLineOfFirstStart(line);
+    else if (isRestricted && !incarnation.serving && this.#privileges.isNewComplaint(line)) {
+      incarnation.hasComplained = true;
+      this.#privileges.noteDenial();
+    }
+  }
+
   async #onReady(incarnation: ProcessIncarnation): Promise<void> {
     // Only the clients' port is probed: a connection to another one can disturb a transfer between nodes.
     const port = await this.#findPortLeftOpen(
@@ -337,9 +364,10 @@ export class Supervisor {
     if (!this.#isAlive(incarnation)) return;
     if (port !== null)
       return this.lifecycle.onEscaped(incarnation, `answers at port ${port}, but from a process outside its command`);
-    if (this.#refusals.length > 0 && this.#refusals.length < REFUSALS_MIN)
-      return this.lifecycle.onLaunchFailed(incarnation, `it served only at a second try, after "${this.#refusals[0]}"`);
-    const failedStart = this.#isFirstStart(incarnation) ? this.#refusals.at(-1) : undefined;
+    const refusal = this.#privileges.refusals.at(-1);
+    if (this.#privileges.isRetrying)
+      return this.lifecycle.onLaunchFailed(incarnation, `it served only at a second try, after "${refusal}"`);
+    const failedStart = this.#isFirstStart(incarnation) ? refusal : undefined;
     this.lifecycle.onReady(incarnation, { pids: this.pids, ...(failedStart !== undefined && { failedStart }) });
   }
 
@@ -415,24 +443,19 @@ export class Supervisor {
     if (incarnation.ended || isSideEffect) return;
     incarnation.ended = true;
     await incarnation.launched;
-    const refusal = this.#findRefusal(incarnation, child, end);
+    const refusal = this.#isFirstStart(incarnation) ? findRefusalAtExit(child, end) : undefined;
     if (child.pid === undefined) this.lifecycle.onLaunchFailed(incarnation, end.output.join(' '));
     else if (refusal !== undefined) await this.#repeatFirstStart(incarnation, refusal);
     else if (await this.#hasDaemonized(incarnation, end)) this.lifecycle.onDaemonized(incarnation, program, end);
     else this.lifecycle.onExited(incarnation, program, end, child.output);
   }
 
-  #isFirstStart({ serving, killing }: ProcessIncarnation): boolean {
-    return this.lifecycle.starts === this.#refusals.length + 1 && !serving && !killing;
+  get #hasRestarted(): boolean {
+    return this.lifecycle.starts > this.#privileges.refusals.length + 1;
   }
 
-  /** Any other failure, such as an abort, is the store's own, and a second try would hide it. */
-  #findRefusal(incarnation: ProcessIncarnation, child: NodeProcess, end: ProcessEnd): string | undefined {
-    if (!this.#isFirstStart(incarnation) || !child.isRestricted || end.code === 0 || signalOf(end) !== undefined)
-      return undefined;
-    if (child.wasDeniedPrivileges) return child.output.crash ?? findLastLine(end.output) ?? describeExit(end);
-    // The watch cannot read every process, and does not see execveat.
-    return child.output.crash === null ? end.output.findLast(isAboutPrivileges) : undefined;
+  #isFirstStart({ serving, killing }: ProcessIncarnation): boolean {
+    return !this.#hasRestarted && !serving && !killing;
   }
 
   /** The last repeat runs without the watch on connections. A pass then names the failed starts among its gaps. */
@@ -441,21 +464,18 @@ export class Supervisor {
     const { clock, observer } = this.#testbed;
     failed.ended = true;
     failed.stopWaiting?.();
-    this.#refusals.push(refusal.trim());
-    const text =
-      this.#refusals.length < REFUSALS_MIN
-        ? 'Ordeal starts this node again, to see whether it always lacks privileges'
-        : 'Ordeal starts this node again without watching its connections, so that it can gain privileges';
-    observer.logLine({ at: clock.now(), node: id, level: 'warn', text });
     await failed.processes.kill();
+    this.#privileges.noteRefusal(refusal);
+    const text = this.#privileges.isRetrying
+      ? 'Ordeal starts this node again, to see whether it always lacks privileges'
+      : 'Ordeal starts this node again without watching its connections, so that it can gain privileges';
+    observer.logLine({ at: clock.now(), node: id, level: 'warn', text });
     try {
-      for (const name of fs.readdirSync(directory))
-        if (!this.#filesBeforeFirstStart?.includes(name)) fs.rmSync(path.join(directory, name), { recursive: true });
+      removeLaterFiles(directory, this.#filesBeforeFirstStart ?? []);
     } catch (error) {
       return this.lifecycle.onLaunchFailed(failed, (error as Error).message);
     }
     this.lifecycle.discardFirstStart(failed);
-    this.#wasDeniedPrivileges = false;
     failed.resolveStart(await this.start());
   }
 

@@ -1,14 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import { chmodSync, chownSync, copyFileSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { wrapInReaper } from '../../../../world/processes/supervisor/reaper.ts';
 import { COMMAND } from '../../../cli/command.ts';
 import { lacks } from '../../../needs.ts';
+import { AS_ORDINARY_USER, createSetuidProgram } from '../../../ordinary-user.ts';
 import { projectWith } from '../../../project/projects.ts';
-
-/** With that capability, a filter would take no privileges away. */
-const AS_ORDINARY_USER = process.getuid?.() === 0 ? ['setpriv', '--bounding-set=-sys_admin', '--inh-caps=-all'] : [];
 
 it.skipIf(lacks('linux', 'perl')).each([
   { word: 'sudoku', logged: 'n1 watched\n' },
@@ -70,15 +68,11 @@ it.skipIf(lacks('linux', 'perl'))('does not pass a node that crashes twice after
   expect(runAfter(`if mkdir "$1.1" || mkdir "$1.2"; then ${crash}; fi 2>/dev/null`).status).toBe(4);
 });
 
-/** A shell command that fails, without a word, unless a setuid program gets its owner's id. */
+/** A shell command that runs a setuid program, and fails without a word unless that could gain privileges. */
 function buildSetuidCheck(): string {
-  // Only root can give a file away. Others take a setuid program of the system.
-  if (process.getuid?.() !== 0) return '{ passwd --help >/dev/null; grep -q "NoNewPrivs:.0" /proc/self/status; }';
-  const [program, nobody] = [path.join(projectWith({}), 'id'), 65534];
-  copyFileSync('/usr/bin/id', program);
-  chownSync(program, nobody, nobody);
-  chmodSync(program, 0o4755);
-  return `test "$('${program}' -u)" = ${nobody}`;
+  const program = path.join(projectWith({}), 'setuid');
+  createSetuidProgram(program);
+  return `{ '${program}' --help >/dev/null; grep -q "NoNewPrivs:.0" /proc/self/status; }`;
 }
 
 it.skipIf(lacks('linux', 'perl'))('starts a node that needs setuid, and does not say so', () => {
@@ -86,6 +80,25 @@ it.skipIf(lacks('linux', 'perl'))('starts a node that needs setuid, and does not
   expect(stdout.replace(/\s+/g, ' ')).toContain('could not watch every connection of n1 and n2');
   expect(status).toBe(0);
 });
+
+it.skipIf(lacks('linux', 'perl'))('starts a node that needs setuid only to create its files', () => {
+  expect(runAfter(`if mkdir "$1/data"; then ${buildSetuidCheck()}; fi`).status).toBe(0);
+});
+
+it.skipIf(lacks('linux', 'perl'))('does not pass a node that fails twice, and after the trial in another way', () => {
+  const fail = 'if mkdir "$1.1" || mkdir "$1.2"; then echo "index out of range"; exit 1; fi 2>/dev/null';
+  const { status, stdout } = runAfter(`${buildSetuidCheck()} || true; ${fail}; mkdir "$1.lock"`);
+  expect(stdout.replace(/\s+/g, ' ')).toContain('did not always fail like that');
+  expect(status).toBe(4);
+});
+
+it.skipIf(lacks('linux', 'perl'))(
+  'blames a node for a crash at a restart, if it always complains of privileges',
+  () => {
+    const crash = 'echo "mlock: Operation not permitted"; mkdir "$1.started"';
+    expect(runAfter(crash, 'partition,kill').status).toBe(1);
+  },
+);
 
 it.skipIf(lacks('linux', 'perl'))('starts a node that waits for setuid instead of exiting', () => {
   const wait = `until ${buildSetuidCheck()}; do echo 'Permission denied'; sleep 1; done`;
