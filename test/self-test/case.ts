@@ -77,8 +77,27 @@ export const STEADY_FLAWS = [
 ] as const;
 export type SteadyFlaw = (typeof STEADY_FLAWS)[number];
 
-/** How a user's own workload is judged: by a built-in model, or by a judge with more or less right declarations. */
-export const OWN_WORKLOADS = ['built-in-model', 'declared', 'misdeclared', 'undeclared'] as const;
+/**
+ * How a user's own workload is judged: by a built-in model, or by a judge with more or less right declarations. The
+ * last declares nothing, and gives its scan the name of one of Ordeal's other operations.
+ */
+export const OWN_WORKLOADS = ['built-in-model', 'declared', 'misdeclared', 'undeclared', 'borrows-name'] as const;
+const BORROWED_NAMES = ['peek', 'top', 'pop', 'insert', 'contains', 'send'];
+
+/**
+ * A server that an ordinary user runs under network faults, so that Ordeal's watch on connections keeps it from gaining
+ * privileges. It runs a setuid program, complains of privileges when it fails, or does both.
+ */
+export const PRIVILEGES = {
+  neededAt: ['no-start', 'every-start', 'first-start', 'restart'],
+  without: ['exits', 'waits', 'only-reads'],
+  shownBy: ['both', 'setuid', 'complaint'],
+} as const;
+export type Privileges = { readonly [field in keyof typeof PRIVILEGES]: (typeof PRIVILEGES)[field][number] };
+export const SETUID_PROGRAM = 'setuid-program';
+
+/** Such a server fails its first starts for a reason of its own, which Ordeal could take for a lack of privileges. */
+export const START_FLAWS = ['exits-at-start', 'aborts-at-start', 'hangs-at-start'] as const;
 
 /** Ways in which a correct store is awkward. */
 export const QUIRKS = [
@@ -132,6 +151,7 @@ export const FLAWS = [
   'throws-on-stop',
   'aborts-when-removed',
   'renumbers-events',
+  ...START_FLAWS,
   ...new Set([...SIZE_FLAWS, ...STEADY_FLAWS]),
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
@@ -259,6 +279,9 @@ export type Switch = (typeof SWITCHES)[number];
 export const SETTINGS = ['system', 'set', 'workload', 'model', 'expect'] as const;
 export type Setting = (typeof SETTINGS)[number];
 
+/** The shell pipes the last one into the command. */
+export const CONFIG_FILES = ['ordeal.yaml', 'ordeal.yml', 'piped.yaml'] as const;
+
 /** One way to write a command down. All spellings of a case mean the same. */
 export interface Spelling {
   /** The others are flags. */
@@ -266,7 +289,7 @@ export interface Spelling {
   /** Flags repeat the configuration's system and workload, and state the defaults. */
   readonly isRedundant: boolean;
   readonly threads: number;
-  readonly configFile: 'ordeal.yaml' | 'ordeal.yml';
+  readonly configFile: (typeof CONFIG_FILES)[number];
 }
 
 export interface Case {
@@ -277,6 +300,9 @@ export interface Case {
   readonly flawedTrial: number | null;
   /** How many more requests it serves correctly after a client has first read something back. */
   readonly flawedAfter: number;
+  /** How many starts of each node a flaw of START_FLAWS spoils. */
+  readonly failedStarts: number;
+  readonly privileges: Privileges | null;
   readonly diagnostics: (typeof DIAGNOSTICS)[number] | null;
   readonly dataFile: (typeof DATA_FILES)[number] | null;
   readonly habits: readonly Habit[];
@@ -325,6 +351,8 @@ export const PLAIN: Case = {
   flaws: [],
   flawedTrial: null,
   flawedAfter: 10,
+  failedStarts: 1,
+  privileges: null,
   diagnostics: null,
   dataFile: null,
   habits: [],
@@ -360,6 +388,18 @@ export const hasCheckpointFlaw = ({ flaws }: Case): boolean => flaws.some((flaw)
 
 export const hasShapes = ({ flaws, quirks }: Case): boolean =>
   SIZE_FLAWS.some((flaw) => flaws.includes(flaw)) || SIZE_QUIRKS.some((quirk) => quirks.includes(quirk));
+
+export const startFlawOf = ({ flaws }: Case): Flaw | undefined => START_FLAWS.find((flaw) => flaws.includes(flaw));
+
+/** Ordeal lets a node gain privileges only if its first start exits, or complains of a setuid program and waits. */
+export function lacksPrivileges({ privileges }: Case): boolean {
+  if (privileges === null || privileges.neededAt === 'no-start') return false;
+  const { neededAt, without, shownBy } = privileges;
+  return neededAt === 'restart' || without === 'only-reads' || (without === 'waits' && shownBy !== 'both');
+}
+
+export const scanNameOf = ({ ownWorkload, seed }: Case): string =>
+  ownWorkload === 'borrows-name' ? (BORROWED_NAMES[seed % BORROWED_NAMES.length] as string) : 'scan';
 
 export const meetsDiskErrors = ({ flaws }: Case): boolean =>
   flaws.includes('leaves-hole-in-log') || flaws.includes('aborts-long-after-disk-error');

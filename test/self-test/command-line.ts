@@ -3,6 +3,7 @@
 import { STANDARD_SCENARIO_NAMES } from '../../series/hunt/processes/standard/scenarios.ts';
 import { STANDARD_SEED_PERIOD } from '../../series/hunt/processes/standard/seeds.ts';
 import { SIMULATED_SERVERS_MIN } from '../../series/hunt/worlds.ts';
+import { AS_ORDINARY_USER } from '../ordinary-user.ts';
 import {
   type Case,
   type Command,
@@ -131,6 +132,15 @@ function hasLargeValues(one: Case): boolean {
   // Large values have a preflight of their own, which must get the network too.
   return needsOwnHost(one) && one.workload === 'register' && one.model === null && one.flaws.length === 0;
 }
+
+const pipesConfig = (attempt: Attempt): boolean =>
+  attempt.spelling.configFile === 'piped.yaml' && configOf(attempt) !== null;
+
+/** The words before those that run Ordeal. */
+export const prefixOf = (attempt: Attempt): string[] => [
+  ...(attempt.privileges === null ? [] : AS_ORDINARY_USER),
+  ...(pipesConfig(attempt) ? ['bash', '-c', 'exec "$@" --config <(cat piped.yaml)', 'bash'] : []),
+];
 
 export function wordsOf(attempt: Attempt): string[] {
   const { command, switches, spelling } = attempt;

@@ -29,7 +29,9 @@ import {
   NETWORK_QUIRKS,
   OWN_WORKLOADS,
   PLAIN,
+  PRIVILEGES,
   PROCESS_QUIRKS,
+  type Privileges,
   QUIRKS,
   type Quirk,
   repeatsFailure,
@@ -40,6 +42,7 @@ import {
   type Spelling,
   SWITCHES,
   simulatesServers,
+  startFlawOf,
   WHEN_SIMULATED,
   WORKLOADS,
   type Workload,
@@ -61,7 +64,13 @@ const spellings: fc.Arbitrary<Spelling> = fc.record({
   inConfig: sometimes(70, fc.oneof(fc.subarray([...SETTINGS]), fc.constant([...SETTINGS])), []),
   isRedundant: fc.boolean(),
   threads: oneOf([1, 2, 3]),
-  configFile: sometimes<Spelling['configFile']>(10, oneOf(['ordeal.yml']), 'ordeal.yaml'),
+  configFile: sometimes<Spelling['configFile']>(25, oneOf(['ordeal.yml', 'piped.yaml']), 'ordeal.yaml'),
+});
+
+const privileges: fc.Arbitrary<Privileges> = fc.record({
+  neededAt: oneOf(PRIVILEGES.neededAt),
+  without: oneOf(PRIVILEGES.without),
+  shownBy: oneOf(PRIVILEGES.shownBy),
 });
 
 /** Shrinking follows the order of the fields, so those that cost most time come first. */
@@ -98,12 +107,16 @@ export const cases: fc.Arbitrary<Case> = fc
     dataFile: sometimes(70, oneOf(DATA_FILES), null),
     hasOneClient: fc.boolean(),
     ownWorkload: sometimes(70, oneOf(OWN_WORKLOADS), null),
+    privileges: sometimes(20, privileges, null),
+    failedStarts: oneOf([1, 2, 2, 3]),
   })
   .map(fitted);
 
 export function fitted(drawn: Case): Case {
   return [
     withRoomForMistake,
+    withRoomForPrivileges,
+    withRoomForBorrowedName,
     withRoomForSteadyFlaw,
     withRoomForRemoval,
     withRoomForCheckpoint,
@@ -158,9 +171,43 @@ function withRoomForMistake(drawn: Case): Case {
   if (mistake.startsWith('hooks-'))
     return { ...one, faults: one.faults?.length === 0 ? ['pause'] : one.faults, nodes: Math.max(2, one.nodes) };
   if (mistake.startsWith('disk-') && one.faults?.length === 0) return { ...one, faults: ['kill'] };
-  if (mistake.includes('config'))
-    return { ...one, spelling: { ...one.spelling, inConfig: SETTINGS, isRedundant: false } };
+  if (mistake.includes('config')) {
+    const configFile = one.spelling.configFile === 'piped.yaml' ? 'ordeal.yaml' : one.spelling.configFile;
+    return { ...one, spelling: { ...one.spelling, configFile, inConfig: SETTINGS, isRedundant: false } };
+  }
   return one;
+}
+
+const isPlainStore = ({ flaws, mistake, quirks }: Case): boolean =>
+  flaws.length === 0 && mistake === null && quirks.length === 0;
+
+/** Ordeal withholds privileges only from servers on processes, when it cuts their links. */
+function withRoomForPrivileges(drawn: Case): Case {
+  const flaw = startFlawOf(drawn);
+  if (flaw === undefined && (drawn.privileges === null || !isPlainStore(drawn)))
+    return { ...drawn, privileges: null, failedStarts: PLAIN.failedStarts };
+  const given = drawn.privileges ?? { neededAt: 'no-start', without: 'exits', shownBy: 'both' };
+  const neededAt = flaw === undefined ? given.neededAt : 'no-start';
+  return {
+    ...drawn,
+    flaws: flaw === undefined ? [] : [flaw],
+    failedStarts: flaw === undefined ? PLAIN.failedStarts : drawn.failedStarts,
+    privileges: { ...given, neededAt },
+    quirks: [],
+    description: drawn.description === 'yaml' ? 'yaml' : 'javascript',
+    cluster: null,
+    world: 'processes',
+    faults: neededAt === 'restart' ? ['kill', 'partition'] : ['partition'],
+  };
+}
+
+/** An operation's name decides where Ordeal looks for keys, which matters only in a running cluster. */
+function withRoomForBorrowedName(drawn: Case): Case {
+  const hasRoom = isPlainStore(drawn) && drawn.privileges === null && !repeatsFailure(drawn);
+  if (drawn.ownWorkload !== 'borrows-name') return drawn;
+  return hasRoom
+    ? { ...drawn, description: 'hooks', workload: 'scan', alsoOffers: null }
+    : { ...drawn, ownWorkload: 'undeclared' };
 }
 
 /** Only one kind of cluster removes members. */

@@ -463,6 +463,16 @@ export const ON_PROCESSES: FoundCases = {
     outcome: 'broken',
     says: /signal interrupted.*network: namespaces/s,
   },
+  'servers that fail twice at their first start, as if they lacked privileges': {
+    fields: { flaws: ['exits-at-start'], failedStarts: 2 },
+    outcome: 'broken',
+    says: /failed to start twice.*did not always fail like that/s,
+  },
+  'servers that complain of privileges at a restart, and then only read': {
+    fields: { privileges: { neededAt: 'restart', without: 'only-reads', shownBy: 'complaint' } },
+    outcome: 'broken',
+    says: /from gaining privileges/,
+  },
   'a restart hook that does nothing': {
     fields: { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },
     outcome: 'broken',
@@ -523,7 +533,16 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
   // test/trial/ranges
   "a key's prefix in a user's answers": { description: 'hooks', workload: 'scan', ownWorkload: 'declared' },
   'a partly declared argument': { description: 'hooks', workload: 'scan', ownWorkload: 'misdeclared' },
+  'an undeclared key under a usual name': { description: 'hooks', workload: 'scan', ownWorkload: 'borrows-name' },
   'a watch that takes a callback': { description: 'hooks', quirks: ['watch-takes-callback'] },
+  // test/project/config-file
+  'a piped configuration': { spelling: { ...PLAIN_SPELLING, inConfig: SETTINGS, configFile: 'piped.yaml' } },
+  // test/world/processes/network/connection-watch
+  'servers that need privileges': { privileges: { neededAt: 'every-start', without: 'exits', shownBy: 'both' } },
+  'servers that wait for privileges at a restart': {
+    privileges: { neededAt: 'restart', without: 'waits', shownBy: 'setuid' },
+  },
+  'servers that twice abort at their first start': { flaws: ['aborts-at-start'], failedStarts: 2 },
   // test/nemesis/faults/clean-stop
   'an abort while closing': { description: 'javascript', flaws: ['aborts-on-stop'] },
   // test/series/every-trial

@@ -5,6 +5,7 @@ import {
   type Case,
   CLUSTERS,
   COMMANDS,
+  CONFIG_FILES,
   DATA_FILES,
   DESCRIPTIONS,
   DIAGNOSTICS,
@@ -16,6 +17,7 @@ import {
   MISTAKES,
   MODEL_STATES,
   OWN_WORKLOADS,
+  PRIVILEGES,
   QUIRKS,
   SETTINGS,
   SWITCHES,
@@ -28,7 +30,12 @@ const spelling = z.strictObject({
   inConfig: z.enum(SETTINGS).array(),
   isRedundant: z.boolean(),
   threads: count,
-  configFile: z.enum(['ordeal.yaml', 'ordeal.yml']),
+  configFile: z.enum(CONFIG_FILES),
+});
+const privileges = z.strictObject({
+  neededAt: z.enum(PRIVILEGES.neededAt),
+  without: z.enum(PRIVILEGES.without),
+  shownBy: z.enum(PRIVILEGES.shownBy),
 });
 
 const FIELDS: Record<keyof Case, z.ZodType> = {
@@ -37,6 +44,8 @@ const FIELDS: Record<keyof Case, z.ZodType> = {
   flaws: z.enum(FLAWS).array(),
   flawedTrial: count.nullable(),
   flawedAfter: z.int().min(0),
+  failedStarts: count,
+  privileges: privileges.nullable(),
   diagnostics: z.enum(DIAGNOSTICS).nullable(),
   dataFile: z.enum(DATA_FILES).nullable(),
   habits: z.enum(HABITS).array(),

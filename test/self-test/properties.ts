@@ -15,6 +15,7 @@ import {
   CLUSTER_OF,
   FAULTS,
   LABELS,
+  lacksPrivileges,
   type Mistake,
   offeredWorkloads,
   repeatsFailure,
@@ -91,9 +92,13 @@ export const shouldPass = (run: Run): boolean =>
   !run.truth.notes.has('filled up') &&
   !run.truth.notes.has('refused an answer') &&
   // In a running cluster, the end of their ranges lacks the keys' prefix.
-  !(run.attempt.description === 'hooks' && ['misdeclared', 'undeclared'].includes(run.attempt.ownWorkload ?? '')) &&
+  !(
+    run.attempt.description === 'hooks' &&
+    ['misdeclared', 'undeclared', 'borrows-name'].includes(run.attempt.ownWorkload ?? '')
+  ) &&
   // The watch on connections can interrupt its calls, which makes the trial broken.
   !run.attempt.quirks.includes('has-watchdog') &&
+  !lacksPrivileges(run.attempt) &&
   behaved(run);
 
 export const NAIVE_VERDICT_AGREES = 'a naive verdict finds nothing wrong in the record of a green result';
@@ -283,6 +288,16 @@ export const PROPERTIES = {
 
   'a node that keeps exiting is never passed'(run) {
     return passed(run) && run.truth.notes.has('keeps exiting') ? 'a node exited after each start' : null;
+  },
+
+  'a start that the store spoiled itself is never passed'(run) {
+    const failed = [...run.truth.notes].find((note) => note.endsWith(' failed to start'));
+    return passed(run) && failed !== undefined ? failed : null;
+  },
+
+  'a pass says that it did not watch a node that needs privileges'(run) {
+    const isUnwatched = passed(run) && run.truth.notes.has('was denied privileges at a first-start');
+    return isUnwatched && !/could not watch/.test(run.out.replaceAll(/\s+/g, ' ')) ? 'no gap says so' : null;
   },
 
   'an abort is never dropped'({ exitCode, truth }) {

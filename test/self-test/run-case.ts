@@ -8,7 +8,7 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
 import { PLAIN, repeatsFailure, simulatesServers } from './case.ts';
-import { type Attempt, ENTRY, wordsOf } from './command-line.ts';
+import { type Attempt, ENTRY, prefixOf, wordsOf } from './command-line.ts';
 import { findRoundTripLoss } from './oracle/round-trip.ts';
 import { readTruth, type Truth } from './oracle/truth.ts';
 import { writeProject } from './project.ts';
@@ -53,7 +53,9 @@ export async function runCase(ordeal: string, folder: string, attempt: Attempt):
     const earlier = await runOnce(ordeal, folder, earlierVersionOf(attempt));
     if (earlier.exitCode !== EXIT.violation) return earlier;
     if (attempt.command !== 'repro')
-      await execute(ordeal, folder, ['corpus', 'add', 'latest', '--name', ENTRY, '--tries', String(attempt.trials)]);
+      await execute(ordeal, folder, ['corpus', 'add', 'latest', '--name', ENTRY, '--tries', String(attempt.trials)], {
+        prefix: prefixOf(attempt),
+      });
   }
   return runOnce(ordeal, folder, attempt);
 }
@@ -72,7 +74,10 @@ const earlierVersionOf = (attempt: Attempt): Attempt => ({
 async function runOnce(ordeal: string, folder: string, attempt: Attempt): Promise<Run> {
   writeProject(folder, attempt);
   const before = listStoredTrials(folder).map(({ id }) => id);
-  const ended = await execute(ordeal, folder, wordsOf(attempt), { timeout: hangMsOf(attempt) });
+  const ended = await execute(ordeal, folder, wordsOf(attempt), {
+    timeout: hangMsOf(attempt),
+    prefix: prefixOf(attempt),
+  });
   const stored = listStoredTrials(folder).filter(({ id }) => !before.includes(id));
   return { ...ended, attempt, folder, stored, truth: readTruth(folder), roundTripLoss: findRoundTripLoss(folder) };
 }
@@ -81,10 +86,11 @@ export function execute(
   ordeal: string,
   cwd: string,
   words: readonly string[],
-  { timeout = HANG_MS, env = process.env } = {},
+  { timeout = HANG_MS, env = process.env, prefix = [] as readonly string[] } = {},
 ): Promise<Ended> {
+  const [program = '', ...args] = [...prefix, process.execPath, ordeal, ...words];
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [ordeal, ...words], { cwd, timeout, env }, (_error, out, err) =>
+    const child = execFile(program, args, { cwd, timeout, env }, (_error, out, err) =>
       resolve({ words, exitCode: child.killed ? null : child.exitCode, out, err }),
     );
   });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { type Case, PLAIN } from './case.ts';
+import { prefixOf } from './command-line.ts';
 import { cases } from './draw-case.ts';
 import { differenceBetween, PROPERTIES, SAME_IN_EVERY_SPELLING } from './properties.ts';
 import { type Ended, EXIT, type Run, runCase } from './run-case.ts';
@@ -131,8 +132,8 @@ export function describeFailures(ordeal: string, { case: one, patiences, failure
   ].join('\n');
 }
 
-export function describeRun(ordeal: string, { folder, words, exitCode, out, err }: Run): string {
-  const command = ['node', ordeal, ...words].map(quoteForPosixShell).join(' ');
+export function describeRun(ordeal: string, { attempt, folder, words, exitCode, out, err }: Run): string {
+  const command = [...prefixOf(attempt), 'node', ordeal, ...words].map(quoteForPosixShell).join(' ');
   return [
     `  exit code ${exitCode} from:`,
     `    (cd ${quoteForPosixShell(folder)} && rm -r ${JOURNAL} && mkdir ${JOURNAL} && ${command})`,

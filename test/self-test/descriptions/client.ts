@@ -1,15 +1,18 @@
 /** The client of the descriptions that speak HTTP. */
 
 import type { Json } from '../../../history/operation.ts';
-import { LARGE_VALUE_BYTES, offeredWorkloads } from '../case.ts';
+import { LARGE_VALUE_BYTES, offeredWorkloads, scanNameOf } from '../case.ts';
 import { METHODS, showsData } from '../store/data-types.ts';
 import { REFUSED } from '../store/http.ts';
 import type { Request } from '../store/journal.ts';
 import { thisCase } from '../store/this-case.ts';
 import { makes } from './mistakes.ts';
 
+const SCAN = scanNameOf(thisCase);
+const offered = new Set(offeredWorkloads(thisCase).flatMap((workload) => METHODS[workload]));
+
 export const methods = [
-  ...new Set(offeredWorkloads(thisCase).flatMap((workload) => METHODS[workload])),
+  ...[...offered].map((f) => (f === 'scan' ? SCAN : f)),
   ...(thisCase.offersDelete ? ['delete'] : []),
   // Ordeal tries long keys and values only if it can read them back one by one.
   ...(thisCase.workload === 'scan' && thisCase.quirks.includes('limits-answers') ? ['read'] : []),
@@ -22,7 +25,8 @@ const outOfStep = new Set<string>();
 export class Refusal extends Error {}
 
 /** Returns the response as it is, unless the client has a mistake. */
-export async function call(url: string, client: string, f: string, given: readonly Json[]): Promise<unknown> {
+export async function call(url: string, client: string, method: string, given: readonly Json[]): Promise<unknown> {
+  const f = method === SCAN ? 'scan' : method;
   const [key = null, ...values] = typeof given[0] === 'string' ? given : [null, ...given];
   const request: Request = {
     client,

@@ -1,18 +1,21 @@
 /** A user's own workload of scans, watches or exchanges. It has keys and ranges that the built-in ones never use. */
 
 import type { Judge, Workload } from 'ordeal';
+import { scanNameOf } from '../case.ts';
 import { thisCase } from '../store/this-case.ts';
 
 /** JavaScript sorts the last two otherwise than their bytes do. */
 const LETTERS = ['b', '\uff21', '\u{1f600}'];
 
-const buildScan = (group: string) => ({ f: 'scan', key: `${group}-a`, value: `${group}-\u{1f680}` });
+const SCAN = scanNameOf(thisCase);
+
+const buildScan = (group: string) => ({ f: SCAN, key: `${group}-a`, value: `${group}-\u{1f680}` });
 const buildWatch = (group: string, end = 'z') => ({ f: 'watch', key: `${group}-a`, value: [`${group}-${end}`, 0] });
 
 const findMissingKeys: Judge = (history) => {
   const answered = history.filter(({ outcome }) => outcome === 'ok');
   return answered.flatMap((scan) => {
-    if (scan.f !== 'scan') return [];
+    if (scan.f !== SCAN) return [];
     const key = scan.key?.replace(/a$/, 'b');
     const wasWritten = answered.some((write) => write.key === key && Number(write.completedAt) < scan.invokedAt);
     const isListed = (scan.result as string[][]).some(([found]) => found === key);
@@ -26,6 +29,7 @@ const STYLES = {
   declared: { judge: findMissingKeys, operations: { scan: { readOnly: true, argument: 'end' } } },
   misdeclared: { judge: findMissingKeys, operations: { scan: { readOnly: true, argument: { to: 'end' } } } },
   undeclared: { judge: findMissingKeys },
+  'borrows-name': { judge: findMissingKeys },
 } as const;
 
 const scans: Workload = {
