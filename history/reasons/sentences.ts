@@ -97,10 +97,10 @@ export const SENTENCES = {
       "exited after Ordeal's watch on its connections had kept it from gaining privileges by setuid or a file " +
       `capability: run Ordeal as root, or without network faults; it wrote: ${output}`,
   ),
-  'starts-unexplained': aboutNode(
+  'start-unexplained': aboutNode(
     ({ output }: StringFields<'output'>) =>
-      "failed to start twice, and started once Ordeal's watch on its connections let it gain privileges. But after the " +
-      `trial it did not always fail like that under the watch: run Ordeal as root to see the real cause; it wrote: ${output}`,
+      "failed to start, perhaps because Ordeal's watch on its connections kept it from gaining privileges. But it did " +
+      `not always fail like that under the watch: run Ordeal as root to see the real cause; it wrote: ${output}`,
   ),
   'privileges-withheld': ({ nodes }: StringFields<'nodes'>) =>
     `Ordeal's watch on connections kept ${nodes} from gaining privileges by setuid or a file capability. ` +

@@ -192,6 +192,8 @@ function withRoomForPrivileges(drawn: Case): Case {
     ...drawn,
     flaws: flaw === undefined ? [] : [flaw],
     failedStarts: flaw === undefined ? PLAIN.failedStarts : drawn.failedStarts,
+    // A start that is late beside other trials runs again alone, and only that run counts.
+    flawedTrial: flaw === 'hangs-at-start' ? null : drawn.flawedTrial,
     privileges: { ...given, neededAt },
     quirks: [],
     description: drawn.description === 'yaml' ? 'yaml' : 'javascript',

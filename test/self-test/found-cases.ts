@@ -466,7 +466,20 @@ export const ON_PROCESSES: FoundCases = {
   'servers that fail twice at their first start, as if they lacked privileges': {
     fields: { flaws: ['exits-at-start'], failedStarts: 2 },
     outcome: 'broken',
-    says: /failed to start twice.*did not always fail like that/s,
+    says: /failed to start.*did not always fail like that/s,
+  },
+  'servers that exit once at their first start, beside another trial': {
+    fields: {
+      flaws: ['exits-at-start'],
+      flawedTrial: 1,
+      // With a model, no planning trial comes first.
+      model: 'list',
+      command: 'hunt',
+      trials: 2,
+      spelling: { ...PLAIN_SPELLING, threads: 2 },
+    },
+    outcome: 'broken',
+    says: /failed to start/,
   },
   'servers that complain of privileges at a restart, and then only read': {
     fields: { privileges: { neededAt: 'restart', without: 'only-reads', shownBy: 'complaint' } },

@@ -227,11 +227,14 @@ export class Supervisor {
       const isConfirmed = await withoutLaterFiles(directory, this.#filesBeforeFirstStart ?? [], () =>
         this.#privileges.confirmRefusals(() => this.#tryFirstStart()),
       );
-      const output = this.#privileges.refusals.at(-1) ?? '';
-      return isConfirmed ? null : because('starts-unexplained', { node: id, output });
+      return isConfirmed ? null : this.#explainUnconfirmedRefusal();
     } catch (error) {
       return because('node-not-started', { node: id, cause: (error as Error).message });
     }
+  }
+
+  #explainUnconfirmedRefusal(): Reason {
+    return because('start-unexplained', { node: this.location.id, output: this.#privileges.refusals.at(-1) ?? '' });
   }
 
   /** Starts the node once, unrecorded, and stops it. Resolves to what it said if it seemed to lack privileges. */
@@ -364,10 +367,8 @@ export class Supervisor {
     if (!this.#isAlive(incarnation)) return;
     if (port !== null)
       return this.lifecycle.onEscaped(incarnation, `answers at port ${port}, but from a process outside its command`);
-    const refusal = this.#privileges.refusals.at(-1);
-    if (this.#privileges.isRetrying)
-      return this.lifecycle.onLaunchFailed(incarnation, `it served only at a second try, after "${refusal}"`);
-    const failedStart = this.#isFirstStart(incarnation) ? refusal : undefined;
+    if (this.#privileges.isRetrying) return this.lifecycle.endAsBroken(incarnation, this.#explainUnconfirmedRefusal());
+    const failedStart = this.#isFirstStart(incarnation) ? this.#privileges.refusals.at(-1) : undefined;
     this.lifecycle.onReady(incarnation, { pids: this.pids, ...(failedStart !== undefined && { failedStart }) });
   }
 
