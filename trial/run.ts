@@ -23,9 +23,11 @@ import { failsByChance } from './environment/rerun.ts';
 import { selectIoEvents } from './io/select.ts';
 import { maskEventStacks, maskIoEvents } from './masking/io-events.ts';
 import { maskNodeFiles } from './masking/node-files.ts';
+import { maskVerdict } from './masking/record.ts';
 import type { DriveResult } from './phases/driver.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
+import { findUnexplainedStart } from './repeated-starts.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { saveMessages } from './save-messages.ts';
 import { assessShapePreflight } from './shapes/assess-preflight.ts';
@@ -41,7 +43,7 @@ import { trialTraits } from './spec/traits.ts';
 import { storedFilesOf } from './spec/user-files.ts';
 import { startSystem } from './start-system.ts';
 import { type DriveOptions, TrialRun } from './trial-run.ts';
-import { reviseVerdict } from './verdict/revisions.ts';
+import { mayLeadToPass, reviseVerdict } from './verdict/revisions.ts';
 
 export interface RunOptions extends DriveOptions {
   readonly store: ResultsDatabase;
@@ -279,7 +281,13 @@ async function runOnProcesses(
   distrustFailuresWithoutSpace(trialRun);
   options.onStopped?.();
   const operations = memory?.recording().operations ?? [...store.readOperations(id)];
-  const verdict = paths.rewriteData(await trialRun.conclude(operations, options.signal?.aborted ?? false));
+  const concluded = await trialRun.conclude(operations, options.signal?.aborted ?? false);
+  const unexplainedStart = mayLeadToPass(concluded)
+    ? await findUnexplainedStart(spec, trialRun, nodeDirectory)
+    : undefined;
+  const verdict = paths.rewriteData(
+    unexplainedStart ? maskVerdict(reviseVerdict(concluded, { unexplainedStart })) : concluded,
+  );
   const hasFailed = isShapePreflight ? verdict.outcome === 'violation' : !['pass', 'vacuous'].includes(verdict.outcome);
   const isKept = memory === null || hasFailed;
   if (memory !== null)

@@ -17,7 +17,9 @@ const WATCH_ALL: WatchOptions = { recordMessages: true, invariants: true };
 /** Nodes that are processes keep their files in `location`. Rejects with an Error that says what could not be done. */
 export async function startSystem(
   spec: CompleteSpec,
-  location: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown' | 'takesImages' | 'image'>,
+  location:
+    | string
+    | Pick<StartPlan, 'directory' | 'home' | 'startsDown' | 'takesImages' | 'image' | 'confirmsPrivileges'>,
   observer: SystemObserver,
   watchOptions: WatchOptions = WATCH_ALL,
   inherited?: EnvVariables,

@@ -134,6 +134,11 @@ export class TrialRun {
     return this.#driveResult;
   }
 
+  /** What each node said whose failed first starts were discarded. */
+  get failedStarts(): ReadonlyMap<string, string> {
+    return this.#coverage.failedStarts;
+  }
+
   /** Records a harness failure. */
   recordFailure(at: number, reason: Reason): void {
     this.failures.push({ at, reason, detail: null });

@@ -34,7 +34,7 @@ export const GAPS = {
     'state how long a hold lasts, with holdMs or --hold-time',
   ],
   'starts-repeated': (node: string, output: string) => [
-    `${node} failed to start twice ("${output}"), and started only once it was allowed to gain privileges`,
+    `node ${node} failed to start twice ("${output}"), and started only once it was allowed to gain privileges`,
     'if it needs none, those failures are its own: run Ordeal as root to see them',
   ],
   'no-failover': (knows: 'nothing' | 'only promise' | 'promise' | 'leader' | 'failover time') => [

@@ -99,8 +99,13 @@ export const SENTENCES = {
   ),
   'start-unexplained': aboutNode(
     ({ output }: StringFields<'output'>) =>
-      "failed to start, perhaps because Ordeal's watch on its connections kept it from gaining privileges. But it did " +
-      `not always fail like that under the watch: run Ordeal as root to see the real cause; it wrote: ${output}`,
+      "failed a first start as if Ordeal's watch on its connections had kept it from gaining privileges, but another " +
+      `first start under the watch worked. To see whether the failure is its own, run Ordeal as root; it wrote: ${output}`,
+  ),
+  'second-start-failed': aboutNode(
+    ({ cause }: StringFields<'cause'>) =>
+      'seems to need privileges, so Ordeal started the system a second time to confirm that. Run Ordeal as root to ' +
+      `avoid this start, which failed: ${cause}`,
   ),
   'privileges-withheld': ({ nodes }: StringFields<'nodes'>) =>
     `Ordeal's watch on connections kept ${nodes} from gaining privileges by setuid or a file capability. ` +

@@ -142,6 +142,7 @@ export async function startNodes<World extends Machines>(
   };
   const world = await startWorld({
     ...machines,
+    confirmsPrivileges: plan.confirmsPrivileges,
     timeOf,
     system: {
       ports,

@@ -39,29 +39,28 @@ export class CoverageCounter {
   readonly #leaders = new Map<string, NodeEvent>();
   /** How often each node exited because a fault hit a node that it depends on. */
   readonly #dependantExits = new Map<NodeId, number>();
-  #restarts = 0;
+  readonly #restarts = new Map<NodeId, number>();
   #killLosesUnsynced = false;
   #peersConnected: boolean | null = null;
   #areIndependent = false;
   #unwatchedNodes: readonly NodeId[] = [];
-  /** Tells of the first node whose failed starts were discarded. */
-  #repeatedStarts: Gap | undefined;
   #hasSimulatedThreads = false;
   #datagrams: DatagramCounts | undefined;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
   unconnected: readonly NodeId[] = [];
+  /** What each node said whose failed first starts were discarded. */
+  readonly failedStarts = new Map<NodeId, string>();
   /** The client's methods. */
   methods: ReadonlySet<string> = new Set();
 
   onNodeEvent(event: NodeEvent): void {
     const { kind, node, role, term, at } = event;
-    if (event.detail?.failedStart !== undefined)
-      this.#repeatedStarts ??= createGap(
-        'starts-repeated',
-        node,
-        escapeToOneLine(maskSecrets(event.detail.failedStart)),
-      );
-    if (kind === 'started' && this.#started.has(node)) this.#restarts++;
+    if (event.detail?.failedStart !== undefined) {
+      this.failedStarts.set(node, escapeToOneLine(maskSecrets(event.detail.failedStart)));
+      // Its starts so far were all first starts.
+      this.#restarts.delete(node);
+    }
+    if (kind === 'started' && this.#started.has(node)) this.#restarts.set(node, (this.#restarts.get(node) ?? 0) + 1);
     if (kind === 'started' || kind === 'exited') this.#started.add(node);
     if (kind === 'exited' && event.detail?.faultedDependency !== undefined)
       this.#dependantExits.set(node, (this.#dependantExits.get(node) ?? 0) + 1);
@@ -142,11 +141,14 @@ export class CoverageCounter {
     const valueLengths = shapesOf(spec)?.valueBytes;
     const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
     const impossible = listImpossibleEffects(spec, this.#killLosesUnsynced);
-    const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes).concat(this.#repeatedStarts ?? []);
+    const [failedStart] = this.failedStarts;
+    const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes).concat(
+      failedStart ? createGap('starts-repeated', ...failedStart) : [],
+    );
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.mainBeganAt).length,
-      restarts: this.#restarts,
+      restarts: this.#restarts.values().reduce((sum, count) => sum + count, 0),
       okDuringFaults: countOkDuringFaults(effective, operations),
       keysRead: (drive.finalReads?.keysRead ?? 0) + written - unchecked,
       unsyncedDropped: effective.some(this.#killLosesUnsynced ? crashesNodes : dropsUnsynced),

@@ -56,7 +56,6 @@ export class ProcessesWorld implements World {
   readonly #testbed: Testbed;
   readonly #system: NodeCommands;
   readonly #supervisors: ReadonlyMap<NodeId, Supervisor>;
-  #hasStarted = false;
 
   constructor(testbed: Testbed, system: NodeCommands, links: Links | undefined) {
     this.clock = testbed.clock;
@@ -85,7 +84,6 @@ export class ProcessesWorld implements World {
       await this.stop();
       throw error;
     }
-    this.#hasStarted = true;
     return this;
   }
 
@@ -126,27 +124,11 @@ export class ProcessesWorld implements World {
 
   /** Stops all processes and reports no further events. The nodes' files and output are kept. */
   async stop(): Promise<void> {
-    if (this.#hasStarted) await this.#checkRepeatedStarts();
-    await Promise.all(this.nodes.map((node) => this.switchOff(node)));
+    await Promise.all([...this.#supervisors.values()].map((node) => node.shutDown()));
     killStrays(this.#testbed.token);
     await this.#testbed.network.end();
     const { connectionLog } = this.#testbed.addresses;
     if (connectionLog !== undefined) await rm(connectionLog, { force: true }).catch(() => {});
-  }
-
-  /** The other nodes keep running, because a start may have failed only while they were not ready. */
-  async #checkRepeatedStarts(): Promise<void> {
-    const repeated = this.nodes.filter((node) => this.supervisor(node).needsPrivileges);
-    if (repeated.length === 0) return;
-    for (const { lifecycle } of this.#supervisors.values()) lifecycle.isTrialOver = true;
-    await Promise.all(repeated.map((node) => this.switchOff(node)));
-    for (const doubt of await Promise.all(repeated.map((node) => this.supervisor(node).confirmNeedForPrivileges())))
-      if (doubt !== null) this.#testbed.observer.failure(doubt, null);
-  }
-
-  /** Stops the node for good, and leaves its files as a plain folder. */
-  protected switchOff(node: NodeId): Promise<void> {
-    return this.supervisor(node).shutDown();
   }
 
   protected supervisor(id: NodeId): Supervisor {

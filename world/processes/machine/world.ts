@@ -104,9 +104,9 @@ export class MachineWorld extends ProcessesWorld {
     await Promise.all(this.nodes.map((node) => this.#machine(node).syncAll()));
   }
 
-  protected override async switchOff(node: NodeId): Promise<void> {
-    await this.#machine(node).switchOff();
-    await super.switchOff(node);
+  override async stop(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => this.#machine(node).switchOff()));
+    await super.stop();
   }
 
   #machine(node: NodeId): NodeMachine {

@@ -15,12 +15,15 @@ export function describeExit({
 export const findLastLine = (lines: readonly string[]): string | undefined =>
   lines.findLast((line) => line.trim() !== '')?.trim();
 
+const PRIVILEGE_COMPLAINTS = [
+  /not permitted|permission denied|setuid|\b(?:EPERM|EACCES)\b/i,
+  /\b(?:as|be|not|needs?|requires?) root\b/i,
+  /\b(?:no|not|cannot|insufficient|missing|lack\w*|need\w*|require\w*)\b.{0,40}\bprivileges\b/i,
+  /\bprivileges (?:are )?(?:needed|required)/i,
+];
+
 /** Whether a program may be saying that it lacks privileges. */
-export function isAboutPrivileges(line: string): boolean {
-  return /not permitted|permission denied|\bprivileges\b|setuid|\b(?:EPERM|EACCES)\b|\b(?:as|be|not|needs?|requires?) root\b/i.test(
-    line,
-  );
-}
+export const isAboutPrivileges = (line: string): boolean => PRIVILEGE_COMPLAINTS.some((pattern) => pattern.test(line));
 
 /**
  * Recognizes three forms: a word such as "error" or "panic", unless it is part of a flag or path ("--log-error",

@@ -2,43 +2,56 @@
  * The evidence that Ordeal's watch on connections keeps a node from privileges that it needs. For an ordinary user the
  * watch sets no_new_privs, under which setuid and file capabilities have no effect.
  *
- * A first start that fails for that reason is repeated, in the end without the watch. But a start that fails for the
- * store's own reasons can look the same, and repeating it would hide a bug. So the node must fail twice under the watch
- * before the trial, and keep failing in the same way after it.
+ * A first start that seems to fail for that reason is repeated, in the end without the watch. A start that fails for
+ * the store's own reasons can look the same, so trial/repeated-starts.ts confirms the cause before such a trial passes.
  */
 
+import { SECOND } from '../../../history/time-units.ts';
 import { signalOf } from '../../lifecycle/exit-rule.ts';
 import { describeExit, findLastLine, isAboutPrivileges } from './exit-output.ts';
 import type { NodeProcess, ProcessEnd } from './node-process.ts';
 
-const REFUSALS_MIN = 2;
-/** A start that fails at random seldom fails this often in a row. After this time, no further start begins. */
-const CONFIRMATIONS = { count: 20, ms: 5000 };
-
-/** Words with digits are times, process ids or addresses, which differ between starts. */
-const listWords = (line: string): string[] => line.split(/[^\p{L}\d]+/u).filter((word) => !/\d/.test(word));
+/** How many first starts must fail before the watch is lifted. */
+const USUAL_REFUSALS = 2;
+/**
+ * A confirmation always asks for more, so that a node which fails a fixed number of times gets caught. It stops early
+ * if starts are slow, because other nodes may be waiting.
+ */
+const CONFIRMING_REFUSALS = { min: USUAL_REFUSALS + 1, max: 20, limitNs: 3 * SECOND };
 
 export class PrivilegeEvidence {
-  /** What the node said at each first start that may have failed for lack of privileges. */
-  readonly #refusals: string[] = [];
+  readonly #isConfirmation: boolean;
+  /** The first starts that may have failed for lack of privileges, and what the node said. */
+  readonly #refusals: { readonly at: number; readonly text: string }[] = [];
   #wasDenied = false;
   #complainedAtFirstStart = false;
 
-  get refusals(): readonly string[] {
-    return this.#refusals;
+  constructor(isConfirmation: boolean) {
+    this.#isConfirmation = isConfirmation;
+  }
+
+  get refusalCount(): number {
+    return this.#refusals.length;
+  }
+
+  get lastRefusal(): string | undefined {
+    return this.#refusals.at(-1)?.text;
   }
 
   /** Whether the node has failed often enough to run without the watch. */
   get needsPrivileges(): boolean {
-    return this.#refusals.length >= REFUSALS_MIN;
+    const count = this.refusalCount;
+    if (!this.#isConfirmation) return count >= USUAL_REFUSALS;
+    const spentNs = (this.#refusals.at(-1)?.at ?? 0) - (this.#refusals[0]?.at ?? 0);
+    return count >= (spentNs < CONFIRMING_REFUSALS.limitNs ? CONFIRMING_REFUSALS.max : CONFIRMING_REFUSALS.min);
   }
 
   /** Whether the node is being started again under the watch. */
   get isRetrying(): boolean {
-    return this.#refusals.length > 0 && !this.needsPrivileges;
+    return this.refusalCount > 0 && !this.needsPrivileges;
   }
 
-  /** Whether the watch has ever kept the node from gaining privileges, apart from discarded starts. */
+  /** Whether the watch may have kept the node from gaining privileges, apart from discarded starts. */
   get wasDenied(): boolean {
     return this.#wasDenied;
   }
@@ -47,47 +60,34 @@ export class PrivilegeEvidence {
     this.#wasDenied = true;
   }
 
-  noteRefusal(refusal: string): void {
-    this.#refusals.push(refusal.trim());
+  noteRefusal(text: string, at: number): void {
+    this.#refusals.push({ at, text: text.trim() });
     this.#wasDenied = false;
   }
 
+  /** Many servers complain at every start, and serve all the same. Their complaints explain nothing. */
   noteLineOfFirstStart(line: string): void {
     this.#complainedAtFirstStart ||= isAboutPrivileges(line);
   }
 
-  /**
-   * Whether this line of a restart shows a denial that the watch has missed: it cannot read every process, and does not
-   * see execveat. Many servers complain at every start, and serve all the same.
-   */
-  isNewComplaint(line: string): boolean {
-    return !this.#complainedAtFirstStart && isAboutPrivileges(line);
+  /** A complaint may show a denial that the watch has missed: it cannot read every process, nor see execveat. */
+  noteLineOfRestart(line: string): void {
+    this.#wasDenied ||= !this.#complainedAtFirstStart && isAboutPrivileges(line);
   }
 
-  /** `tryFirstStart` resolves to the node's refusal, if that start ends with one. */
-  async confirmRefusals(tryFirstStart: () => Promise<string | undefined>): Promise<boolean> {
-    const deadline = performance.now() + CONFIRMATIONS.ms;
-    for (let count = 0; count < CONFIRMATIONS.count; count++) {
-      const refusal = await tryFirstStart();
-      if (refusal === undefined || !this.#isLikeEarlierRefusals(refusal)) return false;
-      if (performance.now() > deadline) break;
-    }
-    return true;
-  }
-
-  /** Whether this refusal has all the words that the earlier ones have in common. */
-  #isLikeEarlierRefusals(refusal: string): boolean {
-    const [first = [], ...others] = this.#refusals.map(listWords);
-    const words = listWords(refusal);
-    return first.every((word) => words.includes(word) || others.some((other) => !other.includes(word)));
+  /** Whether the watch may be to blame for an exit after which the node is not started again. */
+  mayExplainExit(program: NodeProcess, end: ProcessEnd, wasServing: boolean): boolean {
+    if (program.wasDeniedPrivileges || this.isRetrying) return true;
+    return !wasServing && !this.#complainedAtFirstStart && findRefusalAtExit(program, end) !== undefined;
   }
 }
 
 /** What a program said as it exited, if it may have lacked privileges. An abort is always the store's own failure. */
 export function findRefusalAtExit(program: NodeProcess, end: ProcessEnd): string | undefined {
   if (!program.isRestricted || end.code === 0 || signalOf(end) !== undefined) return undefined;
-  if (program.wasDeniedPrivileges) return program.output.crash ?? findLastLine(end.output) ?? describeExit(end);
-  return program.output.crash === null ? end.output.findLast(isAboutPrivileges) : undefined;
+  const crash = program.output.crash?.replace(/^it says: /, '');
+  if (program.wasDeniedPrivileges) return crash ?? findLastLine(end.output) ?? describeExit(end);
+  return crash === undefined ? end.output.findLast(isAboutPrivileges) : undefined;
 }
 
 /**

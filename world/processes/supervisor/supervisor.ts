@@ -5,21 +5,21 @@
  */
 
 import fs from 'node:fs';
+import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { because, type Reason } from '../../../history/reasons/reason.ts';
+import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
 import { addCrash, type ClosingExit, INTERRUPTED_CLOSING, ProcessExits } from '../../lifecycle/closing.ts';
 import { describeMisplacedListeners } from '../../lifecycle/listeners.ts';
 import { type Incarnation, type Leftovers, ProgramNodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { SanitizerReader } from '../../lifecycle/sanitizers/reader.ts';
 import { LogLimit } from '../../log-limit.ts';
-import type { BitChoice, Closing, ClosingLimit, Evidence, NodeId, NodeState, WorldObserver } from '../../world.ts';
+import type { BitChoice, Closing, ClosingLimit, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
 import { portNamesOf } from '../network/control.ts';
 import { buildNodeLocation, type NodeCommand, type NodeCommands, type NodeLocation } from '../node-commands.ts';
 import type { Testbed } from '../testbed.ts';
 import { findLastLine } from './exit-output.ts';
-import { removeLaterFiles, withoutLaterFiles } from './first-files.ts';
 import { IncarnationProcesses } from './incarnation-processes.ts';
 import { type ExitStatus, NodeProcess, type ProcessEnd } from './node-process.ts';
 import { outputFileOf } from './output-file.ts';
@@ -38,7 +38,6 @@ const PORT_CLOSE_TIMEOUT_NS = 3_000_000_000;
 const LAST_OUTPUT_MS = 200;
 const CLOSING_POLL_MS = 5;
 const DENIED_HINT = "; Ordeal's watch on its connections kept it from gaining privileges, so try Ordeal as root";
-const NO_OBSERVER: WorldObserver = { nodeEvent() {}, logLine() {}, message() {}, failure() {} };
 
 /** One run of the node's programs, from start to exit. */
 interface ProcessIncarnation extends Incarnation {
@@ -53,8 +52,6 @@ interface ProcessIncarnation extends Incarnation {
   readonly processExits: ProcessExits;
   /** The first of its programs to exit on its own. */
   exited?: NodeProcess;
-  /** While it started, it complained of privileges as its first start had not. */
-  hasComplained?: true;
 }
 
 export class Supervisor {
@@ -68,7 +65,7 @@ export class Supervisor {
   readonly #ports: readonly string[];
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
-  readonly #privileges = new PrivilegeEvidence();
+  readonly #privileges: PrivilegeEvidence;
   #filesBeforeFirstStart: readonly string[] | undefined;
 
   constructor(id: NodeId, system: NodeCommands, testbed: Testbed) {
@@ -85,13 +82,14 @@ export class Supervisor {
         this.#cleared = processes.kill();
       },
       status: () => system.status?.(id),
-      findLimitCause: ({ exited, hasComplained }, { output }) => {
-        const data = { node: id, output: findLastLine(output) ?? 'nothing' };
-        if (exited?.wasDeniedPrivileges || hasComplained || this.#privileges.isRetrying)
+      findLimitCause: ({ exited, serving }, end) => {
+        const data = { node: id, output: findLastLine(end.output) ?? 'nothing' };
+        if (exited && this.#privileges.mayExplainExit(exited, end, serving === true))
           return because('privileges-denied', data);
         return exited?.hadInterruptedCall ? because('call-interrupted', data) : null;
       },
     });
+    this.#privileges = new PrivilegeEvidence(testbed.confirmsPrivileges === true);
     this.#ports = portNamesOf(testbed, id);
     this.#system = system;
     this.#testbed = testbed;
@@ -103,11 +101,6 @@ export class Supervisor {
 
   get wasDeniedPrivileges(): boolean {
     return this.#privileges.wasDenied;
-  }
-
-  /** Whether the node failed under the watch on connections, and then ran without it. */
-  get needsPrivileges(): boolean {
-    return this.#privileges.needsPrivileges;
   }
 
   /** Ids of all the node's processes, detached ones included. */
@@ -217,37 +210,6 @@ export class Supervisor {
     await Promise.all([this.kill(), this.#cleared]);
   }
 
-  /**
-   * Repeats the first start under the watch on connections, for a node that `needsPrivileges` and has been shut down.
-   * Resolves to null if that keeps failing as it did before the trial, and otherwise to why the trial cannot pass.
-   */
-  async confirmNeedForPrivileges(): Promise<Reason | null> {
-    const { id, directory } = this.location;
-    try {
-      const isConfirmed = await withoutLaterFiles(directory, this.#filesBeforeFirstStart ?? [], () =>
-        this.#privileges.confirmRefusals(() => this.#tryFirstStart()),
-      );
-      return isConfirmed ? null : this.#explainUnconfirmedRefusal();
-    } catch (error) {
-      return because('node-not-started', { node: id, cause: (error as Error).message });
-    }
-  }
-
-  #explainUnconfirmedRefusal(): Reason {
-    return because('start-unexplained', { node: this.location.id, output: this.#privileges.refusals.at(-1) ?? '' });
-  }
-
-  /** Starts the node once, unrecorded, and stops it. Resolves to what it said if it seemed to lack privileges. */
-  async #tryFirstStart(): Promise<string | undefined> {
-    const control = new Supervisor(this.location.id, this.#system, { ...this.#testbed, observer: NO_OBSERVER });
-    const starting = control.start();
-    // This rules out a second start.
-    control.lifecycle.isTrialOver = true;
-    await starting;
-    await control.shutDown();
-    return control.#privileges.refusals[0];
-  }
-
   async #launch(incarnation: ProcessIncarnation): Promise<void> {
     const { location } = this;
     const { programs } = incarnation.processes;
@@ -311,7 +273,7 @@ export class Supervisor {
     const child: NodeProcess = new NodeProcess({
       ...program,
       ...(program.connectionWatch && {
-        connectionWatch: { ...program.connectionWatch, needsPrivileges: this.needsPrivileges },
+        connectionWatch: { ...program.connectionWatch, needsPrivileges: this.#privileges.needsPrivileges },
       }),
       command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
       environment: {
@@ -351,10 +313,7 @@ export class Supervisor {
 
   #watchForComplaint(incarnation: ProcessIncarnation, { isRestricted }: NodeProcess, line: string): void {
     if (!this.#hasRestarted) this.#privileges.noteLineOfFirstStart(line);
-    else if (isRestricted && !incarnation.serving && this.#privileges.isNewComplaint(line)) {
-      incarnation.hasComplained = true;
-      this.#privileges.noteDenial();
-    }
+    else if (isRestricted && !incarnation.serving) this.#privileges.noteLineOfRestart(line);
   }
 
   async #onReady(incarnation: ProcessIncarnation): Promise<void> {
@@ -367,8 +326,10 @@ export class Supervisor {
     if (!this.#isAlive(incarnation)) return;
     if (port !== null)
       return this.lifecycle.onEscaped(incarnation, `answers at port ${port}, but from a process outside its command`);
-    if (this.#privileges.isRetrying) return this.lifecycle.endAsBroken(incarnation, this.#explainUnconfirmedRefusal());
-    const failedStart = this.#isFirstStart(incarnation) ? this.#privileges.refusals.at(-1) : undefined;
+    const { lastRefusal: output = '', isRetrying, needsPrivileges } = this.#privileges;
+    if (isRetrying)
+      return this.lifecycle.endAsBroken(incarnation, because('start-unexplained', { node: this.location.id, output }));
+    const failedStart = needsPrivileges && this.#isFirstStart(incarnation) ? output : undefined;
     this.lifecycle.onReady(incarnation, { pids: this.pids, ...(failedStart !== undefined && { failedStart }) });
   }
 
@@ -452,7 +413,7 @@ export class Supervisor {
   }
 
   get #hasRestarted(): boolean {
-    return this.lifecycle.starts > this.#privileges.refusals.length + 1;
+    return this.lifecycle.starts > this.#privileges.refusalCount + 1;
   }
 
   #isFirstStart({ serving, killing }: ProcessIncarnation): boolean {
@@ -466,13 +427,14 @@ export class Supervisor {
     failed.ended = true;
     failed.stopWaiting?.();
     await failed.processes.kill();
-    this.#privileges.noteRefusal(refusal);
+    this.#privileges.noteRefusal(refusal, clock.now());
     const text = this.#privileges.isRetrying
       ? 'Ordeal starts this node again, to see whether it always lacks privileges'
       : 'Ordeal starts this node again without watching its connections, so that it can gain privileges';
     observer.logLine({ at: clock.now(), node: id, level: 'warn', text });
     try {
-      removeLaterFiles(directory, this.#filesBeforeFirstStart ?? []);
+      for (const name of fs.readdirSync(directory))
+        if (!this.#filesBeforeFirstStart?.includes(name)) fs.rmSync(path.join(directory, name), { recursive: true });
     } catch (error) {
       return this.lifecycle.onLaunchFailed(failed, (error as Error).message);
     }

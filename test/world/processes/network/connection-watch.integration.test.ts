@@ -51,6 +51,7 @@ it.skipIf(lacks('linux', 'perl'))('starts a node that must gain privileges, and 
   expect(stdout.replace(/\s+/g, ' ')).toContain('could not watch every connection of n1 and n2');
   expect(stdout.replace(/\s+/g, ' ')).toContain('failed to start twice ("db://ann:');
   expect(stdout).not.toContain('tulip-42');
+  expect(stdout).toContain('No node restarted');
   expect(status).toBe(0);
 });
 
@@ -85,24 +86,38 @@ it.skipIf(lacks('linux', 'perl'))('starts a node that needs setuid only to creat
   expect(runAfter(`if mkdir "$1/data"; then ${buildSetuidCheck()}; fi`).status).toBe(0);
 });
 
-it.skipIf(lacks('linux', 'perl'))('does not pass a node that fails twice, and after the trial in another way', () => {
-  const fail = 'if mkdir "$1.1" || mkdir "$1.2"; then echo "index out of range"; exit 1; fi 2>/dev/null';
-  const { status, stdout } = runAfter(`${buildSetuidCheck()} || true; ${fail}; mkdir "$1.lock"`);
-  expect(stdout.replace(/\s+/g, ' ')).toContain('did not always fail like that');
-  expect(status).toBe(4);
+it.skipIf(lacks('linux', 'perl')).each([
+  { when: 'in each trial', isShared: false },
+  { when: 'on this machine', isShared: true },
+])('does not pass a node that runs a setuid program, and fails twice $when', ({ isShared }) => {
+  const mark = isShared ? `${projectWith({})}/$(basename "$1")` : '$1';
+  const fail = `if mkdir "${mark}.1" || mkdir "${mark}.2"; then echo "index out of range"; exit 1; fi 2>/dev/null`;
+  const { status, stdout } = runAfter(`${buildSetuidCheck()} || true; ${fail}`);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/under the watch worked.*index out of range/);
+  expect(status).toBe(2);
 });
 
 it.skipIf(lacks('linux', 'perl'))(
-  'blames a node for a crash at a restart, if it always complains of privileges',
+  'does not pass a node that needs setuid, if the second start of the system fails',
   () => {
-    const crash = 'echo "mlock: Operation not permitted"; mkdir "$1.started"';
-    expect(runAfter(crash, 'partition,kill').status).toBe(1);
+    const lock = `mkdir "${projectWith({})}/$(basename "$1")" || { echo "locked"; exit 1; }`;
+    const { status, stdout } = runAfter(`${buildSetuidCheck()}; ${lock}`);
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/a second time.*locked/);
+    expect(status).toBe(2);
   },
 );
 
+it.skipIf(lacks('linux', 'perl')).each([
+  { what: 'always complains of privileges', check: 'echo "mlock: Operation not permitted"; mkdir "$1.started"' },
+  { what: 'aborts after a complaint', check: 'mkdir "$1.started" || { echo "Permission denied"; kill -ABRT $$; }' },
+  { what: 'only mentions privileges', check: 'mkdir "$1.started" || { echo "loaded users and privileges"; exit 1; }' },
+])('blames a node that fails at a restart, and $what', ({ check }) => {
+  expect(runAfter(check, 'partition,kill').status).toBe(1);
+});
+
 it.skipIf(lacks('linux', 'perl'))('starts a node that waits for setuid instead of exiting', () => {
   const wait = `until ${buildSetuidCheck()}; do echo 'Permission denied'; sleep 1; done`;
-  const { status, stdout } = runAfter(wait, 'partition', '--start-time 10s');
+  const { status, stdout } = runAfter(wait, 'partition', '--start-time 5s');
   expect(stdout.replace(/\s+/g, ' ')).toContain('failed to start twice ("Permission denied")');
   expect(status).toBe(0);
 });
