@@ -280,9 +280,14 @@ export class Runner {
   }
 }
 
-/** Whether a stopped trial is worth reporting: it found a violation, or broke after operations had succeeded. */
-const hasFailed = ({ outcome, ok }: TrialSummary): boolean =>
-  outcome === 'violation' || (outcome === 'broken' && ok > 0);
+/**
+ * Whether a stopped trial is worth reporting: it found a violation, broke after operations had succeeded, or has a
+ * failed start that was not Ordeal's doing.
+ */
+const hasFailed = ({ outcome, ok, reasons }: TrialSummary): boolean =>
+  outcome === 'violation' ||
+  (outcome === 'broken' && ok > 0) ||
+  reasons.some(({ code }) => code === 'start-unexplained');
 
 const timeLimitMsOf = (spec: CompleteSpec, options: RunnerTrialOptions): number =>
   Math.min(trialTimeLimitMs(spec), options.limitMs ?? Infinity);

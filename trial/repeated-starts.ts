@@ -5,7 +5,7 @@
  * more times under the watch, and again serve as soon as the watch is lifted.
  */
 
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { because, type Reason, reasonFor } from '../history/reasons/reason.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
@@ -22,7 +22,8 @@ export async function findUnexplainedStart(
 ): Promise<Reason | undefined> {
   const [first] = failedStarts;
   if (first === undefined) return undefined;
-  const directory = path.join(nodeDirectory, 'second-start');
+  // The name is short, because the path of a node's Unix socket may have little room left.
+  const directory = path.join(nodeDirectory, '2');
   const second = new TrialRun(spec, new MemoryRecorder());
   try {
     mkdirSync(directory);
@@ -31,8 +32,9 @@ export async function findUnexplainedStart(
   } catch (error) {
     second.recordFailure(0, reasonFor(error));
   }
-  // Output that arrived later would escape the masking of the nodes' files.
+  // Nothing masks the secrets in these files, and the reason quotes what matters.
   await flushOutputFiles();
+  rmSync(directory, { recursive: true, force: true });
   const cause = second.failures[0]?.reason;
   if (cause?.code === 'start-unexplained') return cause;
   if (cause !== undefined) return because('second-start-failed', { node: first[0], cause: cause.text });

@@ -99,13 +99,13 @@ export const SENTENCES = {
   ),
   'start-unexplained': aboutNode(
     ({ output }: StringFields<'output'>) =>
-      "failed a first start as if Ordeal's watch on its connections had kept it from gaining privileges, but another " +
-      `first start under the watch worked. To see whether the failure is its own, run Ordeal as root; it wrote: ${output}`,
+      `failed to start, and wrote: ${output}. Ordeal took that for a lack of privileges, but when it tried again, the ` +
+      'node started without them. Run Ordeal as root to see whether the node fails by itself',
   ),
   'second-start-failed': aboutNode(
     ({ cause }: StringFields<'cause'>) =>
-      'seems to need privileges, so Ordeal started the system a second time to confirm that. Run Ordeal as root to ' +
-      `avoid this start, which failed: ${cause}`,
+      `seems to need privileges. Ordeal started the system again to confirm that, which failed: ${cause}. ` +
+      'Run Ordeal as root, which needs no second start',
   ),
   'privileges-withheld': ({ nodes }: StringFields<'nodes'>) =>
     `Ordeal's watch on connections kept ${nodes} from gaining privileges by setuid or a file capability. ` +

@@ -466,7 +466,7 @@ export const ON_PROCESSES: FoundCases = {
   'servers that fail twice at their first start, as if they lacked privileges': {
     fields: { flaws: ['exits-at-start'], failedStarts: 2 },
     outcome: 'unknown',
-    says: /failed a first start/,
+    says: /started without them/,
   },
   'servers that exit once at their first start, beside another trial': {
     fields: {
@@ -479,7 +479,7 @@ export const ON_PROCESSES: FoundCases = {
       spelling: { ...PLAIN_SPELLING, threads: 2 },
     },
     outcome: 'broken',
-    says: /failed a first start/,
+    says: /started without them/,
   },
   'servers that complain of privileges at a restart, and then only read': {
     fields: { privileges: { neededAt: 'restart', without: 'only-reads', shownBy: 'complaint' } },

@@ -18,7 +18,7 @@ export const findLastLine = (lines: readonly string[]): string | undefined =>
 const PRIVILEGE_COMPLAINTS = [
   /not permitted|permission denied|setuid|\b(?:EPERM|EACCES)\b/i,
   /\b(?:as|be|not|needs?|requires?) root\b/i,
-  /\b(?:no|not|cannot|insufficient|missing|lack\w*|need\w*|require\w*)\b.{0,40}\bprivileges\b/i,
+  /\b(?:no|not|cannot|\w+n't|unable|without|insufficient|missing|error|fail\w*|wait\w*|lack\w*|need\w*|require\w*)\b.{0,40}\bprivileges\b/i,
   /\bprivileges (?:are )?(?:needed|required)/i,
 ];
 

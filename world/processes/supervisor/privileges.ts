@@ -17,7 +17,7 @@ const USUAL_REFUSALS = 2;
  * A confirmation always asks for more, so that a node which fails a fixed number of times gets caught. It stops early
  * if starts are slow, because other nodes may be waiting.
  */
-const CONFIRMING_REFUSALS = { min: USUAL_REFUSALS + 1, max: 20, limitNs: 3 * SECOND };
+const CONFIRMING_REFUSALS = { min: USUAL_REFUSALS + 1, max: 20, limitNs: SECOND };
 
 export class PrivilegeEvidence {
   readonly #isConfirmation: boolean;

@@ -93,7 +93,7 @@ it.skipIf(lacks('linux', 'perl')).each([
   const mark = isShared ? `${projectWith({})}/$(basename "$1")` : '$1';
   const fail = `if mkdir "${mark}.1" || mkdir "${mark}.2"; then echo "index out of range"; exit 1; fi 2>/dev/null`;
   const { status, stdout } = runAfter(`${buildSetuidCheck()} || true; ${fail}`);
-  expect(stdout.replace(/\s+/g, ' ')).toMatch(/under the watch worked.*index out of range/);
+  expect(stdout.replace(/\s+/g, ' ')).toMatch(/index out of range.*started without them/);
   expect(status).toBe(2);
 });
 
@@ -102,7 +102,7 @@ it.skipIf(lacks('linux', 'perl'))(
   () => {
     const lock = `mkdir "${projectWith({})}/$(basename "$1")" || { echo "locked"; exit 1; }`;
     const { status, stdout } = runAfter(`${buildSetuidCheck()}; ${lock}`);
-    expect(stdout.replace(/\s+/g, ' ')).toMatch(/a second time.*locked/);
+    expect(stdout.replace(/\s+/g, ' ')).toMatch(/again to confirm.*locked/);
     expect(status).toBe(2);
   },
 );
