@@ -252,7 +252,7 @@ function formatCheckedFile(checked: CheckedFile, flags: CheckFlags): string {
   const noteLines = listNotes(checked)
     .map((note) => `\n           note: ${escapeToOneLine(note)}`)
     .join('');
-  return `${outcome.padEnd(10)} ${escapeToOneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${noteLines}\n`;
+  return `${outcome.padEnd(10)} ${escapeToOneLine(file)}  (${ops} ${ops === 1 ? 'operation' : 'operations'}, ${model}, ${format}, ${ms} ms)${sentence}${levels}${noteLines}\n`;
 }
 
 const formatStarterMap = (source: string): string =>
