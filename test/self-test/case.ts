@@ -3,7 +3,7 @@
  * simplest entry.
  *
  * To add a flaw, mistake or command, name it here, and build it in store/, descriptions/ or command-line.ts. Keep a
- * shrunk case that found a bug in found-cases.ts, because a seed draws another case whenever a list changes.
+ * shrunk case that found a bug in found-cases/, because a seed draws another case whenever a list changes.
  */
 
 import type { WorldKind } from '../../world/traits.ts';

@@ -5,7 +5,7 @@ import { COMMAND } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
 import { needsPython, PLAIN } from './case.ts';
 import { fitted } from './draw-case.ts';
-import type { FoundCases } from './found-cases.ts';
+import type { FoundCases } from './found-cases/found-case.ts';
 import { EXIT } from './run-case.ts';
 import { describeFailures, type Tried, tryCase } from './search.ts';
 

@@ -5,7 +5,7 @@ import { seriesLength } from '../series-length.ts';
 import { type Case, needsMount, needsPython, PLAIN, repeatsFailure, simulatesServers } from './case.ts';
 import { expectNoFailure } from './define-tests.ts';
 import { fitted } from './draw-case.ts';
-import { CHECKED_ELSEWHERE } from './found-cases.ts';
+import { CHECKED_ELSEWHERE } from './found-cases/checked-elsewhere.ts';
 import { caseOfSeed, GROWING_PATIENCE, shrink, tryCase } from './search.ts';
 
 const FIRST_SEED = 1000 * Number(process.env.ORDEAL_TEST_SEED ?? 1);
