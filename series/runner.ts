@@ -95,6 +95,8 @@ export class Runner {
   readonly #admission: AdmissionControl;
   readonly #comparison = new WorldComparison();
   readonly #inProcess: boolean;
+  /** The systems whose need for privileges a trial has confirmed. */
+  readonly #confirmedSystems = new Set<string>();
   #stopWatching: (() => void) | undefined;
   #waiting: WaitingTrial[] = [];
   #running = 0;
@@ -228,8 +230,12 @@ export class Runner {
     if (!mayRun) return null;
     if (!isAlone) options.onTaken?.();
     const { store: database } = options;
-    const onEvent = (event: TrialEvent): void =>
-      'preflightError' in event ? this.notePreflightError(event.preflightError) : options.onEvent?.(event);
+    let hasRepeatedStart = false;
+    const onEvent = (event: TrialEvent): void => {
+      if ('repeatedStart' in event) hasRepeatedStart = true;
+      else if ('preflightError' in event) this.notePreflightError(event.preflightError);
+      else options.onEvent?.(event);
+    };
     const awaitsVerdict = this.#inProcess && database !== undefined;
     const run = async (signal: AbortSignal) => {
       const startedAt = performance.now();
@@ -241,7 +247,10 @@ export class Runner {
         : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal, onEvent, awaitsVerdict }));
       if (options.onlyStart) this.startMs = performance.now() - startedAt;
       const wasStopped = signal.aborted || this.#isClosed;
-      if (wasStopped && database === undefined && !hasFailed(trial)) return null;
+      if (hasRepeatedStart && ['pass', 'vacuous'].includes(trial.outcome)) this.#confirmedSystems.add(spec.system);
+      // A stopped trial gets no second start, so only another trial can show that Ordeal had caused its failed starts.
+      const hasUnconfirmedStart = hasRepeatedStart && !this.#confirmedSystems.has(spec.system);
+      if (wasStopped && database === undefined && !hasFailed(trial) && !hasUnconfirmedStart) return null;
       const overloaded = this.#overloadedMs - overloadedMsBefore > OVERLOADED_SHARE * (performance.now() - startedAt);
       return {
         trial: { ...trial, overloaded },

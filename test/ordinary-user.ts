@@ -6,7 +6,7 @@ const IS_ROOT = process.getuid?.() === 0;
 const NOBODY = 65534;
 
 /** A prefix for commands. With CAP_SYS_ADMIN, a seccomp filter would take no privileges away. */
-export const AS_ORDINARY_USER = IS_ROOT ? ['setpriv', '--bounding-set=-sys_admin', '--inh-caps=-all'] : [];
+export const AS_ORDINARY_USER = IS_ROOT ? ['setpriv', '--bounding-set=-sys_admin,-sys_ptrace', '--inh-caps=-all'] : [];
 
 /** The program belongs to another user, and does nothing if it gets `--help`. */
 export function createSetuidProgram(file: string): void {

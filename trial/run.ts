@@ -60,6 +60,8 @@ export interface RunOptions extends DriveOptions {
   readonly earlier?: TrialIdentity;
   /** Called with the trial's name once the trial is registered in the database. */
   readonly onBegan?: (id: string) => void;
+  /** Called once the system serves, if a node's first start had to be repeated. */
+  readonly onRepeatedStart?: () => void;
   /** Called once a system on processes has been stopped, before its history is judged. */
   readonly onStopped?: () => void;
   /** Called before each rerun that tests which environment variables a simulated trial depends on. */
@@ -260,6 +262,7 @@ async function runOnProcesses(
     mkdirSync(nodeDirectory, { recursive: true });
     systemRun = await (replDriver?.startSystem(nodeDirectory, trialRun.observer) ??
       startSystem(spec, nodeDirectory, trialRun.observer));
+    if (trialRun.failedStarts.size > 0) options.onRepeatedStart?.();
     if (systemRun.system.version !== undefined)
       store.addProvenance(id, { systemVersion: maskSecrets(systemRun.system.version) });
     await (replDriver === undefined

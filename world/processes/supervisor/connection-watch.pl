@@ -10,7 +10,7 @@
 
 my ($NODE, $LOG_PATH) = @ENV{qw(WATCH_NODE WATCH_LOG)};
 my %CALL = map { /^\d+$/ ? $_ + 0 : $_ } split / /, $ENV{WATCH_CALLS};
-my ($AF_INET, $AF_INET6, $SIGCHLD, $WNOHANG, $EPERM, $EACCES) = (2, 10, 17, 1, 1, 13);
+my ($AF_INET, $AF_INET6, $SIGCHLD, $WNOHANG, $EPERM, $EACCES, $AT_FDCWD) = (2, 10, 17, 1, 1, 13, -100);
 my ($NOTIF_RECV, $NOTIF_SEND, $NOTIF_SET_FLAGS) = (0xc0502100, 0xc0182101, 0x40082104);
 my ($EPOCH_BYTES, $MMSGHDR_BYTES, $MESSAGES_MAX, $PATH_MAX) = (16, 64, 1024, 4096);
 
@@ -24,7 +24,7 @@ sub write_log { syswrite $log, "$NODE @_\n" }
 sub install_filter {
   my ($LOAD, $JUMP_IF_EQUAL, $RETURN, $ALLOW, $NOTIFY) = (0x20, 0x15, 0x06, 0x7fff0000, 0x7fc00000);
   my @held = @CALL{qw(connect bind listen sendmsg sendmmsg)};
-  push @held, $CALL{execve} if $is_restricted;
+  push @held, @CALL{qw(execve execveat)} if $is_restricted;
   # An instruction is a code, how many to skip if true and if false, and a value. Offsets are those of seccomp_data.
   my @program = (
     [$LOAD, 0, 0, 4], [$JUMP_IF_EQUAL, 0, @held + 4, $CALL{architecture}],
@@ -79,8 +79,10 @@ sub read_at {
 }
 
 # Any other error means that the thread has been killed, or that its call is about to fail.
+sub was_refused { $! == $EACCES || $! == $EPERM }
+
 sub log_if_denied {
-  return unless ($! == $EACCES || $! == $EPERM) && is_new('hidden');
+  return unless was_refused() && is_new('hidden');
   $logged{hidden} = write_log('hidden');
 }
 
@@ -143,10 +145,12 @@ sub log_destination {
 
 # Reports a program that would have gained privileges without the filter.
 sub inspect_program {
-  my ($thread, $path_pointer) = @_;
-  open my $memory, '<', "/proc/$thread/mem" or return;
+  my ($thread, $directory, $path_pointer) = @_;
+  open my $memory, '<', "/proc/$thread/mem" or return was_refused() && report('unread-program');
   my $name = unpack 'Z*', read_at($memory, $path_pointer, $PATH_MAX);
-  my ($path, $attribute) = ("/proc/$thread/" . ($name =~ m{^/} ? 'root' : 'cwd') . "/$name", 'security.capability');
+  # Without a name, the descriptor is that of the program itself.
+  my $base = $name =~ m{^/} ? 'root' : $directory == $AT_FDCWD ? 'cwd' : "fd/$directory";
+  my ($path, $attribute) = ("/proc/$thread/$base" . ($name eq '' ? '' : "/$name"), 'security.capability');
   my ($user, $group) = (stat $path)[4, 5];
   return unless -f _;
   my $changes_id = -u _ && $user != $> || -g _ && $group != $) + 0;
@@ -155,8 +159,10 @@ sub inspect_program {
 
 sub inspect_call {
   my ($thread, $call, $descriptor, @arguments) = @_;
-  return inspect_program($thread, $descriptor) if $call == $CALL{execve};
+  return inspect_program($thread, $AT_FDCWD, $descriptor) if $call == $CALL{execve};
+  return inspect_program($thread, unpack('l', pack 'L', $descriptor), $arguments[0]) if $call == $CALL{execveat};
   my $socket = "/proc/$thread/fd/" . ($descriptor & 0xffffffff);
+  report('unread-server') if $is_restricted && $call == $CALL{listen} && !defined readlink($socket) && was_refused();
   if ($call == $CALL{listen} || $call == $CALL{bind}) {
     return if protocol_of($socket) ne ($call == $CALL{listen} ? 'tcp' : 'udp');
     write_log('owns', $1) if readlink($socket) =~ /(\d+)/;

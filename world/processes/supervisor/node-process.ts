@@ -72,6 +72,10 @@ export interface NodeProcessOptions extends ProgramLaunch {
   onOrphanExit?(pid: number, exit: ExitStatus): void;
   /** It runs a program that would have gained privileges without the watch on connections. */
   onPrivilegesDenied?(): void;
+  /** Whether a program that the watch cannot identify counts as such a program, if it begins now. */
+  suspectsUnreadProgram?(): boolean;
+  /** One of its processes listens on a socket, and the watch cannot read it. */
+  onUnreadServer?(): void;
   /** The file that keeps the child's full output. */
   readonly outputFile?: string;
   /** Lets several processes share one limit. By default, each has its own. */
@@ -249,10 +253,12 @@ export class NodeProcess {
     if (report.kind === 'started') this.#onStarted(report.pid);
     else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
     else if (report.kind === 'restricted') this.#isRestricted = true;
-    else if (report.kind === 'denied') {
+    else if (report.kind === 'denied' || report.kind === 'unread-program') {
+      if (report.kind === 'unread-program' && !this.#options.suspectsUnreadProgram?.()) return;
       this.#wasDeniedPrivileges = true;
       this.#options.onPrivilegesDenied?.();
-    } else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
+    } else if (report.kind === 'unread-server') this.#options.onUnreadServer?.();
+    else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
     else if (report.kind === 'reaped') this.#options.onOrphanExit?.(report.pid, report);
     else this.#onExit(report);
   }

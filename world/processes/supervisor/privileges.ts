@@ -70,7 +70,7 @@ export class PrivilegeEvidence {
     this.#complainedAtFirstStart ||= isAboutPrivileges(line);
   }
 
-  /** A complaint may show a denial that the watch has missed: it cannot read every process, nor see execveat. */
+  /** A program may find out that it cannot gain privileges without running a setuid program, and only complain. */
   noteLineOfRestart(line: string): void {
     this.#wasDenied ||= !this.#complainedAtFirstStart && isAboutPrivileges(line);
   }

@@ -31,6 +31,7 @@ const WATCH_NUMBERS = {
   bind: [49, 200],
   connect: [42, 203],
   execve: [59, 221],
+  execveat: [322, 281],
   getxattr: [191, 8],
   listen: [50, 201],
   rt_sigprocmask: [14, 135],
@@ -63,6 +64,9 @@ export type ReaperReport =
   | { readonly kind: 'restricted' }
   /** Under that restriction, a program with setuid, setgid or a file capability has begun. */
   | { readonly kind: 'denied' }
+  /** Under that restriction, a process that the watch cannot read has run a program, or listens on a socket. */
+  | { readonly kind: 'unread-program' }
+  | { readonly kind: 'unread-server' }
   | { readonly kind: 'started'; readonly pid: number }
   | { readonly kind: 'failed'; readonly error: string }
   /** Precedes `ended` if a signal interrupted a call that the watch on connections held. */
@@ -128,14 +132,13 @@ function buildWatchEnv({ node, log, needsPrivileges }: ConnectionWatch, command:
   };
 }
 
-/**
- * Parses "restricted", "denied", "started PID", "failed ERRNO", "interrupted", "ended STATUS" or "reaped STATUS PID".
- */
+/** Parses "started PID", "failed ERRNO", "ended STATUS", "reaped STATUS PID", or a kind that has no data. */
 export function parseReaperReport(line: string): ReaperReport {
   const [kind, digits, pid] = line.split(' ');
   const number = Number(digits);
   if (kind === 'started') return { kind, pid: number };
   if (kind === 'restricted' || kind === 'denied' || kind === 'interrupted') return { kind };
+  if (kind === 'unread-program' || kind === 'unread-server') return { kind };
   if (kind === 'failed') return { kind, error: getSystemErrorName(-number) };
   if (kind === 'reaped') return { kind, pid: Number(pid), ...parseWaitStatus(number) };
   return { kind: 'ended', ...parseWaitStatus(number) };

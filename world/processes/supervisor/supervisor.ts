@@ -66,6 +66,8 @@ export class Supervisor {
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
   readonly #privileges: PrivilegeEvidence;
+  /** The watch cannot see this server's connections, so it would only take privileges from its restarts. */
+  #isServerUnread = false;
   #filesBeforeFirstStart: readonly string[] | undefined;
 
   constructor(id: NodeId, system: NodeCommands, testbed: Testbed) {
@@ -270,10 +272,11 @@ export class Supervisor {
       incarnation.processExits.add(exit, () =>
         this.lifecycle.judgeClosingExit(incarnation, program, exit, child.output),
       );
+    const needsPrivileges = this.#privileges.needsPrivileges || (this.#isServerUnread && this.#hasRestarted);
     const child: NodeProcess = new NodeProcess({
       ...program,
       ...(program.connectionWatch && {
-        connectionWatch: { ...program.connectionWatch, needsPrivileges: this.#privileges.needsPrivileges },
+        connectionWatch: { ...program.connectionWatch, needsPrivileges },
       }),
       command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
       environment: {
@@ -292,6 +295,11 @@ export class Supervisor {
       adoptsOrphans: program.channel === undefined,
       watch: (pid, isRunning) => network.send(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),
       onPrivilegesDenied: () => this.#privileges.noteDenial(),
+      // The programs of a first start that ends with a serving node have not lacked anything.
+      suspectsUnreadProgram: () => !this.#isFirstStart(incarnation),
+      onUnreadServer: () => {
+        this.#isServerUnread = true;
+      },
       onOrphanExit: (pid, exit) => {
         if (incarnation.processes.wasAliveAtSigterm(pid)) noteClosingExit(exit);
       },

@@ -69,11 +69,15 @@ it.skipIf(lacks('linux', 'perl'))('does not pass a node that crashes twice after
   expect(runAfter(`if mkdir "$1.1" || mkdir "$1.2"; then ${crash}; fi 2>/dev/null`).status).toBe(4);
 });
 
+const python = (code: string): string => `python3 -c 'import ctypes, os, socket, sys; ${code}'`;
+/** This is PR_SET_DUMPABLE. As after a change of user, the watch can no longer read the process. */
+const FORBID_DEBUGGING = 'ctypes.CDLL(None).prctl(4, 0)';
+
 /** A shell command that runs a setuid program, and fails without a word unless that could gain privileges. */
-function buildSetuidCheck(): string {
+function buildSetuidCheck(launcher = ''): string {
   const program = path.join(projectWith({}), 'setuid');
   createSetuidProgram(program);
-  return `{ '${program}' --help >/dev/null; grep -q "NoNewPrivs:.0" /proc/self/status; }`;
+  return `{ ${launcher} '${program}' --help >/dev/null; grep -q "NoNewPrivs:.0" /proc/self/status; }`;
 }
 
 it.skipIf(lacks('linux', 'perl'))('starts a node that needs setuid, and does not say so', () => {
@@ -148,4 +152,19 @@ it.skipIf(lacks('linux', 'perl'))('does not blame a node that needs setuid only 
   const { status, stdout } = runAfter(`mkdir "$1.started" || ${buildSetuidCheck()}`, 'partition,kill');
   expect(stdout.replace(/\s+/g, ' ')).toContain('kept it from gaining privileges');
   expect(status).toBe(4);
+});
+
+it.skipIf(lacks('linux', 'perl', 'python3')).each([
+  { how: 'by its descriptor', code: 'os.execve(os.open(sys.argv[1], os.O_RDONLY), sys.argv[1:], {})' },
+  { how: 'from an unreadable process', code: `${FORBID_DEBUGGING}; os.execv(sys.argv[1], sys.argv[1:])` },
+])('does not blame a node whose restart runs a setuid program $how', ({ code }) => {
+  const check = `mkdir "$1.started" 2>/dev/null || ${buildSetuidCheck(python(code))}`;
+  const { status, stdout } = runAfter(check, 'partition,kill');
+  expect(stdout.replace(/\s+/g, ' ')).toContain('kept it from gaining privileges');
+  expect(status).toBe(4);
+});
+
+it.skipIf(lacks('linux', 'perl', 'python3'))('blames a server that it cannot read for a crash at a restart', () => {
+  const server = python(`${FORBID_DEBUGGING}; socket.create_server(("127.0.0.1", 0)); os.execvp("true", ["true"])`);
+  expect(runAfter(`${server}; mkdir "$1.started"`, 'partition,kill').status).toBe(1);
 });
