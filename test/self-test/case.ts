@@ -86,12 +86,13 @@ const BORROWED_NAMES = ['peek', 'top', 'pop', 'insert', 'contains', 'send'];
 
 /**
  * A server that an ordinary user runs under network faults, so that Ordeal's watch on connections keeps it from gaining
- * privileges. It runs a setuid program, complains of privileges when it fails, or does both.
+ * privileges. It runs a setuid program, complains of privileges when it fails, or does both. It may run that program
+ * by execveat, or from a process that the watch cannot read.
  */
 export const PRIVILEGES = {
   neededAt: ['no-start', 'every-start', 'first-start', 'restart'],
   without: ['exits', 'waits', 'only-reads'],
-  shownBy: ['both', 'setuid', 'complaint'],
+  shownBy: ['both', 'setuid', 'complaint', 'setuid-by-descriptor', 'unread-setuid'],
 } as const;
 export type Privileges = { readonly [field in keyof typeof PRIVILEGES]: (typeof PRIVILEGES)[field][number] };
 export const SETUID_PROGRAM = 'setuid-program';
@@ -395,7 +396,12 @@ export const startFlawOf = ({ flaws }: Case): Flaw | undefined => START_FLAWS.fi
 export function lacksPrivileges({ privileges }: Case): boolean {
   if (privileges === null || privileges.neededAt === 'no-start') return false;
   const { neededAt, without, shownBy } = privileges;
-  return neededAt === 'restart' || without === 'only-reads' || (without === 'waits' && shownBy !== 'both');
+  return (
+    neededAt === 'restart' ||
+    shownBy === 'unread-setuid' ||
+    without === 'only-reads' ||
+    (without === 'waits' && shownBy !== 'both')
+  );
 }
 
 export const scanNameOf = ({ ownWorkload, seed }: Case): string =>
@@ -411,7 +417,8 @@ export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power'
 
 export const needsMount = (one: Case): boolean => cutsPower(one) && (one.world !== 'simulator' || one.inBothWorlds);
 
-export const needsPython = ({ quirks }: Case): boolean => quirks.includes('has-watchdog');
+export const needsPython = ({ quirks, privileges }: Case): boolean =>
+  quirks.includes('has-watchdog') || ['setuid-by-descriptor', 'unread-setuid'].includes(privileges?.shownBy ?? '');
 
 export const needsOwnHost = ({ quirks }: Case): boolean => quirks.includes('needs-own-host');
 

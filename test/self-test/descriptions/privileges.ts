@@ -9,6 +9,11 @@ import { JOURNAL, note } from '../store/journal.ts';
 import { thisCase } from '../store/this-case.ts';
 
 const FOREVER_MS = 600_000;
+/** Python code that runs its arguments. The call of prctl is PR_SET_DUMPABLE. */
+const LAUNCHERS: { readonly [shownBy: string]: string } = {
+  'setuid-by-descriptor': 'import os, sys; os.execve(os.open(sys.argv[1], os.O_PATH), sys.argv[1:], {})',
+  'unread-setuid': 'import ctypes, os, sys; ctypes.CDLL(None).prctl(4, 0); os.execv(sys.argv[1], sys.argv[1:])',
+};
 
 const besideServer = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 
@@ -19,8 +24,7 @@ export async function startWithPrivileges(id: string): Promise<boolean> {
   const { neededAt, without, shownBy } = privileges;
   const start = existsSync('log') ? 'restart' : 'first-start';
   const isNeeded = neededAt === 'every-start' || neededAt === start;
-  if (shownBy !== 'complaint' && (isNeeded || neededAt === 'no-start'))
-    spawnSync(besideServer(SETUID_PROGRAM), ['--help']);
+  if (shownBy !== 'complaint' && (isNeeded || neededAt === 'no-start')) runSetuidProgram(LAUNCHERS[shownBy]);
   if (start === 'first-start' && failsThisStart(id)) await failToStart(id);
   if (!isNeeded || /NoNewPrivs:\s+0/.test(readFileSync('/proc/self/status', 'utf8'))) return true;
   note(`was denied privileges at a ${start}`);
@@ -30,9 +34,14 @@ export async function startWithPrivileges(id: string): Promise<boolean> {
   return false;
 }
 
+function runSetuidProgram(launcher: string | undefined): void {
+  if (launcher === undefined) spawnSync(besideServer(SETUID_PROGRAM), ['--help']);
+  else spawnSync('python3', ['-c', launcher, besideServer(SETUID_PROGRAM), '--help']);
+}
+
 /** The line is never the same twice, as in a real log. */
 function complain(): void {
-  if (thisCase.privileges?.shownBy === 'setuid') return;
+  if (thisCase.privileges?.shownBy.includes('setuid')) return;
   console.error(`${new Date().toISOString()} [${process.pid}] cannot lock its memory: Operation not permitted`);
 }
 

@@ -295,7 +295,7 @@ export class Supervisor {
       adoptsOrphans: program.channel === undefined,
       watch: (pid, isRunning) => network.send(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),
       onPrivilegesDenied: () => this.#privileges.noteDenial(),
-      // The programs of a first start that ends with a serving node have not lacked anything.
+      // During a first start, such a program is usually the server itself, after a change of user.
       suspectsUnreadProgram: () => !this.#isFirstStart(incarnation),
       onUnreadServer: () => {
         this.#isServerUnread = true;
