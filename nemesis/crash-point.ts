@@ -2,7 +2,7 @@
 
 import { MS } from '../history/time-units.ts';
 import type { FaultParams, FaultRecord } from '../history/trial-records.ts';
-import { chance, draws } from '../seed/draw.ts';
+import { chance, draws } from '../runtime/draw.ts';
 import { crashPointSchema, type PlannedCrashPoint } from './faults/at-crash-point.ts';
 import { crashesAbruptly } from './lookup.ts';
 import { paramsOf, withParams } from './scheduling/params.ts';

@@ -8,7 +8,7 @@
  */
 
 import type { ReasonCode } from '../history/reasons/sentences.ts';
-import { draws } from '../seed/draw.ts';
+import { draws } from '../runtime/draw.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { parseSpec } from '../trial/spec/spec.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Invocation } from '../history/operation.ts';
-import { below, type Draw } from '../seed/draw.ts';
+import { below, type Draw } from '../runtime/draw.ts';
 import { listGeneratedKeys } from './script/script.ts';
 
 /** Workload parameters, all taken from the spec. */

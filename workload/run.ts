@@ -16,7 +16,7 @@ import {
 } from '../history/declarations/questions.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
-import { below, draws } from '../seed/draw.ts';
+import { below, draws } from '../runtime/draw.ts';
 import { KEPT_KEYS, redirectToKeptKey } from './kept-leases.ts';
 import { buildDelete, operationKindOf } from './operation-kinds.ts';
 import { RotatingKeys, type WorkloadParameters } from './rotating-keys.ts';

@@ -4,7 +4,7 @@
  * the connection, so those parts of a rule are ignored.
  */
 
-import { type Draw, draws } from '../seed/draw.ts';
+import { type Draw, draws } from '../runtime/draw.ts';
 import { CLEAR_LINK, type DirectedLink, type LinkCounts, type LinkRule, type NodeId } from './world.ts';
 
 /** A connection keeps one jitter value for a period of this many times the rule's `jitterNs`. */

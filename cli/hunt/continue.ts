@@ -6,8 +6,8 @@
 
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { StoreError } from '../../history/store/store-error.ts';
+import { SEED_MAX } from '../../runtime/draw.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
-import { SEED_MAX } from '../../seed/draw.ts';
 import type { HuntTally } from '../../series/hunt/hunt-tally.ts';
 import { findNextSeed, hashTarget, withoutDefaults } from '../../series/hunt/next-seed.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';

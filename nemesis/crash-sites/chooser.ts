@@ -10,7 +10,7 @@
 import { callOfSite, isSendSite, phaseOfSite, withoutPhase } from '../../history/crash-sites.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { between, type Draw, draws, shuffle } from '../../seed/draw.ts';
+import { between, type Draw, draws, shuffle } from '../../runtime/draw.ts';
 import type { CrashPoints, NodeId } from '../../world/world.ts';
 import { crashPointOf, reachedSiteOf, withCrashPoint } from '../crash-point.ts';
 import { type PlannedCrashPoint, phaseOfPoint } from '../faults/at-crash-point.ts';

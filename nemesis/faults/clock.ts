@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { between, type Draw, pick } from '../../seed/draw.ts';
+import { between, type Draw, pick } from '../../runtime/draw.ts';
 import { type Evidence, type NodeId, requireControl, type World } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import type { ScheduledFault } from '../scheduling/schedule.ts';

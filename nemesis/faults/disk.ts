@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { between, chance, type Draw } from '../../seed/draw.ts';
+import { between, chance, type Draw } from '../../runtime/draw.ts';
 import { type Evidence, type HostDiskFault, requireControl } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';

@@ -6,7 +6,7 @@
 
 import { z } from 'zod';
 import { MS } from '../../history/time-units.ts';
-import { between, chance, type Draw } from '../../seed/draw.ts';
+import { between, chance, type Draw } from '../../runtime/draw.ts';
 import {
   type Crashes,
   type Evidence,

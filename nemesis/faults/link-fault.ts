@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import type { Json } from '../../history/operation.ts';
-import type { Draw } from '../../seed/draw.ts';
+import type { Draw } from '../../runtime/draw.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { allLinks, type DirectedLink, type LinkRule, type NodeId } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';

@@ -1,7 +1,7 @@
 /** Lossy links: some messages vanish, some arrive twice. Between servers, these are UDP datagrams. */
 
 import { z } from 'zod';
-import { between, type Draw } from '../../seed/draw.ts';
+import { between, type Draw } from '../../runtime/draw.ts';
 import { NO_TRAITS } from '../traits.ts';
 import { defineLinkFault } from './link-fault.ts';
 

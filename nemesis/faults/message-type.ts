@@ -8,7 +8,7 @@
 
 import { z } from 'zod';
 import { SECOND } from '../../history/time-units.ts';
-import { between, chance, pick } from '../../seed/draw.ts';
+import { between, chance, pick } from '../../runtime/draw.ts';
 import type { FilterCounts, FirstMatch, RemoveFilter } from '../../world/message-filters.ts';
 import { requireControl } from '../../world/world.ts';
 import { type ActiveFault, type Fault, type FaultEffect, type NemesisContext, toFaultEffect } from '../fault.ts';

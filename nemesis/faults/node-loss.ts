@@ -7,7 +7,7 @@
 
 import type { z } from 'zod';
 import type { Json } from '../../history/operation.ts';
-import type { Draw } from '../../seed/draw.ts';
+import type { Draw } from '../../runtime/draw.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { type Evidence, type NodeId, requireControl, type World } from '../../world/world.ts';
 import type { Fault, NemesisContext } from '../fault.ts';

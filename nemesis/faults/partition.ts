@@ -1,7 +1,7 @@
 /** Partitions: messages between groups of nodes stop arriving, in both directions or in one. */
 
 import { z } from 'zod';
-import { type Draw, pick, shuffle } from '../../seed/draw.ts';
+import { type Draw, pick, shuffle } from '../../runtime/draw.ts';
 import { allLinks, type DirectedLink, type NodeId } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import { discountIfBypassed } from '../links.ts';

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { SECOND } from '../../history/time-units.ts';
-import { draws, shuffle } from '../../seed/draw.ts';
+import { draws, shuffle } from '../../runtime/draw.ts';
 import type { DirectedLink, NodeId, World } from '../../world/world.ts';
 import type { ChangeRule } from '../links.ts';
 

@@ -1,7 +1,7 @@
 /** Slow links: messages get delay, jitter and reordering; some links also get a bandwidth limit. */
 
 import { z } from 'zod';
-import { between, type Draw } from '../../seed/draw.ts';
+import { between, type Draw } from '../../runtime/draw.ts';
 import { NO_TRAITS } from '../traits.ts';
 import { defineLinkFault } from './link-fault.ts';
 

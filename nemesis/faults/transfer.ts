@@ -1,7 +1,7 @@
 /** Transfer: the leader is asked to hand over to another node, as an operator does before maintenance. */
 
 import { z } from 'zod';
-import { type Draw, shuffle } from '../../seed/draw.ts';
+import { type Draw, shuffle } from '../../runtime/draw.ts';
 import { askNode, watchAdminChange } from '../admin.ts';
 import type { Fault } from '../fault.ts';
 import { currentLeader, currentMembers } from '../targets/targets.ts';

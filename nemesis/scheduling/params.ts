@@ -3,7 +3,7 @@
 import { faultParamsSchema } from '../../history/schemas/faults.ts';
 import { keepValidFields } from '../../history/schemas/fields.ts';
 import type { FaultParams } from '../../history/trial-records.ts';
-import { type Draw, draws } from '../../seed/draw.ts';
+import { type Draw, draws } from '../../runtime/draw.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import type { Hop } from '../faults/chase/hops.ts';

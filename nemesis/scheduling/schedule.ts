@@ -9,7 +9,7 @@ import { qualifyFaultKind } from '../../history/fault-names.ts';
 import { faultParamsSchema } from '../../history/schemas/faults.ts';
 import { keepValidFields } from '../../history/schemas/fields.ts';
 import { MS } from '../../history/time-units.ts';
-import { between, chance, draws } from '../../seed/draw.ts';
+import { between, chance, draws } from '../../runtime/draw.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 

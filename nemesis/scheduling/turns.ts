@@ -6,7 +6,7 @@
 
 import { groupBy } from '../../history/lists.ts';
 import { MS } from '../../history/time-units.ts';
-import { chance, draws } from '../../seed/draw.ts';
+import { chance, draws } from '../../runtime/draw.ts';
 import { type ScheduledFault, SERVICE_WAIT_MAX_NS } from './schedule.ts';
 
 export interface TurnOptions {

@@ -1,7 +1,7 @@
 /** Fault targets: generated as a kind of target and an order of nodes, and resolved to nodes when the fault begins. */
 
 import { z } from 'zod';
-import { type Draw, pick, shuffle } from '../../seed/draw.ts';
+import { type Draw, pick, shuffle } from '../../runtime/draw.ts';
 import type { Operator } from '../../world/operator.ts';
 import type { Moment, NodeId, NodeState, World } from '../../world/world.ts';
 

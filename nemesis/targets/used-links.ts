@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../history/operation.ts';
-import { draws } from '../../seed/draw.ts';
+import { draws } from '../../runtime/draw.ts';
 import type { DirectedLink } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import { followsCluster } from '../lookup.ts';

@@ -4,7 +4,7 @@
  * the failure is common, by simulating further seeds.
  */
 
-import { SEED_MAX } from '../../seed/draw.ts';
+import { SEED_MAX } from '../../runtime/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { requireNetworkSupport } from '../../trial/spec/network.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';

@@ -6,7 +6,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
-import { SEED_MAX } from '../../seed/draw.ts';
+import { SEED_MAX } from '../../runtime/draw.ts';
 import { isCounted, SIMULATOR_REFUSALS } from '../purposes.ts';
 import { summarizeWithoutVerdict, type TrialSummary } from '../summary.ts';
 import { estimateBranchMs } from './aged/jobs.ts';

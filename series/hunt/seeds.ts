@@ -5,7 +5,7 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import { SEED_MAX } from '../../seed/draw.ts';
+import { SEED_MAX } from '../../runtime/draw.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isCounted } from '../purposes.ts';
 import { type JobExecutor, runSeries, type SeriesOptions } from '../series.ts';

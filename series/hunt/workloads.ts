@@ -7,7 +7,7 @@
 import { isAtLeast } from '../../checker/isolation/src/index.ts';
 import { resolveModel } from '../../checker/models/registry.ts';
 import { whyOptionsUnsupported } from '../../checker/models/settings.ts';
-import { chance, draws, pick } from '../../seed/draw.ts';
+import { chance, draws, pick } from '../../runtime/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { DEFAULT_WORKLOAD } from '../../trial/project/layers.ts';
 import { namedSystem, systemOf, workloadOf } from '../../trial/spec/definitions.ts';

@@ -3,7 +3,7 @@
  * share. All seeds derive from `day`, the date as YYYYMMDD, so every machine builds the same items.
  */
 
-import { below, draws } from '../../seed/draw.ts';
+import { below, draws } from '../../runtime/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { type CanaryConfig, type Config, canarySchema, type Matrix } from '../../trial/project/config.ts';

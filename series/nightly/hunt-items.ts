@@ -5,7 +5,7 @@
  */
 
 import { groupBy } from '../../history/lists.ts';
-import { draws, shuffle } from '../../seed/draw.ts';
+import { draws, shuffle } from '../../runtime/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { Config, Matrix } from '../../trial/project/config.ts';
 import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';

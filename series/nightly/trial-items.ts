@@ -6,7 +6,7 @@
 import { groupBy } from '../../history/lists.ts';
 import { NIGHTLY_ITEMS_MAX } from '../../history/store/nightly-run.ts';
 import { blocksLinks, crashesOnly } from '../../nemesis/lookup.ts';
-import { below, draws, shuffle } from '../../seed/draw.ts';
+import { below, draws, shuffle } from '../../runtime/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';

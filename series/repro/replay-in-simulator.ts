@@ -12,7 +12,7 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { withoutWaits } from '../../nemesis/scheduling/times.ts';
-import { below, between, draws, pick } from '../../seed/draw.ts';
+import { below, between, draws, pick } from '../../runtime/draw.ts';
 import { DEFAULT_TUNING } from '../../systems/raft/raft.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';

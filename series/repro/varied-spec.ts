@@ -6,7 +6,7 @@
 import { crashPointOf } from '../../nemesis/crash-point.ts';
 import { paramsOf, withParams } from '../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import { between, draws, SEED_MAX } from '../../seed/draw.ts';
+import { between, draws, SEED_MAX } from '../../runtime/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 /** The same scenario with a later seed, and with its crash points up to two calls earlier or one later. */

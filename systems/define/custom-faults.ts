@@ -6,10 +6,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { because } from '../../history/reasons/reason.ts';
+import { below, draws } from '../../runtime/draw.ts';
 import { findErrorLocation } from '../../runtime/user-code/user-file.ts';
 import { isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
-import { below, draws } from '../../seed/draw.ts';
 import type { CustomFaultRunner } from '../../world/system-faults.ts';
 import type { EffectEvidence, Evidence, NodeId, WorldObserver } from '../../world/world.ts';
 import { isNotDone, readResponseBody } from './client/call-outcome.ts';

@@ -6,7 +6,7 @@
 
 import { stringifyExactly } from '../../history/large-integers.ts';
 import { MS } from '../../history/time-units.ts';
-import { draws } from '../../seed/draw.ts';
+import { draws } from '../../runtime/draw.ts';
 import { FRAME_BYTES_MAX } from '../../world/processes/network/messages/frames.ts';
 import type { Clock, NodeId } from '../../world/world.ts';
 import type { Traffic } from '../running-system.ts';

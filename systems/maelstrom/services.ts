@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Json } from '../../history/operation.ts';
-import { below, type Draw, draws } from '../../seed/draw.ts';
+import { below, type Draw, draws } from '../../runtime/draw.ts';
 import { KEY_DOES_NOT_EXIST, type MessageBody, PRECONDITION_FAILED } from './message.ts';
 
 /** Answers a request of the node `src`. */

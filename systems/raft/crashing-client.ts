@@ -6,7 +6,7 @@
 
 import { type CommandOutcome, KvClient, type KvClientOptions, type SavedRequest } from '../../cluster/client.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
-import { chance, type Draw, pick } from '../../seed/draw.ts';
+import { chance, type Draw, pick } from '../../runtime/draw.ts';
 
 /** The indexes of the independent draws for one attempt. */
 const DRAW = { crashes: 0, isSent: 1, downtime: 2 };

@@ -9,7 +9,7 @@ import { COMMANDS_AT_BOUNDS, COMMANDS_BEYOND_BOUNDS } from '../../cluster/invari
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import { isRead } from '../../cluster/replica/requests.ts';
 import type { Json } from '../../history/operation.ts';
-import { below, chance, type Draw, pick } from '../../seed/draw.ts';
+import { below, chance, type Draw, pick } from '../../runtime/draw.ts';
 import type { CommandExecutor } from './operations.ts';
 import type { Padding } from './settings.ts';
 

@@ -15,7 +15,7 @@ import { REPLICA_MARKS } from '../../cluster/replica/marks.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../cluster/replica/options.ts';
 import type { ReplicaWorld } from '../../cluster/replica-world.ts';
 import { MS } from '../../history/time-units.ts';
-import { draws } from '../../seed/draw.ts';
+import { draws } from '../../runtime/draw.ts';
 import { HOSTED_CAPABILITIES } from '../../world/capabilities.ts';
 import { ADMIN_ABILITIES, type AdminOrder, type Operator } from '../../world/operator.ts';
 import { WORLD_MARKS } from '../../world/simulator/marks.ts';

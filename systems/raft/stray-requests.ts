@@ -5,7 +5,7 @@
 
 import type { ClientRequest } from '../../cluster/replica/client-protocol.ts';
 import type { ReplicaWorld } from '../../cluster/replica-world.ts';
-import { chance, type Draw, pick } from '../../seed/draw.ts';
+import { chance, type Draw, pick } from '../../runtime/draw.ts';
 
 const STRAY_PPM = 50_000;
 /** The indexes of the independent draws for one command. */

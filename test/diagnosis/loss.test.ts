@@ -9,7 +9,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { anomalyTitleOf, buildHeadline, describeTrialVerdict } from '../../reports/trial/sentence/verdict.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { draws } from '../../seed/draw.ts';
+import { draws } from '../../runtime/draw.ts';
 import { fault, MS } from '../reports/cluster-model.ts';
 import { judgeWithFixedTiming } from '../reports/fixtures.ts';
 import { buildSequentialTrial, type Call } from '../reports/small-trial.ts';

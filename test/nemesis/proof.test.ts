@@ -5,7 +5,7 @@ import { power } from '../../nemesis/faults/machine/power.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
-import { draws } from '../../seed/draw.ts';
+import { draws } from '../../runtime/draw.ts';
 import { ADMIN_ABILITIES, type NodeStatus, type Operator } from '../../world/operator.ts';
 import { allLinks, type Done, type Evidence, type LinkCounts, type World } from '../../world/world.ts';
 

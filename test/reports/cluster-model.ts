@@ -5,7 +5,7 @@
 import { parseFault } from '../../history/fault-record.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
-import { below, between, chance, draws } from '../../seed/draw.ts';
+import { below, between, chance, draws } from '../../runtime/draw.ts';
 
 export const MS = 1e6;
 export const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'] as const;

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { Verdict } from '../../checker/verdict.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { below, draws, pick } from '../../seed/draw.ts';
+import { below, draws, pick } from '../../runtime/draw.ts';
 import { until } from '../until.ts';
 import { QUICK_SPEC } from './running.ts';
 

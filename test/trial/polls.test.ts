@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { buildNodeSpans, nodeStateAt } from '../../diagnosis/nodes/timeline.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { draws } from '../../seed/draw.ts';
+import { draws } from '../../runtime/draw.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { PollRecord } from '../../trial/polls.ts';
 import type { Operator, PolledStatus } from '../../world/operator.ts';

@@ -5,7 +5,7 @@ import type { Coverage } from '../../checker/verdict.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { below, draws } from '../../seed/draw.ts';
+import { below, draws } from '../../runtime/draw.ts';
 import { buildScenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';

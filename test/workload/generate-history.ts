@@ -4,7 +4,7 @@ import type { KvClient } from '../../cluster/client.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import { KvStore } from '../../cluster/kv/store.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { below, draws } from '../../seed/draw.ts';
+import { below, draws } from '../../runtime/draw.ts';
 import { executeOperation } from '../../systems/raft/operations.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
 import type { WorkloadParameters } from '../../workload/rotating-keys.ts';

@@ -14,7 +14,7 @@ import type { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { addEffect, buildFaultRecord } from '../../nemesis/records.ts';
 import { currentLeaders } from '../../nemesis/rerun/targeting.ts';
 import { currentLeader, type FaultTarget } from '../../nemesis/targets/targets.ts';
-import { draws, pick } from '../../seed/draw.ts';
+import { draws, pick } from '../../runtime/draw.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { isWorthFinalFaults, testsPromisedFailover } from '../spec/final-faults.ts';

@@ -5,7 +5,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
-import { below, type Draw, draws } from '../../seed/draw.ts';
+import { below, type Draw, draws } from '../../runtime/draw.ts';
 import type { Clock } from '../../world/world.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 

@@ -4,7 +4,7 @@
  * keys, and preflight.ts learns which shapes a store takes.
  */
 
-import { draws, pick } from '../../seed/draw.ts';
+import { draws, pick } from '../../runtime/draw.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { type SpecNames, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';

@@ -6,7 +6,7 @@ import { blocksLinks } from '../../nemesis/lookup.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { drawParams, planFault } from '../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import { between, draws, pick } from '../../seed/draw.ts';
+import { between, draws, pick } from '../../runtime/draw.ts';
 import { InputError } from '../input-error.ts';
 import type { Definitions } from './definitions.ts';
 import { parseExpectations } from './expect.ts';

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { crashCountsSchema } from '../../nemesis/crash-sites/counts.ts';
 import { DEFAULT_FAULTS } from '../../nemesis/lists.ts';
 import { scheduledFaultSchema } from '../../nemesis/scheduling/schedule.ts';
-import { SEED_MAX } from '../../seed/draw.ts';
+import { SEED_MAX } from '../../runtime/draw.ts';
 import { holdTimeSchema } from '../../systems/define/schema.ts';
 import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';

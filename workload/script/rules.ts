@@ -11,7 +11,7 @@ import { formatClientCall } from '../../checker/explain/client-call.ts';
 import { readsManyKeys } from '../../history/declarations/key-reads.ts';
 import { isAcquire, isDelete, isRelease, microOpsOf } from '../../history/declarations/questions.ts';
 import { type Invocation, isRecord, type Json } from '../../history/operation.ts';
-import { below, draws } from '../../seed/draw.ts';
+import { below, draws } from '../../runtime/draw.ts';
 import { isKeptKey, isRenewedKey } from '../kept-leases.ts';
 import { groupOfKey } from '../rotating-keys.ts';
 import { invocationOf } from '../run.ts';

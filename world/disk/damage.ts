@@ -6,9 +6,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { below, pick } from '../../runtime/draw.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { readWrittenBlocks } from '../../runtime/written-blocks.ts';
-import { below, pick } from '../../seed/draw.ts';
 import type { Evidence, FileDamage } from '../world.ts';
 import { BLOCK_BYTES } from './blocks.ts';
 

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { below } from '../../seed/draw.ts';
+import { below } from '../../runtime/draw.ts';
 import type { BitChoice, Evidence } from '../world.ts';
 
 /**

@@ -3,7 +3,7 @@
  * request has a connection of its own, and gets exactly one result.
  */
 
-import { chance, type Draw, draws } from '../../seed/draw.ts';
+import { chance, type Draw, draws } from '../../runtime/draw.ts';
 import type { NodeRequest, NodeResponse, RequestResult } from '../hosted-node.ts';
 import { scaleToRange } from './network.ts';
 import type { OpenRequest, SimulatedIncarnation, SimulatedNode } from './node.ts';

@@ -3,7 +3,7 @@
  * it. Each passes evidence of its effect to `done`, in a later event.
  */
 
-import { below } from '../../seed/draw.ts';
+import { below } from '../../runtime/draw.ts';
 import type { BitChoice, Evidence, HostDisks, NodeAction } from '../world.ts';
 import type { SimulatedNode } from './node.ts';
 import type { SimulatorState } from './state.ts';

@@ -7,7 +7,7 @@
  * kill has reached only the page cache: the next start reads it, and a power cut can still take it back.
  */
 
-import { below, chance, type Draw } from '../../seed/draw.ts';
+import { below, chance, type Draw } from '../../runtime/draw.ts';
 import { copyBytes } from '../host.ts';
 import type { DiskOptions } from './options.ts';
 

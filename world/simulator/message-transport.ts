@@ -5,7 +5,7 @@
  */
 
 import { STILL_IN_FLIGHT } from '../../history/trial-records.ts';
-import { below, chance, type Draw, draws } from '../../seed/draw.ts';
+import { below, chance, type Draw, draws } from '../../runtime/draw.ts';
 import type { PeerFrame } from '../hosted-node.ts';
 import { summarizeFrame } from '../message-content.ts';
 import { type FirstMatch, type MessageFilter, MessageFilters, type RemoveFilter } from '../message-filters.ts';

@@ -5,7 +5,7 @@
  * decision).
  */
 
-import { chance, type Draw, draws } from '../../seed/draw.ts';
+import { chance, type Draw, draws } from '../../runtime/draw.ts';
 import type { PeerFrame } from '../hosted-node.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule, type NodeId } from '../world.ts';
 import type { InclusiveRange, NetworkOptions } from './options.ts';

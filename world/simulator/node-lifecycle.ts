@@ -4,7 +4,7 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import { chance, type Draw, draws, pick } from '../../seed/draw.ts';
+import { chance, type Draw, draws, pick } from '../../runtime/draw.ts';
 import type { HaltCode } from '../host.ts';
 import type { HostedNode, HostedStatus } from '../hosted-node.ts';
 import { addCrashCause } from '../lifecycle/crash-cause.ts';

@@ -4,7 +4,7 @@
  * send or disk operation. Once an incarnation has ended, its code can neither send nor receive anything.
  */
 
-import { below, chance, type Draw, draws } from '../../seed/draw.ts';
+import { below, chance, type Draw, draws } from '../../runtime/draw.ts';
 import type { HaltCode, Host, HostDisk, LogLevel } from '../host.ts';
 import type { HostedNode, HostedStatus, NodeProtocol, NodeResponse, PeerFrame, RequestResult } from '../hosted-node.ts';
 import type { Evidence, HostDiskFault, NodeId, NodeState, WorldObserver } from '../world.ts';

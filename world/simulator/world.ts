@@ -6,7 +6,7 @@
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { draws } from '../../seed/draw.ts';
+import { draws } from '../../runtime/draw.ts';
 import type { HostedWorld, NodeProtocol, RequestResult } from '../hosted-node.ts';
 import {
   CLEAR_LINK,

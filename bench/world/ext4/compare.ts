@@ -9,7 +9,7 @@
 import fs from 'node:fs';
 import { release, tmpdir } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
-import { below, between, draws, pick } from '../../../seed/draw.ts';
+import { below, between, draws, pick } from '../../../runtime/draw.ts';
 import { whyCannotMount } from '../../../world/processes/disk/mount.ts';
 import { crashOnExt4, crashOnModel, type FileContents, makeImage } from './crash.ts';
 

@@ -15,7 +15,7 @@ import { z } from 'zod';
 import { cutsLink, type Strike, strikesOf } from '../../../history/strikes.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { type Draw, pick, shuffle } from '../../../seed/draw.ts';
+import { type Draw, pick, shuffle } from '../../../runtime/draw.ts';
 import type { AdminOrder, NodeStatus } from '../../../world/operator.ts';
 import { allLinks, type NodeId, requireControl } from '../../../world/world.ts';
 import { askNode } from '../../admin.ts';

@@ -5,7 +5,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { FaultParams } from '../../../history/trial-records.ts';
-import { draws, pick, shuffle } from '../../../seed/draw.ts';
+import { draws, pick, shuffle } from '../../../runtime/draw.ts';
 import { blocksLinks, crashesOnly, freezesNodes, strikesRepeatedly } from '../../lookup.ts';
 import { drawHops, type Hop } from './hops.ts';
 

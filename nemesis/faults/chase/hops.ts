@@ -6,7 +6,7 @@
 
 import { z } from 'zod';
 import { MS, US } from '../../../history/time-units.ts';
-import { between, type Draw, pick } from '../../../seed/draw.ts';
+import { between, type Draw, pick } from '../../../runtime/draw.ts';
 
 /**
  * The state that the chase waits for a new leader to reach:

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { between } from '../../../seed/draw.ts';
+import { between } from '../../../runtime/draw.ts';
 import type { ClientLinkFault } from '../../../world/system-faults.ts';
 import type { NodeId } from '../../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../../fault.ts';

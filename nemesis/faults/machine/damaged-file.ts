@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { chance } from '../../../seed/draw.ts';
+import { chance } from '../../../runtime/draw.ts';
 import { type Done, type Evidence, requireControl } from '../../../world/world.ts';
 import { type Fault, type FaultEffect, toFaultEffect } from '../../fault.ts';
 import { currentMembers, drawTarget, narrowToGroup, resolveTargets, targetSchema } from '../../targets/targets.ts';

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { between, pick } from '../../../seed/draw.ts';
+import { between, pick } from '../../../runtime/draw.ts';
 import { requireControl } from '../../../world/world.ts';
 import { type Fault, toFaultEffect } from '../../fault.ts';
 import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';

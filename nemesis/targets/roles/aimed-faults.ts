@@ -7,7 +7,7 @@
 
 import { z } from 'zod';
 import type { Json } from '../../../history/operation.ts';
-import { chance, type Draw, shuffle } from '../../../seed/draw.ts';
+import { chance, type Draw, shuffle } from '../../../runtime/draw.ts';
 import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { Fault } from '../../fault.ts';
 import { blocksLinks, crashesNodes } from '../../lookup.ts';

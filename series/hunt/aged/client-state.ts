@@ -9,7 +9,7 @@
 import { because } from '../../../history/reasons/reason.ts';
 import { findEarlyPoint } from '../../../nemesis/scheduling/moments.ts';
 import { withParams } from '../../../nemesis/scheduling/params.ts';
-import { SEED_MAX } from '../../../seed/draw.ts';
+import { SEED_MAX } from '../../../runtime/draw.ts';
 import { usesImages } from '../../../trial/images/moments.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { reviseTrial } from '../../confirm/revise.ts';

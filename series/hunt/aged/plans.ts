@@ -2,7 +2,7 @@
 
 import { compactsLogs, crashesOnly, dropsUnsynced, findBuiltInFault, stopsCleanly } from '../../../nemesis/lookup.ts';
 import type { SeenChange } from '../../../nemesis/scheduling/moments.ts';
-import { draws, pick } from '../../../seed/draw.ts';
+import { draws, pick } from '../../../runtime/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 import type { NodeId } from '../../../world/world.ts';

@@ -8,7 +8,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { changesMembers } from '../../../nemesis/lookup.ts';
-import { between, chance, draws, pick } from '../../../seed/draw.ts';
+import { between, chance, draws, pick } from '../../../runtime/draw.ts';
 import { roundTripNs } from './ranges.ts';
 import type { HostedScenario } from './scenario.ts';
 

@@ -10,7 +10,7 @@
 
 import { MS, US } from '../../../history/time-units.ts';
 import { changesMembers, shiftsClocks } from '../../../nemesis/lookup.ts';
-import { below, between, chance, draws, namedDraws, pick } from '../../../seed/draw.ts';
+import { below, between, chance, draws, namedDraws, pick } from '../../../runtime/draw.ts';
 import {
   type ClockOptions,
   type DiskOptions,

@@ -9,7 +9,7 @@ import type { Fault } from '../../../nemesis/fault.ts';
 import { blocksLinks, crashesOnly, filtersMessages, handsOver, resizesCluster } from '../../../nemesis/lookup.ts';
 import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { chance, draws, pick, shuffle } from '../../../seed/draw.ts';
+import { chance, draws, pick, shuffle } from '../../../runtime/draw.ts';
 import type { HostedScenario } from './scenario.ts';
 import { drawGentle } from './targeted.ts';
 

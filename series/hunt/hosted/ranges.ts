@@ -3,7 +3,7 @@
  * 32-bit random integer.
  */
 
-import { below, pick } from '../../../seed/draw.ts';
+import { below, pick } from '../../../runtime/draw.ts';
 import type { InclusiveRange, NetworkOptions } from '../../../world/simulator/options.ts';
 
 /** Above this share, the reordering delay counts as part of the usual latency. */

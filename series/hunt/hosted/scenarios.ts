@@ -1,7 +1,7 @@
 /** The scenarios of the built-in cluster and of `defineNode` nodes, and the choice among them. */
 
 import { filtersMessages, strikesRepeatedly } from '../../../nemesis/lookup.ts';
-import { below, draws, pick } from '../../../seed/draw.ts';
+import { below, draws, pick } from '../../../runtime/draw.ts';
 import type { ScenarioInfo } from '../scenarios/scenario.ts';
 import { drawBroad } from './draw-scenario.ts';
 import { drawMessageTypes } from './message-types.ts';

@@ -12,7 +12,7 @@ import { strikesRepeatedly } from '../../../nemesis/lookup.ts';
 import { BUILT_IN_FAULTS } from '../../../nemesis/registry.ts';
 import { drawParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { below, draws } from '../../../seed/draw.ts';
+import { below, draws } from '../../../runtime/draw.ts';
 import { nodeNames } from '../../../trial/spec/spec.ts';
 import { drawMessageTypeRounds } from './message-types.ts';
 import type { HostedScenario } from './scenario.ts';

@@ -3,7 +3,7 @@
  * hunt. Some seeds get small limits or large commands, so that each limit is tested from both sides.
  */
 
-import { chance, draws, pick } from '../../../seed/draw.ts';
+import { chance, draws, pick } from '../../../runtime/draw.ts';
 import type { Padding } from '../../../systems/raft/settings.ts';
 import type { HostedScenario } from './scenario.ts';
 

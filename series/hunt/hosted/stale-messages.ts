@@ -9,7 +9,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { compactsLogs } from '../../../nemesis/lookup.ts';
-import { between, draws, pick } from '../../../seed/draw.ts';
+import { between, draws, pick } from '../../../runtime/draw.ts';
 import type { HostedScenario } from './scenario.ts';
 import { drawGentle } from './targeted.ts';
 

@@ -20,7 +20,7 @@ import {
   shiftsClocks,
   strikesRepeatedly,
 } from '../../../nemesis/lookup.ts';
-import { below, between, chance, type Draw, draws, pick, shuffle } from '../../../seed/draw.ts';
+import { below, between, chance, type Draw, draws, pick, shuffle } from '../../../runtime/draw.ts';
 import {
   FAULT_FREE_DISK,
   FAULT_FREE_NETWORK,

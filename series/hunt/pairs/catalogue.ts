@@ -7,7 +7,7 @@ import type { Fault } from '../../../nemesis/fault.ts';
 import { blocksLinks, crashesNodes, crashesOnly, stopsNodes, strikesRepeatedly } from '../../../nemesis/lookup.ts';
 import { canAim } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { draws, shuffle } from '../../../seed/draw.ts';
+import { draws, shuffle } from '../../../runtime/draw.ts';
 
 export type PairTarget = NonNullable<ScheduledFault['paired']>;
 

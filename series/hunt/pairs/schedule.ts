@@ -9,7 +9,7 @@ import type { Fault } from '../../../nemesis/fault.ts';
 import { crashesNodes, filtersMessages } from '../../../nemesis/lookup.ts';
 import { buildAimParams, drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { between, chance, type Draw, draws, pick } from '../../../seed/draw.ts';
+import { between, chance, type Draw, draws, pick } from '../../../runtime/draw.ts';
 import { drawLogUniform } from '../hosted/ranges.ts';
 import { type FaultPair, isLikely, isOutage } from './catalogue.ts';
 

@@ -7,7 +7,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { blocksLinks, crashesOnly, losesMessages } from '../../../nemesis/lookup.ts';
-import { between, chance, namedDraws, pick } from '../../../seed/draw.ts';
+import { between, chance, namedDraws, pick } from '../../../runtime/draw.ts';
 import { DEFAULT_TUNING } from '../../../systems/raft/raft.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';

@@ -1,6 +1,6 @@
 /** What the generator of rounds knows about a trial. Its times follow from those that the system states. */
 
-import { chance, draws } from '../../../seed/draw.ts';
+import { chance, draws } from '../../../runtime/draw.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import { holdMsOf } from '../../../trial/spec/hold-time.ts';
 import { capabilitiesOf } from '../../../trial/spec/possible-faults.ts';

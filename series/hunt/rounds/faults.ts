@@ -12,7 +12,7 @@ import {
   handsOver,
   resizesCluster,
 } from '../../../nemesis/lookup.ts';
-import { chance, draws } from '../../../seed/draw.ts';
+import { chance, draws } from '../../../runtime/draw.ts';
 
 export interface RoundFaults {
   readonly crash: readonly Fault[];

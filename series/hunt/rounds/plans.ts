@@ -1,7 +1,7 @@
 /** Decides which rounds a trial has, and in which order. */
 
 import { changesMembers, strikesRepeatedly } from '../../../nemesis/lookup.ts';
-import { draws, pick, shuffle } from '../../../seed/draw.ts';
+import { draws, pick, shuffle } from '../../../runtime/draw.ts';
 import type { RoundContext, RoundSeries } from './context.ts';
 import { listDepartures } from './faults.ts';
 import { addChaseRound, addResizeRound, addTransferRound, listRequests } from './operator.ts';

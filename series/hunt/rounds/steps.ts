@@ -7,7 +7,7 @@ import type { PlannedCrashPoint } from '../../../nemesis/faults/at-crash-point.t
 import { dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { buildAimParams, canAim, drawSeedParams, nodeOrderOf } from '../../../nemesis/scheduling/params.ts';
 import type { RoundStep } from '../../../nemesis/scheduling/schedule.ts';
-import { below, type Draw, draws, pick } from '../../../seed/draw.ts';
+import { below, type Draw, draws, pick } from '../../../runtime/draw.ts';
 import { allLinks } from '../../../world/world.ts';
 import { drawLogUniform } from '../hosted/ranges.ts';
 import type { RoundContext } from './context.ts';

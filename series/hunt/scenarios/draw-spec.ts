@@ -2,7 +2,7 @@
 
 import type { Fault } from '../../../nemesis/fault.ts';
 import { delaysAnyLink, stopsCleanly } from '../../../nemesis/lookup.ts';
-import { chance, pick } from '../../../seed/draw.ts';
+import { chance, pick } from '../../../runtime/draw.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';

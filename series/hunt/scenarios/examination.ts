@@ -1,7 +1,7 @@
 /** Draws how the end of a trial examines the replicas (the spec's `examineReplicas`). */
 
 import { crashesOnly, findBuiltInFault } from '../../../nemesis/lookup.ts';
-import { chance, namedDraws } from '../../../seed/draw.ts';
+import { chance, namedDraws } from '../../../runtime/draw.ts';
 import { namedSystem, type SpecNames } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';

@@ -5,7 +5,7 @@ import type { Fault } from '../../../nemesis/fault.ts';
 import { compactsLogs } from '../../../nemesis/lookup.ts';
 import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { between, draws } from '../../../seed/draw.ts';
+import { between, draws } from '../../../runtime/draw.ts';
 import { WORKLOADS } from '../../../workload/registry.ts';
 import type { ScheduleContext } from '../sequences/schedule.ts';
 

@@ -1,7 +1,7 @@
 /** What a generator of faults knows and returns, and the ways to combine generators. */
 
 import type { Fault } from '../../../nemesis/fault.ts';
-import { namedDraws } from '../../../seed/draw.ts';
+import { namedDraws } from '../../../runtime/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { WorldKind } from '../../../world/traits.ts';
 import type { ProcessPlan } from '../processes/plan.ts';

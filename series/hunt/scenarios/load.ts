@@ -4,7 +4,7 @@
  * clients have no roles and its keys no meaning.
  */
 
-import { namedDraws, pick } from '../../../seed/draw.ts';
+import { namedDraws, pick } from '../../../runtime/draw.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec, SpecInput } from '../../../trial/spec/schema.ts';
 

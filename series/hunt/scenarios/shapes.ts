@@ -1,6 +1,6 @@
 /** Draws the shapes of a seed's data (trial/shapes/): the lengths of its keys and values, and its bulk keys. */
 
-import { namedDraws, pick } from '../../../seed/draw.ts';
+import { namedDraws, pick } from '../../../runtime/draw.ts';
 import { SWEEP_KEYS, takesBulkKeys } from '../../../trial/shapes/shapes.ts';
 import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';

@@ -3,7 +3,7 @@
 import type { Fault } from '../../../nemesis/fault.ts';
 import { delaysAnyLink, resizesCluster } from '../../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { chance, pick } from '../../../seed/draw.ts';
+import { chance, pick } from '../../../runtime/draw.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 import { drawCompactions, followsFeed } from '../scenarios/feeds.ts';
 import {

@@ -2,7 +2,7 @@
 
 import type { Fault } from '../../../nemesis/fault.ts';
 import { changesMembers, delaysAnyLink, type FaultPredicate } from '../../../nemesis/lookup.ts';
-import { chance, namedDraws, pick, shuffle } from '../../../seed/draw.ts';
+import { chance, namedDraws, pick, shuffle } from '../../../runtime/draw.ts';
 
 export type KindChoice = (seed: number, possible: readonly Fault[]) => Fault[];
 

@@ -13,7 +13,7 @@ import { resizesCluster } from '../../../nemesis/lookup.ts';
 import { drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { isNetworkFault } from '../../../nemesis/targets/roles/aims.ts';
-import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
+import { between, chance, draws, pick, shuffle } from '../../../runtime/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
 import { drawLogUniform } from '../hosted/ranges.ts';
 

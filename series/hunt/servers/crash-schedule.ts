@@ -11,7 +11,7 @@ import type { Fault } from '../../../nemesis/fault.ts';
 import { compactsLogs, crashesAbruptly, dropsUnsynced } from '../../../nemesis/lookup.ts';
 import { buildAimParams, drawSeedParams, planFault } from '../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
+import { between, chance, draws, pick, shuffle } from '../../../runtime/draw.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
 

@@ -8,7 +8,7 @@ import { MS } from '../../../history/time-units.ts';
 import { addCrashPoints } from '../../../nemesis/crash-point.ts';
 import { changesMembers, delaysAnyLink, handsOver } from '../../../nemesis/lookup.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { chance, draws } from '../../../seed/draw.ts';
+import { chance, draws } from '../../../runtime/draw.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';

@@ -2,7 +2,7 @@
 
 import { isClosingSite, isRecoverySite } from '../../../history/crash-sites.ts';
 import { countCrashes } from '../../../nemesis/crash-sites/counts.ts';
-import { chance, draws, pick } from '../../../seed/draw.ts';
+import { chance, draws, pick } from '../../../runtime/draw.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';

@@ -3,7 +3,7 @@
  * reach of faults.
  */
 
-import { type Draw, draws } from '../../../seed/draw.ts';
+import { type Draw, draws } from '../../../runtime/draw.ts';
 import type { PeerFrame } from '../../../world/hosted-node.ts';
 import { summarizeFrame } from '../../../world/message-content.ts';
 import { scaleToRange } from '../../../world/simulator/network.ts';

@@ -5,7 +5,7 @@
 
 import type { MarkMeaning } from '../../../history/formats/doubts/marks.ts';
 import type { Json } from '../../../history/operation.ts';
-import { below, draws } from '../../../seed/draw.ts';
+import { below, draws } from '../../../runtime/draw.ts';
 
 type Row = { [name: string]: Json };
 type Pick = <T>(...among: T[]) => T;

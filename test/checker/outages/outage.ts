@@ -1,7 +1,7 @@
 /** Plays a built-in workload against a store in memory, through outages in which requests time out. */
 
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
-import { below, draws } from '../../../seed/draw.ts';
+import { below, draws } from '../../../runtime/draw.ts';
 import type { KnownWorkload } from '../../../workload/registry.ts';
 import { groupOfKey } from '../../../workload/rotating-keys.ts';
 import { WorkloadRun } from '../../../workload/run.ts';

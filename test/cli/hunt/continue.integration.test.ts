@@ -10,7 +10,7 @@ import { collectTypedArgs } from '../../../cli/flags/typed-args.ts';
 import { createHuntCommand } from '../../../cli/hunt/command.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { raiseNextSeed, readNextSeed } from '../../../history/store/hunts.ts';
-import { SEED_MAX } from '../../../seed/draw.ts';
+import { SEED_MAX } from '../../../runtime/draw.ts';
 import { HuntTally } from '../../../series/hunt/hunt-tally.ts';
 import { findNextSeed, hashTarget, withoutDefaults } from '../../../series/hunt/next-seed.ts';
 import { planHunt } from '../../../series/hunt/processes/plan.ts';

@@ -17,7 +17,7 @@ import { DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
 import { Replica, type ReplicaView } from '../../../cluster/replica/replica.ts';
 import { SNAPSHOT_FILE } from '../../../cluster/replica/snapshot-file.ts';
 import type { Json } from '../../../history/operation.ts';
-import { below, type Draw, draws } from '../../../seed/draw.ts';
+import { below, type Draw, draws } from '../../../runtime/draw.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
 import type { CountingChecker } from './counting-checker.ts';
 import { createLabWorld, type LabOptions } from './lab-world.ts';

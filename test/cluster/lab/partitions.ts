@@ -3,7 +3,7 @@
 import { KvClient } from '../../../cluster/client.ts';
 import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import type { ReplicaWorld } from '../../../cluster/replica-world.ts';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import { allLinks, CLEAR_LINK, type DirectedLink, type LinkRule } from '../../../world/world.ts';
 
 export const MS = 1_000_000;

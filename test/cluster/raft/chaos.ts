@@ -2,7 +2,7 @@
 
 import type { RaftRules } from '../../../cluster/raft/rules.ts';
 import type { RaftNodeId } from '../../../cluster/raft/types.ts';
-import { below, between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
+import { below, between, chance, draws, pick, shuffle } from '../../../runtime/draw.ts';
 import { Cluster, UNITS_PER_TICK } from './cluster.ts';
 
 export interface StormOptions {

@@ -10,7 +10,7 @@ import type { Entry, HardState, OutgoingFrame, Ready, RestoredState, Snapshot } 
 import { CORRECT_RULES, type RaftRules } from '../../../cluster/raft/rules.ts';
 import type { RaftNodeId } from '../../../cluster/raft/types.ts';
 import { DEFAULT_LIMITS, type ReplicaLimits } from '../../../cluster/replica/options.ts';
-import { between, chance, draws } from '../../../seed/draw.ts';
+import { between, chance, draws } from '../../../runtime/draw.ts';
 import { Invariants } from './invariants.ts';
 
 /** Units of virtual time in one tick of a node whose clock is right. */

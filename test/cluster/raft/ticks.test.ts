@@ -6,7 +6,7 @@ import type { RaftMessage } from '../../../cluster/raft/messages.ts';
 import { Raft } from '../../../cluster/raft/raft.ts';
 import { CORRECT_RULES } from '../../../cluster/raft/rules.ts';
 import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 
 const NODES = ['A', 'B', 'C', 'D'];
 

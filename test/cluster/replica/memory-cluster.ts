@@ -7,7 +7,7 @@ import type { ClientRequest, ClientResponse } from '../../../cluster/replica/cli
 import type { ReplicaHost } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING, type ReplicaOptions } from '../../../cluster/replica/options.ts';
 import { Replica } from '../../../cluster/replica/replica.ts';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import { MemoryDisk, type SectorFate } from './memory-disk.ts';
 
 const LATENCY_NS = 500_000;

@@ -5,7 +5,7 @@ import { KvClient } from '../../../cluster/client.ts';
 import { InvariantChecker } from '../../../cluster/invariants/checker.ts';
 import { createReplica } from '../../../cluster/node.ts';
 import type { RaftProtocol } from '../../../cluster/replica/host.ts';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import type { SimulatorOptions } from '../../../world/simulator/options.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import { seriesLength } from '../../series-length.ts';

@@ -6,7 +6,7 @@ import type { KvCommand } from '../../../cluster/kv/command.ts';
 import { createReplica } from '../../../cluster/node.ts';
 import type { RaftProtocol } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';

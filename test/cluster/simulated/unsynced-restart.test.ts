@@ -5,7 +5,7 @@ import { KvClient } from '../../../cluster/client.ts';
 import type { KvCommand } from '../../../cluster/kv/command.ts';
 import { createReplica } from '../../../cluster/node.ts';
 import type { RaftProtocol } from '../../../cluster/replica/host.ts';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import { FAULT_FREE_DISK } from '../../../world/simulator/options.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import {

@@ -22,7 +22,7 @@ import { planFault } from '../../../nemesis/scheduling/params.ts';
 import { listAims } from '../../../nemesis/targets/roles/aims.ts';
 import { currentLeader } from '../../../nemesis/targets/targets.ts';
 import { wrapWithWitness } from '../../../nemesis/witnessed.ts';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import type { FaultWitness } from '../../../world/world.ts';
 import { order, ScriptedCluster } from '../scripted-cluster.ts';
 

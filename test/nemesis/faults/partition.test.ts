@@ -5,7 +5,7 @@ import {
   type PartitionShape,
   partition,
 } from '../../../nemesis/faults/partition.ts';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import { allLinks } from '../../../world/world.ts';
 
 const names = (count: number): string[] => Array.from({ length: count }, (_, at) => `n${at + 1}`);

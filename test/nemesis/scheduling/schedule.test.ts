@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { choosePace, drawSchedule } from '../../../nemesis/scheduling/schedule.ts';
-import { SEED_MAX } from '../../../seed/draw.ts';
+import { SEED_MAX } from '../../../runtime/draw.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const kinds = [...FAULTS.values()];

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
-import { below, draws } from '../../../seed/draw.ts';
+import { below, draws } from '../../../runtime/draw.ts';
 import { examineTrial } from '../../../series/identity/examine.ts';
 
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed);

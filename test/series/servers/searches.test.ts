@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
-import { chance, draws } from '../../../seed/draw.ts';
+import { chance, draws } from '../../../runtime/draw.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
 import { buildServerCandidate } from '../../../series/repro/replay-servers.ts';
 import { createSingleTrialOptions } from '../../../series/runner.ts';

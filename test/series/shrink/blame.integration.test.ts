@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { MS } from '../../../history/time-units.ts';
 import { crashPointOf } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { chance, draws } from '../../../seed/draw.ts';
+import { chance, draws } from '../../../runtime/draw.ts';
 import { parseIdentity } from '../../../series/identity/text.ts';
 import { runExperiment } from '../../../series/shrink/blame/run-experiment.ts';
 import type { TrialSummary } from '../../../series/summary.ts';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
 import { MS } from '../../../history/time-units.ts';
-import { between, draws } from '../../../seed/draw.ts';
+import { between, draws } from '../../../runtime/draw.ts';
 import { FAULT_FREE_SIMULATION } from '../../../systems/hosted-system.ts';
 import { MaelstromCluster } from '../../../systems/maelstrom/cluster.ts';
 import type { MessageBody } from '../../../systems/maelstrom/message.ts';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import { findMinimalSubset, minimizeEnvironment } from '../../../trial/environment/minimize.ts';
 import {
   buildPaddingEnv,

@@ -4,7 +4,7 @@ import { copyFileSync, readdirSync, renameSync, rmSync, truncateSync } from 'nod
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isSendSite } from '../../../history/crash-sites.ts';
-import { draws, pick } from '../../../seed/draw.ts';
+import { draws, pick } from '../../../runtime/draw.ts';
 import { describeAgedStore, listStepsBefore, planBranch, planStage } from '../../../series/hunt/aged/plans.ts';
 import { fitsTrial, listStepTimes } from '../../../series/hunt/aged/steps.ts';
 import { buildSeedSpec, type Hunt } from '../../../series/hunt/hunt.ts';

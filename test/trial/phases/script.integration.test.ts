@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { MS } from '../../../history/time-units.ts';
-import { chance, draws } from '../../../seed/draw.ts';
+import { chance, draws } from '../../../runtime/draw.ts';
 import { buildNeighbourSpec } from '../../../series/repro/neighbours.ts';
 import { buildScript } from '../../../series/shrink/servers/build-script.ts';
 import { withDistinctiveValues } from '../../../series/shrink/steps/distinctive-values.ts';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { draws } from '../../../seed/draw.ts';
+import { draws } from '../../../runtime/draw.ts';
 import { SECTOR_BYTES, SimulatedFiles } from '../../../world/simulator/disk.ts';
 import { FAULT_FREE_DISK } from '../../../world/simulator/options.ts';
 

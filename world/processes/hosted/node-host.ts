@@ -3,7 +3,7 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
-import { type Draw, draws } from '../../../seed/draw.ts';
+import { type Draw, draws } from '../../../runtime/draw.ts';
 import type { HaltCode, Host, HostDisk, LogLevel } from '../../host.ts';
 import type { HostedStatus, NodeResponse, PeerFrame } from '../../hosted-node.ts';
 import type { NodeId } from '../../world.ts';

@@ -6,7 +6,7 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { Transform } from 'node:stream';
-import { chance, type Draw, draws } from '../../../seed/draw.ts';
+import { chance, type Draw, draws } from '../../../runtime/draw.ts';
 import type { ClientLinkFault, ClientLinks } from '../../system-faults.ts';
 import type { NodeId } from '../../world.ts';
 

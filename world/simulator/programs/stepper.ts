@@ -5,7 +5,7 @@
 
 import { StringDecoder } from 'node:string_decoder';
 import { SECOND } from '../../../history/time-units.ts';
-import { below, draws } from '../../../seed/draw.ts';
+import { below, draws } from '../../../runtime/draw.ts';
 import type { DiskOptions } from '../options.ts';
 import type { StepRecord } from './records.ts';
 import { type StepResult, type Tracer, TracerError, type TracerLaunch } from './tracer.ts';

@@ -22,7 +22,7 @@ import {
   planFault,
 } from '../../../../nemesis/scheduling/params.ts';
 import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
-import { draws } from '../../../../seed/draw.ts';
+import { draws } from '../../../../runtime/draw.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { holdLimitMs } from '../../../../trial/spec/timing.ts';
 import { listAppend } from '../../../../workload/list-append.ts';

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { ActiveFault, NemesisContext } from '../../../../nemesis/fault.ts';
 import { damagedFile } from '../../../../nemesis/faults/machine/damaged-file.ts';
 import { LostNodes } from '../../../../nemesis/lost-nodes.ts';
-import { draws } from '../../../../seed/draw.ts';
+import { draws } from '../../../../runtime/draw.ts';
 import { nodeNames } from '../../../../trial/spec/spec.ts';
 import type { Done } from '../../../../world/world.ts';
 

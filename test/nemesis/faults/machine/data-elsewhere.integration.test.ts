@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { hasReason } from '../../../../history/reasons/reason.ts';
 import { openResultsDatabase } from '../../../../history/store/results-database.ts';
-import { draws, pick } from '../../../../seed/draw.ts';
+import { draws, pick } from '../../../../runtime/draw.ts';
 import { faultsLackedTime } from '../../../../trial/remedy.ts';
 import { runTrial } from '../../../../trial/run.ts';
 import type { WorldKind } from '../../../../world/traits.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { below, draws } from '../../../../seed/draw.ts';
+import { below, draws } from '../../../../runtime/draw.ts';
 import { createCutoffSignal } from '../../../../series/hunt/budget.ts';
 import { buildSeedSpec, type Hunt } from '../../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../../series/hunt/hunt-tally.ts';

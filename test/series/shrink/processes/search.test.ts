@@ -3,7 +3,7 @@ import { parseFault } from '../../../../history/fault-record.ts';
 import { because } from '../../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../../history/trial-records.ts';
 import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
-import { chance, draws } from '../../../../seed/draw.ts';
+import { chance, draws } from '../../../../runtime/draw.ts';
 import { describeFailureRate, listScenarioSteps } from '../../../../series/shrink/processes/describe-scenario.ts';
 import { searchSmallerTrial } from '../../../../series/shrink/processes/search.ts';
 import { sizeOf } from '../../../../series/shrink/size.ts';

@@ -1,7 +1,7 @@
 /** The ways in which programs write the same messages of Raft. */
 
 import type { Json } from '../../../../history/operation.ts';
-import { draws, pick } from '../../../../seed/draw.ts';
+import { draws, pick } from '../../../../runtime/draw.ts';
 import type { MessageBody } from '../../../../systems/maelstrom/message.ts';
 import type { Packet } from './model.ts';
 

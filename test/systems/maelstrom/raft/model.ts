@@ -1,6 +1,6 @@
 /** Variants of Raft's replication on a network that loses, repeats and reorders. An election takes one step. */
 
-import { below, draws, pick } from '../../../../seed/draw.ts';
+import { below, draws, pick } from '../../../../runtime/draw.ts';
 
 export type Mistake = 'older term' | 'term of the last entry' | 'no majority' | 'outdated leader';
 

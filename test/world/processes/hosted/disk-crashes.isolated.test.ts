@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
-import { draws } from '../../../../seed/draw.ts';
+import { draws } from '../../../../runtime/draw.ts';
 import { NodeDisk } from '../../../../world/processes/hosted/node-disk.ts';
 import { CrashingFiles } from './crashing-files.ts';
 

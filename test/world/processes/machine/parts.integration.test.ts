@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { draws } from '../../../../seed/draw.ts';
+import { draws } from '../../../../runtime/draw.ts';
 import { damageFiles } from '../../../../world/disk/damage.ts';
 import { ClientProxies, PROXY_HOST } from '../../../../world/processes/machine/client-proxies.ts';
 import { hasEnded } from '../../../../world/processes/supervisor/process-tree.ts';

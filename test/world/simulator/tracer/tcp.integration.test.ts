@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { MS, SECOND } from '../../../../history/time-units.ts';
-import { below, draws, pick } from '../../../../seed/draw.ts';
+import { below, draws, pick } from '../../../../runtime/draw.ts';
 import { Tracer } from '../../../../world/simulator/programs/tracer.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
 import { lacks, lacksPtrace, outerAddress } from '../../../needs.ts';

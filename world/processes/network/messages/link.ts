@@ -7,7 +7,7 @@
  */
 
 import { countLeading } from '../../../../history/lists.ts';
-import { chance, type Draw, draws } from '../../../../seed/draw.ts';
+import { chance, type Draw, draws } from '../../../../runtime/draw.ts';
 import { MessageFilters } from '../../../message-filters.ts';
 import { CLEAR_LINK, isSameLinkRule, type LinkCounts, type LinkRule, type NodeId } from '../../../world.ts';
 import { forEachFrame, HEADER_BYTES } from './frames.ts';

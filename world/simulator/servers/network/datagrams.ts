@@ -5,7 +5,7 @@
  */
 
 import { MS } from '../../../../history/time-units.ts';
-import { between, type Draw, draws, pick } from '../../../../seed/draw.ts';
+import { between, type Draw, draws, pick } from '../../../../runtime/draw.ts';
 import type { PeerFrame } from '../../../hosted-node.ts';
 import type { Clock, DatagramCounts, LinkCounts, RuledLink } from '../../../world.ts';
 import { SimulatedLink } from '../../network.ts';

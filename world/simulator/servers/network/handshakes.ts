@@ -4,7 +4,7 @@
  */
 
 import { MS, SECOND } from '../../../../history/time-units.ts';
-import { pick } from '../../../../seed/draw.ts';
+import { pick } from '../../../../runtime/draw.ts';
 import type { Clock, NodeId } from '../../../world.ts';
 import { type AddressSpace, INADDR_ANY, type PortId } from './address-space.ts';
 import { Alarm } from './alarm.ts';

@@ -3,7 +3,7 @@
  * blocks it, and makes the seeded draws for latency and for how writes are split or merged into packets.
  */
 
-import { below, between, type Draw, draws, pick } from '../../../../seed/draw.ts';
+import { below, between, type Draw, draws, pick } from '../../../../runtime/draw.ts';
 import { ByteLink } from '../../../byte-link.ts';
 import { allLinks, type NodeId } from '../../../world.ts';
 import type { InclusiveRange, NetworkOptions } from '../../options.ts';

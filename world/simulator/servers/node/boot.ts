@@ -5,7 +5,7 @@
  */
 
 import { MS } from '../../../../history/time-units.ts';
-import { below, between, draws, shuffle } from '../../../../seed/draw.ts';
+import { below, between, draws, shuffle } from '../../../../runtime/draw.ts';
 import type { NodeId } from '../../../world.ts';
 import type { TracerBoot } from '../../programs/tracer.ts';
 

@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { below, draws, pick } from '../../../../../seed/draw.ts';
+import { below, draws, pick } from '../../../../../runtime/draw.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
 import { seriesLength } from '../../../../series-length.ts';
 import { createMachine, type Machine } from './machine.ts';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { below, between, chance, draws, pick, SEED_MAX, shuffle } from '../../seed/draw.ts';
+import { below, between, chance, draws, pick, SEED_MAX, shuffle } from '../../runtime/draw.ts';
 
 const seeds = fc.integer({ min: 0, max: SEED_MAX });
 
