@@ -14,7 +14,7 @@ import { seenSitesSchema } from '../history/schemas/seen-sites.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
 import { EXPECTATIONS, isIsolationExpectation, WEAK_CONSISTENCY_MODELS } from './expectations.ts';
 import { KIND_OF_ISOLATION_ANOMALY } from './explain/kinds/isolation-names.ts';
-import { type AnomalyKindName, STORED_KIND_NAMES } from './explain/kinds.ts';
+import { KIND_NAMES } from './explain/kinds.ts';
 import { type AnomalyName, LEVEL_NAMES } from './isolation/src/index.ts';
 
 export const VIOLATION_KINDS = ['linearizability', 'invariant', 'liveness', 'crash'] as const;
@@ -71,7 +71,7 @@ const anomalySchema = z
     /** The class of the violation. Every anomaly that is found in the history has "linearizability". */
     violation: z.enum(VIOLATION_KINDS),
     /** The kind of anomaly, such as "stale-read". Each has an entry in explain/kinds.ts. */
-    shape: z.enum(STORED_KIND_NAMES as readonly AnomalyKindName[]),
+    shape: z.enum(KIND_NAMES),
     key: z.string().nullable(),
     /**
      * The indexes of the smallest set of operations found that no order explains. Empty for invariant and liveness
@@ -327,7 +327,7 @@ export const verdictSchema = z
     valid,
     /** Model the history was judged by, e.g. "cas-register". */
     model: z.string(),
-    /** Absent from the verdicts of earlier versions. */
+    /** The checker's options, with which the history can be judged again. */
     judging: judgingSchema.optional(),
     /**
      * The reasons for an unknown, vacuous or broken outcome, one sentence each, and the codes of those that have one.

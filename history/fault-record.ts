@@ -1,4 +1,4 @@
-/** Gives a stored fault its types. Records of every version come through here, and so do those of a running trial. */
+/** Gives a stored fault its types. The faults of a running trial come through here too. */
 
 import { isRecord, type Json } from './operation.ts';
 import { faultEvidenceSchema, faultFactsSchema, faultParamsSchema, powerCutSchema } from './schemas/faults.ts';

@@ -31,9 +31,6 @@ export const HUNT_FAULTS: readonly string[] = [...ALL_FAULTS, 'message-type'];
 /** A hunt of servers that Ordeal starts adds these, in scenarios of their own. */
 export const SERVER_HUNT_FAULTS: readonly string[] = ['clean-stop'];
 
-/** Earlier releases let a system file give these names to its own faults, which then replace the built-in ones. */
-export const REPLACEABLE_FAULTS: readonly string[] = ['clean-stop'];
-
 /** The combinations that a nightly run tests. */
 export const DEFAULT_FAULT_SETS = [
   ['partition'],

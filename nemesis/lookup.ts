@@ -1,13 +1,12 @@
 /** Finds the traits of a fault by its name, and a fault by its traits. */
 
 import type { Fault } from './fault.ts';
-import { HUNT_FAULTS, REPLACEABLE_FAULTS, SERVER_HUNT_FAULTS } from './lists.ts';
+import { HUNT_FAULTS, SERVER_HUNT_FAULTS } from './lists.ts';
 import { BUILT_IN_FAULTS } from './registry.ts';
 import { type FaultTraits, NO_TRAITS } from './traits.ts';
 
 /** A fault, its name (perhaps with a role, as in "kill:cache"), an entry of a schedule, or a record. */
-export type NamedFault =
-  string | Fault | { readonly kind: string; readonly asked?: unknown; readonly params?: unknown };
+export type NamedFault = string | Fault | { readonly kind: string };
 
 /** Whether a fault does something, such as `crashesNodes`. */
 export type FaultPredicate = (fault: NamedFault) => boolean;
@@ -15,11 +14,7 @@ export type FaultPredicate = (fault: NamedFault) => boolean;
 /** A custom fault has no traits, and neither has a stored one that this version does not know. */
 export function faultTraits(fault: NamedFault): FaultTraits {
   if (typeof fault === 'string') return BUILT_IN_FAULTS.get(withoutRole(fault))?.traits ?? NO_TRAITS;
-  if ('traits' in fault) return fault.traits;
-  // A custom fault may have the name of a built-in one. Only its parameters have a seed.
-  const isCustom =
-    REPLACEABLE_FAULTS.includes(withoutRole(fault.kind)) && 'seed' in Object(fault.params ?? fault.asked);
-  return isCustom ? NO_TRAITS : faultTraits(fault.kind);
+  return 'traits' in fault ? fault.traits : faultTraits(fault.kind);
 }
 
 const withoutRole = (name: string): string => name.replace(/:.*/, '');

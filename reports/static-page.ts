@@ -29,7 +29,7 @@ function computeCspHash(text: string): string {
   return `sha256-${createHash('sha256').update(text, 'utf8').digest('base64')}`;
 }
 
-/** Recognises the pages of this and earlier releases by their head. */
+/** Recognises Ordeal's pages by their head. */
 export function isStaticPage(text: string): boolean {
   return text.startsWith(`<!doctype html>
 <html lang="en">

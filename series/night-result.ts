@@ -3,7 +3,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { type NightlyRun, nightlyRunSchema } from '../history/store/nightly-run.ts';
+import { type NightlyRun, storedNightlyRunSchema } from '../history/store/nightly-run.ts';
 import { tryReadText } from '../runtime/optional-files.ts';
 import { InputError } from '../trial/input-error.ts';
 
@@ -28,7 +28,7 @@ export function readNightlyRun(directory: string): NightlyRun | string | null {
   } catch (error) {
     return `${file} is no JSON: ${error instanceof Error ? error.message : String(error)}`.slice(0, PROBLEM_CHARS_MAX);
   }
-  const result = z.object({ night: nightlyRunSchema }).safeParse(parsed);
+  const result = z.object({ night: storedNightlyRunSchema }).safeParse(parsed);
   if (result.success) return result.data.night;
   const [issue] = result.error.issues;
   const problem = `${file} is not the result of a nightly run: ${issue?.path.join('.')}: ${issue?.message}`;

@@ -21,7 +21,6 @@ export interface RunRecord {
 export function buildRunData(spec: CompleteSpec, { verdict, faults, virtualNs, io, recording }: RunRecord): TrialData {
   const provenance = {
     storeKey: storeKeyOf(spec),
-    idsHaveCauses: true,
     ...(trialTraits(spec).simulatesServers && { simulated: 'servers' }),
   };
   const data = trialOfHistory('', [...recording.operations], verdict, provenance, []);

@@ -3,7 +3,6 @@
 import { isCarried, type NightlyRun } from '../history/store/nightly-run.ts';
 import { type NightlyRunLog, openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { TrialFilter } from '../history/store/trial-listing.ts';
-import { titlePartsOf } from '../reports/nightly/failure-text.ts';
 import { outcomeOfSystem, resolveSystemName, systemsOf } from '../reports/nightly/systems.ts';
 import { Problem } from './problem.ts';
 
@@ -62,6 +61,6 @@ export function filterNightlyRuns(
       (outcome === undefined ||
         outcomeOfSystem(run, system === undefined ? null : resolveSystemName(run, system)) === outcome) &&
       (anomaly === undefined ||
-        run.items.some(({ fingerprint }) => fingerprint && isAnomaly(titlePartsOf(fingerprint).name))),
+        run.items.some(({ fingerprint }) => fingerprint && isAnomaly(fingerprint.titleParts.name))),
   );
 }

@@ -35,7 +35,7 @@ function prepareDatabase(directory: string): void {
   backfillTitles(directory);
 }
 
-/** Adds the anomaly titles that lists show and filter by, which earlier versions did not store. */
+/** Adds the anomaly titles that lists show and filter by, to the trials that lack one. */
 function backfillTitles(directory: string): void {
   const database = openResultsDatabase(directory, 'write');
   try {

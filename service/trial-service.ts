@@ -15,7 +15,6 @@ import { isImportedHistory } from '../trial/imported/history-source.ts';
 import type { JudgeNames } from '../trial/imported/import-options.ts';
 import { isReplTrial } from '../trial/repl/record.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
-import { storedFieldsOf } from '../trial/stored.ts';
 import { acceptSpec, resolveRequest } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
 import type { FailureIndex } from './failures.ts';
@@ -140,7 +139,7 @@ export class TrialService {
     const { spec } = resolveRequest(trial.spec, offers, definitions, 'record');
     acceptSpec(spec, offers, definitions);
     const { schedule } = buildRerunSpec(database, { ...trial, spec: spec as TrialRow['spec'], definitions });
-    return this.startTrial({ ...storedFieldsOf(trial), schedule }, false, 'record');
+    return this.startTrial({ ...(trial.spec as object), schedule }, false, 'record');
   }
 
   /** Judges or rejudges a trial's record and writes its report. */

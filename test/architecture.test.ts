@@ -201,6 +201,7 @@ describe('the architecture', () => {
       comparison.test(readFileSync(join(root, path), 'utf8').replace(unrelated, '')),
     );
     const starting = [
+      'history/upgrade/spec.ts',
       'series/hunt/worlds.ts',
       'systems/hosted-system.ts',
       'systems/maelstrom/system.ts',

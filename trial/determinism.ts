@@ -2,8 +2,8 @@
  * The one check of determinism: whether two simulated runs of a spec are the same trial, and why not.
  *
  * Their trace hashes are not enough: these cover only the outline of a hosted node's answers, because they are computed
- * for every seed and must not change between releases. So the answers are compared too. Their digest comes from the
- * history, which trials of earlier releases have as well.
+ * for every seed and must be cheap. So the answers are compared too. Their digest comes from the
+ * history.
  */
 
 import { createHash } from 'node:crypto';

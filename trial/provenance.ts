@@ -36,14 +36,7 @@ export function collectProvenance(): RunProvenance {
   };
 }
 
-/**
- * Whether a trial was recorded by the running code. The earliest records have no digest, so their commit is compared.
- */
-export function isRecordedByThisCode(recorded: { readonly code?: unknown; readonly commit?: unknown }): boolean {
-  if (typeof recorded.code === 'string') return recorded.code === getTrialCodeDigest();
-  const commit = getOrdealCommit();
-  return commit !== null && !commit.endsWith('-dirty') && commit === recorded.commit;
-}
+export const isRecordedByThisCode = ({ code }: { readonly code?: unknown }): boolean => code === getTrialCodeDigest();
 
 let cachedDigest: string | null = null;
 

@@ -135,7 +135,6 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     provenance: {
       ...collectProvenance(),
       storeKey: storeKeyOf(spec),
-      idsHaveCauses: true,
       ...(files.length > 0 && { files, projectCommit: projectCommit() }),
       ...(isFileName(spec.system) && { systemName: name }),
       ...(spec.network === 'namespaces' && { network: spec.network }),

@@ -61,14 +61,9 @@ export function saveVerdictAndFinish(
 export function parseSpecForJudging(trial: TrialRow & WithDefinitions): CompleteSpec {
   // The system's file may have asked for namespaces only since the trial ran.
   if (!isReplTrial(trial))
-    return parseStoredSpec({ ...trial, spec: trial.spec && { network: 'proxies', ...storedFieldsOf(trial) } });
+    return parseStoredSpec({ ...trial, spec: trial.spec && { network: 'proxies', ...(trial.spec as object) } });
   const { byHand: _, electionTimeoutMs: _timeout, ...spec } = trial.spec as { readonly [field: string]: Json };
   return { ...parseStoredSpec({ ...trial, spec }), byHand: true };
-}
-
-/** The fields of a trial's spec. Earlier versions recorded the network only in the provenance. */
-export function storedFieldsOf({ spec, provenance }: Pick<TrialRow, 'spec' | 'provenance'>): object {
-  return { ...(provenance.network === 'namespaces' && { network: 'namespaces' }), ...(spec as object) };
 }
 
 /** The complete spec of a recorded trial. Throws InputError if it is missing or this version cannot run it. */
@@ -76,7 +71,7 @@ export function parseStoredSpec(trial: TrialRow & WithDefinitions): CompleteSpec
   if (trial.spec === null || historySourceOf(trial) !== null)
     throw new InputError(`trial ${trial.id} is a history without a spec: it can be judged, not run again`);
   try {
-    return parseSpec({ ...storedFieldsOf(trial), definitions: trial.definitions });
+    return parseSpec({ ...(trial.spec as object), definitions: trial.definitions });
   } catch (error) {
     if (error instanceof InputError) throw new InputError(`trial ${trial.id} can't be run again: ${error.message}`);
     throw error;

@@ -119,10 +119,7 @@ export function titleOf(data: TrialData): string | null {
   return first === undefined ? null : anomalyTitleOf(data, first);
 }
 
-/**
- * A trial's title for lists. Earlier versions stored none; theirs is derived from the verdict, because operations are
- * slow to load.
- */
+/** A trial's title for lists. If none is stored, it comes from the verdict alone: operations are slow to load. */
 export function listedTitle(database: ResultsDatabase, trial: TrialRow): string | null {
   if (trial.anomaly !== null || trial.outcome !== 'violation' || asVerdict(trial.verdict) === null)
     return trial.anomaly;

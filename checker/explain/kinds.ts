@@ -45,37 +45,16 @@ export const ANOMALY_KINDS = {
 export type AnomalyKindName = keyof typeof ANOMALY_KINDS;
 export type RolesOf<Name extends AnomalyKindName> = (typeof ANOMALY_KINDS)[Name]['roles'][number];
 
-/** Maps kinds from version 0.1.0 to their replacements. Stored anomalies still use the old names. */
-const FORMER_NAMES: { readonly [name: string]: AnomalyKindName } = {
-  'lifo-violation': 'fifo-violation',
-  'priority-violation': 'fifo-violation',
-  'gone-then-seen': 'no-order',
-  'listed-twice': 'no-order',
-  'added-twice': 'no-order',
-  'stale-count': 'lost-increment',
-  'count-too-low': 'lost-increment',
-  'failed-add-counted': 'count-too-high',
-  'impossible-count': 'no-order',
-  'same-count-twice': 'no-order',
-  'too-many-holders': 'two-holders',
-  'non-repeatable-read': 'internal-inconsistency',
-};
-
-/** Every name that a stored anomaly can have. */
-export const STORED_KIND_NAMES: readonly string[] = [...Object.keys(ANOMALY_KINDS), ...Object.keys(FORMER_NAMES)];
-
-/** The current name of a stored kind. Unknown names fall back to "no-order". */
-export function toCurrentKindName(name: string): AnomalyKindName {
-  if (Object.hasOwn(ANOMALY_KINDS, name)) return name as AnomalyKindName;
-  return Object.hasOwn(FORMER_NAMES, name) ? (FORMER_NAMES[name] as AnomalyKindName) : 'no-order';
-}
+export const KIND_NAMES = Object.keys(ANOMALY_KINDS) as AnomalyKindName[];
 
 /**
  * Looks up an anomaly's kind, whose name is stored as `shape`. For a violated invariant, uses that invariant's title
  * and meaning.
  */
 export function kindOf({ shape, facts }: { readonly shape: string; readonly facts: AnomalyFacts }): AnomalyKind {
-  const entry: AnomalyKind = ANOMALY_KINDS[toCurrentKindName(shape)] as AnomalyKind;
+  const entry: AnomalyKind = (
+    Object.hasOwn(ANOMALY_KINDS, shape) ? ANOMALY_KINDS[shape as AnomalyKindName] : ANOMALY_KINDS['no-order']
+  ) as AnomalyKind;
   if (shape === 'double-cas' && facts.hasSwap === true) return { ...entry, ...REPLACED_TWICE };
   const { invariant } = facts;
   const known = invariant !== undefined && Object.hasOwn(INVARIANTS, invariant) ? INVARIANTS[invariant] : undefined;

@@ -23,7 +23,7 @@ export const isRepeatedOnResume = (flag: string): boolean => !['seed', 'from', '
  */
 export function findFirstSeeds(flags: HuntFlags, bugsPerHunt: readonly (readonly string[])[]): number[] {
   if (!flags.continue) return bugsPerHunt.map(() => flags.seed);
-  const seeds = bugsPerHunt.map((bugs) => readStoredSeed(flags, bugs));
+  const seeds = bugsPerHunt.map((bugs) => readNextSeed(flags.store, targetKeyOf(flags, bugs)));
   if (seeds.every((seed) => seed === null))
     printProblem(
       `--continue: the results folder ${flags.store} has no earlier hunt of ${flags.node ?? flags.system ?? DEFAULT_SYSTEM} with the same ` +
@@ -32,13 +32,8 @@ export function findFirstSeeds(flags: HuntFlags, bugsPerHunt: readonly (readonly
   return seeds.map((seed) => seed ?? flags.seed);
 }
 
-/** Looks under two keys, because earlier versions hashed a target without first removing its default values. */
-function readStoredSeed(flags: HuntFlags, bugs: readonly string[]): number | null {
-  const fields = specFieldsOf(flags);
-  const targets = [fields, withoutDefaults(fields)];
-  const seeds = targets.flatMap((target) => readNextSeed(flags.store, hashTarget(target, bugs)) ?? []);
-  return seeds.length === 0 ? null : Math.max(...seeds);
-}
+const targetKeyOf = (flags: HuntFlags, bugs: readonly string[]): string =>
+  hashTarget(withoutDefaults(specFieldsOf(flags)), bugs);
 
 /**
  * Records where a hunt ended, and returns the command that resumes it. The command uses `--seed` if `--continue` would
@@ -47,8 +42,7 @@ function readStoredSeed(flags: HuntFlags, bugs: readonly string[]): number | nul
 export function saveNextSeed(flags: HuntFlags, bugs: readonly string[], tally: HuntTally): NextHunt | null {
   const seedAfterHunt = findNextSeed(flags.seed, tally);
   try {
-    const key = hashTarget(withoutDefaults(specFieldsOf(flags)), bugs);
-    const seed = raiseNextSeed(flags.store, key, Math.max(seedAfterHunt, readStoredSeed(flags, bugs) ?? 0));
+    const seed = raiseNextSeed(flags.store, targetKeyOf(flags, bugs), seedAfterHunt);
     if (seed <= SEED_MAX) return { seed, command: ordealCommand('hunt', ...flags.typedArgs, '--continue') };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;

@@ -33,7 +33,6 @@ import { formatPercent, pluralize } from '../../runtime/text.ts';
 import { describeStoredResult } from '../../series/describe-failure.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { faultsLackedTime } from '../../trial/remedy.ts';
-import { dateToMs } from '../../trial/spec/date.ts';
 import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
 import { chooseDefaultFaults, explainExcludedFaults, explainLeftOutOfAll } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -74,7 +73,7 @@ export function describeTrialStart(
     `workload ${spec.workload}, model ${nameOfModel(buildJudgeOptions(spec).model)}${consistencyModel}`,
   );
   const nodes = systemOf(spec).roles === undefined ? pluralize(spec.nodes, 'node') : nodesOf(spec).join(', ');
-  const date = dateToMs(spec.date) === undefined ? '' : `, date ${spec.date}`;
+  const date = spec.date === undefined ? '' : `, date ${spec.date}`;
   return (
     `seed ${spec.seed}: ${describeTestedSystem(spec)}, ${nodes} (${spec.world}${date}), ` +
     `${load} for ${spec.timeMs / 1000} s; ` +

@@ -13,13 +13,11 @@ import { isSameName } from '../../trial/project/names.ts';
 import { rejectUnusableNamespaces } from '../../trial/project/network.ts';
 import { applyProject, type ProjectFlags, specFieldsOf } from '../../trial/project/project.ts';
 import { loadSpec, loadTrial } from '../../trial/project/recorded.ts';
-import { chooseDate } from '../../trial/spec/date.ts';
 import { type FieldName, flagOf, type SpecFields } from '../../trial/spec/fields.ts';
 import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
 import { listOptionChoices } from '../../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { freshSeed, parseSpec } from '../../trial/spec/spec.ts';
-import { storedFieldsOf } from '../../trial/stored.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
 import { readSpecFlags } from '../flags/spec.ts';
 import { printProblem } from '../output/print.ts';
@@ -47,8 +45,6 @@ export async function buildRunSpec(flags: SpecFlags): Promise<CompleteSpec> {
     printProblem(`${changed.map(flagOf).join(', ')} replaces the schedule of --spec with a new one`);
   if (changed.length > 0) fields.schedule = null;
   if (changed.includes('timeMs')) delete fields.overtimeMs;
-  // In a stored spec, no date means the legacy one. But a trial in another world, or of another system, is a new one.
-  if (fields.world !== base.fields.world || base.isOtherSystem) fields.date ??= chooseDate();
   const nameOf = (field: string): string => (field in flagFields ? flagOf(field as FieldName) : field);
   const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);
   requireHoldTimeUsed({ ...spec, holdMs: flagFields.holdMs });
@@ -82,7 +78,7 @@ async function loadRecordedSpec(reference: string, flags: SpecFlags): Promise<Ba
     const recorded = database.getTrial(reference);
     const { trial, changes } = await loadTrial(database, recorded, flags);
     for (const { text } of changes) printProblem(text);
-    const fields: SpecFields = { ...storedFieldsOf(trial), definitions: trial.definitions };
+    const fields: SpecFields = { ...(trial.spec as object), definitions: trial.definitions };
     if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
       return { fields: dropUnknownOptions(fields, flags), isOtherSystem: true };
     const { world = trial.world } = readSpecFlags(flags);

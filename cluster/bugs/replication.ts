@@ -184,7 +184,7 @@ export const REPLICATION_BUGS: readonly Bug[] = [
     what: 'a restarted node takes the log that it reads as durable, without syncing it',
     exposedBy: 'in the simulator, kill a node between a write and its sync, let it acknowledge, cut its power',
     breaks: ['durability', 'leader completeness'],
-    source: 'this cluster, up to Ordeal 0.3.0',
+    source: 'a real bug of this cluster',
     replica: { syncsAtStart: false },
   },
   {

@@ -7,14 +7,12 @@
  */
 
 import { groupBy } from '../../history/lists.ts';
-import { didDisksHang } from '../../history/reasons/legacy-sentences.ts';
 import { cutsLink, type Strike, strikesOf } from '../../history/strikes.ts';
 import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
 import { NO_FAULT_DETAILS } from '../../history/trial-records.ts';
 import {
   crashesNodes,
   crashesOnly,
-  dropsUnsynced,
   faultOfStrike,
   faultTraits,
   stopsCleanly,
@@ -47,7 +45,7 @@ const SIMULTANEOUS_NS = 100e6;
 export function stallNsOf(fault: FaultRecord): number {
   const { facts, params } = fault;
   // The nemesis draws a time even if it cannot stall the system's disks, or waits for a crash point instead.
-  const stalls = facts.disksHung ?? (dropsUnsynced(fault) || didDisksHang(facts.summary ?? null));
+  const stalls = facts.disksHung ?? true;
   return stalls && facts.struckAt === undefined ? (params.holdNs ?? 0) : 0;
 }
 
@@ -67,7 +65,6 @@ export function findFaultPeriods({ faults, nodeEvents, trial }: RecordedTrial): 
   const periods = faults.flatMap((recorded): FaultPeriod[] => {
     const fault = crashesOnly(recorded) ? omitStoppedTargets(recorded, crashes) : recorded;
     const strikes = strikesOf(fault);
-    // Earlier versions did not record when a strike ended.
     if (strikes.length > 0 && strikes.every(({ endedAt }) => endedAt !== undefined))
       return strikes.map((strike) => buildStrikePeriod(fault, strike, trial.nodes, events));
     const stops = stopsCleanly(fault)

@@ -67,7 +67,7 @@ export const isSimulatedCrash = ({ kind, detail }: NodeEvent): boolean => kind =
 
 /**
  * The simulator's own crashes of a node, each until its restart. A trial may have hundreds, so they are not among its
- * periods. Earlier versions did not tell a power cut from a kill.
+ * periods.
  */
 export function findSimulatedCrashes(events: readonly NodeEvent[], node: string): FaultPeriod[] {
   const own = events.filter((event) => event.node === node && (event.kind === 'started' || isSimulatedCrash(event)));

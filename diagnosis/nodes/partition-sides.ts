@@ -1,6 +1,5 @@
 /** Works out which nodes could reach each other at a given time, using a partition's recorded evidence. */
 
-import { parsePartitionSides } from '../../history/reasons/legacy-sentences.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { blocksLinks } from '../../nemesis/lookup.ts';
 import { diagnose } from '../diagnose.ts';
@@ -28,7 +27,7 @@ export function findPartitionAt(record: TrialRecord, at: number): PartitionSides
 /** Null if the cut links do not split the nodes cleanly. */
 export function findPartitionSides(fault: FaultRecord, nodes: readonly string[]): PartitionSides['sides'] | null {
   const links = fault.evidence.blockedLinks;
-  return links === undefined ? parseRequestedSides(fault, nodes) : deriveSidesFromLinks(links, nodes);
+  return links === undefined ? null : deriveSidesFromLinks(links, nodes);
 }
 
 /**
@@ -52,15 +51,6 @@ function deriveSidesFromLinks(
     nodes.every((b) => a === b || isBlocked(a, b) === (sideOf.get(a) !== sideOf.get(b))),
   );
   return isCleanSplit && sides.length > 1 ? sides : null;
-}
-
-/**
- * Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages.
- */
-function parseRequestedSides(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
-  if (!fault.tookEffect || !fault.evidence.dropped) return null;
-  const sides = parsePartitionSides(fault.facts.summary ?? null);
-  return sides?.flat().sort().join() === [...nodes].sort().join() ? sides : null;
 }
 
 /** How much of the cluster is on one side of a partition, such as 2 of 4 voters. */

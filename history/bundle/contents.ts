@@ -70,11 +70,7 @@ function requireOnlyPlainTables(db: Database, bundle: string): void {
 
 /** Reads the records as the rest of Ordeal will. */
 function verifyRecords(db: Database, directory: string, bundle: string): void {
-  // A bundle of an earlier version lacks some tables.
-  const readRows = (table: string): unknown[] =>
-    db.prepare('SELECT 1 FROM sqlite_master WHERE name = ?').get(table)
-      ? db.prepare(`SELECT * FROM ${table}`).all()
-      : [];
+  const readRows = (table: string): unknown[] => db.prepare(`SELECT * FROM ${table}`).all();
   const bundled = openResultsDatabase(directory, 'read');
   try {
     verifyTable('trials', [trialKeysSchema, () => readRows('trials')], bundle);

@@ -1,11 +1,11 @@
 /**
- * The error and the place that a crash or a sanitizer printed, without what varies between runs. In 0.4.0 this was the
- * whole identity of a crash. Its ids must keep matching, so nothing here may change.
+ * The error and the place that a crash or a sanitizer printed, without what varies between runs. Stored ids and
+ * regressions are made from it, so nothing here may change.
  */
 
 import type { Reason } from '../reasons/reason.ts';
 
-/** Null if the reason has no error of its own, as in the records of earlier releases. */
+/** Null if the reason has no error of its own. */
 export function formatCrashText({ code, data }: Reason): string | null {
   if (code === 'node-looped') return `endless loop at ${maskValues(String(data.place))}`;
   const error = code === 'node-ended' ? data.said : data.error;

@@ -27,7 +27,7 @@ export const doubtsPass = ({ code }: Gap): boolean => DOUBTS.includes(code);
 
 export const textsOf = (gaps: readonly Gap[]): string[] => gaps.map(({ text }) => text);
 
-/** For stored sentences. Those of earlier versions have no code, and no remedy. */
+/** Pairs stored sentences with their codes and remedies, where they have any. */
 export const decodeGaps = (texts: readonly string[] = [], coded: readonly Gap[] = []): Gap[] =>
   texts.map((text) => coded.find((gap) => gap.text === text) ?? { code: '', text, remedy: '' });
 

@@ -4,11 +4,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import { parseLegacyReason } from './legacy-sentences.ts';
 import type { Reason } from './reason.ts';
 
 const TITLE_CHARS_MAX = 160;
-/** Fingerprints of earlier versions kept only this much of a cause in their titles, so no more is hashed. */
+/** Only this much of a cause is hashed. Ids are stored, so it must not change. */
 const CAUSE_CHARS_MAX = 80;
 
 export function computeFailureId(outcome: string, system: string | null, parts: readonly string[]): string {
@@ -24,29 +23,6 @@ export function stablePartsOf({ code, data: { name = '', cause = '' } }: Reason)
   return code === 'other'
     ? [maskedCause]
     : [code, maskVaryingParts(String(name)), maskedCause.slice(0, CAUSE_CHARS_MAX)];
-}
-
-/**
- * Earlier versions hashed a reason's sentence. Gives such a fingerprint the id that the same failure gets today. This
- * happens whenever a nightly run is read, so it covers result files and read-only databases too.
- */
-export function migrateFingerprint<F extends { id: string; outcome: string; title: string; code?: string | undefined }>(
-  stored: F,
-): F {
-  const { outcome, title, code } = stored;
-  // A title has the form "label: sentence (system)".
-  const [, label, sentence = '', system = ''] = /^(\w+): (.*) \(((?:[^()]|\([^()]*\))*)\)$/.exec(title) ?? [];
-  // A fingerprint with a code is current. One that is labelled with an anomaly, not an outcome or a crash, keeps its
-  // id.
-  if (code !== undefined || (label !== outcome && label !== 'Crash')) return stored;
-  const reason = parseLegacyReason(sentence);
-  // An error from merging a sharded nightly run is hashed without a system, and its id has not changed.
-  if (stored.id === computeFailureId(outcome, null, [title.slice(label.length + 2)])) return stored;
-  return {
-    ...stored,
-    code: reason.code,
-    id: computeFailureId(outcome, system, [...(label === 'Crash' ? ['crash'] : []), ...stablePartsOf(reason)]),
-  };
 }
 
 /** Masks the parts of an error that vary between runs: paths, node names, and decimal and hexadecimal numbers. */

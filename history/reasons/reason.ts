@@ -5,7 +5,6 @@
 
 import type { z } from 'zod';
 import type { reasonSchema } from '../schemas/reason.ts';
-import { parseLegacyReason } from './legacy-sentences.ts';
 import { type ReasonCode, SENTENCES } from './sentences.ts';
 
 export type Reason = Readonly<z.output<typeof reasonSchema>>;
@@ -46,7 +45,7 @@ export function reasonFor(error: unknown): Reason {
 export interface VerdictReasons {
   /** The reasons for an unknown, vacuous or broken outcome, one sentence each. */
   readonly reasons: readonly string[];
-  /** Their codes and data. Hints and notes have none. The verdicts of earlier versions lack the list. */
+  /** Their codes and data. Hints and notes have none. */
   readonly codedReasons?: readonly Reason[] | undefined;
 }
 
@@ -57,8 +56,7 @@ export function buildVerdictReasons(entries: readonly (Reason | string)[]): Verd
   return reasons.length === 0 ? { reasons } : { reasons, codedReasons };
 }
 
-export function reasonsOf({ reasons, codedReasons }: VerdictReasons): Reason[] {
-  if (codedReasons === undefined) return reasons.map(parseLegacyReason);
+export function reasonsOf({ reasons, codedReasons = [] }: VerdictReasons): Reason[] {
   return reasons.map((sentence) => codedReasons.find(({ text }) => text === sentence) ?? reasonFor(sentence));
 }
 

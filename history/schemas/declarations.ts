@@ -2,7 +2,6 @@
 
 import { z } from 'zod';
 import { type DataLayout, LAYOUT_PARTS, type OperationDeclarations } from '../declarations/declaration.ts';
-import { collectScalars, type Json } from '../operation.ts';
 
 const isLayout = (given: unknown): boolean =>
   given === null ||
@@ -20,11 +19,5 @@ const declarationSchema = z.strictObject({
   argument: layoutSchema.exactOptional(),
   answer: layoutSchema.exactOptional(),
 });
-
-/** Whether this is a layout that names at least one part, such as `{ to: 'key' }`. */
-export const namesLayoutParts = (given: unknown): boolean =>
-  isLayout(given) && collectScalars(given as Json).some((part) => part !== null);
-
-export const DECLARATION_FIELDS: readonly string[] = Object.keys(declarationSchema.shape);
 
 export const declarationsSchema: z.ZodType<OperationDeclarations> = z.record(z.string(), declarationSchema);

@@ -86,7 +86,7 @@ export const strikeSchema = z.object({
   at: z.number(),
   /** Whether the process's state shows that the strike took effect; null if only link counters could show it. */
   proved: z.boolean().nullable(),
-  /** Null while it lasts. This field and those below are missing from the records of earlier versions. */
+  /** Null while it lasts. */
   endedAt: z.number().nullable().exactOptional(),
   /** The leader's state that the chase waited for, such as "elected". Null if it gave up waiting. */
   moment: z.string().nullable().exactOptional(),

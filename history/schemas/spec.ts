@@ -1,4 +1,4 @@
-/** The settings that are read from a stored spec of any version. trial/spec/schema.ts describes a whole spec. */
+/** The settings that are read from a stored spec. trial/spec/schema.ts describes a whole spec. */
 
 import { z } from 'zod';
 import type { Json } from '../json.ts';

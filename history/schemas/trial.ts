@@ -25,17 +25,14 @@ export const trialRowSchema = newTrialSchema.extend({
   outcome: z.enum(OUTCOMES).nullable(),
   /** The Verdict as stored, or null while there is none. */
   verdict: json,
-  /** The title of a violation's report, such as "Stale read". Null until this version has written the report. */
+  /** The title of a violation's report, such as "Stale read". Null until the report is written. */
   anomaly: name.nullable(),
   /** Coverage counters: how often each named situation occurred. */
   marks: z.record(z.string(), z.number()).readonly(),
   /** A hash of a simulated execution, which shows whether a rerun was identical. */
   traceHash: name.nullable(),
   reportPath: z.string().nullable(),
-  /**
-   * The history's SHA-256 (`historyDigest`), taken when recording ended. Null until then, and for trials from older
-   * versions.
-   */
+  /** The history's SHA-256 (`historyDigest`), if it was taken when recording ended. */
   historyDigest: z.hash('sha256').nullable(),
 });
 

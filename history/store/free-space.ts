@@ -12,8 +12,8 @@ import { checkpointWal, readPragma } from './write-ahead-log.ts';
 const PAGES_PER_STEP = 1000;
 const PAGES_PER_STEP_MIN = 4;
 /**
- * A database from an earlier version first needs a full VACUUM, which blocks other writers. Databases larger than this
- * are skipped.
+ * A database without incremental vacuum first needs a full VACUUM, which blocks other writers. Databases larger
+ * than this are skipped.
  */
 const FULL_VACUUM_BYTES_MAX = 2 ** 30;
 

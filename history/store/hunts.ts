@@ -8,13 +8,10 @@ import { join } from 'node:path';
 import { DATABASE_FILE } from './results-database.ts';
 import { withConnection } from './with-connection.ts';
 
-/**
- * Null if the target was never hunted here, or if the database is missing or older than the table. Throws StoreError.
- */
+/** Null if the target was never hunted here, or if the database is missing. Throws StoreError. */
 export function readNextSeed(directory: string, target: string): number | null {
   if (!existsSync(join(directory, DATABASE_FILE))) return null;
   return withConnection(directory, 'read', (db) => {
-    if (db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'hunts'").get() === undefined) return null;
     return db.prepare<[string], number>('SELECT next_seed FROM hunts WHERE target = ?').pluck().get(target) ?? null;
   });
 }

@@ -7,9 +7,9 @@
 
 import { join, resolve } from 'node:path';
 import type { Database } from 'better-sqlite3';
-import { type NightlyRun, nightlyRunSchema } from './nightly-run.ts';
+import { type NightlyRun, storedNightlyRunSchema } from './nightly-run.ts';
 import { DATABASE_FILE, openConnection } from './results-database.ts';
-import { asStoreError } from './store-error.ts';
+import { asStoreError, StoreError } from './store-error.ts';
 
 /** Opens the log in a results folder. `write` creates the database if it is missing. Throws StoreError. */
 export function openNightlyRunLog(directory: string, mode: 'read' | 'write'): NightlyRunLog {
@@ -20,13 +20,10 @@ export function openNightlyRunLog(directory: string, mode: 'read' | 'write'): Ni
 export class NightlyRunLog {
   readonly #file: string;
   readonly #db: Database;
-  /** A database of version 1 lacks the `nights` table if it was opened read-only. */
-  readonly #hasTable: boolean;
 
   constructor(file: string, mode: 'read' | 'write') {
     this.#file = file;
     this.#db = openConnection(file, mode);
-    this.#hasTable = this.#db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'nights'").get() !== undefined;
   }
 
   /** An unused id for a nightly run: the date, with a numeric suffix if needed. */
@@ -66,25 +63,36 @@ export class NightlyRunLog {
     );
   }
 
-  /** The most recent runs, sorted by start time, oldest first. `last` is the id of the run to end with. */
+  /**
+   * The most recent runs, sorted by start time, oldest first. `last` is the id of the run to end with. Throws
+   * StoreError if one cannot be read, because its failures may still be open.
+   */
   list(limit = 400, last: string | null = null): NightlyRun[] {
-    if (!this.#hasTable) return [];
     const rows = this.#translateErrors(() =>
       this.#db
-        .prepare(
-          // Earlier versions also saved runs with planted bugs.
-          `SELECT record FROM nights WHERE record <> '{}' AND coalesce(json_array_length(record, '$.bugs'), 0) = 0
+        .prepare<[object], { id: string; record: string }>(
+          `SELECT id, record FROM nights WHERE record <> '{}' AND coalesce(json_array_length(record, '$.bugs'), 0) = 0
            AND (:last IS NULL OR (started_at, number) <= (SELECT started_at, number FROM nights WHERE id = :last))
            ORDER BY started_at DESC, number DESC LIMIT :limit`,
         )
-        .pluck()
         .all({ limit, last }),
     );
-    return rows.flatMap((row) => parseNightlyRun(row) ?? []).reverse();
+    return rows.map(({ id, record }) => this.#parse(id, record)).reverse();
   }
 
   close(): void {
     this.#db.close();
+  }
+
+  #parse(id: string, record: string): NightlyRun {
+    const { data, error } = storedNightlyRunSchema.safeParse(JSON.parse(record));
+    if (data !== undefined) return data;
+    const field = JSON.stringify(error.issues[0]?.path.join('.') || 'top level');
+    throw new StoreError(
+      'not-a-store',
+      `the nightly run ${JSON.stringify(id)} in ${this.#file} is invalid at ${field}, so its open failures are not known: ` +
+        'upgrade Ordeal if a newer one wrote it, restore the folder from a backup, or start afresh with another --store',
+    );
   }
 
   #translateErrors<T>(work: () => T): T {
@@ -94,21 +102,4 @@ export class NightlyRunLog {
       throw asStoreError(error, this.#file);
     }
   }
-}
-
-/** The service reads the same records again and again. */
-const printedWarnings = new Set<string>();
-
-/** Warns and returns null if the record is invalid, as one that a later version of Ordeal wrote may be. */
-function parseNightlyRun(text: unknown): NightlyRun | null {
-  const record = JSON.parse(text as string);
-  const { data, error } = nightlyRunSchema.safeParse(record);
-  if (data !== undefined) return data;
-  const field = JSON.stringify(error.issues[0]?.path.join('.') || 'top level');
-  const warning =
-    `ordeal: the stored nightly run ${JSON.stringify(record?.id)} is invalid at ${field}, so it and its failures are ` +
-    'left out; if a newer Ordeal wrote it, upgrade';
-  if (!printedWarnings.has(warning)) console.warn(warning);
-  printedWarnings.add(warning);
-  return null;
 }

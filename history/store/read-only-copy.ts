@@ -1,12 +1,14 @@
 /**
  * Reads a results database in an unwritable location, such as a read-only volume. Even to read a WAL database, SQLite
- * must create auxiliary files next to it, so we read a copy instead.
+ * must create auxiliary files next to it, so we read a copy instead. A database that lacks tables is read in the same
+ * way, because reading must not change it.
  */
 
 import { chmodSync, constants, copyFileSync, existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Database } from 'better-sqlite3';
+import { upgradeSchema } from './schema.ts';
 import { openSqlite } from './sqlite.ts';
 import { removeWhileOpen } from './temporary-folder.ts';
 
@@ -29,6 +31,7 @@ export function copyDatabase(file: string, directory: string): string {
   try {
     // Leaving WAL mode merges the log into the database file.
     db.pragma('journal_mode = DELETE');
+    upgradeSchema(db);
   } finally {
     db.close();
   }

@@ -20,10 +20,9 @@ export function saveReproCount(directory: string, id: string, count: ReproCount)
   }
 }
 
-/** Reads a trial's reproduction counts, oldest first. Databases from earlier versions have none. Throws StoreError. */
+/** Reads a trial's reproduction counts, oldest first. Throws StoreError. */
 export function readReproCounts(directory: string, id: string): ReproCount[] {
   return withConnection(directory, 'read', (db) => {
-    if (db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'repro_counts'").get() === undefined) return [];
     return db
       .prepare(
         `SELECT at, code AS "commit", oracle, tries, same, other FROM repro_counts

@@ -23,7 +23,7 @@ import { historyDigest } from './history-digest.ts';
 import { type IoRecordRow, packIoRecord, unpackIoRecord } from './io-record.ts';
 import { readNearestMessageRows } from './nearest-messages.ts';
 import { isReadOnlyError, openTemporaryCopy } from './read-only-copy.ts';
-import { createSchema, isEmpty, upgradeSchema, verifySchema } from './schema.ts';
+import { createSchema, isEmpty, needsUpgrade, upgradeSchema, verifySchema } from './schema.ts';
 import { openSqlite } from './sqlite.ts';
 import { asStoreError, createDiskFullError, isDiskFullError, StoreError } from './store-error.ts';
 import {
@@ -90,7 +90,9 @@ export function openConnection(file: string, mode: 'read' | 'write'): Database {
     if (mode === 'write') upgradeSchema(db);
     verifySchema(db, file);
     if (mode === 'write') enterWriteAheadLogging(db);
-    return db;
+    if (!needsUpgrade(db)) return db;
+    db.close();
+    return openVerifiedCopy(file);
   } catch (error) {
     db?.close();
     if (mode === 'read' && isReadOnlyError(error)) return openVerifiedCopy(file);
@@ -140,15 +142,15 @@ export class ResultsDatabase {
     this.#db = db;
   }
 
-  /** Registers a trial as running, written by this process, and returns its id. A copy keeps `formerId` if it can. */
-  createTrial(trial: NewTrial, formerId = ''): string {
+  /** Registers a trial as running, written by this process, and returns its id. A copy keeps `wantedId` if it can. */
+  createTrial(trial: NewTrial, wantedId = ''): string {
     const stem = buildTrialIdStem(trial);
     const writer = identifyThisProcess();
     return this.#translateErrors(() =>
       this.#db
         .transaction(() => {
           const selectId = this.#db.prepare('SELECT 1 FROM trials WHERE id = ?');
-          let id = formerId.replace(/-\d+$/, '') === stem ? formerId : stem;
+          let id = wantedId.replace(/-\d+$/, '') === stem ? wantedId : stem;
           for (let n = 2; selectId.get(id) !== undefined; n++) id = `${stem}-${n}`;
           this.#db
             .prepare(
@@ -315,7 +317,6 @@ export class ResultsDatabase {
    */
   readSourceLines(id: string): (number | null)[] | null {
     const number = this.#requireTrialNumber(id);
-    if (!this.#hasTable('source_lines')) return null;
     const lines = this.#translateErrors(() =>
       this.#db.prepare('SELECT lines FROM source_lines WHERE trial = ?').pluck().get(number),
     );
@@ -329,10 +330,9 @@ export class ResultsDatabase {
     );
   }
 
-  /** Undefined unless the trial simulated servers, in a version that records their I/O events. */
+  /** Undefined unless the trial simulated servers, and recorded their I/O events. */
   readIoRecord(id: string): IoRecord | undefined {
     const number = this.#requireTrialNumber(id);
-    if (!this.#hasTable('io_records')) return undefined;
     return this.#translateErrors(() => {
       const row = this.#db.prepare<[number], IoRecordRow>('SELECT * FROM io_records WHERE trial = ?').get(number);
       return row && unpackIoRecord(row);
@@ -474,11 +474,6 @@ export class ResultsDatabase {
     this.writeAtomically(() =>
       this.#db.prepare(`UPDATE trials SET ${assignments} WHERE number = ?`).run(...values, number),
     );
-  }
-
-  /** An older database is not upgraded if it is only read. */
-  #hasTable(name: string): boolean {
-    return this.#db.prepare('SELECT 1 FROM sqlite_master WHERE name = ?').get(name) !== undefined;
   }
 
   #requireTrialNumber(id: string): number {

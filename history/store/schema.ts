@@ -98,17 +98,16 @@ export function createSchema(db: Database): void {
  * from several processes at once.
  */
 export function upgradeSchema(db: Database): void {
-  if (!isResultsDatabase(db) || versionOf(db) >= SCHEMA_VERSION) return;
+  if (!needsUpgrade(db)) return;
   db.transaction(() => {
     for (const migration of MIGRATIONS.slice(versionOf(db) - 1)) db.exec(migration);
     db.pragma(`user_version = ${SCHEMA_VERSION}`);
   }).immediate();
 }
 
-/**
- * Throws StoreError unless this is a results database that we can read. Older versions are accepted, although they lack
- * the newer tables.
- */
+export const needsUpgrade = (db: Database): boolean => isResultsDatabase(db) && versionOf(db) < SCHEMA_VERSION;
+
+/** Throws StoreError unless this is a results database that we can read or upgrade. */
 export function verifySchema(db: Database, file: string): void {
   const version = versionOf(db);
   if (!isResultsDatabase(db))

@@ -3,6 +3,7 @@
 import { parseFault } from '../fault-record.ts';
 import { isRecord, type Json } from '../operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent, StoredFault, TrialOutcome } from '../trial-records.ts';
+import { upgradeFault, upgradeTrial } from '../upgrade/trial.ts';
 import { StoreError } from './store-error.ts';
 import type { NewTrial, TrialRow, TrialState } from './stored-trial.ts';
 import { mayBeAlive, type WriterIdentity } from './writer-identity.ts';
@@ -34,7 +35,7 @@ function importedName(spec: Json): string {
 export function parseTrialRow(row: unknown): TrialRow {
   const columns = row as SqliteRow;
   const parseColumn = (text: unknown): Json => parseJsonColumn(text, columns.id as string);
-  return {
+  return upgradeTrial({
     id: columns.id as string,
     spec: parseColumn(columns.spec),
     seed: columns.seed as number | null,
@@ -51,10 +52,9 @@ export function parseTrialRow(row: unknown): TrialRow {
     marks: parseColumn(columns.marks) as { [name: string]: number },
     traceHash: columns.trace_hash as string | null,
     reportPath: columns.report_path as string | null,
-    // An older database lacks these columns if it was opened read-only.
-    anomaly: (columns.anomaly as string | null | undefined) ?? null,
-    historyDigest: (columns.history_digest as string | null | undefined) ?? null,
-  };
+    anomaly: columns.anomaly as string | null,
+    historyDigest: columns.history_digest as string | null,
+  });
 }
 
 /** The columns of each table, under the names that its records have. */
@@ -77,7 +77,7 @@ export function parseFaultRow(row: SqliteRow): FaultRecord {
     effect: parseJson(effect),
     bit: tookEffect === 1,
   };
-  return parseFault({ ...row, ...decoded } as StoredFault);
+  return parseFault(upgradeFault({ ...row, ...decoded } as StoredFault));
 }
 
 /** Parses a node event or a message, whose only JSON column is `detail`. */

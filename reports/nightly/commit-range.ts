@@ -8,7 +8,7 @@ import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { DEFAULT_OUT } from './default-out.ts';
 import { type FailureHistory, hasRerunCheck, isCommit, isSameCommit, rankExamples } from './failure-history.ts';
 import { buildItemReproCommand, nightlyOutcomeOf } from './outcome.ts';
-import { systemOfItem, systemsOf } from './systems.ts';
+import { systemsOf } from './systems.ts';
 
 interface TestedCommit {
   readonly commit: string;
@@ -35,7 +35,7 @@ export function findCommitRange(history: FailureHistory, runs: readonly NightlyR
     hasRerunCheck(first, run, ['pass']) ||
     (run.replays ?? []).some(({ failure, isGone }) => isGone && failure === fingerprint.id);
   const testsSameSystem = (run: NightlyRun): boolean =>
-    first.items.some((item) => systemsOf(run).some((system) => system === systemOfItem(first.run, item)));
+    first.items.some((item) => systemsOf(run).some((system) => system === item.system));
   const earlierRuns = runs.slice(0, runs.indexOf(first.run)).filter((run) => !hadBug(run));
   // Prefer a clean run: a check that ended in a different violation may have hidden this one.
   const passed =

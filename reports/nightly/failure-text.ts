@@ -1,6 +1,5 @@
 /** Names and describes a failure of a nightly run, in the same words for the terminal, the summary and the pages. */
 
-import { parseLegacyHeadline, parseLegacyTitle } from '../../history/reasons/legacy-sentences.ts';
 import type { Fingerprint, NightlyItem } from '../../history/store/nightly-run.ts';
 import { truncate } from '../../runtime/text.ts';
 import { capitalize } from '../wording.ts';
@@ -32,10 +31,9 @@ export function describeFailure({ fingerprint, items }: FailedItems): FailureTex
   // A regression comes first, because its name tells the reader which bug is back.
   const example = items.find(({ kind }) => kind === 'corpus') ?? rankExamples(items)[0] ?? (items[0] as NightlyItem);
   const { finding, sentence } = example;
-  const parts = titlePartsOf(fingerprint);
+  const parts = fingerprint.titleParts;
   const name = finding?.name ?? capitalize(parts.name);
-  // Only violations have a finding, and those of earlier versions do not.
-  const headline = finding?.headline ?? parseLegacyHeadline(sentence, name);
+  const headline = finding?.headline ?? sentence;
   return {
     example,
     place: example.lastSeen
@@ -51,7 +49,7 @@ export function describeFailure({ fingerprint, items }: FailedItems): FailureTex
 }
 
 /** A part that does not apply is empty. */
-export type TitleParts = NonNullable<Fingerprint['titleParts']>;
+export type TitleParts = Fingerprint['titleParts'];
 
 /** "Crash: out of memory (raft)". */
 export const formatTitle = ({ name, message, system }: TitleParts): string =>
@@ -59,18 +57,15 @@ export const formatTitle = ({ name, message, system }: TitleParts): string =>
 
 const hasMessage = ({ code, outcome }: Fingerprint): boolean => code !== undefined || outcome !== 'violation';
 
-export const titlePartsOf = (fingerprint: Fingerprint): TitleParts =>
-  fingerprint.titleParts ?? parseLegacyTitle(fingerprint.title, hasMessage(fingerprint));
-
 /** A fingerprint's title without the outcome, which is shown separately. */
 export function failureTitle(fingerprint: Fingerprint): string {
-  const parts = titlePartsOf(fingerprint);
+  const parts = fingerprint.titleParts;
   const isNamedAfterOutcome = parts.name === fingerprint.outcome && parts.message !== '';
   return isNamedAfterOutcome ? formatTitle({ ...parts, name: '' }) : fingerprint.title;
 }
 
 /** For a fingerprint with a code. */
 export function messageOf(fingerprint: Fingerprint): string {
-  const { name, message } = titlePartsOf(fingerprint);
+  const { name, message } = fingerprint.titleParts;
   return capitalize(truncate(message || name, HEADLINE_CHARS_MAX));
 }

@@ -7,7 +7,7 @@ import { createGap, decodeGaps, type Gap } from '../../history/gaps/gap.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { intersectGaps, listSharedGaps, type SharedGaps } from '../shared-gaps.ts';
 import { truncateMiddle } from '../wording.ts';
-import { systemOfItem, systemsOf } from './systems.ts';
+import { systemsOf } from './systems.ts';
 
 /** Pass `earlier` oldest first. */
 export function listNightlyGaps(run: NightlyRun, earlier: readonly NightlyRun[]): Gap[] {
@@ -45,8 +45,7 @@ export function describeOmittedItems({ items, unplanned = [] }: NightlyRun): str
   return [...describe(skipped, 'not run'), ...describe(unplanned, 'no room in the budget')];
 }
 
-const itemsOf = (run: NightlyRun, system: string): NightlyItem[] =>
-  run.items.filter((item) => systemOfItem(run, item) === system);
+const itemsOf = (run: NightlyRun, system: string): NightlyItem[] => run.items.filter((item) => item.system === system);
 
 /** The gaps that all passes and violations of a system have in common. Null if it has neither a pass nor a hunt. */
 function findSharedGaps(run: NightlyRun, system: string): SharedGaps | null {

@@ -70,7 +70,7 @@ function describeResult(run: NightlyRun): string {
   return result + describeExtent(run);
 }
 
-/** Says how much of the plan ran. Earlier versions did not record the combinations. */
+/** Says how much of the plan ran. */
 function describeExtent({ items, combinations = 0, noHunt }: NightlyRun): string {
   const ran = new Set(items.flatMap(({ cell }) => cell ?? [])).size;
   if (combinations <= 1) return noHunt === 'no-time' ? '; no hunt ran' : '';

@@ -9,24 +9,12 @@ import { joinWithAnd, truncate } from '../../runtime/text.ts';
 import { describeTestedSystem } from '../tested-system.ts';
 import { effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
 
-/**
- * Returns the system that an item tested, or null for the item that stands for a missing shard. Records of earlier
- * versions name the system only in the fingerprint or the reproduce command (`again`), and not at all if it is the
- * default.
- */
-export function systemOfItem(run: NightlyRun, { id, system, fingerprint, again }: NightlyItem): string | null {
-  if (id.startsWith('shard/')) return null;
-  // Matches a title that ends in "(etcd)", or a command with "--system etcd".
-  const legacyMatch = /\(([^()]+)\)$/.exec(fingerprint?.title ?? '') ?? /--system (\S+)/.exec(again ?? '');
-  return system ?? run.system ?? legacyMatch?.[1] ?? 'raft';
-}
-
 /** Only planned trials and hunts (random searches) count as testing a system. The other items rerun known bugs. */
 const trialsAndHuntsOf = ({ items }: NightlyRun): NightlyItem[] =>
   items.filter(({ kind }) => kind === 'trial' || kind === 'hunt');
 
 export function systemsOf(run: NightlyRun): string[] {
-  return [...new Set(trialsAndHuntsOf(run).flatMap((item) => systemOfItem(run, item) ?? []))];
+  return [...new Set(trialsAndHuntsOf(run).flatMap((item) => item.system ?? []))];
 }
 
 /** Maps the `name` that a system file declares to the system's id. Any other name is returned as it is. */
@@ -36,7 +24,7 @@ export const resolveSystemName = ({ items }: NightlyRun, name: string): string =
 /** Lists the run's systems for a headline; null if it tested none. */
 export function describeTestedSystems(run: NightlyRun): string | null {
   const names = trialsAndHuntsOf(run).flatMap((item) => {
-    const system = systemOfItem(run, item);
+    const system = item.system ?? null;
     return system === null
       ? []
       : describeTestedSystem({ system, name: item.systemName, options: { node: item.node ?? run.node } });
@@ -48,11 +36,11 @@ export function describeTestedSystems(run: NightlyRun): string | null {
 export function outcomeOfSystem(run: NightlyRun, system: string | null): TrialOutcome {
   if (system === null) return nightlyOutcomeOf(run);
   const others: readonly unknown[] = systemsOf(run).filter((name) => name !== system);
-  const items = run.items.filter((item) => item.kind === 'canary' || !others.includes(systemOfItem(run, item)));
+  const items = run.items.filter((item) => item.kind === 'canary' || !others.includes(item.system ?? null));
   return worstOf(items.map(effectiveOutcomeOf));
 }
 
-/** Leaves out the runs that tested none of these stores. Records of earlier releases have no keys, and stay. */
+/** Leaves out the runs that tested none of these stores. A run that names no store stays. */
 export function selectRunsOfStores(
   storeKeys: readonly (string | undefined)[],
   runs: readonly NightlyRun[],

@@ -13,7 +13,6 @@ import { type CommitRange, findCommitRange } from './commit-range.ts';
 import { buildFailureHistories, collectSymptoms, type FailureHistory, isComplete } from './failure-history.ts';
 import { describeFailure } from './failure-text.ts';
 import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
-import { systemOfItem } from './systems.ts';
 
 /** All of a run's items that failed with the same fingerprint, or else the one that carries that failure. */
 export interface NightlyFailure {
@@ -136,7 +135,7 @@ function findAbsentFailures(
   lookback: number,
   isWanted: (history: FailureHistory) => boolean,
 ): EarlierFailure[] {
-  const systems = new Set(run.items.map((item) => systemOfItem(run, item)));
+  const systems = new Set(run.items.map((item) => item.system ?? null));
   return buildFailureHistories([...selectEarlierRuns(run, earlier, null), run], lookback)
     .filter((history) => history.last.run !== run && systems.has(history.system) && isWanted(history))
     .map(({ fingerprint, occurrences, last, closedBy }) => ({
@@ -181,7 +180,7 @@ function selectEarlierRuns(
 ): readonly NightlyRun[] {
   return earlier
     .filter((other) => other.id !== run.id && other.startedAt <= run.startedAt)
-    .filter((other) => system === null || other.items.some((item) => systemOfItem(other, item) === system));
+    .filter((other) => system === null || other.items.some((item) => item.system === system));
 }
 
 /** A run's cell in the strip of outcomes. `night` is the run's id. */

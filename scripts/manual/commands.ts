@@ -80,7 +80,7 @@ export async function formatCommandsPage(): Promise<string> {
 
 This page has every command and flag. \`ordeal COMMAND --help\` adds examples, and \`ordeal --version\` prints the version.
 \`ordeal run --help\` also loads your project's system, or the one that \`--system\` names, and lists its options, faults
-and workloads. [Outcomes](outcomes.md) explains the exit codes. Some flags have [an old spelling](compatibility.md#old-spellings).
+and workloads. [Outcomes](outcomes.md) explains the exit codes.
 
 ${formatTable(['purpose', 'command', 'what it does'], commands)}
 

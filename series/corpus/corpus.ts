@@ -6,6 +6,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
+import { upgradeRegression } from '../../history/upgrade/regression.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { pluralize } from '../../runtime/text.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -34,7 +35,6 @@ import { findMovedSystem } from './moved-system.ts';
 export const CORPUS_DIRECTORY = 'test/corpus';
 
 export const TRIES_MAX = 10_000;
-const OLD_DEFAULT_TRIES = 30;
 
 export const entrySchema = z.strictObject({
   name: z.string(),
@@ -124,15 +124,9 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
       definitions = spec.definitions;
       // An original that no longer suits the system makes only this entry unloadable.
       buildOriginalSpec(spec);
-      // Earlier versions, which stored no name of the system, gave every simulated entry this number unmeasured.
-      const hasOldDefault = entry.systemName === undefined && entry.tries === OLD_DEFAULT_TRIES;
       // Any change to a server changes the execution of a seed, so a single run would prove almost nothing.
       if (trialTraits(spec).simulatesServers) entry.tries = Math.max(entry.tries ?? 1, limitsOf(spec).triesMin);
-      entries.push({
-        ...entry,
-        spec,
-        ...(hasOldDefault && { tries: Math.max(OLD_DEFAULT_TRIES, limitsOf(spec).triesMin) }),
-      });
+      entries.push({ ...entry, spec });
     } catch (error) {
       const problem = entry === undefined ? describeError(error) : `${file} cannot be run: ${describeError(error)}`;
       unloadable.push({ name: basename(file), problem });
@@ -156,7 +150,7 @@ function listEntryFiles(directory: string): string[] {
 
 function readEntry(file: string): z.output<typeof entrySchema> {
   try {
-    return entrySchema.parse(JSON.parse(readFileSync(file, 'utf8').trim()));
+    return entrySchema.parse(upgradeRegression(JSON.parse(readFileSync(file, 'utf8').trim())));
   } catch (error) {
     throw new InputError(`${file} is not a corpus entry: ${describeError(error)}`);
   }

@@ -21,7 +21,7 @@ export async function findMovedSystem(
   if (files.some((candidate) => isSameName('system', candidate, file))) return undefined;
   const wasInConfig = isSameName('system', file, path.resolve(configFile));
   if (!wasInConfig && isPresent('system', resolveUserFile('system', file))) return undefined;
-  // Older entries store no system name, so a missing file could have held any system. Only a system that was defined in
+  // If the entry does not name its system, a missing file could have held any. Only a system that was defined in
   // the configuration file is known to be the project's main one.
   if (name === undefined) return files.find((candidate) => wasInConfig && candidate === config.system);
   const loaded = await loadTarget({ definitions }, ...files.map((system) => ({ system })));

@@ -3,11 +3,10 @@
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { CrashDigests } from '../../history/crashes/digest.ts';
 import { CRASH_DIGESTS } from '../../history/crashes/digest-names.ts';
-import { parseLegacyReason } from '../../history/reasons/legacy-sentences.ts';
-import type { Reason } from '../../history/reasons/reason.ts';
+import { type Reason, reasonFor } from '../../history/reasons/reason.ts';
 
-/** Why a node crashed. Earlier releases stored only the sentence. */
-export const crashReasonOf = ({ facts }: Anomaly): Reason => facts.codedReason ?? parseLegacyReason(facts.reason ?? '');
+/** Why a node crashed. */
+export const crashReasonOf = ({ facts }: Anomaly): Reason => facts.codedReason ?? reasonFor(facts.reason ?? '');
 
 export function crashDigestsOf(anomaly: Anomaly): CrashDigests {
   const fields: { readonly [name: string]: unknown } = { ...anomaly.facts, ...crashReasonOf(anomaly).data };

@@ -17,7 +17,7 @@ export interface Identity {
   readonly kind: string;
   /** For the kind "no-order": the names of the operations in its proof, sorted. */
   readonly operations?: readonly string[] | undefined;
-  /** For a crash or a sanitizer's report. Records up to 0.4.0 have none. */
+  /** For a crash or a sanitizer's report. */
   readonly digests?: CrashDigests | undefined;
 }
 
@@ -33,8 +33,8 @@ export type TimeSpan = readonly [from: number, to: number];
 export interface IdentifiedAnomaly {
   readonly anomaly: Anomaly;
   readonly identity: Identity;
-  /** Set if releases up to 0.5.0 gave it another identity, whose ids must keep matching. */
-  readonly formerIdentity?: Identity;
+  /** It looked like a loss, but only replicas that were behind missed the write. */
+  readonly isOnlyOnReplicas?: true;
   /** For a loss: when it happened. */
   readonly span?: TimeSpan;
 }

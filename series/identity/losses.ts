@@ -14,7 +14,7 @@ import { diagnose, diagnoseAnomaly } from '../../diagnosis/diagnose.ts';
 import type { TrialRecord } from '../../diagnosis/record.ts';
 import { isDelete, isReadOnlyOperation } from '../../history/declarations/questions.ts';
 import { endTimeOf } from '../../history/operation.ts';
-import { isIdentical, isLoss, isWrongAnswer } from './compare.ts';
+import { isLoss, isWrongAnswer } from './compare.ts';
 import {
   type IdentifiedAnomaly,
   type Identity,
@@ -32,7 +32,7 @@ export function attributeToLosses(record: TrialRecord, identified: IdentifiedAno
   const allRestarts = listRestarts(record);
   const listRestartsDuring = ([from, to]: TimeSpan) => allRestarts.filter((one) => one.to >= from && one.from <= to);
   const trial = { record, listRestartsDuring, sightings: new Sightings(record, identified) };
-  const open = identified.filter((one) => isWrongAnswer(one.identity) && one.formerIdentity === undefined);
+  const open = identified.filter((one) => isWrongAnswer(one.identity) && !one.isOnlyOnReplicas);
 
   const spans = new Map<IdentifiedAnomaly, TimeSpan>();
   const spanOfLossAt = new Map<Restart, TimeSpan>();
@@ -55,7 +55,7 @@ export function attributeToLosses(record: TrialRecord, identified: IdentifiedAno
   return identified.map((one) => {
     const span = spans.get(one);
     if (span === undefined) return one;
-    return { ...one, identity, span, ...(!isIdentical(one.identity, identity) && { formerIdentity: one.identity }) };
+    return { ...one, identity, span };
   });
 }
 

@@ -1,6 +1,5 @@
 /** The kind (`shape`) by which a wrong answer is identified. */
 
-import { toCurrentKindName } from '../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 
@@ -11,7 +10,7 @@ export type FindOperation = (index: number) => Operation | undefined;
  * So it counts as two reads that disagree on the order.
  */
 export function normalizeShape({ shape, facts }: Pick<Anomaly, 'shape' | 'facts'>): string {
-  return shape === 'stale-read' && facts.premises !== undefined ? 'newer-then-older' : toCurrentKindName(shape);
+  return shape === 'stale-read' && facts.premises !== undefined ? 'newer-then-older' : shape;
 }
 
 /** Whether a read missed an acknowledged write. It is chance whether the key had a value before that write. */
@@ -19,5 +18,5 @@ export const isMissedWrite = (anomaly: Anomaly): boolean =>
   ['stale-read', 'nil-after-write'].includes(normalizeShape(anomaly));
 
 /** The distinct names of the operations in an anomaly's proof, sorted. */
-export const listCoreNames = ({ core }: Anomaly, find: FindOperation, nameOf = ({ f }: Operation) => f): string[] =>
-  [...new Set(core.flatMap((index) => find(index) ?? []).map(nameOf))].sort();
+export const listCoreNames = ({ core }: Anomaly, find: FindOperation): string[] =>
+  [...new Set(core.flatMap((index) => find(index) ?? []).map(({ f }) => f))].sort();

@@ -18,7 +18,7 @@ export const formatDigests = ({ digests = {} }: Identity): string[] =>
 
 const DIGEST = new RegExp(String.raw` \[(${CRASH_DIGESTS.join('|')}) ([\da-f]+)\]`, 'g');
 
-/** Reads a symptom of a corpus entry, which any release may have written. */
+/** Reads a symptom of a corpus entry. */
 export function parseIdentity(stored: string): Identity {
   const [check = '', ...rest] = stored.replace(DIGEST, '').split(': ');
   const kind = rest.join(': ');

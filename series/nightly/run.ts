@@ -128,16 +128,12 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
   };
   const listedFailures = new Set<string | undefined>();
   /** Adds a result for each further failure of the same trial that the run does not list yet. */
-  const identifyFailures = (
-    { reservation, isTooShort: _, ...result }: ItemResult,
-    system: string,
-    replayOf?: string,
-  ): ItemResult[] => {
-    const primary = known.identify(result, system, replayOf);
+  const identifyFailures = ({ reservation, isTooShort: _, ...result }: ItemResult, replayOf?: string): ItemResult[] => {
+    const primary = known.identify(result, replayOf);
     const results: ItemResult[] = [primary];
     if (primary.isExpected && reservation !== undefined) results.push(buildFurtherResult(result, reservation));
     listedFailures.add(primary.fingerprint?.id);
-    for (const failure of known.identifySeparate(result, system)) {
+    for (const failure of known.identifySeparate(result)) {
       const id = failure.fingerprint?.id;
       if (listedFailures.has(id)) continue;
       listedFailures.add(id);
@@ -175,7 +171,7 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
     end(planned, results, wallMs) {
       if (results[0]?.isTooShort && budget.hasTested) return tracker.drop(planned);
       budget.recordEnd(planned, wallMs, results[0]?.outcome === 'pass');
-      for (const result of markExpectedHunt(results.flatMap((one) => identifyFailures(one, planned.system)))) {
+      for (const result of markExpectedHunt(results.flatMap((one) => identifyFailures(one)))) {
         if (!items.has(result.id)) items.set(result.id, { ...createWaitingItem(planned), startedAt: Date.now() });
         updateItem(result.id, { wallMs: result.id === planned.id ? wallMs : null, ...result, state: 'done' });
         const isFind = result.outcome === 'violation' && (planned.kind === 'trial' || isHunt(planned));
@@ -187,13 +183,19 @@ export async function executeNightlyRun(plan: NightlyPlan, options: NightlyRunOp
       const { system } = failure;
       const { id } = failure.fingerprint;
       if (replayed.isGone) known.markGone(id);
+      let renamedTo: string | undefined;
       if (violation !== undefined && system !== null) {
         const { systemName, node, check } = violation.finder;
         const ran = { shard: shard?.index ?? null, startedAt: Date.now() - wallMs, wallMs };
-        for (const result of identifyFailures(violation.result, system, violation.isSame ? id : undefined))
+        const isRenamed = violation.isSame && failure.fingerprint.isProvisional;
+        if (isRenamed) known.forget(id);
+        const results = identifyFailures(violation.result, violation.isSame && !isRenamed ? id : undefined);
+        if (isRenamed && results[0]?.fingerprint?.id !== id) renamedTo = results[0]?.fingerprint?.id;
+        for (const result of results)
           replayItems.push({ ...ran, ...result, kind: 'replay', state: 'done', system, systemName, node, check });
       }
-      publish({ replays: [...(record.replays ?? []), buildReplayRecord(failure, replayed, memory.memoryRuns)] });
+      const replay = { ...buildReplayRecord(failure, replayed, memory.memoryRuns), ...(renamedTo && { renamedTo }) };
+      publish({ replays: [...(record.replays ?? []), replay] });
     },
   };
 
@@ -277,7 +279,7 @@ async function runReplays(
     paths: { ...paths, date },
   };
   const turnOf = (failure: FailureHistory): number => {
-    if (known?.excuses([failure.fingerprint], failure.system ?? '')) return TURNS.expected;
+    if (known?.excuses([failure.fingerprint])) return TURNS.expected;
     return hasFailedOn(failure, code) ? TURNS.unfixed : TURNS.mayClose;
   };
   const open = options.open.toSorted((a, b) => turnOf(a) - turnOf(b));

@@ -18,7 +18,6 @@ const crashSchema = z.strictObject({
 
 export const reachedSchema = z.strictObject({
   crashes: z.array(crashSchema),
-  /** Earlier releases did not record these. */
   seen: seenSitesSchema.optional(),
   /** A node ended by itself, and its native stack names a checkpoint. */
   endedInCheckpoint: z.boolean().optional(),
@@ -57,7 +56,7 @@ export function readReached(
   return { crashes: withoutRepeats(crashes), seen: coverage?.sites, ...(endedInCheckpoint && { endedInCheckpoint }) };
 }
 
-/** For a regression of an earlier release, which has only its spec. The first site of a point is the chosen one. */
+/** For a regression that has only its spec. The first site of a point is the chosen one. */
 export function inferReached({ schedule }: CompleteSpec): Reached {
   const crashes = schedule.flatMap((fault) => {
     const { sites: [site] = [], when = 'before' } = crashPointOf(fault) ?? {};

@@ -13,7 +13,6 @@ import { type Software, type SoftwareKind, softwareSchema } from '../../trial/en
 import { getRecordedVariables } from '../../trial/environment/spec-variables.ts';
 import { isRuntimeSetting } from '../../trial/environment/variable-safety.ts';
 import { collectProvenance, isRecordedByThisCode } from '../../trial/provenance.ts';
-import { dateToMs, LEGACY_DATE } from '../../trial/spec/date.ts';
 import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
@@ -48,7 +47,7 @@ export const readRerunEnvironment = (trial: TrialRow): RerunEnvironment => ({
   leftoverFileWarning: reasonsOf(parseStoredVerdict(trial)).find(({ code }) => code === 'file-outlasts-trial')?.text,
 });
 
-/** `before` is undefined for the records of earlier releases. */
+/** `before` is undefined if the record does not name its software. */
 export function findEnvironmentDifferences(
   spec: CompleteSpec,
   before: Software | undefined,
@@ -175,6 +174,6 @@ export function suggestNewDate(
       (outcome === 'broken' || outcome === 'vacuous') &&
       reasons.every(({ code }) => code !== 'simulator-unavailable'),
   );
-  if (date === undefined || !hasStoppedWorking || (dateToMs(date) ?? 0) > Date.now()) return null;
-  return `the simulated clocks begin at the recorded date (${date === LEGACY_DATE ? 'early 2025' : date}); if a certificate is newer, add --date now`;
+  if (date === undefined || !hasStoppedWorking || Date.parse(date) > Date.now()) return null;
+  return `the simulated clocks begin at the recorded date (${date}); if a certificate is newer, add --date now`;
 }

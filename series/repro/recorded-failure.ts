@@ -34,14 +34,14 @@ export interface RecordedFailure extends FailureSignature, EvidenceRule, TimedSc
  * failure shows, and which of the trial's anomalies belong to other failures. Throws InputError.
  */
 export function readRecordedFailure(database: ResultsDatabase, trial: TrialRow, bundle?: string) {
-  const { id, system } = trial;
+  const { id } = trial;
   const data = loadTrialHistory(database, trial);
   const { operations } = data;
   const otherIds = bundle ? listOtherFailureIds(bundle) : [];
   const all = identifyAnomalies(data);
   const context = buildFingerprintContext(data, all);
   const own = all.filter(
-    (one) => !listMatchingIds(fingerprintOfAnomaly(one, context), system).some((match) => otherIds.includes(match)),
+    (one) => !listMatchingIds(fingerprintOfAnomaly(one, context)).some((match) => otherIds.includes(match)),
   );
   const identified = own.length > 0 ? own : all;
   const anomalies = identified.map(({ anomaly }) => anomaly);

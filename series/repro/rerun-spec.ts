@@ -27,7 +27,7 @@ export function buildRerunSpec(database: ResultsDatabase, trial: TrialRow & With
   const isCleanRerun = trial.outcome !== 'violation' && spec.schedule.some(({ recorded }) => recorded !== undefined);
   if (traitsOf(spec).isDeterministic || isCleanRerun) return spec;
   const faults = database.readFaults(trial.id);
-  // Earlier versions did not record the roles of a fault's nodes.
+  // Without the roles of the faults' nodes, a rerun cannot tell whether it hit the same ones.
   const lacksRoles =
     faults.every(({ facts }) => facts.leaders === undefined) &&
     (systemOf(spec).roles !== undefined || database.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));

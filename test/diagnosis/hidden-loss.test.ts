@@ -27,7 +27,7 @@ it.each([
   const data = await trialWith({ operations: [...lag, operation(5, 'write', 3), ...later] });
   const trial = { ...data.trial, provenance: { storeKey: 'store' } };
   const symptoms = examineTrial({}, { ...data, trial }).map(({ fingerprint }) => fingerprint);
-  const [loss] = new KnownFailures().identifySeparate({ fingerprint: null, symptoms }, 'store');
+  const [loss] = new KnownFailures().identifySeparate({ fingerprint: null, symptoms });
   expect(symptoms[0]?.title).toContain('Stale read');
   expect(loss?.fingerprint?.title).toContain(title);
   expect(loss?.finding?.headline).toMatch(/returned 2.*write of 3/);

@@ -27,7 +27,7 @@ describe('the starter files', () => {
     expect(sources).toBe('[main.go]\n');
   });
 
-  it("of an earlier version are not taken for the store's program", async () => {
+  it("without a build constraint are not taken for the store's program", async () => {
     const oldClient = read(CHECKOUT, 'examples/clients/client.go').replace('//go:build ignore\n\n', '');
     const config = DESCRIBED.replace('build:   make\n', '');
     const root = projectWith({
@@ -36,7 +36,7 @@ describe('the starter files', () => {
       'client.go': oldClient,
       'ordeal.yaml': config,
     });
-    expect(await inProcessShellIn(root)('init', 0)).toContain('client.go is part of your Go build');
+    await inProcessShellIn(root)('init', 0);
     expect(parse(read(root, 'ordeal.yaml')).build).toBe('go build -o bin/shelf ./cmd/shelf');
   });
 

@@ -12,7 +12,7 @@ import { buildNeighbourSpec } from '../../series/repro/neighbours.ts';
 import { generateLongScenarios, generateScenarios } from '../../series/repro/sites/scenarios.ts';
 import { formatRunCommand } from '../../trial/spec/fields.ts';
 import { buildOriginalSpec, withOriginal } from '../../trial/spec/original.ts';
-import { parseSpecForJudging, parseStoredSpec } from '../../trial/stored.ts';
+import { parseSpecForJudging } from '../../trial/stored.ts';
 import { saveProcessState } from '../process-state.ts';
 import { projectWith } from './projects.ts';
 
@@ -66,7 +66,7 @@ it('every scenario that repro derives from a spec has its network and date', asy
 
 describe('a stored spec without a network', () => {
   it.each([
-    { world: 'simulator', asks: 'description', network: undefined },
+    { world: 'simulator', asks: 'description', network: 'namespaces' },
     { world: 'simulator', asks: 'configuration', network: undefined },
     { world: 'simulator', asks: 'flag', network: 'namespaces' },
     { world: 'processes', asks: 'description', network: 'namespaces' },
@@ -81,12 +81,6 @@ describe('a stored spec without a network', () => {
   it('passes the network that it gets on to the trial that it was shrunk from', async () => {
     const spec = await run({ system: PLAIN });
     expect(buildOriginalSpec({ ...withOriginal(spec, spec), network: 'namespaces' })?.network).toBe('namespaces');
-  });
-
-  it("takes that of its trial's provenance", async () => {
-    const { definitions, ...spec } = await run({ system: PLAIN });
-    const row = { spec, provenance: { network: 'namespaces' } } as unknown as TrialRow;
-    expect(parseStoredSpec({ ...row, definitions }).network).toBe('namespaces');
   });
 
   it('is judged with its slow links, although its description now asks for namespaces', async () => {

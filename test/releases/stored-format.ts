@@ -1,30 +1,13 @@
-/**
- * Backward compatibility: what an earlier release stored (`data/`) must still open, with the same results
- * (`expected.json`).
- */
+/** What a release stored (`data/`) must still open, with the same results (`expected.json`). */
 
 import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import * as checker from '../../checker/porcupine-ts/src/index.ts';
-import { buildProgram, listCommands } from '../../cli/main.ts';
 import type { Operation } from '../../history/operation.ts';
-import * as ordeal from '../../index.ts';
-import { compiledPath, ordealDirectory } from '../../runtime/compiled.ts';
 import { COMMAND, type CommandResult } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 
@@ -33,17 +16,8 @@ export interface Asked {
   readonly args: readonly string[];
   /** The part of the standard output that must not change. `folder` is the copy of the data that the command ran in. */
   readonly keep: (out: string, folder: string) => unknown;
-  /**
-   * The command mostly waits for its nodes, and needs no other's output. Such commands run side by side, after the
-   * rest, each in a process of its own. The others run in turn, in the test's process.
-   */
-  readonly waits?: true;
-  /** The standard input of a command that waits. */
+  /** A command with a standard input runs in a process of its own. The others run in the test's process. */
   readonly input?: string;
-  /** A command that reads what this one has stored. */
-  readonly followedBy?: Asked;
-  /** This machine lacks something in test/needs.ts that the command needs. */
-  readonly lacksProgram?: boolean;
   /** Writes a file that the command reads. */
   readonly prepare?: (folder: string) => Promise<void>;
 }
@@ -63,43 +37,35 @@ export interface Format {
   readonly data: string;
   /** Commands that only open stored data. They need nothing but Node, and start no process. */
   readonly opening: readonly Asked[];
-  /** Commands that run trials or load the data's programs. */
-  readonly running: readonly Asked[];
+  /** Commands that run the stored specs of the built-in cluster. */
+  readonly running?: readonly Asked[];
   readonly routes?: readonly Route[];
-  readonly serveFlags?: readonly string[];
 }
 
 type Answers = { readonly [name: string]: Answer };
 
-/** Defines the tests of the commands that only open data. Returns the folder with the copy of the data. */
-export function testOpening({ data, opening, running, routes = [] }: Format): string {
+/** Defines the tests of the commands that only open data. */
+export function testOpening({ data, opening, running = [], routes = [] }: Format): void {
   const folder = copyData(data);
   const expected = readAnswers(data);
   for (const asked of opening) it(asked.name, () => expectAnswer(folder, asked, expected));
 
   it('has every recorded expectation checked', () => {
     const asked = [
-      ...[...opening, ...running].flatMap(({ name, followedBy }) => (followedBy ? [name, followedBy.name] : name)),
+      ...[...opening, ...running].map(({ name }) => name),
       ...routes.map(([path, , method = 'GET']) => `serve: ${method} ${path}`),
-      ...(routes.length > 0 ? ['serve: SIGTERM'] : []),
     ];
     expect(asked.sort()).toEqual(Object.keys(expected).sort());
   });
-  return folder;
 }
 
-/** Defines the tests of the other commands and of the service. Returns the folder with the copy of the data. */
-export function testRunning(format: Format): string {
-  const { data, running, routes } = format;
+/** Defines the tests of the other commands and of the service. */
+export function testRunning({ data, running = [], routes }: Format): void {
   const folder = copyData(data);
   const expected = readAnswers(data);
-  for (const asked of [...running.filter(({ waits }) => !waits), ...running.filter(({ waits }) => waits)])
-    it.skipIf(asked.lacksProgram)(asked.name, { concurrent: asked.waits === true }, () =>
-      expectAnswer(folder, asked, expected),
-    );
+  for (const asked of running) it(asked.name, () => expectAnswer(folder, asked, expected));
   if (routes !== undefined)
-    it.concurrent('is served: every page and route responds as before', () => expectServed(folder, format, expected));
-  return folder;
+    it('is served: every page and route responds as before', () => expectServed(folder, data, routes, expected));
 }
 
 const readAnswers = (data: string): Answers => JSON.parse(readFileSync(join(data, '..', 'expected.json'), 'utf8'));
@@ -113,24 +79,19 @@ function copyData(data: string): string {
 }
 
 async function expectAnswer(folder: string, asked: Asked, expected: Answers): Promise<void> {
-  const { name, args, keep, waits, input, prepare, followedBy } = asked;
+  const { name, args, keep, input, prepare } = asked;
   await prepare?.(folder);
-  const { code, out, err } = await (waits
+  const { code, out, err } = await (input !== undefined
     ? runNode(folder, [COMMAND, ...args], input)
     : ordealInProcess(folder, ...args));
   const { exit, answer } = expected[name]!;
   if (exit !== undefined) expect(code, `${name}\n${out}${err}`).toBe(exit);
   expect(keep(out, folder) ?? null, `${name}\n${err}`).toEqual(answer);
-  if (followedBy !== undefined) await expectAnswer(folder, { ...followedBy, ...(waits && { waits }) }, expected);
 }
 
-async function expectServed(
-  cwd: string,
-  { data, routes = [], serveFlags = [] }: Format,
-  expected: Answers,
-): Promise<void> {
+async function expectServed(cwd: string, data: string, routes: readonly Route[], expected: Answers): Promise<void> {
   cpSync(join(data, 'store'), join(cwd, 'served'), { recursive: true });
-  await withService(cwd, ['--store', 'served', ...serveFlags], async (url) => {
+  await withService(cwd, ['--store', 'served'], async (url) => {
     for (const [path, keep, method = 'GET'] of routes) {
       const response = await fetch(url + path, { method });
       const body = await response.text();
@@ -141,11 +102,7 @@ async function expectServed(
 }
 
 /** Runs `ordeal serve` while `use` sends requests to its address. The service must then exit with 0 on SIGTERM. */
-export async function withService(
-  cwd: string,
-  flags: readonly string[],
-  use: (url: string) => Promise<void>,
-): Promise<void> {
+async function withService(cwd: string, flags: readonly string[], use: (url: string) => Promise<void>): Promise<void> {
   const service = spawn(process.execPath, [COMMAND, 'serve', '--port', '0', ...flags], { cwd });
   const ended = once(service, 'close');
   try {
@@ -157,7 +114,7 @@ export async function withService(
   expect({ code, signal }).toEqual({ code: 0, signal: null });
 }
 
-export function runNode(cwd: string, args: readonly string[], input = ''): Promise<CommandResult> {
+function runNode(cwd: string, args: readonly string[], input = ''): Promise<CommandResult> {
   return new Promise((resolve) => {
     const child = execFile(process.execPath, args, { cwd }, (_, out, err) =>
       resolve({ code: child.exitCode, out, err }),
@@ -165,86 +122,6 @@ export function runNode(cwd: string, args: readonly string[], input = ''): Promi
     // A program that ignores its input may close the pipe.
     child.stdin?.on('error', () => {}).end(input);
   });
-}
-
-/** Reads lines of the form "name: word word". */
-function listsIn(data: string, file: string): [name: string, words: string[]][] {
-  return lines(readFileSync(join(data, file), 'utf8')).map((line) => {
-    const [name = '', words = ''] = line.split(':');
-    return [name, words.split(' ').filter((word) => word !== '')];
-  });
-}
-
-/** Defines a test for each command in the data's `flags.txt`. */
-export function testFlags(data: string): void {
-  it.each(listsIn(data, 'flags.txt').filter(([, flags]) => flags.length > 0))(
-    '%s has lost no flag',
-    async (name, flags) => {
-      const commands = new Map(listCommands(await buildProgram(name.split(' '), () => {}), 'ordeal'));
-      // A flag may be hidden from the help, or be a second spelling of another.
-      const accepted = commands.get(`ordeal ${name}`)?.options.flatMap(({ long, short }) => [long, short]);
-      expect(flags.filter((flag) => !accepted?.includes(flag))).toEqual([]);
-    },
-  );
-}
-
-/** Defines a test for each entry point in the data's `exports.txt`. */
-export function testExports(data: string): void {
-  const entries: Record<string, object> = { ordeal, 'ordeal/checker': checker };
-  it.each(listsIn(data, 'exports.txt'))('%s has lost no export', (entry, names) => {
-    expect(names.filter((name) => !(name in entries[entry]!))).toEqual([]);
-  });
-}
-
-interface Schema {
-  readonly properties?: { readonly [key: string]: Schema };
-  readonly additionalProperties?: Schema | boolean;
-  readonly items?: Schema;
-  readonly anyOf?: readonly Schema[];
-  readonly oneOf?: readonly Schema[];
-  readonly allOf?: readonly Schema[];
-  readonly $ref?: string;
-}
-
-/** The keys at any depth of a JSON Schema, as paths such as "system.ready.port". */
-function listKeys(root: Schema, schema: Schema | boolean | undefined, prefix = ''): string[] {
-  if (typeof schema !== 'object') return [];
-  const { properties = {}, additionalProperties, items, anyOf, oneOf, allOf, $ref } = schema;
-  const referenced = $ref
-    ?.split('/')
-    .slice(1)
-    .reduce<Schema>((at, step) => Reflect.get(at, step), root);
-  return [
-    ...Object.entries(properties).flatMap(([key, inner]) => [
-      prefix + key,
-      ...listKeys(root, inner, `${prefix}${key}.`),
-    ]),
-    ...[additionalProperties, items, anyOf, oneOf, allOf, referenced]
-      .flat()
-      .flatMap((inner) => listKeys(root, inner, prefix)),
-  ];
-}
-
-/** Defines a test of the keys of ordeal.yaml in `keys.txt`. `folder` is the copy of the data. */
-export function testKeys(folder: string): void {
-  it('ordeal.yaml has lost no key', async () => {
-    mkdirSync(join(folder, 'fresh'));
-    const { code, err } = await ordealInProcess(folder, 'init', '--system', 'raft', '--out', 'fresh');
-    expect(code, err).toBe(0);
-    const schema: Schema = JSON.parse(readFileSync(join(folder, 'fresh/ordeal.schema.json'), 'utf8'));
-    const keys = new Set(listKeys(schema, schema));
-    expect(lines(readFileSync(join(folder, 'keys.txt'), 'utf8')).filter((key) => !keys.has(key))).toEqual([]);
-  });
-}
-
-/** Lets the programs in a folder import Ordeal as an installed package. */
-export function installOrdeal(folder: string): void {
-  const root = ordealDirectory();
-  const installed = join(folder, 'node_modules/ordeal');
-  writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
-  cpSync(dirname(compiledPath('index.mjs')), join(installed, 'dist'), { recursive: true });
-  cpSync(join(root, 'package.json'), join(installed, 'package.json'));
-  symlinkSync(join(root, 'node_modules'), join(installed, 'node_modules'));
 }
 
 function pick(answer: Answer | undefined): Answer | undefined {
@@ -284,17 +161,6 @@ export const ask = (line: string, keep: Asked['keep'] = () => null): Asked => ({
   args: line.split(' '),
   keep,
 });
-
-/**
- * Adds flags to a recorded command, to pin a seed that it left to chance or to spare work that its answer does not
- * need.
- */
-export const withFlags = (asked: Asked, flags: string): Asked => ({
-  ...asked,
-  args: [...asked.args, ...flags.split(' ')],
-});
-
-export const waiting = (...commands: Asked[]): Asked[] => commands.map((asked) => ({ ...asked, waits: true }));
 
 interface Shown {
   readonly id: string;

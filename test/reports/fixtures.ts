@@ -134,7 +134,11 @@ function memoize(build: () => Promise<TrialData>): () => Promise<TrialData> {
   };
 }
 
-const PARTITION = fault(1, 'partition', ['n2'], 7900, 9400, '{n2} | {n1,n3,n4,n5}', { dropped: 412, delivered: 0 });
+const PARTITION = fault(1, 'partition', ['n2'], 7900, 9400, '{n2} | {n1,n3,n4,n5}', {
+  dropped: 412,
+  delivered: 0,
+  blockedLinks: ['n1', 'n3', 'n4', 'n5'].flatMap((node) => [`n2>${node}`, `${node}>n2`]),
+});
 const FAULTS: readonly FaultRecord[] = [
   fault(0, 'kill', ['n4'], 3000, 4200, 'n4 killed (one)', {
     exited: 'SIGKILL',

@@ -8,6 +8,7 @@ import { expect, it } from 'vitest';
 import { parseIdentity } from '../../series/identity/text.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
+import { titled } from '../series/nightly/records.ts';
 import { buildSummary } from '../series/summaries.ts';
 import { seriesLength } from '../series-length.ts';
 
@@ -47,7 +48,7 @@ function summarizeCrash({ id, isStackUnread }: Crash) {
     oracle: { violation: 'crash', invariant: null },
     summary: id,
     symptoms: [parseIdentity(`crash: ${shownId}`)],
-    fingerprints: [{ id: shownId, outcome: 'violation', title: 'Crash', isStackUnread }],
+    fingerprints: [{ id: shownId, outcome: 'violation', ...titled('Crash'), isStackUnread }],
   } satisfies Partial<TrialSummary>;
 }
 

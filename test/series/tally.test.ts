@@ -4,6 +4,7 @@ import type { Fingerprint } from '../../history/store/nightly-run.ts';
 import { whyInconclusive } from '../../series/evidence.ts';
 import { parseIdentity } from '../../series/identity/text.ts';
 import { Tally } from '../../series/tally.ts';
+import { titled } from './nightly/records.ts';
 import { buildIdleSummary, buildSummary, OUTAGE, tallyTrials } from './summaries.ts';
 
 const pass = buildSummary('pass');
@@ -128,7 +129,7 @@ const buildCrash = (id: string, more?: Partial<Fingerprint>) => ({
   world: 'simulator' as const,
   oracle: { violation: 'crash', invariant: null } as const,
   symptoms: [parseIdentity(`crash: ${id}`)],
-  fingerprints: [{ id, outcome: 'violation' as const, title: 'Crash', ...more }],
+  fingerprints: [{ id, outcome: 'violation' as const, ...titled('Crash'), ...more }],
 });
 const isExcused = ({ fingerprints }: typeof wrong) => fingerprints?.[0]?.id === 'expected';
 
@@ -148,7 +149,7 @@ const buildLoss = (id: string, world: 'simulator' | 'processes' = 'simulator') =
   world,
   symptoms: [parseIdentity('linearizability: write-lost')],
   cause: { isProved: false, cause: 'process-crash', possible: ['process-crash'] } as const,
-  fingerprints: [{ id, outcome: 'violation' as const, title: 'Loss' }],
+  fingerprints: [{ id, outcome: 'violation' as const, ...titled('Loss') }],
 });
 
 it('a find that an experiment may show to be expected accounts only for its own symptoms', () => {

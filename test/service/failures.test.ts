@@ -4,7 +4,7 @@ import { openConnection, openResultsDatabase } from '../../history/store/results
 import { indexTrials, TrialListing } from '../../history/store/trial-listing.ts';
 import { addGroupMessages, FailureIndex } from '../../service/failures.ts';
 import { scratchDirectory } from '../history/scratch.ts';
-import { buildItem, buildNightlyRun } from '../series/nightly/records.ts';
+import { buildItem, buildNightlyRun, titled } from '../series/nightly/records.ts';
 import { addTrial } from './stored-trials.ts';
 
 function openFailures(runs: NightlyRun[] = []) {
@@ -48,16 +48,10 @@ it('a trial that is judged again moves to its new group at once', () => {
   expect(failures.listGroups().groups).toMatchObject([{ count: 2 }]);
 });
 
-it('trials with one fingerprint but different titles are not grouped', () => {
-  const { store, failures } = openFailures();
-  for (const title of ['Lost write', 'Stale read']) store.saveAnomaly(addTrial(store, 'broken'), title);
-  expect(failures.listGroups().groups).toHaveLength(2);
-});
-
 it('trials that a nightly run listed as one failure are one group with its id', () => {
   const runs: NightlyRun[] = [];
   const { store, failures } = openFailures(runs);
-  const fingerprint = { id: '1'.repeat(12), outcome: 'violation' as const, title: 'Lost write', formerIds: [] };
+  const fingerprint = { id: '1'.repeat(12), outcome: 'violation' as const, ...titled('Lost write') };
   for (const title of ['Lost write', 'Stale read']) {
     const trial = addTrial(store, 'violation');
     store.saveAnomaly(trial, title);

@@ -83,7 +83,7 @@ it('an expected violation of the trial does not hide a crash in the preflight', 
   for (const trial of [stored, await simulateUnrecorded(spec, { examines: true })]) {
     function describeDoubts(ids: readonly string[]): string {
       const expected = ids.map((failure) => ({ failure, reason: 'known', until: '2999-01-01', hasExpired: false }));
-      const tally = new Tally({ isExcused: new KnownFailures([], expected).createExcuseTest(system) });
+      const tally = new Tally({ isExcused: new KnownFailures([], expected).createExcuseTest() });
       tally.add({ ...trial, purpose: 'planning', fingerprints: undefined, displaced: undefined });
       tally.add(trial);
       return tally.doubts.map(({ summary }) => summary).join();

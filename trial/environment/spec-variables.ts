@@ -21,7 +21,6 @@ import {
   parseEnvOption,
 } from '../../world/environment.ts';
 import { projectRoot } from '../project/root.ts';
-import { dateToMs } from '../spec/date.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
 import { isInstallPathVariable, isRiskyToUnset, isSafeToApply } from './variable-safety.ts';
@@ -79,9 +78,7 @@ export const findMissingVariables = (spec: SpecEnvironment): string[] =>
 /** Identifies a trial's inputs. A recorded trace hash can only be expected of a spec with the same digest. */
 export function hashScenario({ seed, timeMs, nodes, clients, schedule, operations, date }: CompleteSpec): string {
   const faults = schedule.map(({ kind, at, durationNs }) => [kind, at, durationNs]);
-  // Specs from before there were dates keep their digests.
-  const dated = dateToMs(date) === undefined ? [] : [date];
-  const text = JSON.stringify([seed, timeMs, nodes, clients, faults, operations, ...dated]);
+  const text = JSON.stringify([seed, timeMs, nodes, clients, faults, operations, date]);
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 

@@ -5,7 +5,6 @@
 
 import { z } from 'zod';
 import { judgingSchema } from '../../checker/verdict-schema.ts';
-import { parseLegacyTraits } from '../../history/reasons/legacy-sentences.ts';
 import { notationSchema } from '../../history/schemas/notation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 
@@ -29,13 +28,7 @@ export type ImportedHistorySource = Readonly<z.output<typeof historySourceSchema
 
 /** Null unless the trial is an imported history. */
 export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'workload'>): ImportedHistorySource | null {
-  if (workload !== null) return null;
-  const source = historySourceSchema.safeParse(spec).data;
-  if (source === undefined) return null;
-  return {
-    ...source,
-    notation: { ...source.notation, traits: source.notation?.traits ?? parseLegacyTraits(source.notes) },
-  };
+  return workload === null ? (historySourceSchema.safeParse(spec).data ?? null) : null;
 }
 
 export const isImportedHistory = (trial: Pick<TrialRow, 'spec' | 'workload'>): boolean =>

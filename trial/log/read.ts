@@ -57,7 +57,7 @@ export interface TrialLog {
 export const DEFAULT_ENTRY_KINDS: readonly EntryKind[] = ['log', 'client', 'fault', 'node', 'anomaly'];
 const CHUNK_CHARS = 64 * 1024;
 const NO_EVENTS_HINT =
-  'This trial has no recorded events. Only servers in the simulator have them; `ordeal repro` records them for an older trial.';
+  'This trial has no recorded events. Only servers in the simulator have them, and `ordeal repro` records them.';
 const NO_STACKS_HINT =
   'No event has a stack. Go programs have one at each event, and C, C++ and Rust at those that the report of a violation shows.';
 const NO_MESSAGES_HINT = 'Add --events to see what simulated servers sent and received.';

@@ -76,12 +76,6 @@ function findGoPrograms(repositoryRoot: string, mentionedPaths: readonly string[
 
 const isStarterClient = (file: string): boolean => /^\/\/ A client for Ordeal\./m.test(readFileSync(file, 'utf8'));
 
-/** Earlier versions of `init` wrote their client without a build constraint. */
-export function hasUnignoredGoClient(root: string): boolean {
-  const file = path.join(root, 'client.go');
-  return existsSync(path.join(root, 'go.mod')) && existsSync(file) && isMain(file) && isStarterClient(file);
-}
-
 function isMain(file: string): boolean {
   if (!file.endsWith('.go') || /_test\.go$|\/testdata\//.test(file)) return false;
   const text = readFileSync(file, 'utf8');

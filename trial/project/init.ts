@@ -11,7 +11,6 @@ import { buildConfigJsonSchema } from './config.ts';
 import { listDefaultWorkloads } from './default-trials.ts';
 import { removeKey, setKey } from './edit-config.ts';
 import { findSystemFiles } from './find-system.ts';
-import { hasUnignoredGoClient } from './go-build.ts';
 import { buildInstallCommands, guessBuildCommand, readPackageJson } from './install-steps.ts';
 import { type NetworkMode, rejectUnusableNamespaces, usesNamespaces } from './network.ts';
 import {
@@ -90,9 +89,6 @@ export async function planProjectFiles(
     ...(isExtended && newText !== undefined && { extended: [file, newText] }),
     notes: [
       ...(newBuild === undefined ? [] : [`Check "build" in ${file}, which runs before trials: ${newBuild}`]),
-      ...(hasUnignoredGoClient(root)
-        ? ['client.go is part of your Go build: begin it with "//go:build ignore" and an empty line.']
-        : []),
       tested.length === 0
         ? "No system file was found, so this tests Ordeal's built-in cluster. To test your store: init --force --system FILE"
         : `${file} tests ${names.join(', ')}. Check the workflow's install steps, and try: npx ordeal run`,

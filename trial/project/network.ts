@@ -12,7 +12,7 @@ export function usesNamespaces(tested: readonly SpecNames[]): boolean {
   return tested.some((spec) => {
     const { system = '', definitions = BUILT_IN_DEFINITIONS } = spec;
     const options = definitions.systems.get(system)?.options.safeParse(spec.options ?? {}).data;
-    return options !== undefined && resolveNetwork({ ...spec, options, world: 'processes' }, false) === 'namespaces';
+    return options !== undefined && resolveNetwork({ ...spec, options, world: 'processes' }) === 'namespaces';
   });
 }
 

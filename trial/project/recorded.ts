@@ -81,7 +81,7 @@ export async function loadTrial(
     (role) => {
       const { name = '', path: stored } = files.find((file) => file.role === role) ?? {};
       if (stored === undefined) return undefined;
-      // Earlier versions stored absolute paths, which lead out of a copy of the project.
+      // An absolute path would lead out of a copy of the project, so the file's name is tried first.
       const names = stored.startsWith('./') ? [stored] : [name, stored];
       const locations = names.flatMap((fileName) => roots.map((root) => resolveUserFile(role, fileName, root)));
       return locations.find((location) => isPresent(role, location));
@@ -130,7 +130,7 @@ export async function loadSpec(input: unknown, flags: ProjectFlags = {}, flagOf?
     : { source: 'the spec' };
   const project = openProject(flags.config);
   const spec = await resolveAndLoad(written, layer, project, flags, () => undefined, flagOf);
-  // Earlier versions stored no network in a spec, and ran it on processes with the project's.
+  // On processes, a spec that names no network takes the project's.
   const { config } = project;
   const { data: world = 'processes' } = z.enum(WORLD_KINDS).safeParse(written.world);
   const takesProjectNetwork =

@@ -7,8 +7,8 @@
 
 import { InputError } from '../input-error.ts';
 
-/** What a stored spec without a date means: each seed begins at another moment of early 2025. */
-export const LEGACY_DATE = 'legacy';
+/** A fixed date that is easy to remember. */
+const LEGACY = { name: 'legacy', date: '2025-01-01' };
 const NOW = 'now';
 
 const HOUR_MS = 3_600_000;
@@ -17,10 +17,10 @@ const MARGIN_MS = 300_000;
 /** The tracer dates a project's files 2024-01-01, and takes a deadline after 2096 for infinite. */
 const YEARS = { min: 2025, max: 2089 };
 
-export const DATE_ADVICE = `write a time in UTC from ${YEARS.min} to ${YEARS.max}, such as 2027-01-31T14:00Z, or "${NOW}" or "${LEGACY_DATE}"`;
+export const DATE_ADVICE = `write a time in UTC from ${YEARS.min} to ${YEARS.max}, such as 2027-01-31T14:00Z, or "${NOW}" or "${LEGACY.name}"`;
 
 export function isValidDate(text: string): boolean {
-  if (text === NOW || text === LEGACY_DATE) return true;
+  if (text === NOW || text === LEGACY.name) return true;
   const date = new Date(/^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\d)?Z)?$/.test(text) ? text : Number.NaN);
   const year = date.getUTCFullYear();
   // `Date` takes February 30 for a day in March.
@@ -35,11 +35,7 @@ export function chooseDate(given?: string): string {
   const date = given ?? (process.env.ORDEAL_DATE || NOW);
   if (!isValidDate(date))
     throw new InputError(`${given === undefined ? 'ORDEAL_DATE' : '--date'}: "${date}" is not a date; ${DATE_ADVICE}`);
-  if (date !== NOW) return date;
+  if (date !== NOW) return date === LEGACY.name ? LEGACY.date : date;
   const hour = new Date(Math.ceil((Date.now() + MARGIN_MS) / HOUR_MS) * HOUR_MS);
   return `${hour.toISOString().slice(0, 16)}Z`;
 }
-
-/** Milliseconds since 1970; undefined for the legacy date. */
-export const dateToMs = (date = LEGACY_DATE): number | undefined =>
-  date === LEGACY_DATE ? undefined : Date.parse(date);

@@ -92,7 +92,7 @@ export const FIELDS = {
   },
   date: {
     flag: '--date <date>',
-    help: 'simulated servers and programs start within an hour after this date: 2027-01-31T14:00Z, now, or legacy for early 2025 (default: now, rounded up to a full hour)',
+    help: 'simulated servers and programs start within an hour after this date: 2027-01-31T14:00Z, now, or legacy for 2025-01-01 (default: now, rounded up to a full hour)',
   },
   clients: { flag: '--clients <n>', help: 'concurrent clients (default: 15)', ...integer },
   readers: {
@@ -207,10 +207,10 @@ const ALWAYS_PRINTED: readonly string[] = [
  * The `ordeal run` command for a spec whose schedule was drawn from its seed. Flags that change nothing are omitted.
  */
 export function formatRunCommand(given: CompleteSpec): string {
-  // Specs from before readers, bursts and deletes were the default have none.
-  const legacyDefaults = { ...(given.faults.length > 0 && { readers: false }), bursts: false };
+  // A spec with a schedule has no readers, bursts or deletes unless it says so, but a command would have them.
+  const plainClients = { ...(given.faults.length > 0 && { readers: false }), bursts: false };
   const spec = {
-    ...(traitsOf(given).hasRealTime && legacyDefaults),
+    ...(traitsOf(given).hasRealTime && plainClients),
     ...(deletesByDefault(given) && { deletes: false }),
     ...given,
   };

@@ -3,11 +3,9 @@
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
 import { type BasicModel, OPTIONAL_FUNCTIONS } from '../../checker/models/user/user-model.ts';
-import { DECLARATION_FIELDS, declarationsSchema, namesLayoutParts } from '../../history/schemas/declarations.ts';
-import { REPLACEABLE_FAULTS } from '../../nemesis/lists.ts';
+import { declarationsSchema } from '../../history/schemas/declarations.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
-import { joinWithAnd } from '../../runtime/text.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';
 import type { System } from '../../systems/define/system.ts';
 import type { Workload } from '../../workload/workload.ts';
@@ -44,8 +42,7 @@ const workloadSchema = schemaMatching<Workload>()(
 );
 
 const isFreeFaultName = (name: string): boolean =>
-  REPLACEABLE_FAULTS.includes(name) ||
-  (/^[a-z][\w-]{0,39}$/i.test(name) && ![...BUILT_IN_FAULTS.keys(), 'all', 'none'].includes(name));
+  /^[a-z][\w-]{0,39}$/i.test(name) && ![...BUILT_IN_FAULTS.keys(), 'all', 'none'].includes(name);
 
 const SCHEMAS = {
   // Only here are the names of the built-in faults known.
@@ -70,24 +67,8 @@ type ExportKind = keyof typeof SCHEMAS;
 /** The known fields of a value, also those that it inherits from a class. Null counts as left out. */
 export function pickKnownFields<T extends object>(role: ExportKind, value: T): T {
   const fields = Object.keys(SCHEMAS[role].shape).map((field) => [field, Reflect.get(value, field) ?? null] as const);
-  return Object.fromEntries(fields.filter(([field, given]) => given !== null && !isOwnField(role, field, given))) as T;
+  return Object.fromEntries(fields.filter(([, given]) => given !== null)) as T;
 }
-
-/** It has a layout under any name, or only the fields of a declaration, even if they are misspelt. */
-function resemblesDeclaration(entry: unknown): boolean {
-  const fields = Object.entries(entry ?? {});
-  if (fields.some(([, value]) => namesLayoutParts(value))) return true;
-  return fields.length > 0 && fields.every(([name]) => findClosestName(name, DECLARATION_FIELDS) !== null);
-}
-
-/** One entry that resembles a declaration is enough. A slip in any entry is then refused. */
-const isMeantAsDeclarations = (given: unknown): boolean =>
-  declarationsSchema.safeParse(given).success ||
-  (!Array.isArray(given) && Object.values(given ?? {}).some(resemblesDeclaration));
-
-/** Workloads that are older than declarations may keep a list, weights or functions under that name. */
-const isOwnField = (role: ExportKind, field: string, given: unknown): boolean =>
-  role === 'workload' && field === 'operations' && !isMeantAsDeclarations(given);
 
 /** Fields that people give a system, and where they belong. */
 const MISPLACED = new Map([
@@ -108,8 +89,6 @@ export function warnOfIgnoredFields(role: ExportKind, name: string, value: objec
 
 function whyFieldIgnored(field: string, role: ExportKind, value: object): string | null {
   const known = Object.keys(SCHEMAS[role].shape);
-  if (isOwnField(role, field, Reflect.get(value, field) ?? {}))
-    return `it has no declarations, whose only fields are ${joinWithAnd(DECLARATION_FIELDS)}. If it is for your own code, rename it to end this warning`;
   if (known.includes(field)) {
     const undo = field === 'kill' || field === 'pause' ? UNDONE_BY[field] : field;
     return undo in value ? null : `it needs "${undo}" too`;

@@ -14,7 +14,7 @@ type SpecInWorld = SpecNames & Pick<Spec, 'world'>;
  * The value of a parsed spec's `network`. It is undefined for a system with a network of its own, and for proxies that
  * are the default anyway. Throws InputError.
  */
-export function resolveNetwork(spec: SpecInWorld, isStored: boolean): NetworkMode | undefined {
+export function resolveNetwork(spec: SpecInWorld, isStored = false): NetworkMode | undefined {
   const { usesNetworkMode, needsNamespaces, hasFixedPorts } = systemOf(spec);
   if (!usesNetworkMode) return undefined;
   if (hasFixedPorts && !needsNamespaces && spec.network !== 'namespaces')
@@ -26,9 +26,8 @@ export function resolveNetwork(spec: SpecInWorld, isStored: boolean): NetworkMod
     throw new InputError(
       `the system ${spec.system} needs namespaces: leave out --network proxies, and "network: proxies" in the configuration`,
     );
-  if (hasFixedPorts) return 'namespaces';
-  // Other addresses would change the trace of a stored simulation.
-  return spec.network ?? (isStored && traitsOf(spec).isDeterministic ? undefined : 'namespaces');
+  // A stored trial may have run before its system asked for namespaces.
+  return hasFixedPorts ? 'namespaces' : (spec.network ?? 'namespaces');
 }
 
 /** Whether the trial needs Linux namespaces. The simulator only models them. */

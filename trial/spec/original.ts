@@ -34,7 +34,7 @@ export function withOriginal(shrunk: CompleteSpec, source: CompleteSpec): Comple
   return { ...shrunk, original: source.original ?? selectScenario(source) };
 }
 
-/** Null if the spec was not shrunk, or by an earlier release. Throws InputError if it does not suit the system. */
+/** Null if the spec has no original. Throws InputError if it does not suit the system. */
 export function buildOriginalSpec(spec: CompleteSpec): CompleteSpec | null {
   if (spec.original === undefined) return null;
   // Shrinking keeps the date, so it differs only if the user has replaced it.

@@ -1,6 +1,6 @@
 /**
  * A spec is one record of everything that determines a trial. It is stored with the trial, so that the trial can be
- * rerun. new-trial-defaults.ts has the defaults that only a new trial gets, and says why.
+ * rerun.
  */
 
 import { z } from 'zod';
@@ -27,14 +27,8 @@ export const SPEC_VERSION = 3;
 export const SCRIPT_CALLS_MAX = 10_000;
 
 export const specSchema = z.strictObject({
-  /**
-   * The version of this format. With 1, power cuts never reorder a file's writes, and all simulated servers share one
-   * fixed boot. With 1 or 2, a node that met a disk error is always restarted, no node gets more than 10 s to
-   * close, the final failover ignores `majorityServes`, a simulated shared host lists only 127.0.0.1, and etcd 3.5
-   * rarely sends snapshots. A spec that gives a version counts as stored: its `date`, `network`, `options` and
-   * `renewals` default to how earlier releases ran.
-   */
-  version: z.literal([1, 2, SPEC_VERSION]).default(SPEC_VERSION),
+  /** The version of this format. */
+  version: z.literal(SPEC_VERSION).default(SPEC_VERSION),
   /** Determines every random choice. Default: a new one. */
   seed: z.number().int().min(0).max(SEED_MAX),
   /** The scenario of the hunt that drew it. It is only a label. */
@@ -46,16 +40,14 @@ export const specSchema = z.strictObject({
   /** The system's options, from `--set`. */
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
   /**
-   * With `namespaces`, each node has its own address, host name and loopback. Default: the system's, or `proxies`. A
-   * simulated spec with a `version` never takes the system's.
+   * With `namespaces`, each node has its own address, host name and loopback. Default: the system's, or `proxies`.
    */
   network: z.enum(NETWORK_MODES).optional(),
   /** What simulated programs inherited. Ordeal writes it; to set a variable, use the option `env.NAME`. */
   environment: environmentSchema.optional(),
   /**
    * The wall clocks of simulated servers and Maelstrom programs begin within an hour after this time in UTC, such as
-   * `2027-01-31T14:00Z`. `now` means the next full hour, and `legacy` early 2025. Default: `now`, unless `version` is
-   * given, as in a stored spec; then `legacy`.
+   * `2027-01-31T14:00Z`. `now` means the next full hour, and `legacy` 2025-01-01. Default: `now`.
    */
   date: z.string().refine(isValidDate, DATE_ADVICE).optional(),
   /** Size of the cluster: at most 9, or 24 with roles. Default: the system's; 5 for the built-in cluster. */
@@ -188,7 +180,7 @@ export const specSchema = z.strictObject({
   deletes: z.boolean().optional(),
   /**
    * In the workload `lease`, one client keeps renewing a lease and another competes for it, if the preflight shows that
-   * the client can renew. Default: true, unless `version` is given, as in a stored spec.
+   * the client can renew. Default: true.
    */
   renewals: z.boolean().optional(),
   /**

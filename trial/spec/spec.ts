@@ -5,6 +5,7 @@
 
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
+import { upgradeSpec } from '../../history/upgrade/spec.ts';
 import { addCrashPoints } from '../../nemesis/crash-point.ts';
 import { isWithinDrift, limitToDrift } from '../../nemesis/faults/clock.ts';
 import { faultTraits, shiftsClocks } from '../../nemesis/lookup.ts';
@@ -14,6 +15,7 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import { describeUnknownName, findClosestName, InputError } from '../input-error.ts';
+import { chooseClientFeatures } from './client-features.ts';
 import { chooseDate } from './date.ts';
 import {
   BUILT_IN_DEFINITIONS,
@@ -25,10 +27,9 @@ import {
   workloadOf,
 } from './definitions.ts';
 import { requireCheckableExpectation } from './expect.ts';
-import { requireHoldTime } from './hold-time.ts';
+import { chooseLeaseOptions, requireHoldTime } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
 import { resolveNetwork } from './network.ts';
-import { chooseClientFeatures, defaultDateOf, defaultOptionsOf, isStoredSpec } from './new-trial-defaults.ts';
 import { capabilitiesOf, chooseDefaultFaults, expandAllFaults, requireSupportedFaults } from './possible-faults.ts';
 import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema } from './schema.ts';
 import { computeScriptDefaults, requireValidScript } from './script.ts';
@@ -49,7 +50,7 @@ const CRASH_POINT_PPM = 600_000;
  * field. `nameOf` can replace that name with the flag that the user typed.
  */
 export function parseSpec(input: unknown, nameOf: NameOf = (field) => field): CompleteSpec {
-  const written = settleDate(parseFields(input, nameOf), input as SpecInput);
+  const written = settleDate(parseFields(input, nameOf));
   const system = systemOf(written);
   requireSystemSupport(written, system);
   const spec = { ...written, ...computeDefaults(written, input as SpecInput, system) };
@@ -67,7 +68,7 @@ type ParsedFields = Omit<Spec, 'spares'> & Pick<SpecInput, 'spares'>;
 
 function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
   const isObject = typeof input === 'object' && input !== null && !Array.isArray(input);
-  const { definitions: given, ...fields } = (isObject ? input : {}) as SpecInput;
+  const { definitions: given, ...fields } = (isObject ? upgradeSpec(input) : {}) as SpecInput;
   if ('byHand' in fields)
     throw new InputError('a trial by hand has no plan to run; its report shows how to type the commands again');
   for (const name of ['schedule', 'script'] as const)
@@ -84,19 +85,19 @@ function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
   ];
   if (data === undefined || problems.length > 0)
     throw new InputError(`the trial's spec is not valid: ${problems.join('; ')}`);
-  const givenOptions = { ...defaultOptionsOf({ ...data, definitions }, fields), ...data.options };
+  const givenOptions = { ...chooseLeaseOptions({ ...data, definitions }), ...data.options };
   const system = definitions.systems.get(data.system) as TrialSystem;
   const options = parseSystemOptions({ ...data, options: givenOptions }, system);
   const parsed = { ...data, ...(Object.keys(options).length > 0 && { options }), definitions };
   const { network: _, ...others } = parsed;
-  const network = resolveNetwork(parsed, isStoredSpec(fields));
+  const network = resolveNetwork(parsed, fields.version !== undefined);
   return { ...others, ...(network && { network }) };
 }
 
 /** Each trial under the tracer gets a date, and no other keeps one. */
-function settleDate({ date, ...spec }: ParsedFields, given: SpecInput): ParsedFields {
+function settleDate({ date, ...spec }: ParsedFields): ParsedFields {
   if (!trialTraits(spec).isTraced) return spec;
-  return { ...spec, date: chooseDate(date ?? defaultDateOf(given)) };
+  return { ...spec, date: chooseDate(date) };
 }
 
 function findUnknownNames(
@@ -160,7 +161,7 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
   const faults = [...new Set(named.flatMap((name) => (name === 'all' ? expandAllFaults(sized) : name)))];
   const spares = spec.spares ?? (findNodeDestroyingFault({ ...spec, faults }, system) === undefined ? 0 : 1);
   // A server's command makes every node a member. A spare one could then lead, although no client can reach it.
-  const isSpareMember = spec.spares === undefined && system.runsServers && !system.roles && !isStoredSpec(given);
+  const isSpareMember = spec.spares === undefined && system.runsServers && !system.roles;
   const furtherMembers = isSpareMember && sized.nodes < NODES_MAX ? spares : 0;
   return {
     nodes: sized.nodes + furtherMembers,
@@ -170,7 +171,7 @@ function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSyst
     keys: given.keys ?? keys,
     operationsPerKey: given.operationsPerKey ?? operationsPerKey,
     faults,
-    ...chooseClientFeatures({ ...spec, faults }, given),
+    ...chooseClientFeatures({ ...spec, faults }),
     spares: spares - furtherMembers,
     ...computeScriptDefaults(spec, given),
   };
@@ -310,14 +311,11 @@ export function nodeNames(count: number, first = 1): string[] {
 }
 
 /** The names of a trial's nodes, spares last. */
-export function nodesOf(spec: SpecNames & Pick<Spec, 'nodes' | 'spares'> & Partial<Pick<Spec, 'schedule'>>): string[] {
+export function nodesOf(spec: SpecNames & Pick<Spec, 'nodes' | 'spares'>): string[] {
   const count = spec.nodes + spec.spares;
   const { roles, size } = systemOf(spec);
   if (roles !== undefined) return roles.flatMap(({ nodes }) => nodes);
-  const { firstNumber = 1 } = size;
-  // A stored schedule may date from when all systems counted from n1.
-  const scheduled = firstNumber === 1 ? '' : JSON.stringify(spec.schedule ?? []);
-  return nodeNames(count, scheduled.includes(`"n${count}"`) && !scheduled.includes('"n0"') ? 1 : firstNumber);
+  return nodeNames(count, size.firstNumber);
 }
 
 /** The nodes that clients connect to. */

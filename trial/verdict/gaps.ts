@@ -8,7 +8,6 @@ import type { Coverage } from '../../checker/verdict.ts';
 import { qualifyFaultKind } from '../../history/fault-names.ts';
 import { createGap, type Gap, textsOf } from '../../history/gaps/gap.ts';
 import type { Operation } from '../../history/operation.ts';
-import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import type { FaultParams, FaultRecord } from '../../history/trial-records.ts';
 import { crashPointOf, reachedSiteOf } from '../../nemesis/crash-point.ts';
@@ -42,7 +41,7 @@ export function classifyGaps(
   operations: readonly Operation[] = [],
 ): { vacuous: Reason[]; allowed: Gap[] } {
   const { allowsGaps } = systemOf(spec).guarantees ?? {};
-  const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
+  const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? false;
   const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
   const hasTestedDurability = (): boolean => {
     const marked = markIneffectiveCuts(markBypassedFaults(faults, coverage), spec.nodes);

@@ -133,12 +133,8 @@ function describeAnomaly(anomaly: Anomaly | undefined): string {
 export function findDifferingOperation(database: ResultsDatabase, recorded: string, rerun: string): string | null {
   const first = [...database.readOperations(recorded)];
   const second = [...database.readOperations(rerun)];
-  const ends = new Set(first.map(({ completedAt }) => completedAt));
-  /** Allow a 1 ns shift: in version 0.1.0, a client's next operation began at the very time its last one ended. */
-  const isLegacyTimeShift = (was: Operation | undefined, is: Operation | undefined): boolean =>
-    was !== undefined && ends.has(was.invokedAt) && isDeepStrictEqual({ ...was, invokedAt: was.invokedAt + 1 }, is);
   for (let at = 0; at < Math.max(first.length, second.length); at++) {
-    if (!isDeepStrictEqual(first[at], second[at]) && !isLegacyTimeShift(first[at], second[at]))
+    if (!isDeepStrictEqual(first[at], second[at]))
       return `operation ${at} is recorded as ${describeOperation(first[at])}, but the rerun produced ${describeOperation(second[at])}`;
   }
   return null;

@@ -4,14 +4,11 @@ import type { Verdict } from '../../checker/verdict.ts';
 import { factsSchema } from '../../history/schemas/anomaly-facts.ts';
 import { keepValidFields } from '../../history/schemas/fields.ts';
 
-/** Earlier versions stored a log entry as an invariant's `other`. Invariants have no roles, so it does no harm. */
-const storedFactsSchema = factsSchema.omit({ other: true });
-
 /** Leaves out the facts of a wrong type, which an edited bundle may have. */
 export function parseStoredFacts(verdict: Verdict): Verdict {
   const anomalies = verdict.anomalies.map((anomaly) => ({
     ...anomaly,
-    facts: keepValidFields(storedFactsSchema, anomaly.facts),
+    facts: keepValidFields(factsSchema, anomaly.facts),
   }));
   return { ...verdict, anomalies };
 }

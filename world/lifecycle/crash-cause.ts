@@ -66,7 +66,7 @@ function findPrintedCause(output: readonly string[], exit: string, toRealPath: P
   const lines = output.map((line) => stripVTControlCharacters(line).trimEnd());
   const formatFrame = (file?: string, name = findPanickedFunction(lines, file)): string => joinParts([file, name]);
   const parsed = parseFinalTrace(lines);
-  // Stored ids of older panics come from `LOCATED_ERRORS`, and must keep matching.
+  // The id of a panic in Rust's older form comes from `LOCATED_ERRORS`.
   const trace = parsed?.isOlderPanic ? null : parsed;
   const last = (trace?.linesAfter ?? omitUsageText(lines)).filter(isMeaningful).slice(-LAST_LINES);
   const located = last.flatMap((line) => LOCATED_ERRORS.map((pattern) => pattern.exec(line))).findLast(Boolean)?.groups;

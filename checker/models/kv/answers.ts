@@ -123,7 +123,7 @@ export function interpretUpdateAnswers(
     const areValues = tellValues(answers, f === 'delete' ? answers.length : keys.length + deleteCount, deleteCount > 0);
     if (!areValues && !answers.some(isStatedValue)) continue;
     assume(f, f === 'cas' ? 'the present value, if it is refused' : 'the previous value');
-    // Histories that earlier versions imported from events lack each answer that equals its argument.
+    // A history that was converted from events may lack each answer that equals its argument.
     const keepsEchoes = answers.some(({ isEcho, label }) => isEcho || label !== null);
     for (const answer of answers) {
       const { operation, value, isBlank, isKnown, isEcho, isRepeatedWrite } = answer;

@@ -54,7 +54,7 @@ function findUnclearBlanks(operations: readonly Operation[], appends: readonly O
   const keyCount = new Set(appends.map(({ key }) => key)).size;
   const absencesMax = keyCount + operations.filter(({ f }) => f === 'delete').length;
   if (blanks.length > 2 * absencesMax) return new Set(blanks);
-  // Histories that earlier versions imported from events lack each answer that equals its argument.
+  // A history that was converted from events may lack each answer that equals its argument.
   const writers = groupBy(operations, (operation) => `${operation.key} ${valueWrittenBy(operation)}`);
   const mayHaveEchoed = (append: Operation): boolean => {
     const text = `${append.value}`;

@@ -3,7 +3,6 @@
 import { groupPeriodsByFault } from '../../../diagnosis/faults/nearby.ts';
 import type { FaultPeriod } from '../../../diagnosis/faults/periods.ts';
 import { isStall } from '../../../diagnosis/faults/periods.ts';
-import { parseBriefSummary } from '../../../history/reasons/legacy-sentences.ts';
 import type { Strike } from '../../../history/strikes.ts';
 import { joinWithAnd, pluralize, truncate } from '../../../runtime/text.ts';
 import { formatTime, formatTimeRange, type TimeScale } from '../../times.ts';
@@ -63,7 +62,7 @@ export function listFaults(periods: readonly FaultPeriod[]): string {
     const first = group[0] as FaultPeriod;
     const targets = [...new Set(group.flatMap((period) => period.targets))];
     if (first.params.shape === 'ring') return 'the ring partition';
-    const summary = first.facts.briefSummary ?? parseBriefSummary(first.facts.summary ?? '');
+    const summary = first.facts.briefSummary ?? first.facts.summary ?? '';
     return `the ${faultNameOf({ ...first, targets, facts: { ...first.facts, summary } })}`;
   });
   const distinct = [...new Set(names)];

@@ -44,7 +44,7 @@ ${renderNextCommand(data)}
 </header>`;
 }
 
-/** For a trial that was shrunk on processes. Earlier versions stored its steps in the same text as its rate. */
+/** For a trial that was shrunk on processes. */
 function renderScenario(data: TrialData): Markup | null {
   const { scenario } = data.trial.provenance;
   if (typeof scenario !== 'string') return null;

@@ -10,16 +10,7 @@ import type { Judging, Verdict } from '../../../checker/verdict.ts';
 import { isTransaction } from '../../../history/declarations/questions.ts';
 import type { TrialData } from '../trial-data.ts';
 
-/** The checker's settings. Verdicts of earlier versions lack them, but name their model and expected consistency. */
-export function checkerSettingsOf({
-  judging: storedSettings,
-  model,
-  isolation,
-  promises: registerConsistency,
-}: Verdict): Judging {
-  const expectedModels = (isolation ?? registerConsistency)?.expected;
-  return storedSettings ?? { model, ...(expectedModels && { expect: expectedModels }) };
-}
+export const checkerSettingsOf = ({ model, judging = { model } }: Verdict): Judging => judging;
 
 /**
  * Returns the data model if it is built in and each key was checked for linearizability independently. Returns null for

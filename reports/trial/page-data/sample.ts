@@ -27,17 +27,10 @@ export function buildPageSample(data: TrialData, { shown, total, keys }: Selecte
 }
 
 /** Null unless `ordeal check FILE` would judge these operations as the report's verdict did. */
-function buildDownload(
-  { verdict, trial, notation, operations }: TrialData,
-  shown: readonly Operation[],
-): Download | null {
+function buildDownload({ verdict, notation, operations }: TrialData, shown: readonly Operation[]): Download | null {
   const settings = checkerSettingsOf(verdict);
-  // A download would lose what only the imported file shows: that it is an excerpt, that it drains its queues or, if an
-  // earlier version stored no checker settings, that it implies an initial value.
-  const needsOriginal =
-    notation?.traits?.excerpt ||
-    notation?.traits?.drained ||
-    (trial.workload === null && verdict.judging === undefined);
+  // A download would lose what only the imported file shows: that it is an excerpt, or that it drains its queues.
+  const needsOriginal = notation?.traits?.excerpt || notation?.traits?.drained;
   // These settings (initial values by key, and guessing from the history what a nil read means) depend on all keys
   // together.
   const needsAllKeys = isRecord(settings.initial) || settings.nilReads === 'any if 0 at first';

@@ -118,7 +118,7 @@ function findNodeLosses(fault: FaultRecord): NodeLoss[] {
     const paths = files.map((file) => file.path);
     const changes = undone.filter((entry) => entry.kind !== 'create' || !paths.includes(entry.path));
     const items = [...files.map(describeLostBytes), ...changes.map(describeDirectoryChange)];
-    // Older records only count the changes.
+    // A record may only count the changes.
     const what = items.length === 0 ? pluralize(count, 'directory change') : listFirstFew(items);
     // A single sync may only belong to the file's creation, so it takes two to show that the store uses fsync.
     return [{ node, what, usesFsync: (files[0]?.syncs ?? 0) > 1 }];

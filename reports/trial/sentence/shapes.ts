@@ -6,12 +6,6 @@ import { formatCount, joinWithAnd, pluralize } from '../../../runtime/text.ts';
 export const NO_SHAPES_ADVICE =
   'If it or its client is not meant for these, use --no-large-values (in a nightly run, hunt.largeValues: false).';
 
-/** Earlier versions recorded only one length of values. */
-function readShapes({ shapes, coverage }: Verdict): SentShapes | undefined {
-  const bytes = coverage?.valueBytes;
-  return shapes ?? (bytes === undefined ? undefined : { valueBytes: [bytes, bytes], examples: [] });
-}
-
 const formatRange = ([min, max]: readonly [number, number]): string =>
   min === max ? pluralize(max, 'byte') : `${formatCount(min)} to ${pluralize(max, 'byte')}`;
 
@@ -22,7 +16,7 @@ function describeBulk({ bulk, keyBytes }: SentShapes): string | undefined {
 }
 
 export function describeShapes(verdict: Verdict, anomaly: Anomaly | undefined = verdict.anomalies[0]): string[] {
-  const shapes = readShapes(verdict);
+  const shapes = verdict.shapes;
   if (shapes === undefined) return [];
   const { keyPrefixBytes, valueBytes } = shapes;
   const sent = [
@@ -49,7 +43,7 @@ function describeExample({ examples, valueBytes }: SentShapes, anomaly: Anomaly 
 
 /** What a reader must do besides the steps of a script. */
 export function listShapeSteps(verdict: Verdict): string[] {
-  const shapes = readShapes(verdict);
+  const shapes = verdict.shapes;
   if (shapes === undefined) return [];
   const { keyPrefixBytes, valueBytes, bulk } = shapes;
   return [

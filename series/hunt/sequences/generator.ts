@@ -68,7 +68,7 @@ function drawTrial(
 ): DrawnFaults {
   const spec = specWith(kinds);
   const timeMs = plan.timeMs ?? trialMs;
-  const trial = { seed, nodes: nodesOf({ ...spec, schedule: null }), timeMs };
+  const trial = { seed, nodes: nodesOf(spec), timeMs };
   const kind = plan.faults.find(delaysAnyLink);
   const hasDelays = delays !== undefined && kind !== undefined && spec.nodes > 1;
   const delayMaxMs = hasDelays ? pick(createScenarioDraw(seed)('delay'), delays.maxMs) : 0;

@@ -39,7 +39,7 @@ export async function withoutAssumedCauses(
   const checked: Fingerprint[] = [];
   let doubt: Reason | undefined;
   for (const symptom of symptoms) {
-    const expectedId = findAssumedId(symptom, system, context);
+    const expectedId = findAssumedId(symptom, context);
     const reruns: MilderReruns =
       expectedId === undefined || wasShownEarlier(symptom, expectedId, earlier)
         ? { mayExcuse: true }
@@ -80,8 +80,8 @@ function keepShownCause(symptoms: readonly Fingerprint[], { find, experiment }: 
 }
 
 /** The expected id that excuses a loss only if its cause is milder than its faults suggest. */
-function findAssumedId(symptom: Fingerprint, system: string, { known }: ItemContext): string | undefined {
-  const isExcusedAs = (id: string | undefined) => known?.excuses([keepPossibleId(symptom, id)], system);
+function findAssumedId(symptom: Fingerprint, { known }: ItemContext): string | undefined {
+  const isExcusedAs = (id: string | undefined) => known?.excuses([keepPossibleId(symptom, id)]);
   return symptom.standsAlone && !isExcusedAs(undefined) ? symptom.possibleIds?.find(isExcusedAs) : undefined;
 }
 
@@ -110,7 +110,7 @@ async function rerunWithMilderFaults(
     onProgress('trying whether the loss is the expected one');
     const run = await runner.run(milder, { purpose: 'variant', tally, signal, examines: true });
     const { fingerprints = [], outcome, summary = '' } = run ?? {};
-    if (outcome === 'violation' && !known?.excuses(fingerprints, spec.system))
+    if (outcome === 'violation' && !known?.excuses(fingerprints))
       doubt ??= because('extra-run-failed', { failure: summary });
     if (fingerprints.some(({ id }) => id === expectedId)) return { mayExcuse: true, doubt };
   }

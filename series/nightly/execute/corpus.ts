@@ -14,7 +14,7 @@ import { exportRerunResult } from './rerun-result.ts';
 
 export async function runCorpusItem(item: CorpusItem, context: ItemContext): Promise<ItemResult> {
   const { regression, part: tryRange } = item;
-  const isExcused = context.known?.createExcuseTest(item.system);
+  const isExcused = context.known?.createExcuseTest();
   const { outcome, sentence, headline, trial, run, gaps }: CheckedEntry =
     'problem' in regression
       ? { outcome: 'broken', sentence: regression.problem, trial: null }

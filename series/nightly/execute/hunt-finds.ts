@@ -101,11 +101,11 @@ export class HuntFinds {
   }
 
   #isKnown(symptoms: readonly Fingerprint[] = []): boolean {
-    return this.#context.known?.isKnown(symptoms, this.#item.system) ?? false;
+    return this.#context.known?.isKnown(symptoms) ?? false;
   }
 
   #isExpected(symptoms: readonly Fingerprint[] = []): boolean {
-    return this.#context.known?.excuses(symptoms, this.#item.system) ?? false;
+    return this.#context.known?.excuses(symptoms) ?? false;
   }
 }
 

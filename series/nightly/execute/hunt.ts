@@ -55,7 +55,7 @@ const HANG_LIMIT_MS = 14_000;
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
 export async function runHuntItem(item: HuntItem, context: ItemContext): Promise<ItemResult[]> {
   const { runner, signal } = context;
-  const tally = new HuntTally({ requested: item.asked, isExcused: context.known?.createExcuseTest(item.system) });
+  const tally = new HuntTally({ requested: item.asked, isExcused: context.known?.createExcuseTest() });
   const budgetMs = context.budgetMs - CLEANUP_MS;
   const leftMs = (): number => Math.max(0, budgetMs - tally.effort.wallMs);
   const cutoff = abortAfter(budgetMs + HUNG_AFTER_MS);

@@ -35,7 +35,7 @@ export async function exportRerunResult(
       : withoutAssumedCauses(result, { find: run, trial: run.stored }, context);
   }
   const stored = readKeptFind(run, run.stored, database);
-  const tally = new Tally({ isExcused: known?.createExcuseTest(spec.system) });
+  const tally = new Tally({ isExcused: known?.createExcuseTest() });
   tally.add(run);
   // The violation stands even if the experiment fails.
   const experiment =

@@ -55,7 +55,7 @@ async function runTrialItem(item: TrialItem, context: ItemContext): Promise<Item
   const onEvent = (event: TrialEvent): void => {
     if ('progress' in event) onProgress(`${(event.progress.elapsedNs / 1e9).toFixed(0)} s, ${event.progress.ok} ok`);
   };
-  const isExcused = known?.createExcuseTest(item.system);
+  const isExcused = known?.createExcuseTest();
   const single = { purpose: 'single', tally: new Tally({ isExcused }) } as const;
   const run = (spec: CompleteSpec) =>
     runner.record(spec, { ...single, store: database, signal, onEvent, examines: known?.expectsAny });
@@ -106,7 +106,7 @@ async function examineViolation(
       ? await runExperiment(spec, trial, { ...context, examines: context.known?.expectsAny })
       : undefined;
   const kept = addExperiment(stored, experiment, database);
-  if (!isFirstOfNewFailure(item, trial.stored.id, context)) return kept;
+  if (!isFirstOfNewFailure(trial.stored.id, context)) return kept;
   const allotMs = (): number =>
     Math.min(runsSlowly(spec) ? SHRINK_MS.slow : SHRINK_MS.quick, budgetMs - shrinking.tally.effort.wallMs);
   // A matrix with a number of `seeds` is not shrunk.
@@ -126,9 +126,9 @@ function shouldExperiment(trial: RecordedTrial, { store, known, finished = [] }:
   return !finished.some(({ symptoms = [] }) => symptoms.some(({ id }) => likeliestIds.includes(id)));
 }
 
-function isFirstOfNewFailure({ system }: TrialItem, trial: string, { store, known, finished }: ItemContext): boolean {
+function isFirstOfNewFailure(trial: string, { store, known, finished }: ItemContext): boolean {
   if (finished === undefined) return false;
   const [first] = symptomsOf(loadTrialData(store, trial));
-  if (first === undefined || known?.isKnown([first], system)) return false;
+  if (first === undefined || known?.isKnown([first])) return false;
   return !finished.some(({ symptoms = [] }) => symptoms.some(({ id }) => id === first.id));
 }

@@ -14,8 +14,8 @@ const RAREST: FailureRate = { same: 1, tries: 1e9 };
 
 /**
  * Every run of code that had the bug: those of nightly runs, and those with which shrinking and `repro` have measured
- * its trials. `inherited` is the rate that is stored with the trial of a replay. It covers the same runs, and is the
- * only record of those that earlier releases made.
+ * its trials. `inherited` is the rate that is stored with the trial of a replay. It covers the same runs, also
+ * those of nights that are no longer stored.
  */
 export function sumFailedCodeRuns(
   { rate, occurrences }: FailureHistory,

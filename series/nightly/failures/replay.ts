@@ -189,7 +189,7 @@ async function replayExample(
   const { hasRealTime, isDeterministic } = traitsOf(spec);
   if (context.limitMs <= (hasRealTime ? spec.timeMs : 0)) return leaveOpen(0, TOO_LITTLE_TIME);
   const isOriginalTested = context.isStillTested(finder, buildOriginalSpec(spec) ?? spec);
-  const isExcused = context.known?.createExcuseTest(spec.system);
+  const isExcused = context.known?.createExcuseTest();
   // A wrong answer may hide another wrong answer or a loss, but not a crash.
   const isCrash = recordedFailure.oracle.violation === 'crash';
   const matches = (run: TrialSummary): boolean => hasOnlyWrongAnswers(run) && isExcused?.(run) === true;
@@ -235,13 +235,13 @@ async function replayExample(
       {
         ...context,
         signal: abortAfter(budgetMs, timeUp),
-        isOfExpectedFailure: isSame && context.known?.excuses([history.fingerprint], spec.system),
+        isOfExpectedFailure: isSame && context.known?.excuses([history.fingerprint]),
       },
     );
     const result = { ...exported, tested: decisiveRun.tested };
     const sentence = isSame ? 'its replay failed' : 'its replay failed in another way';
     const violation = { result, finder, isSame };
-    const isExpected = context.known?.excuses(result.symptoms ?? [], spec.system) === true;
+    const isExpected = context.known?.excuses(result.symptoms ?? []) === true;
     if (isExpected && !isSame && !isDeterministic && !isFailedCode) {
       // An expected failure that shows now and then must not undo the clean repeats beside it.
       const repeatsMissing = plan.tries - (plan.nearbyTries ?? 1) - cleanBefore;
@@ -249,7 +249,7 @@ async function replayExample(
       if (passes > 0) return { ...leaveOpen(passes, 'the others showed an expected failure'), violation };
     }
     // An expected failure may hide this one for good, even if it looks the same: its id can differ.
-    const isHidden = !isSame || (isExpected && !context.known?.excuses([history.fingerprint], spec.system));
+    const isHidden = !isSame || (isExpected && !context.known?.excuses([history.fingerprint]));
     const obstacle = isHidden ? 'unreplayable' : undefined;
     return { isGone: false, cleanRuns, failedRuns, isFailedCode, obstacle, sentence, violation };
   }

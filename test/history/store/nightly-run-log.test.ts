@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import BetterSqlite from 'better-sqlite3';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
 import { DATABASE_FILE, openResultsDatabase } from '../../../history/store/results-database.ts';
 import { buildFailedItem, buildItem, buildNightlyRun } from '../../series/nightly/records.ts';
@@ -54,9 +54,7 @@ test('a store of version 1 is read without nights, and upgraded in place when it
   writing.close();
 });
 
-test("a night stored in another version's format is skipped with a warning, but keeps its name", () => {
-  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
+test("a night stored in another version's format is an error, and keeps its name", () => {
   const directory = scratchDirectory();
   const log = openNightlyRunLog(directory, 'write');
   log.save(buildNightlyRun(3, []));
@@ -65,9 +63,7 @@ test("a night stored in another version's format is skipped with a warning, but 
     '{"format":"ordeal-night 9","id":"2026-11-04"}',
   );
   db.close();
-  expect(log.list().map(({ id }) => id)).toEqual(['2026-11-03']);
-  log.list();
-  expect(warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining('"2026-11-04" is invalid at "format"'));
+  expect(() => log.list()).toThrow(/"2026-11-04" .* is invalid at "format"/);
   expect(log.freshId('2026-11-04')).toBe('2026-11-04-2');
   log.close();
 });

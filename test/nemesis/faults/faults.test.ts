@@ -123,19 +123,13 @@ describe('faults of nodes', () => {
     expect(cluster.calls.slice(-2)).toEqual(['disk n3 healthy', 'restart n2']);
   });
 
-  it.each([
-    { kind: 'slow', evidence: { slowed: [0, 1] }, calls: [] },
-    { kind: 'full', evidence: { refused: [0, 2] }, calls: ['kill n2', 'restart n2'] },
-  ])(
-    'in an earlier spec, a $kind file system counts its own hits, and restarts the nodes that met an error',
-    ({ kind, evidence, calls }) => {
-      cluster.evidence['trouble n1'] = { slowed: 5, refused: 5 };
-      const active = cluster.begin(badDisk, { target: 'minority', kind }, 0, { isBeforeVersion3: true });
-      cluster.evidence['trouble n2'] = { slowed: 1, refused: 2 };
-      expect(cluster.heal(active)).toMatchObject({ tookEffect: true, evidence });
-      expect(cluster.calls.slice(2)).toEqual(['trouble n1 none', 'trouble n2 none', ...calls]);
-    },
-  );
+  it('a slow file system counts its own hits', () => {
+    cluster.evidence['trouble n1'] = { slowed: 5, refused: 5 };
+    const active = cluster.begin(badDisk, { target: 'minority', kind: 'slow' });
+    cluster.evidence['trouble n2'] = { slowed: 1, refused: 2 };
+    expect(cluster.heal(active)).toMatchObject({ tookEffect: true, evidence: { slowed: [0, 1] } });
+    expect(cluster.calls.slice(2)).toEqual(['trouble n1 none', 'trouble n2 none']);
+  });
 
   it.each([
     { what: 'serves again', state: 'running', writeAt: 1, syncs: 2, isRestarted: false },

@@ -1,4 +1,4 @@
-/** Commands to run on data written by version 0.1.0, and the part of each output that later versions must reproduce. */
+/** Commands to run on this folder's data, and the part of each output that must stay. */
 
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
@@ -114,7 +114,7 @@ const OPENING: readonly Asked[] = [
   { name: 'check: all histories', args: ['check', '--json', 'histories'], keep: checked },
   {
     name: 'shrink: a history',
-    args: ['shrink', 'histories/exported-violation.ndjson', '--out', 'core.ndjson', '--json', '--quiet'],
+    args: ['shrink', 'histories/exported-violation.ndjson', '--core', 'core.ndjson', '--json', '--quiet'],
     keep: (out) => first<{ after: unknown }>(out).after,
   },
   ...readdirSync(join(DATA, 'bundles'))
@@ -174,7 +174,7 @@ const RUNNING: readonly Asked[] = [
     args: ['run', '--spec-of', PASS, '--json', '--quiet', '--store', 'store'],
     keep: outcome,
   },
-  { name: 'corpus run', args: ['corpus', 'run', '--directory', 'corpus'], keep: () => null },
+  { name: 'corpus run', args: ['corpus', 'run', '--corpus', 'corpus'], keep: () => null },
   {
     name: 'nightly: an older configuration',
     args: ['nightly', '--config', 'ordeal.yaml', '--dry-run', '--seed-of', '2026-12-18', '--store', 'store'],

@@ -1,6 +1,4 @@
-/**
- * Commands to run on the data and programs of format 2, and the part of each output that later versions must reproduce.
- */
+/** Commands to run on this folder's data, and the part of each output that must stay. */
 
 import { fileURLToPath } from 'node:url';
 import {
@@ -12,8 +10,6 @@ import {
   outcome,
   type Route,
   SHOW_IMPORTED,
-  waiting,
-  withFlags,
 } from '../stored-format.ts';
 
 const TRIALS = [
@@ -28,8 +24,6 @@ const TRIALS = [
   '2026-12-25-0731-register-s674157964',
   '2026-12-25-0731-workload-s107',
 ];
-const SMALL = '--faults none --time 3s --rate 100 --seed 1 --json --quiet';
-const OWN_WORKLOAD = 'system.js --set reads=old --workload ./programs/workload.ts --model ./programs/model.js';
 
 const OPENING: readonly Asked[] = [
   ...openingTrials(TRIALS),
@@ -55,32 +49,9 @@ const OPENING: readonly Asked[] = [
   ask('run --spec spec.json --quiet'),
 ];
 
-const RUNNING: readonly Asked[] = [
-  ask('nightly --config etcd.yaml --dry-run'),
-  ask('check --json histories/stale.csv --model ./programs/model.js', checked),
-  ...[
-    'node.js --world simulator',
-    'node.js --world simulator --workload ./programs/judged.js',
-    'node.js --world simulator --workload ./programs/judged.js --set reads=local',
-  ].map((rest) => ask(`run --system ./programs/${rest} ${SMALL}`, outcome)),
-  ask('repro latest --quiet'),
-  ask('run --spec spec.json --system ./programs/node.js --json --quiet', outcome),
-  ask('hunt --system ./programs/node.js --set reads=local --seeds 10 --threads 1 --no-shrink --quiet'),
-  ...waiting(
-    withFlags(
-      ask('nightly --config own.yaml --system ./programs/system.js --budget 60s --store store --json --quiet', outcome),
-      '--seed-of 2026-12-25',
-    ),
-    ...['system.js', 'node.js', OWN_WORKLOAD].map((rest) => ask(`run --system ./programs/${rest} ${SMALL}`, outcome)),
-    ask('run --spec-of s106 --store store --system ./programs/system.js --json --quiet', outcome),
-    ask(`compare ./programs/system.js ./programs/system.js:reads=old --workload register ${SMALL}`),
-  ),
-];
-
 const ROUTES: readonly Route[] = [
   ['/'],
   ['/failures'],
-  ['/start?system=./programs/system.js'],
   ['/api/v1/standing', outcome],
   ...TRIALS.map((id): Route => [`/api/v1/trials/${id}/verdict`, outcome]),
 ];
@@ -93,7 +64,5 @@ function checked(out: string): unknown {
 export const FORMAT: Format = {
   data: fileURLToPath(new URL('data', import.meta.url)),
   opening: OPENING,
-  running: RUNNING,
   routes: ROUTES,
-  serveFlags: ['--system', './programs/system.js'],
 };

@@ -1,20 +1,7 @@
-/**
- * Commands to run on the data and programs of format 3, and the part of each output that later versions must reproduce.
- */
+/** Commands to run on this folder's data, and the part of each output that must stay. */
 
 import { fileURLToPath } from 'node:url';
-import {
-  type Asked,
-  ask,
-  type Format,
-  first,
-  openingTrials,
-  outcome,
-  type Route,
-  SHOW_IMPORTED,
-  waiting,
-  withFlags,
-} from '../stored-format.ts';
+import { type Asked, ask, type Format, openingTrials, outcome, type Route, SHOW_IMPORTED } from '../stored-format.ts';
 
 const TRIALS = [
   '2026-12-25-1821-log-s301',
@@ -28,8 +15,6 @@ const TRIALS = [
   '2026-12-25-1822-register-s3299856388',
   '2026-12-25-1823-log-s138780588',
 ];
-const MAELSTROM =
-  'maelstrom test --bin programs/maelstrom-node.mjs --node-count 2 --time-limit 3 --rate 50 --concurrency 4n --json';
 
 const OPENING: readonly Asked[] = [
   ...openingTrials(TRIALS),
@@ -38,26 +23,6 @@ const OPENING: readonly Asked[] = [
   ),
   SHOW_IMPORTED,
   ask('merge night --out merged-night --store merged --json', outcome),
-];
-
-/** `ordeal.yaml` names the system, its option and the workload. */
-const RUNNING: readonly Asked[] = [
-  ask('nightly --config night.yaml --dry-run'),
-  // The first 19 seeds pass.
-  withFlags(
-    ask('hunt --system ./programs/raft.js --workload register --seeds 1000 --threads 1 --no-shrink --quiet'),
-    '--seed 20',
-  ),
-  ...waiting(
-    ask('run --faults bounce --time 4s --rate 60 --seed 1 --json --quiet --set keep=file', outcome),
-    ask('repro shrunk.ordeal --tries 1 --quiet'),
-    ask('corpus run --set keep=file'),
-    withFlags(
-      ask(`${MAELSTROM} -w echo`, (out) => [outcome(out), typeof first<{ figures: unknown }>(out).figures]),
-      '--seed 1',
-    ),
-    withFlags(ask(`${MAELSTROM} -w lin-kv`, outcome), '--seed 1'),
-  ),
 ];
 
 const ROUTES: readonly Route[] = [
@@ -69,6 +34,5 @@ const ROUTES: readonly Route[] = [
 export const FORMAT: Format = {
   data: fileURLToPath(new URL('data', import.meta.url)),
   opening: OPENING,
-  running: RUNNING,
   routes: ROUTES,
 };

@@ -1,20 +1,10 @@
-/** Commands to run on the data and programs of format 4, and the part of each output that must stay. */
+/** Commands to run on this folder's data, and the part of each output that must stay. */
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ordealInProcess } from '../../cli/in-process.ts';
-import {
-  type Asked,
-  ask,
-  type Format,
-  fields,
-  first,
-  openingTrials,
-  outcome,
-  records,
-  waiting,
-} from '../stored-format.ts';
+import { type Asked, ask, type Format, fields, openingTrials, records } from '../stored-format.ts';
 
 const TRIALS = [
   '2026-12-28-0408-jobs-s403',
@@ -24,16 +14,6 @@ const TRIALS = [
   '2026-12-28-0408-register-s401',
   '2026-12-28-0416-history',
 ];
-const SMALL = '--rate 100 --seed 1 --json --quiet';
-
-function continued(out: string): unknown {
-  const [from, seeds, next, broken] = fields('from', 'seeds', 'continue.seed', 'outcomes.broken')(out);
-  return [from, seeds, Number(next) > Number(from), broken];
-}
-
-const continuedHunt = (target: string): Asked =>
-  ask(`hunt ${target} --continue --seeds 1 --threads 1 --no-shrink --store store --json --quiet`, continued);
-
 /** An export carries its promise, here exactly-once. */
 const checkedExport = (model: string): Asked => ({
   ...ask(`check ${model}.ndjson --model ${model} --json`, fields('outcome', 'ops')),
@@ -58,32 +38,10 @@ const OPENING: readonly Asked[] = [
   ...['jobs', 'lease'].map(checkedExport),
 ];
 
-/** `ordeal.yaml` describes the system. */
-const RUNNING: readonly Asked[] = [
-  ask('nightly --dry-run --json', (out) =>
-    first<{ items: { kind: string }[] }>(out)
-      .items.map(({ kind }) => kind)
-      .sort(),
-  ),
-  continuedHunt('--system raft'),
-  ...waiting(
-    ask('repro night --tries 2 --json --quiet', outcome),
-    ask('corpus run --set mistake=no --json', outcome),
-    ask(
-      `run --system ./programs/roles.yaml --workload jobs --expect exactly-once --faults kill:db --time 3s ${SMALL}`,
-      outcome,
-    ),
-    ask(`run --system ./programs/roles.js --workload lease --faults partition:web-db --time 3s ${SMALL}`, outcome),
-    ask('repro jobs.ordeal --system ./programs/roles.yaml --tries 1 --json --quiet', fields('record', 'outcome')),
-    continuedHunt('--workload register --faults none --time 1s'),
-  ),
-  continuedHunt('--config simulated.yaml --world simulator --nodes 3 --time 2s'),
-  // A program's trace depends on the machine, so only outcomes count.
-  ask('repro simulated.ordeal --config simulated.yaml --json --quiet', fields('record', 'outcome')),
-  ask('corpus run --config simulated.yaml --json', outcome),
+const RUNNING = [
   ask(
-    `run --node ./programs/node.py --workload echo --world simulator --faults none --time 1s ${SMALL}`,
-    fields('outcome', 'world'),
+    'hunt --system raft --config /dev/null --continue --seeds 1 --threads 1 --no-shrink --store store --json --quiet',
+    fields('from'),
   ),
 ];
 

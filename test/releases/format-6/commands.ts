@@ -1,4 +1,4 @@
-/** Commands to run on the data of format 6, and the part of each output that must stay. */
+/** Commands to run on this folder's data, and the part of each output that must stay. */
 
 import { fileURLToPath } from 'node:url';
 import {
@@ -47,5 +47,5 @@ const OPENING: readonly Asked[] = [
 export const FORMAT: Format = {
   data: fileURLToPath(new URL('data', import.meta.url)),
   opening: OPENING,
-  running: [ask('run --spec pairs.json --json --quiet', fields('outcome', 'ops', 'traceHash'))],
+  running: [ask('run --spec pairs.json --json --quiet', outcome)],
 };

@@ -1,4 +1,4 @@
-/** Commands to run on the data of format 7, and the part of each output that must stay. */
+/** Commands to run on this folder's data, and the part of each output that must stay. */
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,6 +10,7 @@ import {
   type Format,
   fields,
   openingTrials,
+  outcome,
   type Route,
   records,
 } from '../stored-format.ts';
@@ -20,7 +21,7 @@ const CRASH = '2027-01-02-0242-register-s700';
 const LOSS = '2027-01-02-0243-register-s918382460';
 const EVENT_FIELDS = 'number at kind node peer connection file to size newSize offset length bytes end lost'.split(' ');
 const FRAME_FIELDS = ['function', 'file', 'line', 'isRuntime', 'source'];
-const FAILURE_FIELDS = ['outcome', 'failures.length', 'failures.0.id', 'failures.0.formerIds'];
+const FAILURE_FIELDS = ['outcome', 'failures.length', 'failures.0.id'];
 
 const digestRows = (rows: readonly Row[], names: readonly string[]): unknown =>
   countAndHash(rows.map((row) => names.map((name) => row[name])));
@@ -50,23 +51,11 @@ const OPENING: readonly Asked[] = [
   ask('merge night --out merged --json --store imported', fields(...FAILURE_FIELDS)),
 ];
 
-export const WITH_SERVER = ask('corpus run --store again --json', fields('name', 'outcome'));
-
-const RUNNING: readonly Asked[] = [
-  WITH_SERVER,
-  ask('run --config /dev/null --spec clients.json --json --quiet', fields('outcome', 'ops', 'traceHash')),
-];
+const RUNNING = [ask('run --config /dev/null --spec clients.json --json --quiet', outcome)];
 
 const ROUTES: readonly Route[] = [
   ['/api/v1/nights/2027-01-02', fields('outcome', 'groups.0.fingerprint.id', 'items.length')],
-  // These ids are computed anew.
-  [
-    '/api/v1/failures',
-    (body) =>
-      JSON.parse(body)
-        .groups.map(({ fingerprint }: { fingerprint: Row }) => fingerprint.id)
-        .sort(),
-  ],
+  ['/api/v1/failures'],
 ];
 
 export const FORMAT: Format = {

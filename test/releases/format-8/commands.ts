@@ -1,7 +1,7 @@
-/** Commands to run on the data of format 8, and the part of each output that must stay. */
+/** Commands to run on this folder's data, and the part of each output that must stay. */
 
 import { fileURLToPath } from 'node:url';
-import { ask, type Format, fields, openingTrials, SHOW_IMPORTED } from '../stored-format.ts';
+import { ask, type Format, fields, openingTrials, outcome, SHOW_IMPORTED } from '../stored-format.ts';
 
 const TRIALS = ['2027-01-04-0845-scan-s801', '2027-01-04-0845-scan-s802'];
 
@@ -17,5 +17,5 @@ export const FORMAT: Format = {
     SHOW_IMPORTED,
     ask('merge night --out merged --json --store imported', fields('outcome', 'failures.length', 'failures.0.id')),
   ],
-  running: [ask('run --config /dev/null --spec scan.json --json --quiet', fields('outcome', 'ops', 'traceHash'))],
+  running: [ask('run --config /dev/null --spec scan.json --json --quiet', outcome)],
 };

@@ -1,7 +1,7 @@
-/** Commands to run on the data of format 9, and the part of each output that must stay. */
+/** Commands to run on this folder's data, and the part of each output that must stay. */
 
 import { fileURLToPath } from 'node:url';
-import { ask, type Format, fields, openingTrials, SHOW_IMPORTED } from '../stored-format.ts';
+import { ask, type Format, fields, openingTrials, outcome, SHOW_IMPORTED } from '../stored-format.ts';
 
 const FIND = '2027-01-06-0600-register-s1';
 const TRIALS = [FIND, '2027-01-06-0600-register-s901', '2027-01-05-0559-register-s313187665'];
@@ -21,5 +21,5 @@ export const FORMAT: Format = {
       fields('outcome', 'failures.length', 'failures.0.id', 'failures.0.new', 'failures.1.id', 'failures.1.new'),
     ),
   ],
-  running: [ask('run --config /dev/null --spec disk.json --json --quiet', fields('outcome', 'ops', 'traceHash'))],
+  running: [ask('run --config /dev/null --spec disk.json --json --quiet', outcome)],
 };

@@ -150,7 +150,11 @@ describe('with several systems', () => {
     { what: 'its own violation', other: { ...stale, system: 'etcd' }, outcome: 'violation' },
     { what: 'its expected violation', other: { ...excused, system: 'etcd' }, outcome: 'pass' },
     { what: 'a missed canary', other: buildItem({ kind: 'canary', outcome: 'broken' }), outcome: 'broken' },
-    { what: 'a missing shard', other: buildItem({ id: 'shard/2', outcome: null }), outcome: 'unknown' },
+    {
+      what: 'a missing shard',
+      other: buildItem({ id: 'shard/2', system: undefined, outcome: null }),
+      outcome: 'unknown',
+    },
   ])('$what gives a system the outcome $outcome', ({ other, outcome }) => {
     expect(outcomeOfSystem(buildNightlyRun(9, [etcd, buildItem(), other]), 'etcd')).toBe(outcome);
   });

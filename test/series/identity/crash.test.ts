@@ -5,7 +5,7 @@ import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import type { CrashDigests } from '../../../history/crashes/digest.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import type { Fingerprint } from '../../../history/store/nightly-run.ts';
-import { describeUnexpectableCrashes, describeWideExpectations } from '../../../reports/nightly/expected.ts';
+import { describeUnexpectableCrashes } from '../../../reports/nightly/expected.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { learnSecrets } from '../../../runtime/secrets/mask.ts';
 import { isRecurrence } from '../../../series/identity/compare.ts';
@@ -223,14 +223,11 @@ describe('a segfault', () => {
 
   function runNight(failure: string, symptom: Fingerprint) {
     const expected = [{ failure, reason: 'known', until: '2999-01-01', hasExpired: false }];
-    const item = new KnownFailures([], expected).identify(
-      buildItem({ outcome: 'violation', symptoms: [symptom] }),
-      'db',
-    );
+    const item = new KnownFailures([], expected).identify(buildItem({ outcome: 'violation', symptoms: [symptom] }));
     const run = { ...buildNightlyRun(1, [item]), expected };
     return {
       isExpected: item.isExpected === true,
-      notes: [...describeWideExpectations(run), ...describeUnexpectableCrashes(run)],
+      notes: describeUnexpectableCrashes(run),
     };
   }
 
@@ -249,20 +246,6 @@ describe('a segfault', () => {
     expect(runNight(record(anomaly).id, record(anomaly))).toEqual({
       isExpected: false,
       notes: [expect.stringContaining('cannot be expected')],
-    });
-  });
-
-  it('is still excused by its id of 0.4.0, with a warning', () => {
-    const data = { error: 'signal SIGSEGV | error: connection reset', frame: '' };
-    const { id } = fingerprint(toVerdict(toAnomaly({ code: 'node-exited', text: '', data })));
-    const located = record(segfault('load'));
-    expect(runNight(id, located)).toEqual({
-      isExpected: true,
-      notes: [expect.stringContaining(`replace it with ${located.id}`)],
-    });
-    expect(runNight(id, record(segfault()))).toEqual({
-      isExpected: true,
-      notes: [expect.stringContaining('unrelated crashes')],
     });
   });
 

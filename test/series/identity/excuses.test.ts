@@ -3,13 +3,11 @@
 import { expect, it } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { computeFailureId } from '../../../history/reasons/failure-id.ts';
 import { NO_FAULT_DETAILS, type NodeEvent } from '../../../history/trial-records.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
-import { isSameFailure } from '../../../series/identity/compare.ts';
 import { listAllFingerprints } from '../../../series/identity/examine.ts';
-import { identifyAnomalies, listFormerSymptoms, listSymptoms } from '../../../series/identity/identify.ts';
+import { identifyAnomalies, listSymptoms } from '../../../series/identity/identify.ts';
 import { formatIdentity, parseIdentity } from '../../../series/identity/text.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { oracleOf } from '../../../trial/verdict/oracle.ts';
@@ -49,7 +47,7 @@ async function examine(script: string, needs?: string) {
     });
   const verdict = await judge(operations, { model: script.startsWith('a') ? 'counter' : 'cas-register' });
   const blame = needs && { blame: { needs: [{ kind: FAULTS[needs]! }], runs: 1 } };
-  const trial = trialOfHistory('', operations, { ...verdict, ...blame }, { storeKey: 's', idsHaveCauses: true }, []);
+  const trial = trialOfHistory('', operations, { ...verdict, ...blame }, { storeKey: 's' }, []);
   const faults = steps
     .filter(({ word }) => word in FAULTS)
     .map(({ word, at }, index) => {
@@ -74,7 +72,6 @@ async function examine(script: string, needs?: string) {
   return {
     oracle: oracleOf(verdict),
     symptoms: listSymptoms(identified),
-    formerSymptoms: listFormerSymptoms(identified),
     fingerprints: listAllFingerprints({}, data),
   };
 }
@@ -85,7 +82,7 @@ async function isExcusedBy(ids: string | string[], script: string, needs?: strin
   const expected = [ids]
     .flat()
     .map((failure) => ({ failure, reason: 'known', until: '2099-01-01', hasExpired: false }));
-  return new KnownFailures([], expected).excuses(fingerprints, 'store');
+  return new KnownFailures([], expected).excuses(fingerprints);
 }
 
 const findId = async (script: string, needs?: string): Promise<string> =>
@@ -140,7 +137,7 @@ it('an expected loss in a kill does not excuse a loss in a power cut that is ope
   const item = buildFailedItem('violation', 'lost', { fingerprint: fingerprints[0]!, symptoms: fingerprints });
   const open = buildFailureHistories([buildNightlyRun(1, [item])]);
   const expected = [{ failure: await findId(lossAt('KILL')), reason: 'known', until: '2099-01-01', hasExpired: false }];
-  const excuses = (histories: typeof open) => new KnownFailures(histories, expected).excuses(fingerprints, 'store');
+  const excuses = (histories: typeof open) => new KnownFailures(histories, expected).excuses(fingerprints);
   expect({ unseen: excuses([]), open: excuses(open) }).toEqual({ unseen: true, open: false });
 });
 
@@ -148,13 +145,13 @@ it('losses whose fault came before their writes share the cause that an experime
   expect(await isExcusedBy(await findId(lossAt('POWER')), 'POWER w1 w2 r1 r1, w1 w2 r1 r1', 'POWER')).toBe(true);
 });
 
-it('the ids of wrong answers excuse a loss only if all its wrong answers are expected', async () => {
+it('the ids of wrong answers do not excuse a loss that gives the same answers', async () => {
   const refusal = await findId('w1 w2 x23 w4 r4');
   const double = (await examine('w1 c12 c13 r3')).fingerprints.map(({ id }) => id);
   const script = 'w1 w2 POWER x23 w4 r4, w1 c12 POWER c13 r3';
   expect(await isExcusedBy(refusal, script)).toBe(false);
   expect(await isExcusedBy(double, script)).toBe(false);
-  expect(await isExcusedBy([refusal, ...double], script)).toBe(true);
+  expect(await isExcusedBy([refusal, ...double], script)).toBe(false);
   expect(await isExcusedBy(await findId(lossAt('POWER')), script)).toBe(true);
 });
 
@@ -170,21 +167,6 @@ it.each([
 ])('backups that lag after a restart are expected, and a write %s', async (_, script, isExcused) => {
   const id = await findId('w1 w2 KILL r1@2 r1@3 w3 r3', 'KILL');
   expect(await isExcusedBy(id, script)).toBe(isExcused);
-});
-
-it.each([
-  ['linearizability', 'refused-cas'],
-  ['linearizability: refused-cas', 'power-loss'],
-])('the id that 0.5.0 made from %s and %s excuses what it did, and no more', async (...parts) => {
-  const id = computeFailureId('violation', 's', parts);
-  expect(await isExcusedBy(id, 'w1 w2 POWER x23 w4 r4')).toBe(true);
-  expect(await isExcusedBy(id, `w1 w2 POWER x23 w4 r4, ${lossAt('POWER')}`)).toBe(false);
-});
-
-it('a corpus entry of 0.5.0 still knows a wrong answer that now counts as a loss', async () => {
-  const trial = await examine('w1 w2 POWER x23 w4 r4');
-  expect(trial.symptoms.map(formatIdentity)).toEqual(['linearizability: write-lost']);
-  expect(isSameFailure(trial, { ...trial, symptoms: [parseIdentity('linearizability: refused-cas')] })).toBe(true);
 });
 
 it.each([

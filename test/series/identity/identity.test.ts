@@ -4,7 +4,7 @@ import type { Operation } from '../../../history/operation.ts';
 import { computeFailureId } from '../../../history/reasons/failure-id.ts';
 import type { Fingerprint, NightlyRun } from '../../../history/store/nightly-run.ts';
 import { NO_FAULT_DETAILS } from '../../../history/trial-records.ts';
-import { describeWideExpectations } from '../../../reports/nightly/expected.ts';
+import { describeUnusedExpectations } from '../../../reports/nightly/expected.ts';
 import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { isSameFailure } from '../../../series/identity/compare.ts';
@@ -41,7 +41,7 @@ async function examine(calls: string, storeKey = 'one store', { fault, needs }: 
   const struck = { ...NO_FAULT_DETAILS, index: 0, targets: ['n1'], startedAt: 3.2, endedAt: 3.8, tookEffect: true };
   const faults = fault ? [{ ...struck, kind: fault }] : [];
   const data = {
-    ...trialOfHistory('', operations, { ...verdict, ...blame }, { storeKey, idsHaveCauses: true }, []),
+    ...trialOfHistory('', operations, { ...verdict, ...blame }, { storeKey }, []),
     faults,
   };
   const fingerprints = listAllFingerprints({}, { ...data, trial: { ...data.trial, system: SYSTEM } });
@@ -52,7 +52,7 @@ async function examine(calls: string, storeKey = 'one store', { fault, needs }: 
 function runNight(symptoms: Fingerprint[], expectedIds: string[], earlier: NightlyRun[] = []): NightlyRun {
   const expected = expectedIds.map((failure) => ({ failure, reason: 'known', until: '2099-01-01', hasExpired: false }));
   const known = new KnownFailures(buildFailureHistories(earlier), expected);
-  const item = known.identify(buildItem({ outcome: 'violation', system: SYSTEM, symptoms }), SYSTEM);
+  const item = known.identify(buildItem({ outcome: 'violation', system: SYSTEM, symptoms }));
   return buildNightlyRun(earlier.length + 1, [item], { expected });
 }
 
@@ -79,15 +79,6 @@ it('two stores with one path share no id', async () => {
   expect((await examine(STALE, 'another store')).id).not.toBe((await examine(STALE)).id);
 });
 
-it.each([STALE, LOST])('an earlier id still excuses %s, and its replacement takes over its history', async (calls) => {
-  const { id, fingerprints } = await examine(calls);
-  const first = runNight(fingerprints, [computeFailureId('violation', SYSTEM, ['linearizability', 'nil-after-write'])]);
-  expect(describeWideExpectations(first)).toEqual([expect.stringContaining(`replace it with ${id}`)]);
-  const second = runNight(fingerprints, [id], [first]);
-  expect(describeWideExpectations(second)).toEqual([]);
-  expect(buildFailureHistories([first, second])).toMatchObject([{ fingerprint: { id }, occurrences: { length: 2 } }]);
-});
-
 it.each([
   { expected: ['power'], fault: 'power', needs: ['power', 'kill'], isExpected: true },
   { expected: ['power'], fault: 'power', isExpected: true },
@@ -105,10 +96,19 @@ it.each([
   expect(runNight(fingerprints, [id]).items[0]?.isExpected).toBe(given.isExpected);
 });
 
-it.each(['kill', 'power'])('the id that 0.4.0 gave every loss still excuses one that needs %s', async (kind) => {
-  const { id, fingerprints } = await examine(LOST, undefined, { needs: [kind] });
+it.each(['kill', 'power'])('the id without a cause excuses a loss that needs %s', async (kind) => {
+  const { fingerprints } = await examine(LOST, undefined, { needs: [kind] });
   const night = runNight(fingerprints, [computeFailureId('violation', 'one store', ['linearizability', 'write-lost'])]);
-  expect(describeWideExpectations(night)).toEqual([expect.stringContaining(`replace it with ${id}`)]);
+  expect(night.items[0]?.isExpected).toBe(true);
+});
+
+it('an expected id that matches nothing is told the ids that the run has', async () => {
+  const { id, fingerprints } = await examine(STALE);
+  const night = runNight(fingerprints, ['0123456789ab']);
+  expect(night.items[0]?.isExpected).toBeUndefined();
+  expect(describeUnusedExpectations(night)).toEqual([
+    expect.stringMatching(`^0123456789ab .* replace it .* with ${id}`),
+  ]);
 });
 
 it('a failure keeps its id once its cause is known, and another cause is another failure', async () => {
@@ -124,7 +124,7 @@ it('an expected loss in a kill may excuse one in a power cut, but only until it 
   const { fingerprints } = await examine(LOST, undefined, { fault: 'power' });
   const night = runNight(fingerprints, [id]);
   const known = new KnownFailures([], night.expected);
-  expect(known.excuses(fingerprints, SYSTEM)).toBe(true);
+  expect(known.excuses(fingerprints)).toBe(true);
   known.markGone(id);
-  expect(known.excuses(fingerprints, SYSTEM)).toBe(false);
+  expect(known.excuses(fingerprints)).toBe(false);
 });

@@ -43,7 +43,7 @@ async function examineLoss(workload: KnownWorkload, seed: number) {
   );
   const { model } = workload;
   const verdict = await judge(played, { model, ...(model === 'bank' && { total: BANK_TOTAL }) });
-  const data = trialOfHistory('', played, verdict, { storeKey: 'store', idsHaveCauses: true }, []);
+  const data = trialOfHistory('', played, verdict, { storeKey: 'store' }, []);
   const struck = { ...NO_FAULT_DETAILS, index: 0, targets: ['n1'], startedAt, endedAt, tookEffect: true };
   return listAllFingerprints({}, { ...data, faults: [{ ...struck, kind: 'power' }] });
 }

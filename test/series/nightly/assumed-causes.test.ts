@@ -6,6 +6,7 @@ import { withoutAssumedCauses } from '../../../series/nightly/execute/assumed-ca
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import type { ItemContext, ItemResult } from '../../../series/nightly/item.ts';
 import { buildSummary } from '../summaries.ts';
+import { titled } from './records.ts';
 
 const possible: Cause[] = ['power-loss', 'shutdown', 'process-crash'];
 const buildLoss = (cause: Cause) =>
@@ -25,14 +26,14 @@ it.each<{ expected: Cause; reducedTo: Cause; isExcused: boolean }>([
     const loss: Fingerprint = {
       id: 'power-loss',
       outcome: 'violation',
-      title: 'Loss',
+      ...titled('Loss'),
       standsAlone: true,
       possibleIds: possible,
     };
     const kept = { find: buildLoss('power-loss'), experiment: { reduced: { trial: buildLoss(given.reducedTo) } } };
     const found: Partial<ItemResult> = { symptoms: [loss] };
     const result = await withoutAssumedCauses(found as ItemResult, kept as KeptFind, { known } as ItemContext);
-    expect(known.excuses(result.symptoms ?? [], 'store')).toBe(given.isExcused);
+    expect(known.excuses(result.symptoms ?? [])).toBe(given.isExcused);
   },
 );
 
@@ -44,10 +45,10 @@ it('an expected kill does not excuse a loss at a power cut behind an expected cr
     hasExpired: false,
   }));
   const known = new KnownFailures([], entries);
-  const crash: Fingerprint = { id: 'crash', outcome: 'violation', title: 'Crash', standsAlone: true };
+  const crash: Fingerprint = { id: 'crash', outcome: 'violation', ...titled('Crash'), standsAlone: true };
   const found: Partial<ItemResult> = { symptoms: [crash, { ...crash, id: 'power-loss', possibleIds: possible }] };
   const kept = { find: buildSummary('violation', { world: 'simulator' }) };
-  expect(known.excuses(found.symptoms ?? [], 'store')).toBe(true);
+  expect(known.excuses(found.symptoms ?? [])).toBe(true);
   const result = await withoutAssumedCauses(found as ItemResult, kept as KeptFind, { known } as ItemContext);
-  expect(known.excuses(result.symptoms ?? [], 'store')).toBe(false);
+  expect(known.excuses(result.symptoms ?? [])).toBe(false);
 });

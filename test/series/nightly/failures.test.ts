@@ -12,12 +12,12 @@ import type { ItemResult } from '../../../series/nightly/item.ts';
 import { planNightlyRun, type Shard } from '../../../series/nightly/plan.ts';
 import type { TrialItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
-import { buildFailedItem, buildItem, buildNightlyRun, buildReplays } from './records.ts';
+import { buildFailedItem, buildItem, buildNightlyRun, buildReplays, titled } from './records.ts';
 
 const symptom = (...parts: string[]): Fingerprint => ({
   id: computeFailureId('violation', 'raft', ['linearizability', ...parts]),
   outcome: 'violation',
-  title: `${parts[0]} (raft)`,
+  ...titled(String(parts[0])),
 });
 const stale = symptom('stale-read');
 const older = symptom('newer-then-older');
@@ -41,11 +41,11 @@ describe('a failure', () => {
         for (const [day, symptoms] of days.entries()) {
           const histories = buildFailureHistories(nights);
           const known = new KnownFailures(histories);
-          const first = known.identify(showing(...symptoms), 'raft', histories[0]?.fingerprint.id);
+          const first = known.identify(showing(...symptoms), histories[0]?.fingerprint.id);
           const again = days
             .slice(0, day + 1)
             .flat()
-            .map((one) => known.identify(showing(one), 'raft'));
+            .map((one) => known.identify(showing(one)));
           const tonight = buildNightlyRun(day + 1, [first, ...again].map(buildItem));
           expect(buildNightlyPage(tonight, nights)).toMatchObject({
             failures: [{ recurrence: { seenOn: day } }],
@@ -58,9 +58,9 @@ describe('a failure', () => {
   });
 
   it('does not swallow a crash that it never had', () => {
-    const crash = { ...symptom('crash'), code: 'node-exited' };
+    const crash = { ...symptom('crash'), code: 'node-exited', standsAlone: true };
     const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [showing(stale)])]));
-    expect(known.identify(showing(stale, crash), 'raft', stale.id).fingerprint).toEqual(crash);
+    expect(known.identify(showing(stale, crash), stale.id).fingerprint).toEqual(crash);
   });
 
   it('is not listed as gone on a night that shows its symptom under another id', () => {
@@ -90,23 +90,13 @@ describe('a failure', () => {
     );
   });
 
-  it('that an earlier version stored is recognised in anomalies that differ only by chance', () => {
-    const stored = [symptom('nil-after-write'), older].map((fingerprint) =>
-      buildItem({ outcome: 'violation', fingerprint }),
-    );
-    const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, stored)]));
-    const today = [stale, symptom('no-order', 'read', 'write'), invented];
-    expect(today.map((one) => known.isKnown([one], 'raft'))).toEqual([true, true, false]);
-    expect(known.identify(showing(stale), 'raft').fingerprint).toEqual(stored[0]?.fingerprint);
-  });
-
   it('that is expected hides no other symptom, not even in its replay, and nothing once it has expired', async () => {
     await fc.assert(
       fc.property(someSymptoms, fc.boolean(), fc.boolean(), (symptoms, isReplay, hasExpired) => {
         const entry = { failure: stale.id, reason: 'later', until: '2026-11-30', hasExpired };
         const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [showing(stale, older)])]), [entry]);
-        const { isExpected = false } = known.identify(showing(...symptoms), 'raft', isReplay ? stale.id : undefined);
-        expect(isExpected).toBe(!hasExpired && symptoms.every((one) => one === stale || one === older));
+        const { isExpected = false } = known.identify(showing(...symptoms), isReplay ? stale.id : undefined);
+        expect(isExpected).toBe(!hasExpired && symptoms.every((one) => one === stale));
       }),
     );
   });
@@ -233,25 +223,25 @@ it('a failure that a rerun of an older commit has closed stays open on other cod
 it('a failure is not known once it is gone, nor on its first night', () => {
   const known = new KnownFailures(buildFailureHistories([buildNightlyRun(1, [showing(stale)])]));
   known.markGone(stale.id);
-  known.identify(showing(invented), 'raft');
-  expect([stale, invented].filter((one) => known.isKnown([one], 'raft'))).toEqual([]);
+  known.identify(showing(invented));
+  expect([stale, invented].filter((one) => known.isKnown([one]))).toEqual([]);
 });
 
 describe('an expected failure', () => {
   const expected = [{ failure: stale.id, reason: 'known', until: '2099-01-01', hasExpired: false }];
   const recall = (...symptoms: Fingerprint[]) => {
-    const first = new KnownFailures().identify(showing(...symptoms), 'raft');
+    const first = new KnownFailures().identify(showing(...symptoms));
     return new KnownFailures(buildFailureHistories([buildNightlyRun(1, [first])]), expected);
   };
 
   it('excuses no trial that was examined only in part, even if its first trial was such a trial', () => {
     const unexamined = fingerprintOfUnexamined({ system: 'raft' });
-    const { isExpected, fingerprint } = recall(stale, unexamined).identify(showing(stale, unexamined), 'raft');
+    const { isExpected, fingerprint } = recall(stale, unexamined).identify(showing(stale, unexamined));
     expect({ isExpected, fingerprint }).toEqual({ isExpected: undefined, fingerprint: unexamined });
   });
 
   it('excuses the replay of another failure only once that shows nothing else', () => {
-    const replay = (...symptoms: Fingerprint[]) => recall(invented).identify(showing(...symptoms), 'raft', invented.id);
+    const replay = (...symptoms: Fingerprint[]) => recall(invented).identify(showing(...symptoms), invented.id);
     expect(replay(stale, invented).isExpected).toBeUndefined();
     expect(replay(stale).isExpected).toBe(true);
   });

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
-import { type NightlyItem, NOTHING_MEASURED, nightlyRunSchema } from '../../../history/store/nightly-run.ts';
+import { type NightlyItem, NOTHING_MEASURED, storedNightlyRunSchema } from '../../../history/store/nightly-run.ts';
 import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../../reports/nightly/junit.ts';
@@ -174,7 +174,7 @@ describe('the page', () => {
 describe('a night whose hunt found violations', () => {
   const find = (seed: number) => buildFailedItem('violation', 'stale read', { id: `hunt/s${seed}`, kind: 'hunt' });
   // Earlier versions recorded the hunt itself as a pass.
-  const red = nightlyRunSchema.parse(buildNightlyRun(1, [buildItem(), hunt, find(1), find(2), find(3)]));
+  const red = storedNightlyRunSchema.parse(buildNightlyRun(1, [buildItem(), hunt, find(1), find(2), find(3)]));
 
   it('shows the hunt as failed everywhere, and counts its finds as one failure', () => {
     const page = buildNightlyPage(red, []);

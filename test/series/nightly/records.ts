@@ -14,6 +14,7 @@ export function buildItem(change: Partial<NightlyItem> = {}): NightlyItem {
   return {
     id: 'trial/register/kill/s1',
     kind: 'trial',
+    system: 'raft',
     title: 'register under kill',
     shard: null,
     state: 'done',
@@ -31,6 +32,11 @@ export function buildItem(change: Partial<NightlyItem> = {}): NightlyItem {
     ...change,
   };
 }
+
+export const titled = (name: string, system = 'raft'): Pick<Fingerprint, 'title' | 'titleParts'> => ({
+  title: `${name} (${system})`,
+  titleParts: { name, message: '', system },
+});
 
 /** An item with the given outcome, fingerprinted by its sentence. */
 export function buildFailedItem(

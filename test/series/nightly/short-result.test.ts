@@ -9,12 +9,12 @@ import { buildNightlyPage, type NightlyPage } from '../../../reports/nightly/pag
 import { renderSummary } from '../../../reports/nightly/summary.ts';
 import { fingerprintOfReason } from '../../../series/identity/fingerprint.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
-import { buildItem, buildNightlyRun, buildReplays } from './records.ts';
+import { buildItem, buildNightlyRun, buildReplays, titled } from './records.ts';
 
 const HEADLINE = 'The write was in the 57 bytes of wal.log that n1 lost.';
 
 function buildViolation(name: string, digit: string, change: Partial<NightlyItem> = {}) {
-  const fingerprint = { id: digit.repeat(12), outcome: 'violation', title: `${name} (raft)` } as const;
+  const fingerprint = { id: digit.repeat(12), outcome: 'violation', ...titled(name) } as const;
   const fields = { sentence: 'The long story.', finding: { name, headline: HEADLINE }, again: 'npx ordeal repro x' };
   return { ...buildItem({ outcome: 'violation', ...fields, ...change }), fingerprint };
 }
@@ -94,14 +94,14 @@ it('a pass names three of many gaps, and --verbose all', () => {
 
 it('a new failure does not borrow the name and headline of an expected one in the same trial', () => {
   const both = { ...excused, isExpected: false, symptoms: [excused.fingerprint, lost.fingerprint] };
-  const item = new KnownFailures([], expected).identify(both, 'raft');
+  const item = new KnownFailures([], expected).identify(both);
   const text = inTerminal(buildNightlyPage(buildNightlyRun(1, [item]), []));
   expect(text).toContain('Acknowledged write lost: It occurred beside another failure');
 });
 
 it('an expected failure is listed even behind another one in the same trial', () => {
   const both = { ...lost, symptoms: [lost.fingerprint, excused.fingerprint] };
-  expect(new KnownFailures([], expected).identifySeparate(both, 'raft')).toMatchObject([
+  expect(new KnownFailures([], expected).identifySeparate(both)).toMatchObject([
     { fingerprint: excused.fingerprint, isExpected: true },
   ]);
 });

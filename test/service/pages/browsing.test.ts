@@ -10,7 +10,7 @@ import { compareTrials } from '../../../service/compare.ts';
 import { NightlyRunCache } from '../../../service/nightly-runs.ts';
 import type { TrialService } from '../../../service/trial-service.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
-import { buildFailedItem, buildItem, buildNightlyRun } from '../../series/nightly/records.ts';
+import { buildFailedItem, buildItem, buildNightlyRun, titled } from '../../series/nightly/records.ts';
 import { createScratchFolder, type RunningService, runService, stopAndRemove } from '../running.ts';
 import { addTrial } from '../stored-trials.ts';
 
@@ -30,7 +30,7 @@ beforeAll(async () => {
   trial = addTrial(store, 'broken', 'no port', { system: 'redis' });
   store.close();
   const nights = openNightlyRunLog(store.directory, 'write');
-  const fingerprint = { id: '0123456789ab', outcome: 'violation', title: 'Stale read (raft)' } as const;
+  const fingerprint = { id: '0123456789ab', outcome: 'violation', ...titled('Stale read') } as const;
   const stale = buildFailedItem('violation', 'stale', { fingerprint, trial });
   nights.save(buildNightlyRun(18, []));
   nights.save(buildNightlyRun(19, [stale, buildItem({ system: 'etcd' })]));

@@ -77,7 +77,7 @@ describe("Maelstrom's protocol", () => {
     const spec = { seed: 1, system: 'maelstrom', options: { node: 'some' }, nodes: 2, definitions };
     const { schedule } = parseSpec({ seed: 1, nodes: 2, faults: ['partition'] });
     expect(nodesOf(parseSpec(spec))).toEqual(['n0', 'n1']);
-    expect(nodesOf(parseSpec({ ...spec, schedule }))).toEqual(['n1', 'n2']);
+    expect(nodesOf(parseSpec({ ...spec, schedule, version: 1 }))).toEqual(['n1', 'n2']);
     expect(() => parseSpec({ ...spec, workload: 'set' })).toThrow('use g-set');
   });
 });

@@ -56,11 +56,6 @@ it('a renewal that has no effect is a violation, also in a script and with liste
   expect(verdict.outcome).toBe('pass');
 });
 
-it('a spec that was stored without renewals gets none', async () => {
-  const { renewals: _, ...stored } = specWith('extends-five-times');
-  expect((await simulateTrial(ownSpec(stored))).verdict.outcome).toBe('pass');
-});
-
 it('the connection that got a lease stays open while another one renews it', () => {
   const holders = new LeaseHolders({ now: () => 0 } as Clock, 100);
   const [first, second] = [{ close: vi.fn() }, { close: vi.fn() }] as unknown as [Connection, Connection];

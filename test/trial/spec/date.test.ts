@@ -39,9 +39,9 @@ describe('the date of a spec', () => {
     expect(formatRunCommand(spec)).toContain('--date 2027-03-01T15:00Z');
   });
 
-  it('is the legacy one in a stored spec without it, and the printed command says so', () => {
+  it('is the first day of 2025 in a spec from before there were dates, and the printed command says so', () => {
     const { date: _, ...stored } = parseSpec(SERVERS);
-    expect(formatRunCommand(parseSpec(stored))).toContain('--date legacy');
+    expect(formatRunCommand(parseSpec({ ...stored, version: 2 }))).toContain('--date 2025-01-01');
   });
 
   it('comes from ORDEAL_DATE unless one is given', () => {

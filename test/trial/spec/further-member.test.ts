@@ -9,6 +9,6 @@ it('every server that starts as a member has clients, also the one that a wipe n
   expect(nodesOf(parseSpec(spec))).toEqual(clientNodesOf(spec));
 });
 
-it.each([{ system: 'raft' }, { system: 'etcd', version: 2 }])('%j keeps its spare node', (fields) => {
-  expect(parseSpec({ ...wiping, ...fields })).toMatchObject({ nodes: 3, spares: 1 });
+it('the built-in cluster keeps its spare node', () => {
+  expect(parseSpec({ ...wiping, system: 'raft' })).toMatchObject({ nodes: 3, spares: 1 });
 });

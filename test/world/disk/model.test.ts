@@ -39,7 +39,7 @@ describe('the disk model', () => {
 
   it('cut in order, leaves each file and directory as at some moment since its last sync, within its memory limit', async () => {
     const steps = fc.array(step, { maxLength: 40, size: 'max' });
-    const property = fc.property(steps, fc.nat(), fc.constantFrom(1000, 6000, 1e9), (all, seed, undoBytesMax) => {
+    const property = fc.property(steps, fc.constantFrom(1000, 6000, 1e9), (all, undoBytesMax) => {
       const { disk, open, read } = inMemory(undoBytesMax);
       const listing = (): string => String([...disk.root.entries].map(([name, { id }]) => name + id).sort());
       // The naive twin keeps a copy of every state.
@@ -71,7 +71,7 @@ describe('the disk model', () => {
         listings.push(listing());
         expect(disk.undoBytes).toBeLessThanOrEqual(undoBytesMax);
       }
-      disk.cutPower({ inOrder: seed });
+      disk.cutPower(null);
       expect(listings).toContain(listing());
       for (const file of disk.root.entries.values())
         expect(states.get(file)?.some((state) => state.equals(read(file)))).toBe(true);

@@ -153,19 +153,4 @@ describe('a power cut with a seed', () => {
     });
     expect(new Set(outcomes)).toEqual(new Set(['', 'n'.repeat(9000)]));
   });
-
-  it('loses in a spec of version 1 what Ordeal 0.3.0 did', () => {
-    const outcomes = SEEDS.slice(0, 8).map(
-      (inOrder) =>
-        cutAfter(
-          1024,
-          [
-            [512, 2048],
-            [0, 1024],
-          ],
-          { inOrder },
-        ).sectors,
-    );
-    expect(outcomes.join(' ')).toMatchInlineSnapshot(`"baaaa .a .aaaa bbaaa .aaaa baaaa bbaaa .aaaa"`);
-  });
 });

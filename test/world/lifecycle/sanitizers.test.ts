@@ -74,7 +74,7 @@ it.each([
 it('a report shares its failure with no other', async () => {
   const symptoms = fingerprintsOf(await judgeOutput(TWO_RACES));
   expect(symptoms).toHaveLength(2);
-  const result = new KnownFailures().identify({ fingerprint: null, symptoms }, 'raft');
+  const result = new KnownFailures().identify({ fingerprint: null, symptoms });
   expect(result.symptoms).toEqual(symptoms.slice(0, 1));
 });
 
@@ -100,9 +100,9 @@ it('a later crash is a finding of its own, which the report alone does not repro
 it('a second report is listed with its place, and is not taken for the first in a replay', async () => {
   const symptoms = fingerprintsOf(await judgeOutput(TWO_RACES));
   const known = new KnownFailures();
-  const [first, second] = known.identifySeparate({ fingerprint: null, symptoms }, 'raft');
+  const [first, second] = known.identifySeparate({ fingerprint: null, symptoms });
   expect(second?.finding?.headline).toMatch(/^Data race at a.cc:6 \(get\(int, int\)\)\. /);
-  expect(known.identify(first!, 'raft', second?.fingerprint?.id).fingerprint).toEqual(symptoms[0]);
+  expect(known.identify(first!, second?.fingerprint?.id).fingerprint).toEqual(symptoms[0]);
 });
 
 it.each([true, false])('a vacuous trial with a report is retried only if that is expected: %s', async (isExpected) => {

@@ -54,7 +54,7 @@ export function formatLastLines(output: readonly string[], causeLine?: string): 
 /**
  * Picks the output line that best explains an exit (`output` is oldest first). This is the last line, unless that is
  * part of a stack trace or the version that Node.js prints after an uncaught error; then it is the error message.
- * The failure ids of earlier releases hash this line, so improve a quote in `quoteCrashError` instead.
+ * Stored failure ids hash this line, so improve a quote in `quoteCrashError` instead.
  */
 export function findExitCauseLine(output: readonly string[]): string {
   const lines = output.map((line) => line.trimEnd()).filter((line) => line !== '');

@@ -34,7 +34,7 @@ export interface ProgramHost {
 
 /** Real time between checks for signals and progress. */
 export const SLICE_MS = 50;
-const LEGACY_DATE_MS = Date.UTC(2025, 0, 1);
+const DEFAULT_DATE_MS = Date.UTC(2025, 0, 1);
 /** Short enough for a certificate that is valid for one day. */
 const DATE_SPREAD_MS = 3_600_000;
 /** Runtimes write a wait without end as one of years, which is more nanoseconds than a number holds exactly. */
@@ -155,9 +155,8 @@ export class Stepper {
 }
 
 /** Each seed begins at another moment, for programs that take their random numbers from the time. */
-function drawWallOriginMs({ seed, dateMs }: ProgramHost): number {
-  const drawn = draws(seed, 'simulator.date')();
-  return dateMs === undefined ? LEGACY_DATE_MS + drawn : dateMs + below(drawn, DATE_SPREAD_MS);
+function drawWallOriginMs({ seed, dateMs = DEFAULT_DATE_MS }: ProgramHost): number {
+  return dateMs + below(draws(seed, 'simulator.date')(), DATE_SPREAD_MS);
 }
 
 /** The JVM prints this notice only because the simulator sets that variable. */

@@ -2,9 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { because } from '../../../../history/reasons/reason.ts';
-import { faultTraits, stopsCleanly } from '../../../../nemesis/lookup.ts';
+import { stopsCleanly } from '../../../../nemesis/lookup.ts';
 import { paramsOf } from '../../../../nemesis/scheduling/params.ts';
-import { NO_TRAITS } from '../../../../nemesis/traits.ts';
 import { buildSeedSpec, type Hunt } from '../../../../series/hunt/hunt.ts';
 import { HuntTally } from '../../../../series/hunt/hunt-tally.ts';
 import { planHunt } from '../../../../series/hunt/processes/plan.ts';
@@ -69,11 +68,4 @@ it('a system that rules out kills gets it only by name', () => {
 
 it('is refused for nodes that are no servers', () => {
   expect(() => parseSpec({ seed: 1, faults: ['clean-stop'] })).toThrow('needs servers that Ordeal starts');
-});
-
-it("a system's own fault of that name replaces it, also in hunts and in the traits of its schedule", async () => {
-  const target = etcdWith({ ownFaults: { 'clean-stop': { inject: () => {}, evidence: () => true } } });
-  const { schedule } = parseSpec({ ...target, seed: 1, faults: ['all'] });
-  const own = [...schedule, ...(await listHuntFaults(target, 'simulator'))].filter(({ kind }) => kind === 'clean-stop');
-  expect(new Set(own.map(faultTraits))).toEqual(new Set([NO_TRAITS]));
 });

@@ -202,7 +202,7 @@ describe('the line of facts', () => {
     const told = facts(await trial(ofKey('k', rows), [held], exits));
     expect(told[0]).toContain('(acknowledged at 5.747 s, kill at 5.810 s), and were serving again by');
     // A program's disk cannot hang, whatever was drawn.
-    const plain = editFault(held, { asked: { drawn: held.params, summary: 'all killed' } });
+    const plain = editFault(held, { asked: { drawn: held.params, summary: 'all killed', disksHung: false } });
     expect(facts(await trial(ofKey('k', rows), [plain], exits))).toEqual([]);
     // The kill came before the acknowledgement, so it is not mentioned.
     expect(facts(await trial(ofKey('k', rows), [kill(5.7e9, 9e9, true)]))).toEqual([]);

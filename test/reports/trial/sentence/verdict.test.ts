@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { ANOMALY_KINDS, kindOf, STORED_KIND_NAMES, toCurrentKindName } from '../../../../checker/explain/kinds.ts';
+import { ANOMALY_KINDS, KIND_NAMES, kindOf } from '../../../../checker/explain/kinds.ts';
 import type { Anomaly, AnomalyShape } from '../../../../checker/verdict.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { describeTrialVerdict } from '../../../../reports/trial/sentence/verdict.ts';
@@ -91,7 +91,7 @@ describe('anomalies without operations or with missing facts', () => {
   test('every shape has a sentence of its own even when its facts are missing, and never claims a cause', () => {
     const core = base.operations.filter((operation) => operation.key === 'lock').map((operation) => operation.index);
     const culprit = core.at(-1) ?? null;
-    for (const shape of STORED_KIND_NAMES as readonly AnomalyShape[]) {
+    for (const shape of KIND_NAMES as readonly AnomalyShape[]) {
       const anomaly: Anomaly = {
         violation: 'linearizability',
         shape,
@@ -106,7 +106,7 @@ describe('anomalies without operations or with missing facts', () => {
       const sentence = describeTrialVerdict(
         withVerdict(base, { ...base.verdict, outcome: 'violation', anomalies: [anomaly] }),
       );
-      expect(sentence.startsWith(`${ANOMALY_KINDS[toCurrentKindName(shape)].title}: `)).toBe(true);
+      expect(sentence.startsWith(`${ANOMALY_KINDS[shape].title}: `)).toBe(true);
       expect(sentence).not.toMatch(/undefined|NaN|null|because|caused|due to/);
       expect(kindOf(anomaly).meaning.length).toBeGreaterThan(20);
     }

@@ -16,11 +16,8 @@ const PROGRAM = readFileSync(new URL('boot.py', import.meta.url), 'utf8');
 const SCRIPT = `python3 <<'END'\n${PROGRAM}END\necho ready; sleep 9999`;
 
 /** Starts two nodes at once. Much later, it restarts the first after a kill, and then after a power cut. */
-async function observeBoots(sharesBoot: boolean) {
-  const { world, seen, act } = await simulatedShells(
-    { n1: [SCRIPT], n2: [SCRIPT] },
-    { sharesBoot, equipment: ['mount'] },
-  );
+async function observeBoots() {
+  const { world, seen, act } = await simulatedShells({ n1: [SCRIPT], n2: [SCRIPT] }, { equipment: ['mount'] });
   onTestFinished(() => world.stop());
   const start = async (node: string): Promise<SeenBoot> => {
     await act((done) => world.crashes.restart(node, done));
@@ -38,7 +35,7 @@ async function observeBoots(sharesBoot: boolean) {
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))("a simulated machine's boot", () => {
   it('is its own, outlasts a kill but not a power cut, and is the same from every source', async () => {
-    const boots = await observeBoots(false);
+    const boots = await observeBoots();
     const { first, neighbour, afterKill, afterCut } = boots;
     expect(new Set([first.id, neighbour.id, afterCut.id]).size).toBe(3);
     expect(neighbour.startedAtMs).not.toBe(first.startedAtMs);
@@ -51,12 +48,5 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))("a simulated machine'
       expect(waited).toBeCloseTo(0.1);
       expect(Object.entries(otherUptimes).filter(([, seconds]) => Math.abs(seconds - uptime) > 1.1)).toEqual([]);
     }
-  });
-
-  it('is shared and fixed for the specs of version 1', async () => {
-    const { first, neighbour, afterCut } = await observeBoots(true);
-    expect([neighbour.id, afterCut.id]).toEqual([first.id, first.id]);
-    expect(neighbour.startedAtMs).toBe(first.startedAtMs);
-    expect(afterCut.uptime).toBeCloseTo(2000, -1);
   });
 });

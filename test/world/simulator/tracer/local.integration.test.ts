@@ -108,10 +108,9 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
     expect(run(launchOf('lists_interfaces')).lines).toEqual(['lo', '127.0.0.1']);
   });
 
-  it('finds an IPv4 address with AI_ADDRCONFIG, except on the host of earlier specs', () => {
+  it('finds an IPv4 address with AI_ADDRCONFIG', () => {
     const launch = launchOf('looks_up_configured_address');
     expect(run(launch).lines).toEqual(['127.0.0.1']);
-    expect(run({ ...launch, hasLoopbackAlias: false }).lines).toEqual(['not found']);
   });
 
   it('has one digest of stops for a seed, even if its threads spin', () => {
