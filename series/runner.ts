@@ -95,8 +95,6 @@ export class Runner {
   readonly #admission: AdmissionControl;
   readonly #comparison = new WorldComparison();
   readonly #inProcess: boolean;
-  /** The systems whose need for privileges a trial has confirmed. */
-  readonly #confirmedSystems = new Set<string>();
   #stopWatching: (() => void) | undefined;
   #waiting: WaitingTrial[] = [];
   #running = 0;
@@ -230,12 +228,8 @@ export class Runner {
     if (!mayRun) return null;
     if (!isAlone) options.onTaken?.();
     const { store: database } = options;
-    let hasRepeatedStart = false;
-    const onEvent = (event: TrialEvent): void => {
-      if ('repeatedStart' in event) hasRepeatedStart = true;
-      else if ('preflightError' in event) this.notePreflightError(event.preflightError);
-      else options.onEvent?.(event);
-    };
+    const onEvent = (event: TrialEvent): void =>
+      'preflightError' in event ? this.notePreflightError(event.preflightError) : options.onEvent?.(event);
     const awaitsVerdict = this.#inProcess && database !== undefined;
     const run = async (signal: AbortSignal) => {
       const startedAt = performance.now();
@@ -247,10 +241,7 @@ export class Runner {
         : this.#children.run(spec, timeLimitMsOf(spec, options), { ...options, signal, onEvent, awaitsVerdict }));
       if (options.onlyStart) this.startMs = performance.now() - startedAt;
       const wasStopped = signal.aborted || this.#isClosed;
-      if (hasRepeatedStart && ['pass', 'vacuous'].includes(trial.outcome)) this.#confirmedSystems.add(spec.system);
-      // A stopped trial gets no second start, so only another trial can show that Ordeal had caused its failed starts.
-      const hasUnconfirmedStart = hasRepeatedStart && !this.#confirmedSystems.has(spec.system);
-      if (wasStopped && database === undefined && !hasFailed(trial) && !hasUnconfirmedStart) return null;
+      if (wasStopped && database === undefined && !hasFailed(trial)) return null;
       const overloaded = this.#overloadedMs - overloadedMsBefore > OVERLOADED_SHARE * (performance.now() - startedAt);
       return {
         trial: { ...trial, overloaded },
@@ -289,14 +280,9 @@ export class Runner {
   }
 }
 
-/**
- * Whether a stopped trial is worth reporting: it found a violation, broke after operations had succeeded, or has a
- * failed start that was not Ordeal's doing.
- */
-const hasFailed = ({ outcome, ok, reasons }: TrialSummary): boolean =>
-  outcome === 'violation' ||
-  (outcome === 'broken' && ok > 0) ||
-  reasons.some(({ code }) => code === 'start-unexplained');
+/** Whether a stopped trial is worth reporting: it found a violation, or broke after operations had succeeded. */
+const hasFailed = ({ outcome, ok }: TrialSummary): boolean =>
+  outcome === 'violation' || (outcome === 'broken' && ok > 0);
 
 const timeLimitMsOf = (spec: CompleteSpec, options: RunnerTrialOptions): number =>
   Math.min(trialTimeLimitMs(spec), options.limitMs ?? Infinity);

@@ -23,11 +23,9 @@ import { failsByChance } from './environment/rerun.ts';
 import { selectIoEvents } from './io/select.ts';
 import { maskEventStacks, maskIoEvents } from './masking/io-events.ts';
 import { maskNodeFiles } from './masking/node-files.ts';
-import { maskVerdict } from './masking/record.ts';
 import type { DriveResult } from './phases/driver.ts';
 import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
-import { findUnexplainedStart } from './repeated-starts.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { saveMessages } from './save-messages.ts';
 import { assessShapePreflight } from './shapes/assess-preflight.ts';
@@ -43,7 +41,7 @@ import { trialTraits } from './spec/traits.ts';
 import { storedFilesOf } from './spec/user-files.ts';
 import { startSystem } from './start-system.ts';
 import { type DriveOptions, TrialRun } from './trial-run.ts';
-import { mayLeadToPass, reviseVerdict } from './verdict/revisions.ts';
+import { reviseVerdict } from './verdict/revisions.ts';
 
 export interface RunOptions extends DriveOptions {
   readonly store: ResultsDatabase;
@@ -60,8 +58,6 @@ export interface RunOptions extends DriveOptions {
   readonly earlier?: TrialIdentity;
   /** Called with the trial's name once the trial is registered in the database. */
   readonly onBegan?: (id: string) => void;
-  /** Called once the system serves, if a node's first start had to be repeated. */
-  readonly onRepeatedStart?: () => void;
   /** Called once a system on processes has been stopped, before its history is judged. */
   readonly onStopped?: () => void;
   /** Called before each rerun that tests which environment variables a simulated trial depends on. */
@@ -262,7 +258,6 @@ async function runOnProcesses(
     mkdirSync(nodeDirectory, { recursive: true });
     systemRun = await (replDriver?.startSystem(nodeDirectory, trialRun.observer) ??
       startSystem(spec, nodeDirectory, trialRun.observer));
-    if (trialRun.failedStarts.size > 0) options.onRepeatedStart?.();
     if (systemRun.system.version !== undefined)
       store.addProvenance(id, { systemVersion: maskSecrets(systemRun.system.version) });
     await (replDriver === undefined
@@ -284,13 +279,7 @@ async function runOnProcesses(
   distrustFailuresWithoutSpace(trialRun);
   options.onStopped?.();
   const operations = memory?.recording().operations ?? [...store.readOperations(id)];
-  const concluded = await trialRun.conclude(operations, options.signal?.aborted ?? false);
-  const unexplainedStart = mayLeadToPass(concluded)
-    ? await findUnexplainedStart(spec, trialRun, nodeDirectory)
-    : undefined;
-  const verdict = paths.rewriteData(
-    unexplainedStart ? maskVerdict(reviseVerdict(concluded, { unexplainedStart })) : concluded,
-  );
+  const verdict = paths.rewriteData(await trialRun.conclude(operations, options.signal?.aborted ?? false));
   const hasFailed = isShapePreflight ? verdict.outcome === 'violation' : !['pass', 'vacuous'].includes(verdict.outcome);
   const isKept = memory === null || hasFailed;
   if (memory !== null)

@@ -6,12 +6,11 @@
 import { judge } from '../checker/judge.ts';
 import type { Anomaly, RaftClue, Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
-import { because, type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
+import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import { parseFailureDetail } from '../history/schemas/failure.ts';
 import type { TrialRecorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { learnSecrets, maskSecrets } from '../runtime/secrets/mask.ts';
-import { joinWithAnd } from '../runtime/text.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
 import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
@@ -134,11 +133,6 @@ export class TrialRun {
     return this.#driveResult;
   }
 
-  /** What each node said whose failed first starts were discarded. */
-  get failedStarts(): ReadonlyMap<string, string> {
-    return this.#coverage.failedStarts;
-  }
-
   /** Records a harness failure. */
   recordFailure(at: number, reason: Reason): void {
     this.failures.push({ at, reason, detail: null });
@@ -195,12 +189,7 @@ export class TrialRun {
     });
     listening.abort();
     this.#refusals = run.simulated?.refusals?.() ?? [];
-    const isDenialReported = this.failures.some(({ reason }) => reason.code === 'privileges-denied');
-    const deniedNodes = isDenialReported ? [] : (world.listDeniedNodes?.() ?? []);
-    this.#obstacles = [
-      ...(run.simulated?.obstacles?.() ?? []),
-      ...(deniedNodes.length > 0 ? [because('privileges-withheld', { nodes: joinWithAnd(deniedNodes) })] : []),
-    ];
+    this.#obstacles = run.simulated?.obstacles?.() ?? [];
     this.#coverage.inspectSimulator(run);
     this.#liveJudge?.stop();
     if (this.#driveResult === null)

@@ -33,10 +33,6 @@ export const GAPS = {
     'exclusion was not checked, only the tokens',
     'state how long a hold lasts, with holdMs or --hold-time',
   ],
-  'starts-repeated': (node: string, output: string) => [
-    `node ${node} failed to start twice ("${output}"), and started only once it was allowed to gain privileges`,
-    'if it needs none, those failures are its own: run Ordeal as root to see them',
-  ],
   'no-failover': (knows: 'nothing' | 'only promise' | 'promise' | 'leader' | 'failover time') => [
     'no failover was seen',
     {
@@ -110,7 +106,9 @@ export const GAPS = {
     unwatched === null
       ? 'the platform hides whether a node bypassed a partition'
       : `Ordeal could not watch every connection of ${joinWithAnd(unwatched)}, so some may have bypassed a network fault`,
-    unwatched === null ? 'test on Linux' : 'use --network namespaces; if a node needs setuid, run Ordeal as root',
+    unwatched === null
+      ? 'test on Linux'
+      : 'use --network namespaces; if the system has needsSetuid, remove that and run Ordeal as root',
   ],
   'target-unproved': (kind: string) => [
     `a ${kind} may have hit another node than its target: several fell silent together`,

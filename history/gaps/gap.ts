@@ -15,14 +15,9 @@ export function createGap<Code extends GapCode>(code: Code, ...data: Parameters<
   return { code, text, remedy };
 }
 
-const DOUBTS: readonly string[] = [
-  'bypass-unseen',
-  'target-unproved',
-  'files-spared',
-  'starts-repeated',
-] satisfies GapCode[];
+const DOUBTS: readonly string[] = ['bypass-unseen', 'target-unproved', 'files-spared'] satisfies GapCode[];
 
-/** Whether a fault or a start that counted may not have worked. Another trial's pass does not close such a gap. */
+/** Whether a fault that counted may not have worked. Another trial's pass does not close such a gap. */
 export const doubtsPass = ({ code }: Gap): boolean => DOUBTS.includes(code);
 
 export const textsOf = (gaps: readonly Gap[]): string[] => gaps.map(({ text }) => text);

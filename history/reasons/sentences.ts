@@ -93,23 +93,10 @@ export const SENTENCES = {
       `${ADD_NAMESPACES}, which needs no watch; it wrote: ${output}`,
   ),
   'privileges-denied': aboutNode(
-    ({ output }: StringFields<'output'>) =>
-      "exited after Ordeal's watch on its connections had kept it from gaining privileges by setuid or a file " +
-      `capability: run Ordeal as root, or without network faults; it wrote: ${output}`,
+    ({ program }: StringFields<'program'>) =>
+      `ran ${program}, whose setuid, setgid or file capability has no effect while Ordeal watches connections: ` +
+      'add `needsSetuid: true` to the system in ordeal.yaml (or `needsSetuid: true,` to the system file)',
   ),
-  'start-unexplained': aboutNode(
-    ({ output }: StringFields<'output'>) =>
-      `failed to start, and wrote: ${output}. Ordeal took that for a lack of privileges, but when it tried again, the ` +
-      'node started without them. Run Ordeal as root to see whether the node fails by itself',
-  ),
-  'second-start-failed': aboutNode(
-    ({ cause }: StringFields<'cause'>) =>
-      `seems to need privileges. Ordeal started the system again to confirm that, which failed: ${cause}. ` +
-      'Run Ordeal as root, which needs no second start',
-  ),
-  'privileges-withheld': ({ nodes }: StringFields<'nodes'>) =>
-    `Ordeal's watch on connections kept ${nodes} from gaining privileges by setuid or a file capability. ` +
-    'To rule that out as the cause, run Ordeal as root, or without network faults',
   'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',

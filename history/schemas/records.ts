@@ -67,9 +67,6 @@ export const nodeEventDetailSchema = someOf({
   /** The path of the node's log. */
   log: z.string(),
   isHosted: z.boolean(),
-  // 'serving'
-  /** What the node said in a first start that Ordeal discarded, because the node seemed to lack privileges. */
-  failedStart: z.string(),
   // 'exited'
   /** Whether Ordeal caused or allowed the exit. */
   asked: z.boolean(),

@@ -55,7 +55,7 @@ async function runTask(
   try {
     if (!task.isScratch) return await runStored(spec, { ...task.settings, store: database, signal }, emit);
     const emitUnrecorded = (event: TrialEvent): void =>
-      void (('began' in event || 'preflightError' in event || 'repeatedStart' in event) && emit(event));
+      void (('began' in event || 'preflightError' in event) && emit(event));
     const { failFast = true, examines } = task.settings;
     const settings = {
       store: database,

@@ -76,7 +76,6 @@ export async function runStored(
     onDisplaced(runs) {
       displaced = runs;
     },
-    onRepeatedStart: () => emit({ repeatedStart: true }),
     onStopped: watch.allowLoops,
     onProgress: (progress) => emit({ progress }),
     onPreflightError: (preflightError) => emit({ preflightError }),

@@ -87,6 +87,7 @@ export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySyst
     namedNodes: names.optional(),
     ports: ports.refine((given) => Object.keys(given).length > 0, 'must have at least one port').optional(),
     network: z.enum(NETWORK_MODES).optional(),
+    needsSetuid: z.boolean().optional(),
     startMs: z.number().int().min(100).max(3_600_000).optional(),
     urls: z.array(z.url()).min(1).optional(),
     urlsGiven: callback,

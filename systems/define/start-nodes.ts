@@ -31,7 +31,9 @@ export const hasLinks = (system: AnySystem): boolean => system.nodes !== 1;
 
 /** What either world must know of the nodes before it starts any. */
 export function planMachines(system: AnySystem, plan: StartPlan) {
-  const { nodes, directory, seed, startMs, restartRules, equipment: hostRequirements = [] } = plan;
+  const { nodes, directory, seed, startMs, restartRules } = plan;
+  // For an ordinary user, the watch that writes the log of connections keeps setuid from working.
+  const equipment = (plan.equipment ?? []).filter((item) => !(system.needsSetuid && item === 'connection-log'));
   const ports = system.ports ?? (['main'] as const);
   const roles = buildRoleLayout(system);
   const portEntries = roles?.flatMap((role) =>
@@ -40,7 +42,7 @@ export function planMachines(system: AnySystem, plan: StartPlan) {
   const portsOf = portEntries && Object.fromEntries(portEntries);
   const diskless = roles?.flatMap((role) => (role.keepsData ? [] : role.nodes)) ?? [];
   const network = { networkMode: plan.network, ports, portsOf };
-  return { nodes, directory, seed, startMs, restartRules, equipment: hostRequirements, ...network, diskless };
+  return { nodes, directory, seed, startMs, restartRules, equipment, ...network, diskless };
 }
 
 export async function startNodes<World extends Machines>(
@@ -142,7 +144,6 @@ export async function startNodes<World extends Machines>(
   };
   const world = await startWorld({
     ...machines,
-    confirmsPrivileges: plan.confirmsPrivileges,
     timeOf,
     system: {
       ports,

@@ -72,6 +72,11 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
    */
   readonly network?: 'proxies' | 'namespaces';
   /**
+   * True if a node runs a program with setuid, setgid or a file capability, such as `sudo`. Ordeal then does not watch
+   * the nodes' connections, and a pass with network faults has that as a gap.
+   */
+  readonly needsSetuid?: boolean;
+  /**
    * Polled until the node is ready. Throwing, `false` and a `fetch` response that is not ok all mean "not yet".
    * Default: the first port accepts connections.
    */

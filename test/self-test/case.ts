@@ -84,22 +84,6 @@ export type SteadyFlaw = (typeof STEADY_FLAWS)[number];
 export const OWN_WORKLOADS = ['built-in-model', 'declared', 'misdeclared', 'undeclared', 'borrows-name'] as const;
 const BORROWED_NAMES = ['peek', 'top', 'pop', 'insert', 'contains', 'send'];
 
-/**
- * A server that an ordinary user runs under network faults, so that Ordeal's watch on connections keeps it from gaining
- * privileges. It runs a setuid program, complains of privileges when it fails, or does both. It may run that program
- * by execveat, or from a process that the watch cannot read.
- */
-export const PRIVILEGES = {
-  neededAt: ['no-start', 'every-start', 'first-start', 'restart'],
-  without: ['exits', 'waits', 'only-reads'],
-  shownBy: ['both', 'setuid', 'complaint', 'setuid-by-descriptor', 'unread-setuid'],
-} as const;
-export type Privileges = { readonly [field in keyof typeof PRIVILEGES]: (typeof PRIVILEGES)[field][number] };
-export const SETUID_PROGRAM = 'setuid-program';
-
-/** Such a server fails its first starts for a reason of its own, which Ordeal could take for a lack of privileges. */
-export const START_FLAWS = ['exits-at-start', 'aborts-at-start', 'hangs-at-start'] as const;
-
 /** Ways in which a correct store is awkward. */
 export const QUIRKS = [
   'slow',
@@ -152,7 +136,6 @@ export const FLAWS = [
   'throws-on-stop',
   'aborts-when-removed',
   'renumbers-events',
-  ...START_FLAWS,
   ...new Set([...SIZE_FLAWS, ...STEADY_FLAWS]),
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
@@ -301,9 +284,6 @@ export interface Case {
   readonly flawedTrial: number | null;
   /** How many more requests it serves correctly after a client has first read something back. */
   readonly flawedAfter: number;
-  /** How many starts of each node a flaw of START_FLAWS spoils. */
-  readonly failedStarts: number;
-  readonly privileges: Privileges | null;
   readonly diagnostics: (typeof DIAGNOSTICS)[number] | null;
   readonly dataFile: (typeof DATA_FILES)[number] | null;
   readonly habits: readonly Habit[];
@@ -352,8 +332,6 @@ export const PLAIN: Case = {
   flaws: [],
   flawedTrial: null,
   flawedAfter: 10,
-  failedStarts: 1,
-  privileges: null,
   diagnostics: null,
   dataFile: null,
   habits: [],
@@ -390,20 +368,6 @@ export const hasCheckpointFlaw = ({ flaws }: Case): boolean => flaws.some((flaw)
 export const hasShapes = ({ flaws, quirks }: Case): boolean =>
   SIZE_FLAWS.some((flaw) => flaws.includes(flaw)) || SIZE_QUIRKS.some((quirk) => quirks.includes(quirk));
 
-export const startFlawOf = ({ flaws }: Case): Flaw | undefined => START_FLAWS.find((flaw) => flaws.includes(flaw));
-
-/** Ordeal lets a node gain privileges only if its first start exits, or complains of a setuid program and waits. */
-export function lacksPrivileges({ privileges }: Case): boolean {
-  if (privileges === null || privileges.neededAt === 'no-start') return false;
-  const { neededAt, without, shownBy } = privileges;
-  return (
-    neededAt === 'restart' ||
-    shownBy === 'unread-setuid' ||
-    without === 'only-reads' ||
-    (without === 'waits' && shownBy !== 'both')
-  );
-}
-
 export const scanNameOf = ({ ownWorkload, seed }: Case): string =>
   ownWorkload === 'borrows-name' ? (BORROWED_NAMES[seed % BORROWED_NAMES.length] as string) : 'scan';
 
@@ -417,8 +381,7 @@ export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power'
 
 export const needsMount = (one: Case): boolean => cutsPower(one) && (one.world !== 'simulator' || one.inBothWorlds);
 
-export const needsPython = ({ quirks, privileges }: Case): boolean =>
-  quirks.includes('has-watchdog') || ['setuid-by-descriptor', 'unread-setuid'].includes(privileges?.shownBy ?? '');
+export const needsPython = ({ quirks }: Case): boolean => quirks.includes('has-watchdog');
 
 export const needsOwnHost = ({ quirks }: Case): boolean => quirks.includes('needs-own-host');
 

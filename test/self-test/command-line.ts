@@ -3,7 +3,6 @@
 import { STANDARD_SCENARIO_NAMES } from '../../series/hunt/processes/standard/scenarios.ts';
 import { STANDARD_SEED_PERIOD } from '../../series/hunt/processes/standard/seeds.ts';
 import { SIMULATED_SERVERS_MIN } from '../../series/hunt/worlds.ts';
-import { AS_ORDINARY_USER } from '../ordinary-user.ts';
 import {
   type Case,
   type Command,
@@ -137,10 +136,8 @@ const pipesConfig = (attempt: Attempt): boolean =>
   attempt.spelling.configFile === 'piped.yaml' && configOf(attempt) !== null;
 
 /** The words before those that run Ordeal. */
-export const prefixOf = (attempt: Attempt): string[] => [
-  ...(attempt.privileges === null ? [] : AS_ORDINARY_USER),
-  ...(pipesConfig(attempt) ? ['bash', '-c', 'exec "$@" --config <(cat piped.yaml)', 'bash'] : []),
-];
+export const prefixOf = (attempt: Attempt): string[] =>
+  pipesConfig(attempt) ? ['bash', '-c', 'exec "$@" --config <(cat piped.yaml)', 'bash'] : [];
 
 export function wordsOf(attempt: Attempt): string[] {
   const { command, switches, spelling } = attempt;

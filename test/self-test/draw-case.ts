@@ -29,9 +29,7 @@ import {
   NETWORK_QUIRKS,
   OWN_WORKLOADS,
   PLAIN,
-  PRIVILEGES,
   PROCESS_QUIRKS,
-  type Privileges,
   QUIRKS,
   type Quirk,
   repeatsFailure,
@@ -42,7 +40,6 @@ import {
   type Spelling,
   SWITCHES,
   simulatesServers,
-  startFlawOf,
   WHEN_SIMULATED,
   WORKLOADS,
   type Workload,
@@ -65,12 +62,6 @@ const spellings: fc.Arbitrary<Spelling> = fc.record({
   isRedundant: fc.boolean(),
   threads: oneOf([1, 2, 3]),
   configFile: sometimes<Spelling['configFile']>(25, oneOf(['ordeal.yml', 'piped.yaml']), 'ordeal.yaml'),
-});
-
-const privileges: fc.Arbitrary<Privileges> = fc.record({
-  neededAt: oneOf(PRIVILEGES.neededAt),
-  without: oneOf(PRIVILEGES.without),
-  shownBy: oneOf(PRIVILEGES.shownBy),
 });
 
 /** Shrinking follows the order of the fields, so those that cost most time come first. */
@@ -107,15 +98,12 @@ export const cases: fc.Arbitrary<Case> = fc
     dataFile: sometimes(70, oneOf(DATA_FILES), null),
     hasOneClient: fc.boolean(),
     ownWorkload: sometimes(70, oneOf(OWN_WORKLOADS), null),
-    privileges: sometimes(20, privileges, null),
-    failedStarts: oneOf([1, 2, 2, 3]),
   })
   .map(fitted);
 
 export function fitted(drawn: Case): Case {
   return [
     withRoomForMistake,
-    withRoomForPrivileges,
     withRoomForBorrowedName,
     withRoomForSteadyFlaw,
     withRoomForRemoval,
@@ -181,31 +169,9 @@ function withRoomForMistake(drawn: Case): Case {
 const isPlainStore = ({ flaws, mistake, quirks }: Case): boolean =>
   flaws.length === 0 && mistake === null && quirks.length === 0;
 
-/** Ordeal withholds privileges only from servers on processes, when it cuts their links. */
-function withRoomForPrivileges(drawn: Case): Case {
-  const flaw = startFlawOf(drawn);
-  if (flaw === undefined && (drawn.privileges === null || !isPlainStore(drawn)))
-    return { ...drawn, privileges: null, failedStarts: PLAIN.failedStarts };
-  const given = drawn.privileges ?? { neededAt: 'no-start', without: 'exits', shownBy: 'both' };
-  const neededAt = flaw === undefined ? given.neededAt : 'no-start';
-  return {
-    ...drawn,
-    flaws: flaw === undefined ? [] : [flaw],
-    failedStarts: flaw === undefined ? PLAIN.failedStarts : drawn.failedStarts,
-    // A start that is late beside other trials runs again alone, and only that run counts.
-    flawedTrial: flaw === 'hangs-at-start' ? null : drawn.flawedTrial,
-    privileges: { ...given, neededAt },
-    quirks: [],
-    description: drawn.description === 'yaml' ? 'yaml' : 'javascript',
-    cluster: null,
-    world: 'processes',
-    faults: neededAt === 'restart' ? ['kill', 'partition'] : ['partition'],
-  };
-}
-
 /** An operation's name decides where Ordeal looks for keys, which matters only in a running cluster. */
 function withRoomForBorrowedName(drawn: Case): Case {
-  const hasRoom = isPlainStore(drawn) && drawn.privileges === null && !repeatsFailure(drawn);
+  const hasRoom = isPlainStore(drawn) && !repeatsFailure(drawn);
   if (drawn.ownWorkload !== 'borrows-name') return drawn;
   return hasRoom
     ? { ...drawn, description: 'hooks', workload: 'scan', alsoOffers: null }

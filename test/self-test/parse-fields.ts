@@ -17,7 +17,6 @@ import {
   MISTAKES,
   MODEL_STATES,
   OWN_WORKLOADS,
-  PRIVILEGES,
   QUIRKS,
   SETTINGS,
   SWITCHES,
@@ -32,11 +31,6 @@ const spelling = z.strictObject({
   threads: count,
   configFile: z.enum(CONFIG_FILES),
 });
-const privileges = z.strictObject({
-  neededAt: z.enum(PRIVILEGES.neededAt),
-  without: z.enum(PRIVILEGES.without),
-  shownBy: z.enum(PRIVILEGES.shownBy),
-});
 
 const FIELDS: Record<keyof Case, z.ZodType> = {
   nodes: count,
@@ -44,8 +38,6 @@ const FIELDS: Record<keyof Case, z.ZodType> = {
   flaws: z.enum(FLAWS).array(),
   flawedTrial: count.nullable(),
   flawedAfter: z.int().min(0),
-  failedStarts: count,
-  privileges: privileges.nullable(),
   diagnostics: z.enum(DIAGNOSTICS).nullable(),
   dataFile: z.enum(DATA_FILES).nullable(),
   habits: z.enum(HABITS).array(),

@@ -5,8 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildSync } from 'esbuild';
 import { stringify } from 'yaml';
-import { createSetuidProgram } from '../ordinary-user.ts';
-import { type Case, SETUID_PROGRAM } from './case.ts';
+import type { Case } from './case.ts';
 import { type Attempt, configOf, fileOf, SPEC_FILE, specOf } from './command-line.ts';
 import { clusterFields } from './descriptions/cluster-fields.ts';
 import {
@@ -39,7 +38,6 @@ export function writeProject(folder: string, attempt: Attempt): void {
     ...configFilesOf(attempt),
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  if (attempt.privileges !== null) createSetuidProgram(join(folder, SETUID_PROGRAM));
 }
 
 type Files = { readonly [name: string]: string };

@@ -15,7 +15,6 @@ import {
   CLUSTER_OF,
   FAULTS,
   LABELS,
-  lacksPrivileges,
   type Mistake,
   offeredWorkloads,
   repeatsFailure,
@@ -98,7 +97,6 @@ export const shouldPass = (run: Run): boolean =>
   ) &&
   // The watch on connections can interrupt its calls, which makes the trial broken.
   !run.attempt.quirks.includes('has-watchdog') &&
-  !lacksPrivileges(run.attempt) &&
   behaved(run);
 
 export const NAIVE_VERDICT_AGREES = 'a naive verdict finds nothing wrong in the record of a green result';
@@ -288,16 +286,6 @@ export const PROPERTIES = {
 
   'a node that keeps exiting is never passed'(run) {
     return passed(run) && run.truth.notes.has('keeps exiting') ? 'a node exited after each start' : null;
-  },
-
-  'a start that the store spoiled itself is never passed'(run) {
-    const failed = [...run.truth.notes].find((note) => note.endsWith(' failed to start'));
-    return passed(run) && failed !== undefined ? failed : null;
-  },
-
-  'a pass says that it did not watch a node that needs privileges'(run) {
-    const isUnwatched = passed(run) && run.truth.notes.has('was denied privileges at a first-start');
-    return isUnwatched && !/could not watch/.test(run.out.replaceAll(/\s+/g, ' ')) ? 'no gap says so' : null;
   },
 
   'an abort is never dropped'({ exitCode, truth }) {

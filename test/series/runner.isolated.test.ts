@@ -1,5 +1,4 @@
 import { expect, it, vi } from 'vitest';
-import { because } from '../../history/reasons/reason.ts';
 import { TrialProcessPool } from '../../series/executors/children.ts';
 import { type RunnerTrialOptions, withRunner } from '../../series/runner.ts';
 import type { TrialSummary } from '../../series/summary.ts';
@@ -62,30 +61,4 @@ it.each([
   const ended = runTogether(1, [{ signal: stop.signal }], trial);
   stop.abort();
   expect(await ended).toMatchObject({ log: '+0 -0', outcome });
-});
-
-it.each([
-  { earlier: 'no trial has confirmed it', seedsThatRepeat: [1], outcome: 'unknown' },
-  { earlier: 'a pass has confirmed it', seedsThatRepeat: [0, 1], outcome: 'pass' },
-  {
-    earlier: 'a pass has confirmed it, but its own second start has not',
-    seedsThatRepeat: [0, 1],
-    outcome: 'unknown',
-    isRefuted: true,
-  },
-])('a stopped trial repeated a start, and $earlier: $outcome', async ({ seedsThatRepeat, outcome, isRefuted }) => {
-  const stop = new AbortController();
-  const reason = isRefuted ? because('start-unexplained', { node: 'n1', output: 'denied' }) : because('interrupted');
-  vi.spyOn(TrialProcessPool.prototype, 'run').mockImplementation(async ({ seed }, _limitMs, { onEvent }) => {
-    if (seedsThatRepeat.includes(seed)) onEvent?.({ repeatedStart: true });
-    if (seed === 0) return buildSummary('pass');
-    stop.abort();
-    return buildSummary('unknown', { reasons: [reason] });
-  });
-  const tally = new Tally();
-  await withRunner({ max: 1 }, async (runner) => {
-    for (const seed of [0, 1])
-      await runner.run(parseSpec({ seed, faults: [] }), { purpose: 'seed', tally, signal: stop.signal });
-  });
-  expect(tally.outcome).toBe(outcome);
 });

@@ -128,7 +128,6 @@ const PRECEDENCE: readonly Rule[] = [
   },
   { outcome: 'untrusted', applies: (assessment) => whyHistoryUnreliable(assessment, spoilsHistory) },
   { outcome: 'untrusted', applies: whyHarnessStalled },
-  { outcome: 'untrusted', applies: whyPrivilegesLacking },
   { outcome: 'violation', applies: ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && [] },
   { outcome: 'untrusted', applies: whyPreflightFailed },
   { outcome: 'broken', applies: ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason) },
@@ -316,12 +315,6 @@ function whyHarnessStalled({ drive, found }: Assessment): Reasons | false {
     share > STALLED_SHARE_MAX &&
     areAllMissedDeadlines(found) && [because('messages-stalled', { share: formatPercent(share, 1) })]
   );
-}
-
-/** A node that was denied privileges may wait for them, or refuse to serve. The obstacle itself is the reason. */
-function whyPrivilegesLacking({ obstacles = [], found }: Assessment): Reasons | false {
-  const hasOutage = found.some(({ violation }) => violation === 'liveness') && areAllMissedDeadlines(found);
-  return hasOutage && obstacles.some(({ code }) => code === 'privileges-withheld') && [];
 }
 
 function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Reasons): Verdict {

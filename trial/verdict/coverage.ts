@@ -9,8 +9,6 @@ import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import { crashesNodes, dropsUnsynced } from '../../nemesis/lookup.ts';
-import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { maskSecrets } from '../../runtime/secrets/mask.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -39,7 +37,7 @@ export class CoverageCounter {
   readonly #leaders = new Map<string, NodeEvent>();
   /** How often each node exited because a fault hit a node that it depends on. */
   readonly #dependantExits = new Map<NodeId, number>();
-  readonly #restarts = new Map<NodeId, number>();
+  #restarts = 0;
   #killLosesUnsynced = false;
   #peersConnected: boolean | null = null;
   #areIndependent = false;
@@ -48,19 +46,12 @@ export class CoverageCounter {
   #datagrams: DatagramCounts | undefined;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
   unconnected: readonly NodeId[] = [];
-  /** What each node said whose failed first starts were discarded. */
-  readonly failedStarts = new Map<NodeId, string>();
   /** The client's methods. */
   methods: ReadonlySet<string> = new Set();
 
   onNodeEvent(event: NodeEvent): void {
     const { kind, node, role, term, at } = event;
-    if (event.detail?.failedStart !== undefined) {
-      this.failedStarts.set(node, escapeToOneLine(maskSecrets(event.detail.failedStart)));
-      // Its starts so far were all first starts.
-      this.#restarts.delete(node);
-    }
-    if (kind === 'started' && this.#started.has(node)) this.#restarts.set(node, (this.#restarts.get(node) ?? 0) + 1);
+    if (kind === 'started' && this.#started.has(node)) this.#restarts++;
     if (kind === 'started' || kind === 'exited') this.#started.add(node);
     if (kind === 'exited' && event.detail?.faultedDependency !== undefined)
       this.#dependantExits.set(node, (this.#dependantExits.get(node) ?? 0) + 1);
@@ -141,14 +132,11 @@ export class CoverageCounter {
     const valueLengths = shapesOf(spec)?.valueBytes;
     const { written = 0, unchecked = written } = drive.shaped?.bulk ?? {};
     const impossible = listImpossibleEffects(spec, this.#killLosesUnsynced);
-    const [failedStart] = this.failedStarts;
-    const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes).concat(
-      failedStart ? createGap('starts-repeated', ...failedStart) : [],
-    );
+    const platformGaps = listPlatformGaps(spec, effective, this.#unwatchedNodes);
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.mainBeganAt).length,
-      restarts: this.#restarts.values().reduce((sum, count) => sum + count, 0),
+      restarts: this.#restarts,
       okDuringFaults: countOkDuringFaults(effective, operations),
       keysRead: (drive.finalReads?.keysRead ?? 0) + written - unchecked,
       unsyncedDropped: effective.some(this.#killLosesUnsynced ? crashesNodes : dropsUnsynced),

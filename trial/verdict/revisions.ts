@@ -28,8 +28,6 @@ export interface Revision {
   readonly missingVariable?: Reason;
   /** A further run of the same spec showed a violation, which did not repeat. */
   readonly chanceFailure?: Reason;
-  /** A node's first start was repeated, and a second start of the system has not confirmed the cause. */
-  readonly unexplainedStart?: Reason | undefined;
   /** Another run of the same spec differed. */
   readonly nondeterminism?: Reason | null;
   readonly worlds?: CrossWorldResult | undefined;
@@ -44,7 +42,7 @@ type Changes = Partial<Omit<Verdict, 'outcome'>> & { readonly outcome?: 'unknown
  * Whether a doubt would change this verdict. A series can pass beside a vacuous trial. And judging the record again may
  * decide an undecided history, and must then find the doubt.
  */
-export const mayLeadToPass = (verdict: Verdict): boolean =>
+const mayLeadToPass = (verdict: Verdict): boolean =>
   verdict.outcome === 'unknown'
     ? hasReason(verdict, ...UNDECIDED_CODES)
     : ['pass', 'vacuous'].includes(verdict.outcome);
@@ -78,7 +76,6 @@ const REVISIONS: readonly ((verdict: Verdict, revision: Revision) => Changes | f
   // Such a rerun does not show that a failure is gone.
   (verdict, { missingVariable }) => preventPass(verdict, missingVariable),
   (verdict, { chanceFailure }) => preventPass(verdict, chanceFailure),
-  (verdict, { unexplainedStart }) => preventPass(verdict, unexplainedStart),
   // What the clients saw stands, even if it cannot be reproduced.
   (verdict, { nondeterminism }) => nondeterminism && buildVerdictReasons([nondeterminism, ...reasonsOf(verdict)]),
   (_, { withdrawal }) =>

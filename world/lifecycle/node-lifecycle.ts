@@ -162,12 +162,6 @@ export class ProgramNodeLifecycle<I extends Incarnation> {
     this.endAsBroken(incarnation, because('node-not-started', { node: this.#id, cause }));
   }
 
-  /** The world has spoiled the first start, and has removed its processes and files. The next start is a first one. */
-  discardFirstStart(incarnation: I): void {
-    this.#markDown(incarnation, 'killed');
-    this.#isDiskEmpty = true;
-  }
-
   onReady(incarnation: I, facts: Evidence = {}): void {
     incarnation.serving = true;
     this.#context.restarts.noteReady(this.#id);

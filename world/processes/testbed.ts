@@ -26,8 +26,6 @@ export interface TestbedPlan extends Pick<NetworkConfig, 'portsOf'> {
   /** How long a node may take to become ready. */
   readonly startMs?: number | undefined;
   readonly restartRules?: RestartRules | undefined;
-  /** A node that seems to need privileges must fail more often than usual before it may gain them. */
-  readonly confirmsPrivileges?: boolean | undefined;
 }
 
 export interface Testbed extends TestbedPlan, NetworkConfig {

@@ -102,10 +102,6 @@ export class ProcessesWorld implements World {
     this.supervisor(node).lifecycle.allowExit(isAllowed);
   }
 
-  listDeniedNodes(): readonly NodeId[] {
-    return this.nodes.filter((node) => this.supervisor(node).wasDeniedPrivileges);
-  }
-
   place(node: NodeId): NodeLocation {
     return this.supervisor(node).location;
   }

@@ -170,8 +170,6 @@ const TROUBLE_CODES = [
   'outage-unconfirmed',
   'recovery-refused',
   'renewal-unanswered',
-  'second-start-failed',
-  'start-unexplained',
 ] as const;
 
 function describeUnknown(data: TrialData): string {

@@ -200,6 +200,9 @@ export const descriptionSchema = z
       )
       .describe('The program that serves all clients, in JSON lines. It takes no placeholders.'),
     network: systemFields.network.describe('Use `namespaces` if proxies cannot link the nodes. Default: `proxies`.'),
+    needsSetuid: systemFields.needsSetuid.describe(
+      "True if a node runs a program with setuid, setgid or a file capability, such as `sudo`. Ordeal then does not watch the nodes' connections, and a pass with network faults has that as a gap.",
+    ),
     isolation: z
       .preprocess((name) => normalizeLevelName(String(name)), z.enum(LEVEL_NAMES))
       .optional()

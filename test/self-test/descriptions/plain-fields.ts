@@ -5,7 +5,6 @@ import {
   cutsPower,
   HOLD_MS,
   LABELS,
-  lacksPrivileges,
   meetsDiskErrors,
   promisesFailover,
   STORE,
@@ -27,7 +26,6 @@ export const serverFields = (one: Case) => ({
   },
   ...(promisesFailover(one) && { majorityServes: true }),
   ...(one.mistake === 'wrong-port' && { startMs: 1000 }),
-  ...((one.privileges?.without === 'waits' || one.flaws.includes('hangs-at-start')) && { startMs: 5000 }),
 });
 
 export const LAUNCHER = './launcher.sh';
@@ -58,12 +56,7 @@ export const programOf = ({ mistake, quirks, habits }: Case, file: string): stri
 
 /** Saves the wait for a store that will never recover. A sound case keeps the default. */
 export const recoveryMsOf = (one: Case): number | undefined =>
-  one.flaws.length > 0 ||
-  one.mistake?.startsWith('client-') ||
-  one.mistake === 'hooks-never-heal' ||
-  lacksPrivileges(one)
-    ? 2000
-    : undefined;
+  one.flaws.length > 0 || one.mistake?.startsWith('client-') || one.mistake === 'hooks-never-heal' ? 2000 : undefined;
 
 export function recoveryField(one: Case): { readonly recoveryMs?: number } {
   const recoveryMs = recoveryMsOf(one);

@@ -10,14 +10,13 @@ import { createConnection } from 'node:net';
 import { hostname } from 'node:os';
 import { createInterface } from 'node:readline';
 import { needsOwnHost } from '../case.ts';
-import { HEADER_LIMIT, REFUSED, serve } from '../store/http.ts';
+import { HEADER_LIMIT, serve } from '../store/http.ts';
 import { note } from '../store/journal.ts';
 import { isSimulatedServer, writeDiagnostics } from '../store/log-files.ts';
 import { replicaInOwnProcess } from '../store/own-process.ts';
 import { thisCase } from '../store/this-case.ts';
 import { answersAsMember, configuredPeers } from './member.ts';
 import { makes } from './mistakes.ts';
-import { startWithPrivileges } from './privileges.ts';
 import { crash, detachWorker, exitIfLocked, exitWithoutPrimary } from './process-habits.ts';
 
 const [id = '', port, label, peers = configuredPeers()] = process.argv.slice(2);
@@ -149,7 +148,6 @@ if (thisCase.flaws.includes('aborts-on-stop') || thisCase.flaws.includes('throws
     replica.feel('clean-stop');
     crash(thisCase.flaws.includes('throws-on-stop'));
   });
-const mayWrite = await startWithPrivileges(id);
 if (isSimulatedServer) pingSelf();
 const send = chooseTransport();
 note(`label ${label}`);
@@ -165,7 +163,6 @@ const replica = replicaInOwnProcess({
 const server = createServer({ ...HEADER_LIMIT, requestTimeout: 0 }, (incoming, response) => {
   if (needsOwnHost(thisCase)) requireOwnHost();
   if (answersAsMember(id, nodes, incoming, response)) return;
-  if (!mayWrite && !/^\/peer|%22read%22/.test(incoming.url ?? '')) return void response.writeHead(REFUSED).end();
   if (incoming.url !== '/peer') return serve(replica, incoming, response);
   createInterface({ input: incoming })
     .on('line', (line) => replica.message(JSON.parse(line)))

@@ -14,12 +14,6 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
   'a watch that takes a callback': { description: 'hooks', quirks: ['watch-takes-callback'] },
   // test/project/config-file
   'a piped configuration': { spelling: { ...PLAIN_SPELLING, inConfig: SETTINGS, configFile: 'piped.yaml' } },
-  // test/world/processes/network/connection-watch
-  'servers that need privileges': { privileges: { neededAt: 'every-start', without: 'exits', shownBy: 'both' } },
-  'servers that wait for privileges at a restart': {
-    privileges: { neededAt: 'restart', without: 'waits', shownBy: 'setuid' },
-  },
-  'servers that twice abort at their first start': { flaws: ['aborts-at-start'], failedStarts: 2 },
   // test/nemesis/faults/clean-stop
   'an abort while closing': { description: 'javascript', flaws: ['aborts-on-stop'] },
   // test/series/every-trial

@@ -1,6 +1,5 @@
 /** The found cases that run on real processes. */
 
-import { PLAIN_SPELLING } from '../case.ts';
 import type { FoundCases } from './found-case.ts';
 
 export const ON_PROCESSES: FoundCases = {
@@ -66,29 +65,6 @@ export const ON_PROCESSES: FoundCases = {
     fields: { description: 'javascript', quirks: ['has-watchdog', 'slow'], faults: ['partition'] },
     outcome: 'broken',
     says: /signal interrupted.*network: namespaces/s,
-  },
-  'servers that fail twice at their first start, as if they lacked privileges': {
-    fields: { flaws: ['exits-at-start'], failedStarts: 2 },
-    outcome: 'unknown',
-    says: /started without them/,
-  },
-  'servers that exit once at their first start, beside another trial': {
-    fields: {
-      flaws: ['exits-at-start'],
-      flawedTrial: 1,
-      // With a model, no planning trial comes first.
-      model: 'list',
-      command: 'hunt',
-      trials: 2,
-      spelling: { ...PLAIN_SPELLING, threads: 2 },
-    },
-    outcome: 'broken',
-    says: /started without them/,
-  },
-  'servers that complain of privileges at a restart, and then only read': {
-    fields: { privileges: { neededAt: 'restart', without: 'only-reads', shownBy: 'complaint' } },
-    outcome: 'broken',
-    says: /from gaining privileges/,
   },
   'a restart hook that does nothing': {
     fields: { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },

@@ -51,8 +51,6 @@ export type Note =
   | 'shared a host'
   | 'noticed the simulator'
   | 'a worker survived a kill'
-  | `was denied privileges at a ${'first-start' | 'restart'}`
-  | `${string} failed to start`
   | `worker ${string}`
   | `label ${string}`
   | `${string} felt ${Fault}`;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
+import type { Verdict } from '../../../checker/verdict.ts';
 import { parseFault } from '../../../history/fault-record.ts';
 import { because, buildVerdictReasons, reasonFor } from '../../../history/reasons/reason.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -187,24 +187,5 @@ describe('a full disk', () => {
     const verdict = outcomeOf({ failures: [diskFull], drive: { ...drive, clientMismatch } });
     expect(verdict).toMatchObject(expected);
     expect(verdict).not.toHaveProperty('misunderstanding');
-  });
-});
-
-describe('a node that was denied privileges', () => {
-  const obstacles = [because('privileges-withheld', { nodes: 'n1' })];
-
-  it('is not blamed for failing to serve', () => {
-    const unrecovered = { ...drive, recoveredAfterNs: null };
-    expect(outcomeOf({ drive: unrecovered }).outcome).toBe('violation');
-    expect(outcomeOf({ drive: unrecovered, obstacles }).outcome).toBe('broken');
-  });
-
-  it('is still blamed for what its final reads lack', () => {
-    const [outage] = outcomeOf({ drive: { ...drive, recoveredAfterNs: null } }).anomalies;
-    const loss = { ...outage, violation: 'linearizability', shape: 'never-taken', facts: { isFinal: true } } as Anomaly;
-    expect(outcomeOf({ anomalies: [loss], obstacles })).toMatchObject({
-      outcome: 'violation',
-      reasons: [expect.stringContaining('from gaining privileges')],
-    });
   });
 });

@@ -50,10 +50,8 @@ sub start_watch {
   my $descriptor = install_filter();
   # Without CAP_SYS_ADMIN, a filter needs no_new_privs, under which setuid and file capabilities have no effect.
   my $PR_SET_NO_NEW_PRIVS = 38;
-  my $may_retry = $descriptor < 0 && $! == $EACCES && !$ENV{WATCH_NEEDS_PRIVILEGES};
-  if ($may_retry && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
+  if ($descriptor < 0 && $! == $EACCES && syscall($ARGV[0] + 0, $PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0) {
     $is_restricted = 1;
-    report('restricted');
     $descriptor = install_filter();
   }
   write_log($descriptor < 0 ? 'hidden' : 'watched');
@@ -79,10 +77,8 @@ sub read_at {
 }
 
 # Any other error means that the thread has been killed, or that its call is about to fail.
-sub was_refused { $! == $EACCES || $! == $EPERM }
-
 sub log_if_denied {
-  return unless was_refused() && is_new('hidden');
+  return unless ($! == $EACCES || $! == $EPERM) && is_new('hidden');
   $logged{hidden} = write_log('hidden');
 }
 
@@ -146,7 +142,7 @@ sub log_destination {
 # Reports a program that would have gained privileges without the filter.
 sub inspect_program {
   my ($thread, $directory, $path_pointer) = @_;
-  open my $memory, '<', "/proc/$thread/mem" or return was_refused() && report('unread-program');
+  open my $memory, '<', "/proc/$thread/mem" or return;
   my $name = unpack 'Z*', read_at($memory, $path_pointer, $PATH_MAX);
   # Without a name, the descriptor is that of the program itself.
   my $base = $name =~ m{^/} ? 'root' : $directory == $AT_FDCWD ? 'cwd' : "fd/$directory";
@@ -154,7 +150,8 @@ sub inspect_program {
   my ($user, $group) = (stat $path)[4, 5];
   return unless -f _;
   my $changes_id = -u _ && $user != $> || -g _ && $group != $) + 0;
-  report('denied') if $changes_id || syscall($CALL{getxattr}, $path, $attribute, 0, 0) > 0;
+  return unless $changes_id || syscall($CALL{getxattr}, $path, $attribute, 0, 0) > 0;
+  report('denied', ($name eq '' ? readlink $path : $name) =~ tr/\n/ /r);
 }
 
 sub inspect_call {
@@ -162,7 +159,6 @@ sub inspect_call {
   return inspect_program($thread, $AT_FDCWD, $descriptor) if $call == $CALL{execve};
   return inspect_program($thread, unpack('l', pack 'L', $descriptor), $arguments[0]) if $call == $CALL{execveat};
   my $socket = "/proc/$thread/fd/" . ($descriptor & 0xffffffff);
-  report('unread-server') if $is_restricted && $call == $CALL{listen} && !defined readlink($socket) && was_refused();
   if ($call == $CALL{listen} || $call == $CALL{bind}) {
     return if protocol_of($socket) ne ($call == $CALL{listen} ? 'tcp' : 'udp');
     write_log('owns', $1) if readlink($socket) =~ /(\d+)/;

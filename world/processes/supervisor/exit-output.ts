@@ -15,16 +15,6 @@ export function describeExit({
 export const findLastLine = (lines: readonly string[]): string | undefined =>
   lines.findLast((line) => line.trim() !== '')?.trim();
 
-const PRIVILEGE_COMPLAINTS = [
-  /not permitted|permission denied|setuid|\b(?:EPERM|EACCES)\b/i,
-  /\b(?:as|be|not|needs?|requires?) root\b/i,
-  /\b(?:no|not|cannot|\w+n't|unable|without|insufficient|missing|error|fail\w*|wait\w*|lack\w*|need\w*|require\w*)\b.{0,40}\bprivileges\b/i,
-  /\bprivileges (?:are )?(?:needed|required)/i,
-];
-
-/** Whether a program may be saying that it lacks privileges. */
-export const isAboutPrivileges = (line: string): boolean => PRIVILEGE_COMPLAINTS.some((pattern) => pattern.test(line));
-
 /**
  * Recognizes three forms: a word such as "error" or "panic", unless it is part of a flag or path ("--log-error",
  * "error.log"); an exception such as "TypeError:"; and a JSON severity such as "level":"error" or "s":"F".

@@ -71,11 +71,7 @@ export interface NodeProcessOptions extends ProgramLaunch {
   /** Called when the reaper has seen an orphan of the program end. */
   onOrphanExit?(pid: number, exit: ExitStatus): void;
   /** It runs a program that would have gained privileges without the watch on connections. */
-  onPrivilegesDenied?(): void;
-  /** Whether a program that the watch cannot identify counts as such a program, if it begins now. */
-  suspectsUnreadProgram?(): boolean;
-  /** One of its processes listens on a socket, and the watch cannot read it. */
-  onUnreadServer?(): void;
+  onPrivilegesDenied?(file: string): void;
   /** The file that keeps the child's full output. */
   readonly outputFile?: string;
   /** Lets several processes share one limit. By default, each has its own. */
@@ -109,8 +105,6 @@ export class NodeProcess {
   #isFinished = false;
   #wasKilled = false;
   #hadInterruptedCall = false;
-  #isRestricted = false;
-  #wasDeniedPrivileges = false;
 
   constructor(options: NodeProcessOptions) {
     this.#options = options;
@@ -195,16 +189,6 @@ export class NodeProcess {
     return this.#hadInterruptedCall;
   }
 
-  /** Whether the watch on connections keeps it from gaining privileges. */
-  get isRestricted(): boolean {
-    return this.#isRestricted;
-  }
-
-  /** Whether it has run a program that would have gained privileges. */
-  get wasDeniedPrivileges(): boolean {
-    return this.#wasDeniedPrivileges;
-  }
-
   send(message: object): void {
     if (this.#process.connected) this.#process.send(message, () => {});
   }
@@ -252,12 +236,7 @@ export class NodeProcess {
   #onReaperReport(report: ReaperReport): void {
     if (report.kind === 'started') this.#onStarted(report.pid);
     else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
-    else if (report.kind === 'restricted') this.#isRestricted = true;
-    else if (report.kind === 'denied' || report.kind === 'unread-program') {
-      if (report.kind === 'unread-program' && !this.#options.suspectsUnreadProgram?.()) return;
-      this.#wasDeniedPrivileges = true;
-      this.#options.onPrivilegesDenied?.();
-    } else if (report.kind === 'unread-server') this.#options.onUnreadServer?.();
+    else if (report.kind === 'denied') this.#options.onPrivilegesDenied?.(report.file);
     else if (report.kind === 'interrupted') this.#hadInterruptedCall = true;
     else if (report.kind === 'reaped') this.#options.onOrphanExit?.(report.pid, report);
     else this.#onExit(report);

@@ -43,15 +43,11 @@ const WATCH_NUMBERS = {
 } as const;
 /** Earlier kernels can hold a system call, but cannot let it go on. */
 const WATCH_KERNEL_MIN = '5.5';
-/** As a word of a command, or of its shell script. */
-const SUDO = /(?:^|[\s/;&|(])(?:sudo|doas)(?:\s|$)/;
 
 /** Asks for a log of the program's connections, in the file `log` and under the name `node`. */
 export interface ConnectionWatch {
   readonly node: string;
   readonly log: string;
-  /** The program must be able to gain privileges, even if it then cannot be watched. */
-  readonly needsPrivileges?: boolean;
 }
 
 export interface SpawnCommand {
@@ -60,13 +56,8 @@ export interface SpawnCommand {
 }
 
 export type ReaperReport =
-  /** Precedes `started` if the watch on connections keeps the program from gaining privileges. */
-  | { readonly kind: 'restricted' }
-  /** Under that restriction, a program with setuid, setgid or a file capability has begun. */
-  | { readonly kind: 'denied' }
-  /** Under that restriction, a process that the watch cannot read has run a program, or listens on a socket. */
-  | { readonly kind: 'unread-program' }
-  | { readonly kind: 'unread-server' }
+  /** The watch on connections keeps this program from gaining privileges by setuid, setgid or a file capability. */
+  | { readonly kind: 'denied'; readonly file: string }
   | { readonly kind: 'started'; readonly pid: number }
   | { readonly kind: 'failed'; readonly error: string }
   /** Precedes `ended` if a signal interrupted a call that the watch on connections held. */
@@ -111,34 +102,33 @@ export function wrapInReaper({ command, env }: SpawnCommand, watch?: ConnectionW
     command: ['perl', script, ...(SYSTEM_CALLS[process.arch] ?? []).map(String)],
     env: {
       PATH: process.env.PATH,
-      ...(watch && buildWatchEnv(watch, command)),
+      ...(watch && buildWatchEnv(watch)),
       ...toNumberedVariables('WORD_', command),
       ...toNumberedVariables('VARIABLE_', variables),
     },
   };
 }
 
-function buildWatchEnv({ node, log, needsPrivileges }: ConnectionWatch, command: readonly string[]): NodeJS.ProcessEnv {
+function buildWatchEnv({ node, log }: ConnectionWatch): NodeJS.ProcessEnv {
   if (release().localeCompare(WATCH_KERNEL_MIN, 'en', { numeric: true }) < 0) return {};
   const column = process.arch === 'x64' ? 0 : 1;
   return {
     WATCH_SCRIPT: path.join(ordealDirectory(), WATCH_SCRIPT),
     WATCH_NODE: node,
     WATCH_LOG: log,
-    ...((needsPrivileges || command.some((word) => SUDO.test(word))) && { WATCH_NEEDS_PRIVILEGES: '1' }),
     WATCH_CALLS: Object.entries(WATCH_NUMBERS)
       .map(([name, numbers]) => `${name} ${numbers[column]}`)
       .join(' '),
   };
 }
 
-/** Parses "started PID", "failed ERRNO", "ended STATUS", "reaped STATUS PID", or a kind that has no data. */
+/** Parses "started PID", "failed ERRNO", "ended STATUS", "reaped STATUS PID", "denied FILE" or "interrupted". */
 export function parseReaperReport(line: string): ReaperReport {
   const [kind, digits, pid] = line.split(' ');
   const number = Number(digits);
   if (kind === 'started') return { kind, pid: number };
-  if (kind === 'restricted' || kind === 'denied' || kind === 'interrupted') return { kind };
-  if (kind === 'unread-program' || kind === 'unread-server') return { kind };
+  if (kind === 'denied') return { kind, file: line.slice('denied '.length) };
+  if (kind === 'interrupted') return { kind };
   if (kind === 'failed') return { kind, error: getSystemErrorName(-number) };
   if (kind === 'reaped') return { kind, pid: Number(pid), ...parseWaitStatus(number) };
   return { kind: 'ended', ...parseWaitStatus(number) };

@@ -5,7 +5,6 @@
  */
 
 import fs from 'node:fs';
-import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
@@ -23,7 +22,6 @@ import { findLastLine } from './exit-output.ts';
 import { IncarnationProcesses } from './incarnation-processes.ts';
 import { type ExitStatus, NodeProcess, type ProcessEnd } from './node-process.ts';
 import { outputFileOf } from './output-file.ts';
-import { findRefusalAtExit, findRefusalOfWaitingNode, PrivilegeEvidence } from './privileges.ts';
 import { hasEnded, MARKER_VARIABLE, processState } from './process-tree.ts';
 import { createOutgoingTrafficCheck, waitUntilReady } from './readiness.ts';
 import { findForeignPort } from './sockets.ts';
@@ -37,7 +35,6 @@ const PORT_CLOSE_TIMEOUT_NS = 3_000_000_000;
 /** After a program has failed, the processes that it leaves get this long to pass on its last output. */
 const LAST_OUTPUT_MS = 200;
 const CLOSING_POLL_MS = 5;
-const DENIED_HINT = "; Ordeal's watch on its connections kept it from gaining privileges, so try Ordeal as root";
 
 /** One run of the node's programs, from start to exit. */
 interface ProcessIncarnation extends Incarnation {
@@ -65,10 +62,6 @@ export class Supervisor {
   readonly #ports: readonly string[];
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
-  readonly #privileges: PrivilegeEvidence;
-  /** The watch cannot see this server's connections, so it would only take privileges from its restarts. */
-  #isServerUnread = false;
-  #filesBeforeFirstStart: readonly string[] | undefined;
 
   constructor(id: NodeId, system: NodeCommands, testbed: Testbed) {
     const lines = () => (this.lifecycle.current?.processes.programs ?? []).flatMap(({ output }) => output.keptLines);
@@ -84,14 +77,11 @@ export class Supervisor {
         this.#cleared = processes.kill();
       },
       status: () => system.status?.(id),
-      findLimitCause: ({ exited, serving }, end) => {
-        const data = { node: id, output: findLastLine(end.output) ?? 'nothing' };
-        if (exited && this.#privileges.mayExplainExit(exited, end, serving === true))
-          return because('privileges-denied', data);
-        return exited?.hadInterruptedCall ? because('call-interrupted', data) : null;
-      },
+      findLimitCause: ({ exited }, end) =>
+        exited?.hadInterruptedCall
+          ? because('call-interrupted', { node: id, output: findLastLine(end.output) ?? 'nothing' })
+          : null,
     });
-    this.#privileges = new PrivilegeEvidence(testbed.confirmsPrivileges === true);
     this.#ports = portNamesOf(testbed, id);
     this.#system = system;
     this.#testbed = testbed;
@@ -99,10 +89,6 @@ export class Supervisor {
 
   get state(): NodeState {
     return this.lifecycle.state;
-  }
-
-  get wasDeniedPrivileges(): boolean {
-    return this.#privileges.wasDenied;
   }
 
   /** Ids of all the node's processes, detached ones included. */
@@ -218,7 +204,6 @@ export class Supervisor {
     let commands: readonly NodeCommand[];
     try {
       fs.mkdirSync(location.directory, { recursive: true });
-      this.#filesBeforeFirstStart ??= fs.readdirSync(location.directory);
       commands = this.#system.start(location);
       for (const command of commands) this.#spawnProgram(incarnation, command);
     } catch (error) {
@@ -243,11 +228,7 @@ export class Supervisor {
     incarnation.stopWaiting = waitUntilReady(location, { ...(ready && { ready }) }, this.#testbed.startMs, {
       ready: () => void this.#onReady(incarnation),
       late: (why) => {
-        const isWaiting = this.#isFirstStart(incarnation) && !incarnation.ended && !incarnation.exited;
-        const refusal = isWaiting ? findRefusalOfWaitingNode(incarnation.processes.programs) : undefined;
-        if (refusal !== undefined) return void this.#repeatFirstStart(incarnation, refusal);
-        const hint = this.#privileges.wasDenied ? DENIED_HINT : '';
-        const details = why + this.#describeListeners() + hint;
+        const details = why + this.#describeListeners();
         this.lifecycle.onStartTimeout(incarnation, details, outputs, customCheck !== undefined);
       },
     });
@@ -272,12 +253,8 @@ export class Supervisor {
       incarnation.processExits.add(exit, () =>
         this.lifecycle.judgeClosingExit(incarnation, program, exit, child.output),
       );
-    const needsPrivileges = this.#privileges.needsPrivileges || (this.#isServerUnread && this.#hasRestarted);
     const child: NodeProcess = new NodeProcess({
       ...program,
-      ...(program.connectionWatch && {
-        connectionWatch: { ...program.connectionWatch, needsPrivileges },
-      }),
       command: [...(namespaces === undefined ? [] : buildNsenterPrefix(namespaces)), ...program.command],
       environment: {
         ...(namespaces && { HOSTNAME: id }),
@@ -287,19 +264,11 @@ export class Supervisor {
       directory: program.directory ?? directory,
       outputFile: outputFileOf(directory, incarnation.processes.programs.length),
       logLimit: this.#logLimit,
-      onOutputLine: (text) => {
-        sanitizers.read(text);
-        if (program.connectionWatch) this.#watchForComplaint(incarnation, child, text);
-      },
+      onOutputLine: (text) => sanitizers.read(text),
       onLogLine: (level, text) => observer.logLine({ at: clock.now(), node: id, level, text }),
       adoptsOrphans: program.channel === undefined,
       watch: (pid, isRunning) => network.send(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),
-      onPrivilegesDenied: () => this.#privileges.noteDenial(),
-      // During a first start, such a program is usually the server itself, after a change of user.
-      suspectsUnreadProgram: () => !this.#isFirstStart(incarnation),
-      onUnreadServer: () => {
-        this.#isServerUnread = true;
-      },
+      onPrivilegesDenied: (file) => void this.#onPrivilegesDenied(incarnation, file),
       onOrphanExit: (pid, exit) => {
         if (incarnation.processes.wasAliveAtSigterm(pid)) noteClosingExit(exit);
       },
@@ -319,9 +288,12 @@ export class Supervisor {
     incarnation.processes.programs.push(child);
   }
 
-  #watchForComplaint(incarnation: ProcessIncarnation, { isRestricted }: NodeProcess, line: string): void {
-    if (!this.#hasRestarted) this.#privileges.noteLineOfFirstStart(line);
-    else if (isRestricted && !incarnation.serving) this.#privileges.noteLineOfRestart(line);
+  /** The node no longer runs as it would without Ordeal, so neither its failures nor its answers count. */
+  async #onPrivilegesDenied(incarnation: ProcessIncarnation, program: string): Promise<void> {
+    const reason = because('privileges-denied', { node: this.location.id, program });
+    this.#testbed.observer.failure(reason, { spoilsHistory: true });
+    await incarnation.launched;
+    if (!incarnation.ended && !incarnation.killing) this.lifecycle.endAsBroken(incarnation, reason);
   }
 
   async #onReady(incarnation: ProcessIncarnation): Promise<void> {
@@ -334,11 +306,7 @@ export class Supervisor {
     if (!this.#isAlive(incarnation)) return;
     if (port !== null)
       return this.lifecycle.onEscaped(incarnation, `answers at port ${port}, but from a process outside its command`);
-    const { lastRefusal: output = '', isRetrying, needsPrivileges } = this.#privileges;
-    if (isRetrying)
-      return this.lifecycle.endAsBroken(incarnation, because('start-unexplained', { node: this.location.id, output }));
-    const failedStart = needsPrivileges && this.#isFirstStart(incarnation) ? output : undefined;
-    this.lifecycle.onReady(incarnation, { pids: this.pids, ...(failedStart !== undefined && { failedStart }) });
+    this.lifecycle.onReady(incarnation, { pids: this.pids });
   }
 
   async #close(incarnation: ProcessIncarnation, limit: ClosingLimit): Promise<Closing> {
@@ -413,41 +381,9 @@ export class Supervisor {
     if (incarnation.ended || isSideEffect) return;
     incarnation.ended = true;
     await incarnation.launched;
-    const refusal = this.#isFirstStart(incarnation) ? findRefusalAtExit(child, end) : undefined;
     if (child.pid === undefined) this.lifecycle.onLaunchFailed(incarnation, end.output.join(' '));
-    else if (refusal !== undefined) await this.#repeatFirstStart(incarnation, refusal);
     else if (await this.#hasDaemonized(incarnation, end)) this.lifecycle.onDaemonized(incarnation, program, end);
     else this.lifecycle.onExited(incarnation, program, end, child.output);
-  }
-
-  get #hasRestarted(): boolean {
-    return this.lifecycle.starts > this.#privileges.refusalCount + 1;
-  }
-
-  #isFirstStart({ serving, killing }: ProcessIncarnation): boolean {
-    return !this.#hasRestarted && !serving && !killing;
-  }
-
-  /** The last repeat runs without the watch on connections. A pass then names the failed starts among its gaps. */
-  async #repeatFirstStart(failed: ProcessIncarnation, refusal: string): Promise<void> {
-    const { id, directory } = this.location;
-    const { clock, observer } = this.#testbed;
-    failed.ended = true;
-    failed.stopWaiting?.();
-    await failed.processes.kill();
-    this.#privileges.noteRefusal(refusal, clock.now());
-    const text = this.#privileges.isRetrying
-      ? 'Ordeal starts this node again, to see whether it always lacks privileges'
-      : 'Ordeal starts this node again without watching its connections, so that it can gain privileges';
-    observer.logLine({ at: clock.now(), node: id, level: 'warn', text });
-    try {
-      for (const name of fs.readdirSync(directory))
-        if (!this.#filesBeforeFirstStart?.includes(name)) fs.rmSync(path.join(directory, name), { recursive: true });
-    } catch (error) {
-      return this.lifecycle.onLaunchFailed(failed, (error as Error).message);
-    }
-    this.lifecycle.discardFirstStart(failed);
-    failed.resolveStart(await this.start());
   }
 
   /** Whether the program that ended was only a launcher, or the server is none of the node's processes. */
