@@ -108,7 +108,7 @@ export const GAPS = {
       : `Ordeal could not watch every connection of ${joinWithAnd(unwatched)}, so some may have bypassed a network fault`,
     unwatched === null
       ? 'test on Linux'
-      : 'use --network namespaces; if the system has needsSetuid, remove that and run Ordeal as root',
+      : 'use --network namespaces or, if the system has needsSetuid, remove that and run Ordeal as root',
   ],
   'target-unproved': (kind: string) => [
     `a ${kind} may have hit another node than its target: several fell silent together`,

@@ -50,7 +50,7 @@ describe.skipIf(lacks('linux', 'perl'))('a node of an ordinary user', () => {
     const code = 'import os, sys; os.execve(os.open(sys.argv[1], os.O_PATH), sys.argv[1:], {})';
     expect(runAfter(`python3 -c '${code}' ${RUN_SETUID}`)).toEqual({
       status: 4,
-      output: expect.stringMatching(/ran \/.*`needsSetuid: true`/),
+      output: expect.stringMatching(/ran \S*\/\w+, .*`needsSetuid: true`/),
     });
   });
 
