@@ -154,7 +154,7 @@ it.each(TABLE)('%s gets one outcome', async (name, history, given, project, outc
   const level = given.expect ?? (history === STALE_LIST ? project.expect : undefined);
   const found = {
     check: (await ordeal('check', ...flags)).outcome,
-    report: (await ordeal('check', '--report', 'pages', ...flags)).outcome,
+    report: (await ordeal('check', '--out', 'pages', ...flags)).outcome,
     repro: (await ordeal('repro', ...flags)).outcome,
     // A store takes no malformed history.
     import: imported.outcome === 'refused' ? 'broken' : JSON.parse(imported.out).outcome,
@@ -191,7 +191,7 @@ it('--config names another project, and printed commands keep it', async () => {
   writeFileSync('other/own.mjs', readFileSync(MODEL));
   writeFileSync('other/ordeal.yaml', 'model: ./own.mjs');
   writeFileSync('h.ndjson', [...writeNdjson(FINE)].join(''));
-  const { outcome } = await ordeal('check', '--config', 'other/ordeal.yaml', '--report', 'pages', 'h.ndjson');
+  const { outcome } = await ordeal('check', '--config', 'other/ordeal.yaml', '--out', 'pages', 'h.ndjson');
   // The flag chooses the project for the whole process.
   delete process.env.ORDEAL_PROJECT;
   const again = await runPastedCommand(readFileSync('pages/h.ndjson.html', 'utf8'));

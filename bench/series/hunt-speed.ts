@@ -68,7 +68,7 @@ async function measureHunt(name: string, command: string, from: number): Promise
     ...flags,
     '--budget',
     values.budget,
-    '--from',
+    '--seed',
     String(from),
     '--no-shrink',
     '--json',

@@ -46,7 +46,7 @@ async function hunt(store: string, budget: string, from: number): Promise<void> 
     ...systemFlags(store),
     '--budget',
     budget,
-    '--from',
+    '--seed',
     from,
     '--no-shrink',
   );

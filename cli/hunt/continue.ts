@@ -15,7 +15,7 @@ import { specFieldsOf } from '../../trial/project/project.ts';
 import { printProblem } from '../output/print.ts';
 import type { HuntFlags, NextHunt } from './output.ts';
 
-export const isRepeatedOnResume = (flag: string): boolean => !['seed', 'from', 'continue', 'learn'].includes(flag);
+export const isRepeatedOnResume = (flag: string): boolean => !['seed', 'continue'].includes(flag);
 
 /**
  * The first seed of each hunt. A target that was never hunted begins at 1, so a script needs only one command. Throws

@@ -61,7 +61,6 @@ export interface HuntFlags extends ProjectFlags, OutputFlags {
   readonly bug?: string[];
   readonly keepGoing?: boolean;
   readonly scenario?: string;
-  readonly learn?: boolean;
   /** False with --no-shrink. */
   readonly shrink: boolean;
   readonly threads?: number;

@@ -136,7 +136,7 @@ describe('shrink and repro', () => {
     const file = join(directory, 'history.ndjson');
     writeFileSync(file, (await ordeal('export', recorded, '--store', store)).out);
     const core = join(directory, 'new', 'core.ndjson');
-    const shrunk = await ordeal('shrink', file, '--out', core, ...inStore);
+    const shrunk = await ordeal('shrink', file, '--core', core, ...inStore);
     expect(shrunk.code).toBe(1);
     expect(json<{ after: number }>(shrunk).after).toBe(readFileSync(core, 'utf8').trim().split('\n').length);
     const again = await ordeal('repro', core, ...inStore);

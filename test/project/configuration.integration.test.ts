@@ -17,7 +17,7 @@ it('repro in a copy of the project tests the copy, and exits 0 once a simulated 
   await ordeal('corpus add latest --tries 3', 0);
   edit(copy, 'src/node.js', FLAW, '');
   expect(await ordeal('repro latest --threads 1', 0)).toContain('the system ./src/node.js has changed');
-  expect(await ordeal('corpus run --system src/node.js', 0)).toContain('not seen in 3 seeds');
+  expect(await ordeal('corpus run --only src/node.js', 0)).toContain('not seen in 3 seeds');
 });
 
 it('a bundle chooses neither a file nor the text of an option', async () => {

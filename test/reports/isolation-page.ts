@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import type { IsolationPage } from '../../reports/isolation/page.ts';
 import type { SurveyedSystem } from '../../reports/isolation/survey.ts';
 
-/** What `ordeal isolation --json` found with `postgres --trials 10` and `mariadb --trials 5`. */
+/** What `ordeal isolation --json` found with `postgres --tries 10` and `mariadb --tries 5`. */
 export function isolationPage(): IsolationPage {
   const lines = readFileSync(new URL('isolation-survey.ndjson', import.meta.url), 'utf8')
     .trim()

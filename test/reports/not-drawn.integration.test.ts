@@ -57,13 +57,13 @@ test('each external history gets its own page, even with duplicate names, and a 
     return file;
   });
   const pages = join(directory, 'pages');
-  const good = await ordealInProcess(directory, 'check', '--report', pages, ...files);
+  const good = await ordealInProcess(directory, 'check', '--out', pages, ...files);
   expect(good.code).toBe(1);
   for (const name of ['history.ndjson.html', 'history.ndjson-2.html'])
     expect(readFileSync(join(pages, name), 'utf8')).toContain('returned 7, but nobody ever wrote that value');
   const blocked = join(directory, 'blocked');
   mkdirSync(join(blocked, 'history.ndjson.html'), { recursive: true });
-  const { code, err, out } = await ordealInProcess(directory, 'check', '--report', blocked, files[0] as string);
+  const { code, err, out } = await ordealInProcess(directory, 'check', '--out', blocked, files[0] as string);
   expect(code).toBe(1);
   expect(out).toContain('Value never written');
   expect(err).toContain('could not be rendered');

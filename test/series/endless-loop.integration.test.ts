@@ -30,12 +30,12 @@ describe.concurrent('a node that loops forever', () => {
     const first = await ordeal(`${SIMULATED} --json`);
     const { trial, ...told } = JSON.parse(first.out);
     expect(told).toMatchObject({ outcome: 'violation', seed: 5, sentence: expect.stringMatching(FINDING) });
-    await ordeal(`corpus add ${trial} --tries 1 --directory regressions`);
+    await ordeal(`corpus add ${trial} --tries 1 --corpus regressions`);
     const lines = [
       'hunt --seeds 1 --threads 1 --no-shrink',
       `repro ${trial}`,
       `shrink ${trial} --budget 1ms`,
-      'corpus run --directory regressions',
+      'corpus run --corpus regressions',
       'nightly --seed-of 2026-11-20',
     ];
     for (const [at, { code, out, err }] of (await Promise.all(lines.map(ordeal))).entries()) {

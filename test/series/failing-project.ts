@@ -10,10 +10,10 @@ import { LISTENER_URL } from './listener.ts';
 
 export const COMMAND_LINES = {
   run: 'run --time 1s --seed 1',
-  hunt: 'hunt --workload register --seeds 2 --from 2 --time 1s',
+  hunt: 'hunt --workload register --seeds 2 --seed 2 --time 1s',
   shrink: 'shrink latest',
   repro: 'repro latest --tries 1',
-  corpus: 'corpus run --directory regressions',
+  corpus: 'corpus run --corpus regressions',
   compare: 'compare ./store.mjs ./store.mjs --workload register --time 1s --seed 1',
   isolation: 'isolation ./store.mjs --out out --time 1s',
   nightly: 'nightly --seed-of 2026-11-20',
@@ -37,7 +37,7 @@ export function useFailingProject(): (behaviour: 'fine' | 'hanging') => string {
       writeFileSync(join(original, name), text);
     const ordeal = inProcessShellIn(original);
     await ordeal(COMMAND_LINES.run, 1);
-    await ordeal('corpus add latest --name entry --tries 1 --directory regressions', 0);
+    await ordeal('corpus add latest --name entry --tries 1 --corpus regressions', 0);
   });
   afterAll(() => rmSync(root, { recursive: true, force: true, maxRetries: 10 }));
   return (behaviour) => {

@@ -51,7 +51,7 @@ await trial({ system: ${system}, faults: 'none' }).catch((error) => console.erro
 
 it('the service stores a trial as broken if its client crashes', async () => {
   const cwd = projectWhoseClientDoes(CRASH);
-  const service = spawn(process.execPath, [COMMAND, 'serve', '--port', '0', '--system', './fatal.mjs'], { cwd });
+  const service = spawn(process.execPath, [COMMAND, 'serve', '--port', '0', '--allow', './fatal.mjs'], { cwd });
   const exited = once(service, 'exit');
   try {
     const api = `${String(await Promise.race([once(service.stdout, 'data'), exited])).trim()}/api/v1`;

@@ -55,7 +55,7 @@ it('the workload reports its own findings', async () => {
 });
 
 it('the first commands lead from an empty folder to a report', async () => {
-  const { code, out } = await ordealInProcess(folder, 'init', '--system');
+  const { code, out } = await ordealInProcess(folder, 'init', '--starter');
   expect({ code, out }).toEqual({ code: 0, out: 'my-store.js\nstore.mjs\n' });
   const command = [
     'run',

@@ -68,7 +68,7 @@ export function huntServer(
   const args = [
     ...['hunt', '--world=processes', '--system', system, ...(nodes === undefined ? [] : ['--nodes', String(nodes)])],
     ...set.flatMap((setting) => ['--set', setting]),
-    ...['--budget', budget, '--from', String(from), '--no-shrink'],
+    ...['--budget', budget, '--seed', String(from), '--no-shrink'],
     ...(keepsGoing ? ['--keep-going'] : []),
   ];
   return runHunt(args, { cwd: ordealDirectory(), env: { ...process.env, PATH } }, folder);

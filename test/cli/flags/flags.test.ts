@@ -1,9 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { DeprecatedOption } from '../../../cli/flags/deprecated.ts';
 import { buildProgram, listCommands } from '../../../cli/main.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { formatCommandsPage, listFlags, refreshOldSpellings } from '../../../scripts/manual/commands.ts';
+import { formatCommandsPage, listFlags } from '../../../scripts/manual/commands.ts';
 import { ordealInProcess } from '../in-process.ts';
 
 /**
@@ -72,52 +71,17 @@ it('docs/reference/commands.md matches the commands (else: node scripts/manual/c
   );
 });
 
-it('the page on compatibility has the old spellings (else: node scripts/manual/commands.ts)', async () => {
-  const page = readFileSync(new URL('../../../docs/reference/compatibility.md', import.meta.url), 'utf8');
-  expect(page).toBe(await refreshOldSpellings(page));
-});
-
-it('the reference has every flag of every command, hidden ones too', async () => {
-  const sections = `${await formatCommandsPage()}${await refreshOldSpellings('')}`.split(/^#+ /m);
+it('the reference has every flag of every command, and only `logs --node` is hidden', async () => {
+  const sections = (await formatCommandsPage()).split(/^#+ /m);
   const under = (heading: string) => sections.find((text) => text.startsWith(`${heading}\n`));
+  const hidden: string[] = [];
   const { commands } = await buildProgram([], () => {});
   for (const [name, { options }] of commands.flatMap((top) => listCommands(top, top.name())))
     for (const option of options)
-      if (option.hidden) expect(under('Old spellings')?.replaceAll('` | `', ' ')).toContain(`${name} ${option.long}`);
+      if (option.hidden) hidden.push(`${name} ${option.long}`);
       else expect(under(name), name).toMatch(new RegExp(`^\\| (?:[^|]*, )?\`(?:-\\w, )?${option.long}[ \`]`, 'm'));
+  expect(hidden).toEqual(['logs --node']);
 });
-
-const renamed = flags.flatMap(({ command, option }) =>
-  option instanceof DeprecatedOption ? { command, old: `${option.long}`, now: `${option.current.long}`, option } : [],
-);
-const VALUES: { readonly [placeholder: string]: readonly [string, string] } = {
-  '<n>': ['3', '4'],
-  '<duration>': ['3s', '4s'],
-  '<name=value>': ['a=1', 'a=2'],
-};
-
-/** What the command's action would be given. */
-async function parseFlags(name: string, ...words: readonly string[]): Promise<object> {
-  const program = await buildProgram(name.split(' '), () => {});
-  const command = new Map(listCommands(program, 'ordeal')).get(`ordeal ${name}`)!;
-  command.action(() => {}).configureOutput({ writeErr() {} });
-  const required = command.options.flatMap(({ mandatory, long }) => (mandatory ? [`${long}`, 'x'] : []));
-  await command.parseAsync([...command.registeredArguments.map(() => 'x'), ...required, ...words], { from: 'user' });
-  return command.opts();
-}
-
-it.each(renamed)(
-  '$command $old is hidden, acts as $now, and must agree with it',
-  async ({ command, old, now, option }) => {
-    const [one, other] = VALUES[option.flags.split(' ')[1] ?? ''] ?? ['./one', './other'];
-    const expected = await parseFlags(command, now, one);
-    expect(expected).not.toEqual(await parseFlags(command));
-    expect(await parseFlags(command, old, one)).toEqual({ ...expected, ...Reflect.get(option, 'implied') });
-    expect(await parseFlags(command, old, one, now, one)).toMatchObject(expected);
-    await expect(parseFlags(command, now, one, old, other)).rejects.toThrow(`${old} is the old spelling of ${now}`);
-    expect(await help(...command.split(' '))).not.toMatch(new RegExp(`^ +${old} `, 'm'));
-  },
-);
 
 it('help groups the commands by purpose, one line each', async () => {
   const text = await help();

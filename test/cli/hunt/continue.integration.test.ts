@@ -30,7 +30,7 @@ const hunt = async (flags: string) =>
   JSON.parse((await ordealInProcess(folder, ...`hunt ${flags} --json`.split(' '))).out);
 
 it('a hunt prints the command that goes on after it, and trying an old seed again does not rewind that', async () => {
-  const { out } = await ordealInProcess(folder, ...`hunt --from=2 --seeds 3 ${QUICK}`.split(' '));
+  const { out } = await ordealInProcess(folder, ...`hunt --seed=2 --seeds 3 ${QUICK}`.split(' '));
   expect(out.split('\n').at(-2)).toBe(`  next    npx ordeal hunt --seeds 3 ${QUICK} --continue`);
   expect(await hunt(`--seeds 1 ${QUICK}`)).toMatchObject({ from: 1, continue: { seed: 5 } });
   expect(await hunt(`--continue --seeds 2 ${QUICK}`)).toMatchObject({
@@ -60,7 +60,6 @@ it('--continue is refused beside --seed and after the last seed', async () => {
   const refusals = {
     '--store other': 'give a lower --seed',
     '--seed 3': 'cannot be used with',
-    '--from 3': 'cannot be used with',
   };
   for (const [flags, message] of Object.entries(refusals)) {
     const ended = await ordealInProcess(folder, 'hunt', '--continue', ...flags.split(' '));

@@ -69,7 +69,7 @@ it.each([true, false])('a night that cannot end leaves results in place only if 
 
 it.each([
   ['merge out/shards/a --out out', 'out/shards/a/result.json', 'to be joined'],
-  ['shrink history.edn --out ./history.edn', 'history.edn', 'the history to shrink'],
+  ['shrink history.edn --core ./history.edn', 'history.edn', 'the history to shrink'],
   ['isolation raft --out site', 'site/index.html', 'not written by Ordeal'],
 ])('"%s" refuses to replace %s', async (command, file, message) => {
   expect(await inProcessShellIn(projectWith({ [file]: 'mine' }))(command, 64)).toContain(message);

@@ -1,7 +1,4 @@
-/**
- * Runs commands with their old and new flags. flags.test.ts shows for every renamed flag that both spellings are parsed
- * alike.
- */
+/** Runs commands with the flags that name their files and folders. */
 
 import {
   copyFileSync,
@@ -19,7 +16,7 @@ import { afterAll, expect, it } from 'vitest';
 import { ordealIn } from '../command.ts';
 import { ordealInProcess } from '../in-process.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'ordeal-spellings-'));
+const folder = mkdtempSync(join(tmpdir(), 'ordeal-flags-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const ordeal = (line: string) => ordealInProcess(folder, ...line.split(' '));
 const runCommand = (line: string) => ordealIn(folder, ...line.split(' '));
@@ -30,25 +27,23 @@ writeFileSync(
     '{"process":1,"f":"read","result":2,"outcome":"ok","invokedAt":3,"completedAt":4}\n',
 );
 
-it('check takes --time and --report, and its report repeats the check with --budget', async () => {
+it('the report of check repeats the check with its --budget', async () => {
   // A process of its own, because `check` has a quicker start that must notice the report.
-  expect((await runCommand('check --time 7s --report pages h.ndjson')).code).toBe(1);
+  expect((await runCommand('check --budget 7s --out pages h.ndjson')).code).toBe(1);
   expect(readFileSync(join(folder, 'pages', 'h.ndjson.html'), 'utf8')).toContain('--budget 7s');
-  const { code, err } = await runCommand('check --time 7s --budget 8s h.ndjson');
-  expect(code).toBe(64);
-  expect(err).toContain('ordeal: --time is the old spelling of --budget, and their values differ: give only --budget');
 });
 
-it('shrink writes a history to the file of --out', async () => {
-  expect((await ordeal('shrink h.ndjson --out small.ndjson')).code).toBe(1);
+it('shrink writes a history to the file of --core', async () => {
+  expect((await ordeal('shrink h.ndjson --core small.ndjson')).code).toBe(1);
   expect(existsSync(join(folder, 'small.ndjson'))).toBe(true);
 });
 
-it('init writes the starter files for --starter, and for --system without a value', async () => {
-  for (const line of ['init --starter --out new', 'init --system --directory old'])
-    expect((await ordeal(line)).code).toBe(0);
+it('init writes the starter files only for --starter', async () => {
+  for (const line of ['init --out new --system', 'init --out new --system --force', 'init --system --out new'])
+    expect((await ordeal(line)).code, line).toBe(64);
+  expect(existsSync(join(folder, 'new'))).toBe(false);
+  expect((await ordeal('init --starter --out new')).code).toBe(0);
   expect(readdirSync(join(folder, 'new'))).toContain('my-store.js');
-  expect(readdirSync(join(folder, 'old'))).toEqual(readdirSync(join(folder, 'new')));
   expect(await ordeal('init --starter --system etcd')).toMatchObject({ code: 64, out: '' });
 });
 
@@ -61,14 +56,13 @@ function corpusIn(directory: string): { readonly name: string } {
   return JSON.parse(readFileSync(new URL(file, corpus), 'utf8'));
 }
 
-it('corpus run selects entries with --only or --system, and prints JSON', async () => {
+it('corpus run selects entries with --only, and prints JSON', async () => {
   const { name } = corpusIn('planted');
-  for (const line of ['--corpus planted --only etcd', '--directory planted --system etcd'])
-    expect(await ordeal(`corpus run --json ${line}`)).toEqual({
-      code: 3,
-      out: '',
-      err: expect.stringContaining('left out: 1'),
-    });
+  expect(await ordeal('corpus run --json --corpus planted --only etcd')).toEqual({
+    code: 3,
+    out: '',
+    err: expect.stringContaining('left out: 1'),
+  });
   const { code, out } = await ordeal('corpus run --corpus planted --only raft --json');
   expect(code).toBe(0);
   const entry = { name, system: 'raft', outcome: 'pass', missed: false, gaps: [], trial: null, report: null };
@@ -90,8 +84,8 @@ it('corpus run asks for --allow before it runs a file, which then selects nothin
   expect(out).toMatch(/^as expected {2}2 of 2 entries/);
 });
 
-it.each(['worker --queue none', 'serve --port 0'])('%s loads the file of --system before it starts', async (line) => {
-  expect(await ordeal(`${line} --system ./missing.js`)).toMatchObject({
+it.each(['worker --queue none', 'serve --port 0'])('%s loads the file of --allow before it starts', async (line) => {
+  expect(await ordeal(`${line} --allow ./missing.js`)).toMatchObject({
     code: 64,
     err: expect.stringContaining('missing.js'),
   });
