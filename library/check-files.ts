@@ -5,11 +5,11 @@
 import { checkFiles as checkEach } from '../checker/files/check-files.ts';
 import type { CheckedFile, FileCheckOptions as Options } from '../checker/files/checked-file.ts';
 import { createUserModel } from '../checker/models/registry.ts';
-import type { BasicModel, Judge, Model } from '../checker/models/user/user-model.ts';
+import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import { parseExpectations } from '../trial/spec/expect.ts';
 
 export interface CheckFilesOptions extends Omit<Options, 'model' | 'expect' | 'everyAnswer'> {
-  readonly model?: NonNullable<Options['model']> | Model | BasicModel | Judge;
+  readonly model?: NonNullable<Options['model']> | Model | Judge;
   readonly expect?: Options['expect'] | string;
 }
 

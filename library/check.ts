@@ -5,7 +5,7 @@ import path from 'node:path';
 import type { JudgeOptions } from '../checker/judge-options.ts';
 import { lacksRealTimes, NEEDS_REAL_TIMES } from '../checker/models/lease/real-times.ts';
 import { createUserModel } from '../checker/models/registry.ts';
-import type { BasicModel, Judge, Model } from '../checker/models/user/user-model.ts';
+import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import { isUnconditionalUpdate } from '../checker/refusals.ts';
 import { markVacuousIfUntested } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
@@ -52,7 +52,7 @@ export type { ListedOperation };
  */
 export async function check(
   history: object | readonly ListedOperation[],
-  model: string | Model | BasicModel | Judge = 'auto',
+  model: string | Model | Judge = 'auto',
   { expect, holdMs, cutShort, timeMs = 60_000, reports = 'ordeal-data/reports', ...unknownOptions }: CheckOptions = {},
 ): Promise<Verdict> {
   if (typeof model !== 'string' && typeof model !== 'function' && typeof model?.step !== 'function')

@@ -2,7 +2,7 @@
 
 import { writeSync } from 'node:fs';
 import { url as debuggerUrl } from 'node:inspector';
-import type { BasicModel, Model } from '../checker/models/user/user-model.ts';
+import type { Model } from '../checker/models/user/user-model.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { appendTestedSystem, describeTestedSystem } from '../reports/tested-system.ts';
@@ -51,7 +51,7 @@ export interface TrialOptions {
   /** What clients do: a workload object, the path of a workload file, or a built-in name. Default: `register`. */
   readonly workload?: Workload | string;
   /** The model that judges the history: an object, a path or a name. Default: the workload's. */
-  readonly model?: Model | BasicModel | string;
+  readonly model?: Model | string;
   /**
    * The consistency model to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes`
    * or `monotonic-reads`. Commas separate several. Default: linearizability; for transactions, the system's level.

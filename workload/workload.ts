@@ -3,7 +3,7 @@
  * that an operation depends on comes from its Turn, so a seed reproduces the run.
  */
 
-import type { BasicModel, Judge, Model } from '../checker/models/user/user-model.ts';
+import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import type { OperationDeclarations } from '../history/declarations/declaration.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
 
@@ -51,11 +51,11 @@ export interface Workload {
   /** What clients do, in one line. */
   readonly summary?: string;
   /** The model that judges the history: a name (see `ordeal check --help`), or a model of your own. */
-  readonly model?: string | Model | BasicModel;
+  readonly model?: string | Model;
   /**
    * In place of `model`: a function that returns the violations in the whole history. A model is accepted here, too.
    */
-  readonly judge?: Judge | string | Model | BasicModel;
+  readonly judge?: Judge | string | Model;
   /** The operations that the client must have. Any other operation is skipped if the client lacks it. */
   readonly needs?: readonly string[];
   /**

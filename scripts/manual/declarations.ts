@@ -111,7 +111,6 @@ const SIMPLIFICATIONS: readonly (readonly [RegExp, string])[] = [
   [/^Exclude<TrialOutcome.*|^LevelName$/, 'string'],
   [/GivenClient/, 'Client'],
   [/AnySystem/, 'System'],
-  [/ \| BasicModel/, ''],
   [/"/g, "'"],
 ];
 

@@ -2,7 +2,7 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
-import { type BasicModel, OPTIONAL_FUNCTIONS } from '../../checker/models/user/user-model.ts';
+import { type Model, OPTIONAL_FUNCTIONS, type OptionalFunction } from '../../checker/models/user/user-model.ts';
 import { DECLARATION_FIELDS, declarationsSchema, namesLayoutParts } from '../../history/schemas/declarations.ts';
 import { REPLACEABLE_FAULTS } from '../../nemesis/lists.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
@@ -13,13 +13,19 @@ import type { System } from '../../systems/define/system.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { findClosestName } from '../input-error.ts';
 
-const modelSchema = schemaMatching<BasicModel>()(
+/** Only a function counts as a hint, so nothing is refused here. */
+const hintFields = Object.fromEntries(OPTIONAL_FUNCTIONS.map((name) => [name, z.unknown().optional()])) as unknown as {
+  [Name in OptionalFunction]: z.ZodOptional<typeof functionSchema>;
+};
+
+const modelSchema = schemaMatching<Model>()(
   z.object({
     name: z.string().optional(),
     init: functionSchema,
     step: functionSchema,
     key: functionSchema.optional(),
     nondeterministic: z.boolean().optional(),
+    ...hintFields,
   }),
 );
 
@@ -61,8 +67,7 @@ const SCHEMAS = {
     path: ['model'],
     message: 'exactly one of "model" and "judge" is required',
   }),
-  // A member that has the name of a hint may be the model's own, of any type.
-  model: modelSchema.extend(Object.fromEntries(OPTIONAL_FUNCTIONS.map((name) => [name, z.unknown().optional()]))),
+  model: modelSchema,
 };
 
 type ExportKind = keyof typeof SCHEMAS;

@@ -6,8 +6,6 @@ import type { Operation } from '../../../history/operation.ts';
 
 const SAMPLES_PER_FUNCTION = 6;
 const SAMPLES_MAX = 100;
-/** The length of a replay that looks for a seldom taken branch. */
-export const REPLAYED_MAX = 2000;
 /** Ends a loop in the model. */
 const TIMEOUT_MS = 10_000;
 

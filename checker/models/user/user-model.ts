@@ -25,27 +25,13 @@ export const OPTIONAL_FUNCTIONS = [
 ] as const;
 export type OptionalFunction = (typeof OPTIONAL_FUNCTIONS)[number];
 
-/** With a single signature, or with two alike, the parameters of a hint beside it would lose their types. */
-interface AnyFunction {
-  // biome-ignore-start lint/suspicious/noExplicitAny: any function must fit, and it must fit as any callback
-  (...args: any[]): any;
-  <_Unused>(...args: any[]): any;
-  // biome-ignore-end lint/suspicious/noExplicitAny: see above
-}
-
-/** `AnyFunction` admits a helper that has the name of a hint (hints.ts), and still lets an editor complete the hint. */
-type Hints<State> = {
-  [Name in OptionalFunction]?: NonNullable<ModelByEquality<State, Invocation, Json>[Name]> | AnyFunction;
-};
+type Hints<State> = Partial<Pick<ModelByEquality<State, Invocation, Json>, OptionalFunction>>;
 
 /**
  * Each key is judged separately. The functions must be pure and must not modify their arguments. A nondeterministic
  * model has the type `Model<State, State[]>`.
  */
-export interface Model<State = unknown, Next = State> extends BasicModel<State, Next>, Hints<State> {}
-
-/** A model whose other members are its own, whatever their names and types. */
-export interface BasicModel<State = unknown, Next = State> {
+export interface Model<State = unknown, Next = State> extends Hints<State> {
   readonly name?: string;
   /** If true, `init` and `step` return a list of all possible states, which is empty if `result` is impossible. */
   readonly nondeterministic?: boolean;

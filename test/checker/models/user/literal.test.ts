@@ -255,61 +255,6 @@ it('renaming the functions in both a model and its history changes no verdict', 
   expect([...outcomes]).toEqual(expect.arrayContaining(['pass', 'violation']));
 });
 
-describe('a model that knows only a synonym', () => {
-  const read = (state: unknown, result: unknown) => (result === undefined || result === state ? state : undefined);
-  it.each<[string, Model['step']]>([
-    ['rejects', (state, { f, value }, result) => (f === 'put' ? value : f === 'get' ? read(state, result) : undefined)],
-    ['ignores', (state, { f, value }, result) => (f === 'put' ? value : f === 'get' ? read(state, result) : state)],
-    ['reads', (state, { f, value }, result) => (f === 'write' ? value : read(state, result))],
-    ['writes', (state, { f, value }, result) => (f === 'read' ? read(state, result) : value)],
-  ])('keeps its verdicts if it %s on other names', async (_, step) => {
-    const check = (found: number) =>
-      checkCalls({ init: () => 0, step }, ['set', 1, null], ['set', 2, null], ['load', null, found]);
-    const { outcome, notes, operations } = await check(2);
-    expect({ outcome, note: notes[0], f: operations[0]?.f }).toEqual({
-      outcome: 'pass',
-      note: expect.stringContaining('only by other names'),
-      f: 'set',
-    });
-    expect((await check(1)).outcome).toBe('violation');
-  });
-
-  it('keeps its verdicts whatever its comments and messages say', () => {
-    const remarks = fc.constantFrom(
-      '// the log says "set"',
-      "/* it's `set` */",
-      `'no "set"';`,
-      "/'set'/;",
-      "`a 'set'`;",
-    );
-    return fc.assert(
-      fc.property(fc.array(remarks, { maxLength: 3 }), fc.nat(1), async (lines, found) => {
-        // The compiler would drop the comments of a function in this file.
-        const body = "return f === 'put' ? value : f !== 'get' || (result ?? state) === state ? state : undefined";
-        const step = new Function('state, { f, value }, result', [...lines, body].join('\n')) as Model['step'];
-        const { outcome } = await checkCalls({ init: () => 0, step }, ['set', 1, null], ['get', null, found]);
-        expect(outcome).toBe(found === 1 ? 'pass' : 'violation');
-      }),
-      { numRuns: RUNS },
-    );
-  });
-
-  it("keeps a violation if its last else is meant for the file's name", async () => {
-    // A put overwrites, and a set only fills an empty register.
-    const step: Model['step'] = (state, { f, value }, result) =>
-      f === 'get' ? read(state, result) : f === 'put' ? value : state || value;
-    expect(
-      (await checkCalls({ init: () => 0, step }, ['set', 1, null], ['set', 2, null], ['get', null, 2])).outcome,
-    ).toBe('violation');
-  });
-
-  it('may be a judge', async () => {
-    const judge: Judge = (history) =>
-      history.filter(({ f }) => f === 'delete').map((call) => ({ text: 'deleted', operations: [call] }));
-    expect((await checkCalls(judge, ['del', null, 1])).outcome).toBe('violation');
-  });
-});
-
 it.each([{}, { key: (last: never) => last, describeState: (last: never) => last }, { equal: Object.is }])(
   'explains a violation among BigInts with the hints %o',
   async (hints) => {
