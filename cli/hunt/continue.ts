@@ -23,7 +23,7 @@ export const isRepeatedOnResume = (flag: string): boolean => !['seed', 'continue
  */
 export function findFirstSeeds(flags: HuntFlags, bugsPerHunt: readonly (readonly string[])[]): number[] {
   if (!flags.continue) return bugsPerHunt.map(() => flags.seed);
-  const seeds = bugsPerHunt.map((bugs) => readNextSeed(flags.store, targetKeyOf(flags, bugs)));
+  const seeds = bugsPerHunt.map((bugs) => readStoredSeed(flags, bugs));
   if (seeds.every((seed) => seed === null))
     printProblem(
       `--continue: the results folder ${flags.store} has no earlier hunt of ${flags.node ?? flags.system ?? DEFAULT_SYSTEM} with the same ` +
@@ -32,8 +32,13 @@ export function findFirstSeeds(flags: HuntFlags, bugsPerHunt: readonly (readonly
   return seeds.map((seed) => seed ?? flags.seed);
 }
 
-const targetKeyOf = (flags: HuntFlags, bugs: readonly string[]): string =>
-  hashTarget(withoutDefaults(specFieldsOf(flags)), bugs);
+/** A target may be stored with or without the fields that have their default values. */
+function readStoredSeed(flags: HuntFlags, bugs: readonly string[]): number | null {
+  const fields = specFieldsOf(flags);
+  const targets = [fields, withoutDefaults(fields)];
+  const seeds = targets.flatMap((target) => readNextSeed(flags.store, hashTarget(target, bugs)) ?? []);
+  return seeds.length === 0 ? null : Math.max(...seeds);
+}
 
 /**
  * Records where a hunt ended, and returns the command that resumes it. The command uses `--seed` if `--continue` would
@@ -42,7 +47,8 @@ const targetKeyOf = (flags: HuntFlags, bugs: readonly string[]): string =>
 export function saveNextSeed(flags: HuntFlags, bugs: readonly string[], tally: HuntTally): NextHunt | null {
   const seedAfterHunt = findNextSeed(flags.seed, tally);
   try {
-    const seed = raiseNextSeed(flags.store, targetKeyOf(flags, bugs), seedAfterHunt);
+    const key = hashTarget(withoutDefaults(specFieldsOf(flags)), bugs);
+    const seed = raiseNextSeed(flags.store, key, Math.max(seedAfterHunt, readStoredSeed(flags, bugs) ?? 0));
     if (seed <= SEED_MAX) return { seed, command: ordealCommand('hunt', ...flags.typedArgs, '--continue') };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;

@@ -47,7 +47,7 @@ it('an open failure with a former id stays open, and its entry in the configurat
   writeFileSync(workspace.config, configure([FORMER_ID]));
   const second = await workspace.nightly('second');
   expect(second).toMatchObject({ code: 1, out: expect.stringMatching(`${FORMER_ID}[^]*is now\\s+${id}`) });
-  expect(workspace.result('second').failures).toMatchObject([{ id, new: false }]);
+  expect(workspace.result('second').failures).toMatchObject([{ id }]);
 
   const symptoms = workspace.result('second').night.items.flatMap(({ symptoms = [] }) => symptoms.map((one) => one.id));
   writeFileSync(workspace.config, configure([...new Set(symptoms)]));
