@@ -62,6 +62,11 @@ export function between(drawn: number, min: number, max: number): number {
   return min + below(drawn, max - min + 1);
 }
 
+/** Maps a draw to an inclusive range, even one wider than 32 bits. */
+export function scaleToRange(range: { readonly min: number; readonly max: number }, drawn: number): number {
+  return range.min + Math.floor((drawn / 4294967296) * (range.max - range.min + 1));
+}
+
 /** True in `perMillion` out of a million draws. */
 export function chance(drawn: number, perMillion: number): boolean {
   return below(drawn, 1_000_000) < perMillion;

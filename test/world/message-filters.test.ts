@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { HELD_MESSAGES_MAX, type MessageFilter, MessageFilters } from '../../world/message-filters.ts';
 import { encodeFrame, forEachFrame, parseFrame } from '../../world/processes/network/messages/frames.ts';
-import { MessageLink } from '../../world/processes/network/messages/link.ts';
+import { LinkQueue } from '../../world/processes/network/messages/link-queue.ts';
 import { CLEAR_LINK } from '../../world/world.ts';
 
 /** Sends one Maelstrom message for each letter of `types`, a nanosecond apart, and then removes the filter. */
@@ -14,11 +14,11 @@ function sendThrough(filter: MessageFilter, types: string, { endsCut = false } =
     });
     return true;
   };
-  const link = new MessageLink('n1', 'n2', 1, deliver, undefined, filters);
+  const queue = new LinkQueue('n1', 'n2', 1, deliver, undefined, filters);
   const remove = filters.add(filter, () => {});
   for (const [now, type] of [...types].entries())
-    link.offer(encodeFrame(JSON.stringify({ body: { entry: { type: 'nested' }, type } })), 1, now);
-  link.setRule({ ...CLEAR_LINK, drop: endsCut }, types.length);
+    queue.offer(encodeFrame(JSON.stringify({ body: { entry: { type: 'nested' }, type } })), now);
+  queue.setRule({ ...CLEAR_LINK, drop: endsCut }, types.length);
   return { ...remove(types.length), arrived };
 }
 

@@ -3,9 +3,8 @@
  * request has a connection of its own, and gets exactly one result.
  */
 
-import { chance, type Draw, draws } from '../../runtime/draw.ts';
+import { chance, type Draw, draws, scaleToRange } from '../../runtime/draw.ts';
 import type { NodeRequest, NodeResponse, RequestResult } from '../hosted-node.ts';
-import { scaleToRange } from './network.ts';
 import type { OpenRequest, SimulatedIncarnation, SimulatedNode } from './node.ts';
 import type { SimulatorState } from './state.ts';
 import { digestOfData, EVENT } from './trace.ts';

@@ -1,22 +1,22 @@
 /**
- * Carries messages between the nodes of a `SimulatedWorld`. The link (network.ts) decides on loss and delay; this class
+ * Carries messages between the nodes of a `SimulatedWorld`. A `MessageLink` decides on loss and delay; this class
  * schedules the arrivals and records each message. As a further fault it replays old replies, to catch a node that
  * mistakes one for the answer to a current request or election.
  */
 
 import { STILL_IN_FLIGHT } from '../../history/trial-records.ts';
-import { below, chance, type Draw, draws } from '../../runtime/draw.ts';
+import { below, chance, type Draw, draws, scaleToRange } from '../../runtime/draw.ts';
 import type { PeerFrame } from '../hosted-node.ts';
 import { summarizeFrame } from '../message-content.ts';
 import { type FirstMatch, type MessageFilter, MessageFilters, type RemoveFilter } from '../message-filters.ts';
+import { MessageLink } from '../message-link.ts';
 import type { LinkCounts, NodeId } from '../world.ts';
-import { SimulatedLink, scaleToRange } from './network.ts';
 import type { SimulatedIncarnation, SimulatedNode } from './node.ts';
 import type { SimulatorState } from './state.ts';
 import { EVENT } from './trace.ts';
 
 export interface SimulatedMessage {
-  readonly link: SimulatedLink;
+  readonly link: MessageLink;
   readonly from: SimulatedNode;
   /** Number of the message on its link. */
   readonly number: number;
@@ -47,7 +47,7 @@ const OLD_REPLY_LATENCIES = 4;
 
 export class MessageTransport {
   private readonly state: SimulatorState;
-  private readonly links: SimulatedLink[] = [];
+  private readonly links: MessageLink[] = [];
   private readonly filters = new MessageFilters();
   private messages = 0;
   /** The replies that have arrived, indexed by receiver, sender and type. */
@@ -58,13 +58,13 @@ export class MessageTransport {
   constructor(state: SimulatorState) {
     this.state = state;
     for (const from of state.nodes)
-      for (const to of state.nodes) this.links.push(new SimulatedLink(from.id, to.id, state.seed));
+      for (const to of state.nodes) this.links.push(new MessageLink(from.id, to.id, state.seed, frameBytes));
     this.replies = state.nodes.map(() => state.nodes.map(() => new Map()));
     this.replyDraw = draws(state.seed, 'simulator.old replies');
   }
 
-  link(from: SimulatedNode, to: SimulatedNode): SimulatedLink {
-    return this.links[from.index * this.state.nodes.length + to.index] as SimulatedLink;
+  link(from: SimulatedNode, to: SimulatedNode): MessageLink {
+    return this.links[from.index * this.state.nodes.length + to.index] as MessageLink;
   }
 
   counts(): LinkCounts[] {
@@ -231,7 +231,7 @@ export class MessageTransport {
   }
 
   private record(
-    link: SimulatedLink,
+    link: MessageLink,
     frame: PeerFrame,
     sentAt: number,
     arrivedAt: number | null,
@@ -243,6 +243,11 @@ export class MessageTransport {
     const detail = { ...summarizeFrame(frame), ...lost };
     this.state.observer.message({ id, from, to, type, term, sentAt, arrivedAt, detail });
   }
+}
+
+/** Bytes of a frame as it would travel on a socket: its JSON after a four-byte length. */
+export function frameBytes(frame: PeerFrame): number {
+  return JSON.stringify(frame).length + 4;
 }
 
 function frameAsSent({ frame, text }: SimulatedMessage): PeerFrame {

@@ -4,7 +4,7 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import { chance, type Draw, draws, pick } from '../../runtime/draw.ts';
+import { chance, type Draw, draws, pick, scaleToRange } from '../../runtime/draw.ts';
 import type { HaltCode } from '../host.ts';
 import type { HostedNode, HostedStatus } from '../hosted-node.ts';
 import { addCrashCause } from '../lifecycle/crash-cause.ts';
@@ -12,7 +12,6 @@ import type { Evidence } from '../world.ts';
 import type { ClientConnections } from './client-connections.ts';
 import type { CrashDamage, CrashKind } from './disk.ts';
 import type { MessageTransport, SimulatedMessage } from './message-transport.ts';
-import { scaleToRange } from './network.ts';
 import {
   CrashedHere,
   type DiskDone,

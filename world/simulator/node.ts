@@ -4,14 +4,13 @@
  * send or disk operation. Once an incarnation has ended, its code can neither send nor receive anything.
  */
 
-import { below, chance, type Draw, draws } from '../../runtime/draw.ts';
+import { below, chance, type Draw, draws, scaleToRange } from '../../runtime/draw.ts';
 import type { HaltCode, Host, HostDisk, LogLevel } from '../host.ts';
 import type { HostedNode, HostedStatus, NodeProtocol, NodeResponse, PeerFrame, RequestResult } from '../hosted-node.ts';
 import type { Evidence, HostDiskFault, NodeId, NodeState, WorldObserver } from '../world.ts';
 import { NodeClock } from './clock.ts';
 import { DISK_BYTES_MAX, SimulatedFiles } from './disk.ts';
 import type { EventHeap } from './heap.ts';
-import { scaleToRange } from './network.ts';
 import type { DiskOptions, ProcessOptions } from './options.ts';
 import { EVENT } from './trace.ts';
 

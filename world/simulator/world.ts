@@ -6,7 +6,7 @@
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { draws } from '../../runtime/draw.ts';
+import { draws, scaleToRange } from '../../runtime/draw.ts';
 import type { HostedWorld, NodeProtocol, RequestResult } from '../hosted-node.ts';
 import {
   CLEAR_LINK,
@@ -26,7 +26,6 @@ import { ClientConnections } from './client-connections.ts';
 import type { CrashKind } from './disk.ts';
 import { createDiskFaults, createWipeAction } from './disk-faults.ts';
 import { MessageTransport, type SimulatedMessage } from './message-transport.ts';
-import { scaleToRange } from './network.ts';
 import type { DiskDone, NodeTimer, OpenRequest, SimulatedNode } from './node.ts';
 import { SimulatedLifecycle } from './node-lifecycle.ts';
 import { FAULT_FREE_DISK, FAULT_FREE_NETWORK, requireValidOptions, type SimulatorOptions } from './options.ts';

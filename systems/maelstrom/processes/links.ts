@@ -8,7 +8,7 @@ import { MS } from '../../../history/time-units.ts';
 import { MessageFilters } from '../../../world/message-filters.ts';
 import { encodeFrame, HEADER_BYTES } from '../../../world/processes/network/messages/frames.ts';
 import { MessageJournal } from '../../../world/processes/network/messages/journal.ts';
-import { MessageLink } from '../../../world/processes/network/messages/link.ts';
+import { LinkQueue } from '../../../world/processes/network/messages/link-queue.ts';
 import type { Testbed } from '../../../world/processes/testbed.ts';
 import { allLinks, type Links } from '../../../world/world.ts';
 import type { MaelstromTransport, RoutedMessage } from '../router.ts';
@@ -27,10 +27,10 @@ export class ProcessLinks implements MaelstromTransport {
   readonly #testbed: Testbed;
   readonly #deliver: Deliver;
   readonly #journal: MessageJournal;
-  readonly #links = new Map<string, MessageLink>();
+  readonly #queues = new Map<string, LinkQueue>();
   readonly #filters = new MessageFilters();
   /** For each link that holds messages, when its next delivery is scheduled. */
-  readonly #wakeAt = new Map<MessageLink, number>();
+  readonly #wakeAt = new Map<LinkQueue, number>();
   #delayedBytes = 0;
   #isClosed = false;
 
@@ -52,12 +52,12 @@ export class ProcessLinks implements MaelstromTransport {
   readonly abilities = ['delay', 'messages', 'message-types'] as const;
 
   readonly set: Links['set'] = (rules, done) => {
-    for (const { from, to, rule } of rules) this.#ensureLink(from, to).setRule(rule, this.#testbed.clock.now());
+    for (const { from, to, rule } of rules) this.#ensureQueue(from, to).setRule(rule, this.#testbed.clock.now());
     setImmediate(done);
   };
 
   readonly counts: NonNullable<Links['counts']> = (done) => {
-    const counts = allLinks(this.#testbed.nodes).map(({ from, to }) => this.#ensureLink(from, to).counts());
+    const counts = allLinks(this.#testbed.nodes).map(({ from, to }) => this.#ensureQueue(from, to).link.counts());
     setImmediate(done, counts);
   };
 
@@ -76,13 +76,13 @@ export class ProcessLinks implements MaelstromTransport {
   }
 
   transmit({ from, message, line, sentAt }: RoutedMessage, delayNs: number): void {
-    const link = this.#ensureLink(from, message.dest);
+    const queue = this.#ensureQueue(from, message.dest);
     const frame = encodeFrame(line);
     const offer = (): void => {
       this.#delayedBytes -= frame.length + TIMER_BYTES;
       if (this.#isClosed) return;
-      link.offer(frame, 1, this.#testbed.clock.now(), sentAt);
-      this.#scheduleDelivery(link);
+      queue.offer(frame, this.#testbed.clock.now(), sentAt);
+      this.#scheduleDelivery(queue);
     };
     this.#delayedBytes += frame.length + TIMER_BYTES;
     if (delayNs === 0) queueMicrotask(offer);
@@ -100,27 +100,27 @@ export class ProcessLinks implements MaelstromTransport {
     }, STALL_CHECK_INTERVAL_MS).unref();
   }
 
-  #scheduleDelivery(link: MessageLink): void {
+  #scheduleDelivery(queue: LinkQueue): void {
     const { clock } = this.#testbed;
-    const dueAt = link.nextDueAt;
-    if (dueAt >= (this.#wakeAt.get(link) ?? Number.POSITIVE_INFINITY)) return;
-    this.#wakeAt.set(link, dueAt);
+    const dueAt = queue.nextDueAt;
+    if (dueAt >= (this.#wakeAt.get(queue) ?? Number.POSITIVE_INFINITY)) return;
+    this.#wakeAt.set(queue, dueAt);
     clock.after(Math.max(MS, dueAt - clock.now()), () => {
-      if (this.#isClosed || this.#wakeAt.get(link) !== dueAt) return;
-      this.#wakeAt.delete(link);
-      link.deliverDue(clock.now());
-      this.#scheduleDelivery(link);
+      if (this.#isClosed || this.#wakeAt.get(queue) !== dueAt) return;
+      this.#wakeAt.delete(queue);
+      queue.deliverDue(clock.now());
+      this.#scheduleDelivery(queue);
     });
   }
 
-  #ensureLink(from: string, to: string): MessageLink {
+  #ensureQueue(from: string, to: string): LinkQueue {
     const deliver = (frame: Buffer): boolean => this.#deliver(from, to, frame.toString('utf8', HEADER_BYTES));
     const { nodes, seed } = this.#testbed;
     // Services are beyond the reach of faults.
     const filters = from !== to && nodes.includes(from) && nodes.includes(to) ? this.#filters : undefined;
-    const link =
-      this.#links.get(`${from}>${to}`) ?? new MessageLink(from, to, seed, deliver, this.#journal.add, filters);
-    this.#links.set(`${from}>${to}`, link);
-    return link;
+    const queue =
+      this.#queues.get(`${from}>${to}`) ?? new LinkQueue(from, to, seed, deliver, this.#journal.add, filters);
+    this.#queues.set(`${from}>${to}`, queue);
+    return queue;
   }
 }

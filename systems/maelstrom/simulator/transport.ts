@@ -3,10 +3,9 @@
  * reach of faults.
  */
 
-import { type Draw, draws } from '../../../runtime/draw.ts';
+import { type Draw, draws, scaleToRange } from '../../../runtime/draw.ts';
 import type { PeerFrame } from '../../../world/hosted-node.ts';
 import { summarizeFrame } from '../../../world/message-content.ts';
-import { scaleToRange } from '../../../world/simulator/network.ts';
 import { FAULT_FREE_NETWORK } from '../../../world/simulator/options.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
 import type { WorldObserver } from '../../../world/world.ts';

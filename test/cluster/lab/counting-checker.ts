@@ -4,7 +4,7 @@ import { InvariantChecker } from '../../../cluster/invariants/checker.ts';
 import type { AppendEntriesReply } from '../../../cluster/raft/messages.ts';
 import type { RaftFrame } from '../../../cluster/raft/types.ts';
 import { SNAPSHOT_FILE } from '../../../cluster/replica/snapshot-file.ts';
-import { frameBytes } from '../../../world/simulator/network.ts';
+import { frameBytes } from '../../../world/simulator/message-transport.ts';
 import type { SimulatedNode } from '../../../world/simulator/node.ts';
 
 export class CountingChecker extends InvariantChecker {

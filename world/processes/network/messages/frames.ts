@@ -23,8 +23,6 @@ export class FrameError extends Error {}
 
 /** Cuts a stream of chunks into batches of complete frames. */
 export class FrameSplitter {
-  /** Number of frames in the batch that `push` returned last. */
-  count = 0;
   readonly #held: Buffer[] = [];
   #heldBytes = 0;
   #neededBytes = HEADER_BYTES;
@@ -45,7 +43,6 @@ export class FrameSplitter {
       this.#heldBytes = 0;
     }
     let end = 0;
-    let count = 0;
     let needed = HEADER_BYTES;
     while (end + HEADER_BYTES <= bytes.length) {
       const length = bytes.readUInt32BE(end);
@@ -54,7 +51,6 @@ export class FrameSplitter {
       needed = HEADER_BYTES + length;
       if (end + needed > bytes.length) break;
       end += needed;
-      count++;
       needed = HEADER_BYTES;
     }
     if (end < bytes.length) {
@@ -62,8 +58,7 @@ export class FrameSplitter {
       this.#heldBytes = bytes.length - end;
       this.#neededBytes = needed;
     }
-    this.count = count;
-    return count > 0 ? bytes.subarray(0, end) : null;
+    return end > 0 ? bytes.subarray(0, end) : null;
   }
 }
 

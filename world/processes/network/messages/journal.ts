@@ -9,7 +9,7 @@ import path from 'node:path';
 import type { MessageRecord } from '../../../../history/trial-records.ts';
 import { summarizeFrame } from '../../../message-content.ts';
 import { HEADER_BYTES } from './frames.ts';
-import type { MessageOutcome } from './link.ts';
+import type { MessageOutcome } from './link-queue.ts';
 import { parseFrame } from './parse-frame.ts';
 
 const FILE_BYTES_MAX = 16 * 1024 * 1024;

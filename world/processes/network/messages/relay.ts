@@ -14,7 +14,7 @@ import type { Addresses, NetworkBackend, NetworkConfig } from '../control.ts';
 import { encodeFrame, FrameSplitter, frameEnd, parseFrame } from './frames.ts';
 import { type Hello, parseHello } from './hello.ts';
 import { MessageJournal } from './journal.ts';
-import { MessageLink } from './link.ts';
+import { LinkQueue } from './link-queue.ts';
 
 /** Delay before reconnecting to a running node. */
 const RETRY_MS = 10;
@@ -23,7 +23,7 @@ const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 
 /** One direction of one link, with its connection from the sender and its connection to the receiver. */
 class RelayRoute {
-  readonly link: MessageLink;
+  readonly queue: LinkQueue;
   readonly #hello: Buffer;
   #source: net.Socket | null = null;
   #target: net.Socket | null = null;
@@ -37,7 +37,7 @@ class RelayRoute {
     filters: MessageFilters,
   ) {
     this.#hello = encodeFrame(JSON.stringify({ hello: 'peer', token, from, to } satisfies Hello));
-    this.link = new MessageLink(from, to, seed, (frames) => this.#deliver(frames), journal.add, filters);
+    this.queue = new LinkQueue(from, to, seed, (frame) => this.#deliver(frame), journal.add, filters);
   }
 
   /** Where the receiver listens, or null while it is down. */
@@ -50,7 +50,7 @@ class RelayRoute {
 
   /** Connects to the receiver, unless it is already connected, the link is cut or the receiver is down. */
   connect(): void {
-    if (this.#target !== null || this.#port === null || this.link.rule.cut) return;
+    if (this.#target !== null || this.#port === null || this.queue.link.rule.cut) return;
     const target = net.connect({ host: '127.0.0.1', port: this.#port, noDelay: true });
     this.#target = target;
     target.write(this.#hello);
@@ -77,17 +77,16 @@ class RelayRoute {
     this.#source = null;
   }
 
-  #deliver(frames: Buffer): boolean {
+  #deliver(frame: Buffer): boolean {
     const target = this.#target;
     if (target === null || target.writableLength > BACKLOG_BYTES_MAX) return false;
-    target.write(frames);
+    // Frames that are delivered together take one system call.
+    if (!target.writableCorked) {
+      target.cork();
+      process.nextTick(() => target.uncork());
+    }
+    target.write(frame);
     return true;
-  }
-
-  deliverDue(now: number): void {
-    this.#target?.cork();
-    this.link.deliverDue(now);
-    this.#target?.uncork();
   }
 }
 
@@ -119,13 +118,13 @@ export class Relay implements NetworkBackend {
   setPort(node: NodeId, port: number | null): void {
     // A trial may end right after a node goes down, or after it has asked for the counts.
     this.#journal.flush();
-    for (const route of this.#routes.values()) if (route.link.to === node) route.setPort(port);
+    for (const route of this.#routes.values()) if (route.queue.link.to === node) route.setPort(port);
   }
 
   setRules(rules: readonly RuledLink[]): void {
     for (const { from, to, rule } of rules) {
       const route = this.#routes.get(`${from}>${to}`);
-      route?.link.setRule(rule, this.#now());
+      route?.queue.setRule(rule, this.#now());
       if (rule.cut) route?.close();
       else route?.connect();
     }
@@ -143,7 +142,7 @@ export class Relay implements NetworkBackend {
 
   counts(): readonly LinkCounts[] {
     this.#journal.flush();
-    return [...this.#routes.values()].map((route) => route.link.counts());
+    return [...this.#routes.values()].map((route) => route.queue.link.counts());
   }
 
   #accept(socket: net.Socket): void {
@@ -153,21 +152,19 @@ export class Relay implements NetworkBackend {
     socket.on('data', (chunk: Buffer) => {
       try {
         let frames = splitter.push(chunk);
-        let { count } = splitter;
         if (frames === null) return;
         if (route === undefined) {
           const hello = parseHello(parseFrame(frames, 0, frameEnd(frames, 0)), this.#token);
           if (hello?.hello === 'link') route = this.#routes.get(`${hello.from}>${hello.to}`);
           frames = frames.subarray(frameEnd(frames, 0));
-          count--;
           // A cut link refuses connections. Frames already sent on this one count as dropped, which shows that the cut
           // took effect.
-          if (route === undefined || route.link.rule.cut) socket.destroy();
+          if (route === undefined || route.queue.link.rule.cut) socket.destroy();
           else route.attach(socket);
         }
-        if (route === undefined || count === 0) return;
-        route.link.offer(frames, count, this.#now());
-        this.#wakeAt(route.link.nextDueAt);
+        if (route === undefined || frames.length === 0) return;
+        route.queue.offer(frames, this.#now());
+        this.#wakeAt(route.queue.nextDueAt);
       } catch {
         socket.destroy();
       }
@@ -185,8 +182,8 @@ export class Relay implements NetworkBackend {
     this.#timerAt = Number.POSITIVE_INFINITY;
     const now = this.#now();
     for (const route of this.#routes.values()) {
-      route.deliverDue(now);
-      this.#wakeAt(route.link.nextDueAt);
+      route.queue.deliverDue(now);
+      this.#wakeAt(route.queue.nextDueAt);
     }
   }
 }

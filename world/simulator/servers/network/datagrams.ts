@@ -1,14 +1,14 @@
 /**
  * The model of UDP between simulated programs (tracer/sockets/udp/ emulates their calls). Between two nodes a datagram
- * is a message on a `SimulatedLink`, which the nemesis can drop, delay, duplicate and reorder. Without a fault, each
+ * is a message on a `MessageLink`, which the nemesis can drop, delay, duplicate and reorder. Without a fault, each
  * arrives once and in order. A datagram to an address that no program of the trial has is dropped and counted.
  */
 
 import { MS } from '../../../../history/time-units.ts';
 import { between, type Draw, draws, pick } from '../../../../runtime/draw.ts';
 import type { PeerFrame } from '../../../hosted-node.ts';
+import { MessageLink } from '../../../message-link.ts';
 import type { Clock, DatagramCounts, LinkCounts, RuledLink } from '../../../world.ts';
-import { SimulatedLink } from '../../network.ts';
 import { FAULT_FREE_NETWORK, type NetworkOptions } from '../../options.ts';
 import type { RunningProgram } from '../running-program.ts';
 import { type AddressSpace, INADDR_ANY, type PortId } from './address-space.ts';
@@ -52,7 +52,7 @@ const COPY_DELAY_LIMITS_MS = [0, 20, 200, 2000];
 
 export class DatagramNetwork {
   readonly #plan: DatagramPlan;
-  readonly #links: readonly SimulatedLink[];
+  readonly #links: readonly MessageLink[];
   readonly #options: NetworkOptions;
   readonly #drawSocket: Draw;
   readonly #drawCopyDelay: Draw;
@@ -67,7 +67,7 @@ export class DatagramNetwork {
   constructor(plan: DatagramPlan) {
     const { routes, seed } = plan;
     this.#plan = plan;
-    this.#links = routes.links.map(({ from, to }) => new SimulatedLink(from, to, seed, sizeOfFrame));
+    this.#links = routes.links.map(({ from, to }) => new MessageLink(from, to, seed, sizeOfFrame));
     this.#options = { ...FAULT_FREE_NETWORK, latencyNs: routes.latencies.latencyNs };
     this.#drawSocket = draws(seed, 'udp.socket');
     this.#drawCopyDelay = draws(seed, 'udp.copy');
@@ -155,7 +155,7 @@ export class DatagramNetwork {
     };
   }
 
-  #findLink(from: MachineId, to: MachineId): SimulatedLink | undefined {
+  #findLink(from: MachineId, to: MachineId): MessageLink | undefined {
     return this.#links.find((link) => link.from === from && link.to === to);
   }
 
@@ -176,7 +176,7 @@ export class DatagramNetwork {
     return best.length === 0 ? undefined : pick(this.#drawSocket(portOf(source)), best);
   }
 
-  #carry(link: SimulatedLink, { bytes }: Datagram, atNs: number, deliver: () => void): void {
+  #carry(link: MessageLink, { bytes }: Datagram, atNs: number, deliver: () => void): void {
     const { clock } = this.#plan;
     const { sent: number, connection } = link;
     link.decideDelivery(atNs, this.#options, toFrame(bytes));
@@ -193,7 +193,7 @@ export class DatagramNetwork {
   }
 
   /** ICMP's answer from a closed port, which only a connected socket notices. */
-  #sendPortUnreachable({ program, id }: UdpSocket, machine: MachineId, outbound: SimulatedLink | undefined): void {
+  #sendPortUnreachable({ program, id }: UdpSocket, machine: MachineId, outbound: MessageLink | undefined): void {
     const { clock, routes } = this.#plan;
     const ruleBack = outbound && this.#findLink(outbound.to, outbound.from)?.rule;
     if (routes.withoutPower.has(machine) || ruleBack?.drop || ruleBack?.cut) return;

@@ -18,9 +18,7 @@ function valuesOf(chunks: readonly Buffer[]): unknown[] {
   for (const chunk of chunks) {
     const batch = splitter.push(chunk);
     if (batch === null) continue;
-    const before = values.length;
     forEachFrame(batch, (start, end) => values.push(parseFrame(batch, start, end)));
-    expect(values.length - before).toBe(splitter.count);
   }
   return values;
 }

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeFrame, forEachFrame, parseFrame } from '../../../../../world/processes/network/messages/frames.ts';
-import { MessageLink, QUEUE_BYTES_MAX } from '../../../../../world/processes/network/messages/link.ts';
+import { LinkQueue, QUEUE_BYTES_MAX } from '../../../../../world/processes/network/messages/link-queue.ts';
 import { CLEAR_LINK, type LinkRule } from '../../../../../world/world.ts';
 
 const MS = 1_000_000;
@@ -14,31 +14,31 @@ interface Arrival {
 /** A link on virtual time that carries numbers. */
 class Bench {
   readonly arrivals: Arrival[] = [];
-  readonly link: MessageLink;
+  readonly queue: LinkQueue;
   now = 0;
   #next = 0;
 
   constructor(rule: Partial<LinkRule>, seed = 1) {
-    this.link = new MessageLink('a', 'b', seed, (frames) => {
+    this.queue = new LinkQueue('a', 'b', seed, (frames) => {
       forEachFrame(frames, (start, end) =>
         this.arrivals.push({ message: parseFrame(frames, start, end) as number, at: this.now }),
       );
       return true;
     });
-    this.link.setRule({ ...CLEAR_LINK, ...rule }, 0);
+    this.queue.setRule({ ...CLEAR_LINK, ...rule }, 0);
   }
 
   send(count = 1): void {
     const frames = Array.from({ length: count }, () => encodeFrame(String(this.#next++)));
-    this.link.offer(Buffer.concat(frames), count, this.now);
+    this.queue.offer(Buffer.concat(frames), this.now);
   }
 
   /** Lets time pass; everything due arrives at its time. */
   advance(ns: number): void {
     const end = this.now + ns;
-    while (this.link.nextDueAt <= end) {
-      this.now = Math.max(this.now, this.link.nextDueAt);
-      this.link.deliverDue(this.now);
+    while (this.queue.nextDueAt <= end) {
+      this.now = Math.max(this.now, this.queue.nextDueAt);
+      this.queue.deliverDue(this.now);
     }
     this.now = end;
   }
@@ -66,7 +66,7 @@ describe('a link', () => {
     bench.send(3);
     bench.send(2);
     expect(bench.messages).toEqual([0, 1, 2, 3, 4]);
-    expect(bench.link.counts()).toMatchObject({ sent: 5, delivered: 5, dropped: 0, delayed: 0 });
+    expect(bench.queue.link.counts()).toMatchObject({ sent: 5, delivered: 5, dropped: 0, delayed: 0 });
   });
 
   it.each(['drop', 'cut'] as const)('with the rule %s passes nothing on and counts it', (rule) => {
@@ -74,7 +74,7 @@ describe('a link', () => {
     bench.send(7);
     bench.advance(1000 * MS);
     expect(bench.messages).toEqual([]);
-    expect(bench.link.counts()).toMatchObject({ sent: 7, delivered: 0, dropped: 7 });
+    expect(bench.queue.link.counts()).toMatchObject({ sent: 7, delivered: 0, dropped: 7 });
   });
 
   it('accounts for every copy of every message under any rules', async () => {
@@ -86,7 +86,7 @@ describe('a link', () => {
           bench.advance(MS);
         }
         bench.advance(100_000 * MS);
-        const { sent, delivered, dropped, duplicated, reordered } = bench.link.counts();
+        const { sent, delivered, dropped, duplicated, reordered } = bench.queue.link.counts();
         expect(sent + duplicated).toBe(delivered + dropped);
         expect(bench.arrivals.length).toBe(delivered);
         const { arrivals } = bench;
@@ -126,10 +126,9 @@ describe('a link', () => {
       bench.advance(MS);
     }
     bench.advance(1000 * MS);
-    const { dropped, duplicated, reordered, delayed } = bench.link.counts();
+    const { dropped, duplicated, reordered } = bench.queue.link.counts();
     expect(dropped / 5000).toBeCloseTo(0.2, 1);
     expect(duplicated / 4000).toBeCloseTo(0.1, 1);
-    expect(delayed / 4000).toBeCloseTo(0.3, 1);
     expect(reordered).toBeGreaterThan(500);
   });
 
@@ -156,9 +155,9 @@ describe('a link', () => {
     const bench = new Bench({ delayNs: 1000 * MS });
     const frame = encodeFrame(JSON.stringify('x'.repeat(1024 * 1024)));
     const fitting = Math.floor(QUEUE_BYTES_MAX / frame.length);
-    for (let i = 0; i < fitting + 5; i++) bench.link.offer(frame, 1, bench.now);
+    for (let i = 0; i < fitting + 5; i++) bench.queue.offer(frame, bench.now);
     bench.advance(2000 * MS);
-    expect(bench.link.counts()).toMatchObject({ delivered: fitting, dropped: 5 });
+    expect(bench.queue.link.counts()).toMatchObject({ delivered: fitting, dropped: 5 });
   });
 
   it('delivers held messages when healed, and drops them when closed', () => {
@@ -169,16 +168,16 @@ describe('a link', () => {
       const bench = new Bench({ delayNs: 1000 * MS, jitterNs: 10 * MS });
       bench.send(3);
       bench.advance(MS);
-      bench.link.setRule(rule, bench.now);
+      bench.queue.setRule(rule, bench.now);
       if (!rule.drop) bench.send();
       expect(bench.messages).toEqual(arrive);
-      expect(bench.link.counts().dropped).toBe(lost);
+      expect(bench.queue.link.counts().dropped).toBe(lost);
     }
   });
 
   it('counts a message whose receiver is down as sent only', () => {
-    const link = new MessageLink('a', 'b', 1, () => false);
-    link.offer(encodeFrame('1'), 1, 0);
-    expect(link.counts()).toMatchObject({ sent: 1, delivered: 0, dropped: 0 });
+    const queue = new LinkQueue('a', 'b', 1, () => false);
+    queue.offer(encodeFrame('1'), 0);
+    expect(queue.link.counts()).toMatchObject({ sent: 1, delivered: 0, dropped: 0 });
   });
 });

@@ -1,15 +1,15 @@
 /**
- * The network between nodes on virtual time: decides for every message whether it arrives, how often, and when. It
- * schedules nothing itself; the world does. Faults have two sources: `options` has the trial's background faults, and a
- * link's `rule` is set by the nemesis. Draws are keyed by (seed, link, number of the message on that link, kind of
- * decision).
+ * One direction of a link that carries whole messages, in either world: decides for every message whether it arrives,
+ * how often, and when. It has no sockets or timers; the world supplies the time and delivers. The nemesis sets a link's
+ * `rule`, and the simulator adds the trial's background latency and faults. Draws are keyed by (seed, link, number of
+ * the message on that link, kind of decision).
  */
 
-import { chance, type Draw, draws } from '../../runtime/draw.ts';
-import type { PeerFrame } from '../hosted-node.ts';
-import { CLEAR_LINK, type LinkCounts, type LinkRule, type NodeId } from '../world.ts';
-import type { InclusiveRange, NetworkOptions } from './options.ts';
-import { digestOfName } from './trace.ts';
+import { chance, type Draw, draws, scaleToRange } from '../runtime/draw.ts';
+import type { PeerFrame } from './hosted-node.ts';
+import type { NetworkOptions } from './simulator/options.ts';
+import { digestOfName } from './simulator/trace.ts';
+import { CLEAR_LINK, type LinkCounts, type LinkRule, type NodeId } from './world.ts';
 
 /** The keys of a message's seeded draws. Changing one changes every trace. */
 const LOSS = 0;
@@ -28,22 +28,21 @@ const RULE_JITTER = 12;
 const RULE_HOLD = 13;
 
 /** Messages that one link may hold at a time; more are dropped, as by a full buffer. */
-export const IN_FLIGHT_MAX = 20_000;
+const IN_FLIGHT_MAX = 20_000;
+/** Real timers are no finer than a millisecond, so a shorter hold would not let another message overtake. */
+const REAL_HOLD_MIN_NS = 2_000_000;
 
 /** Why a message did not arrive. */
 export type MessageLoss = 'dropped' | 'cut' | 'lost' | 'link-full';
 
-/** Maps a draw to an inclusive range, even one wider than 32 bits. */
-export function scaleToRange(range: InclusiveRange, drawn: number): number {
-  return range.min + Math.floor((drawn / 4294967296) * (range.max - range.min + 1));
-}
-
-export class SimulatedLink {
+export class MessageLink<Frame extends Pick<PeerFrame, 'type' | 'delayNs'> = PeerFrame> {
   readonly from: NodeId;
   readonly to: NodeId;
   rule: LinkRule = CLEAR_LINK;
   /** Messages sent before the link was last cut carry an older number and are lost with their connection. */
   connection = 0;
+  /** Arrival time of the last message that was not reordered. Later ones do not arrive before it. */
+  lastArrival = 0;
 
   /** The results of `decideDelivery`: arrival times, or -1 for none. */
   firstArrival = -1;
@@ -61,49 +60,47 @@ export class SimulatedLink {
   inFlight = 0;
 
   private readonly draw: Draw;
-  private readonly bytesOf: (frame: PeerFrame) => number;
-  /** Arrival time of the last message that was not reordered. */
-  private lastArrival = 0;
+  private readonly bytesOf: (frame: Frame) => number;
   /** When the throttled line is free again. */
   private freeAt = 0;
   private cloggedUntil = 0;
   private highestArrived = -1;
 
-  constructor(from: NodeId, to: NodeId, seed: number, bytesOf = frameBytes) {
+  constructor(from: NodeId, to: NodeId, seed: number, bytesOf: (frame: Frame) => number) {
     this.bytesOf = bytesOf;
     this.from = from;
     this.to = to;
     this.draw = draws(seed, `simulator.link ${from}>${to}`);
   }
 
-  /** Decides whether and when a message sent now arrives. */
-  decideDelivery(now: number, options: NetworkOptions, frame: PeerFrame): void {
+  /** Decides whether and when a message sent now arrives. `background` is null on a real network. */
+  decideDelivery(now: number, background: NetworkOptions | null, frame: Frame): void {
     this.firstArrival = -1;
     this.secondArrival = -1;
-    this.loss = this.route(this.sent++, now, options, frame);
+    this.loss = this.route(this.sent++, now, background, frame);
     if (this.loss !== null) this.dropped++;
     if (this.loss === 'lost') this.lost++;
   }
 
   /** Sets the arrival times, or returns why the message is lost. */
-  private route(number: number, now: number, options: NetworkOptions, frame: PeerFrame): MessageLoss | null {
+  private route(number: number, now: number, background: NetworkOptions | null, frame: Frame): MessageLoss | null {
     const { rule, draw } = this;
     if (rule.drop || rule.cut) return rule.cut ? 'cut' : 'dropped';
     if (this.inFlight >= IN_FLIGHT_MAX) return 'link-full';
-    const isFaultTarget = now < (options.troubledUntilNs ?? Infinity) && isTargetedType(frame.type, options);
-    if (isFaultTarget && options.lossPpm > 0 && chance(draw(number, LOSS), options.lossPpm)) return 'lost';
+    const faults = background !== null && isFaultTarget(frame.type, now, background) ? background : null;
+    if (faults !== null && faults.lossPpm > 0 && chance(draw(number, LOSS), faults.lossPpm)) return 'lost';
     if (rule.lossPpm > 0 && chance(draw(number, RULE_LOSS), rule.lossPpm)) return 'lost';
-    if (options.clogPpm > 0 && chance(draw(number, CLOG), options.clogPpm))
-      this.cloggedUntil = Math.max(this.cloggedUntil, now + scaleToRange(options.clogNs, draw(number, CLOG_FOR)));
-    this.firstArrival = this.drawArrival(now, options, number, 0, frame, isFaultTarget);
+    if (background !== null && background.clogPpm > 0 && chance(draw(number, CLOG), background.clogPpm))
+      this.cloggedUntil = Math.max(this.cloggedUntil, now + scaleToRange(background.clogNs, draw(number, CLOG_FOR)));
+    this.firstArrival = this.drawArrival(now, background, number, 0, frame, faults);
     this.inFlight++;
     const isDuplicated =
-      (isFaultTarget && options.duplicatePpm > 0 && chance(draw(number, DUPLICATE), options.duplicatePpm)) ||
+      (faults !== null && faults.duplicatePpm > 0 && chance(draw(number, DUPLICATE), faults.duplicatePpm)) ||
       (rule.duplicatePpm > 0 && chance(draw(number, RULE_DUPLICATE), rule.duplicatePpm));
     if (isDuplicated) {
       this.duplicated++;
       this.inFlight++;
-      this.secondArrival = this.drawArrival(now, options, number, 1, frame, isFaultTarget);
+      this.secondArrival = this.drawArrival(now, background, number, 1, frame, faults);
     }
     return null;
   }
@@ -136,19 +133,19 @@ export class SimulatedLink {
     return { from, to, sent, delivered, dropped, delayed, duplicated, reordered };
   }
 
-  /** `copy` is 0 for the message itself, and 1 for its duplicate. */
+  /** `copy` is 0 for the message itself, and 1 for its duplicate. `faults` is the background, if it applies. */
   private drawArrival(
     now: number,
-    options: NetworkOptions,
+    background: NetworkOptions | null,
     number: number,
     copy: number,
-    frame: PeerFrame,
-    isFaultTarget: boolean,
+    frame: Frame,
+    faults: NetworkOptions | null,
   ): number {
     const { rule, draw } = this;
-    if (isFaultTarget && options.veryLatePpm > 0 && chance(draw(number, VERY_LATE, copy), options.veryLatePpm)) {
+    if (faults !== null && faults.veryLatePpm > 0 && chance(draw(number, VERY_LATE, copy), faults.veryLatePpm)) {
       if (copy === 0) this.delayed++;
-      return now + scaleToRange(options.veryLateNs, draw(number, VERY_LATE_BY, copy));
+      return now + scaleToRange(faults.veryLateNs, draw(number, VERY_LATE_BY, copy));
     }
     let at = now;
     let delayed = false;
@@ -157,19 +154,19 @@ export class SimulatedLink {
       at = this.freeAt;
       delayed = true;
     }
-    at += scaleToRange(options.latencyNs, draw(number, LATENCY, copy));
+    if (background !== null) at += scaleToRange(background.latencyNs, draw(number, LATENCY, copy));
     if (rule.delayNs > 0 || rule.jitterNs > 0) {
       at += rule.delayNs + scaleToRange({ min: 0, max: rule.jitterNs }, draw(number, RULE_JITTER, copy));
       delayed = true;
     }
     let mayReorder = false;
-    if (isFaultTarget && options.reorderPpm > 0 && chance(draw(number, REORDER, copy), options.reorderPpm)) {
-      at += scaleToRange(options.reorderNs, draw(number, HOLD, copy));
+    if (faults !== null && faults.reorderPpm > 0 && chance(draw(number, REORDER, copy), faults.reorderPpm)) {
+      at += scaleToRange(faults.reorderNs, draw(number, HOLD, copy));
       mayReorder = true;
     }
     if (rule.reorderPpm > 0 && chance(draw(number, RULE_REORDER, copy), rule.reorderPpm)) {
       at +=
-        Math.max(options.latencyNs.max, rule.delayNs) +
+        Math.max(background?.latencyNs.max ?? REAL_HOLD_MIN_NS, rule.delayNs) +
         scaleToRange({ min: 0, max: rule.jitterNs }, draw(number, RULE_HOLD, copy));
       mayReorder = true;
     }
@@ -186,18 +183,15 @@ export class SimulatedLink {
   }
 }
 
-/** Bytes of a frame as it would travel on a socket: its JSON after a four-byte length. */
-export function frameBytes(frame: PeerFrame): number {
-  return JSON.stringify(frame).length + 4;
-}
-
 const choiceDraw = draws(0, 'simulator.troubled types');
 
 /**
  * Whether background faults apply to this type of message. A positive `troubledChoice` seeds the choice of a third of
  * all types. Otherwise `troubledFrames` lists the types, and is empty for all.
  */
-function isTargetedType(type: string, { troubledFrames, troubledChoice = 0 }: NetworkOptions): boolean {
+function isFaultTarget(type: string, now: number, background: NetworkOptions): boolean {
+  const { troubledFrames, troubledChoice = 0, troubledUntilNs = Infinity } = background;
+  if (now >= troubledUntilNs) return false;
   if (troubledChoice > 0) return chance(choiceDraw(troubledChoice, digestOfName(type) >>> 0), 333_333);
   return troubledFrames.length === 0 || troubledFrames.includes(type);
 }
