@@ -2,13 +2,12 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { type Elf, parseElf, readString, splitTable } from '../../runtime/elf.ts';
 import { isFile } from '../../runtime/optional-files.ts';
-import { FILE_HEADER, readWord, SECTION_HEADER } from '../../world/simulator/servers/io/elf-image.ts';
 
 /** By their names. */
-type Sections = ReadonlyMap<string, { readonly offset: number; read(): Buffer }>;
+type Sections = ReadonlyMap<string, Elf['sections'][number]>;
 
-const MAGIC = '\x7fELF\x02\x01';
 const READ_BYTES_MAX = 2 ** 22;
 const SYMBOL = { info: 4, section: 6, bytes: 24 };
 const GLOBAL_FUNCTION = 0x12;
@@ -42,23 +41,9 @@ function readPart(file: string, offset: number, length: number): Buffer {
   }
 }
 
-const readString = (bytes: Buffer, start = 0): string => bytes.toString('utf8', start, bytes.indexOf(0, start));
-
-const splitTable = (table: Buffer, entryBytes: number): Buffer[] =>
-  Array.from({ length: table.length / entryBytes }, (_, index) => table.subarray(index * entryBytes));
-
 function readSections(file: string): Sections | null {
-  const head = readPart(file, 0, FILE_HEADER.bytes);
-  if (!head.toString('latin1').startsWith(MAGIC)) return null;
-  const tableBytes = head.readUInt16LE(FILE_HEADER.sectionCount) * SECTION_HEADER.bytes;
-  const table = readPart(file, readWord(head, FILE_HEADER.sections), tableBytes);
-  const sections = splitTable(table, SECTION_HEADER.bytes).map((header) => ({
-    nameOffset: header.readUInt32LE(SECTION_HEADER.name),
-    offset: readWord(header, SECTION_HEADER.offset),
-    read: () => readPart(file, readWord(header, SECTION_HEADER.offset), readWord(header, SECTION_HEADER.size)),
-  }));
-  const names = sections[head.readUInt16LE(FILE_HEADER.nameSection)]?.read();
-  return new Map(names && sections.map((section) => [readString(names, section.nameOffset), section]));
+  const elf = parseElf((offset, length) => readPart(file, offset, length));
+  return elf && new Map(elf.sections.map((section) => [section.name, section]));
 }
 
 /** The places of "Debugging Information in Separate Files", in gdb's manual. */

@@ -5,6 +5,7 @@
 
 import { release } from 'node:os';
 import path from 'node:path';
+import { parseElf } from '../../../runtime/elf.ts';
 import { isFile, tryReadFile } from '../../../runtime/optional-files.ts';
 
 /** The processor's random numbers on x86-64, and its own clock on arm64. */
@@ -37,17 +38,11 @@ function isHarmless(file: string, contents: Buffer): boolean {
   return /^(libstdc\+\+|ld-linux)/.test(path.basename(file)) || contents.includes('OPENSSL_ia32cap');
 }
 
-const ELF = { magic: '\x7fELF\x02', headerBytes: 64, sectionsAt: 40, sectionCount: 60 };
-const SECTION = { bytes: 64, flags: 8, offset: 24, size: 32, isCode: 4 };
+const SHF_EXECINSTR = 4;
 
 /** The executable sections of an ELF file. Data sections are skipped, because their bytes could match by chance. */
 function findCodeSections(file: Buffer): Buffer[] {
-  if (file.length < ELF.headerBytes || file.toString('latin1', 0, ELF.magic.length) !== ELF.magic) return [];
-  const readUint64 = (offset: number): number => Number(file.readBigUInt64LE(offset));
-  const count = file.readUInt16LE(ELF.sectionCount);
-  return Array.from({ length: count }, (_, index) => readUint64(ELF.sectionsAt) + index * SECTION.bytes)
-    .filter((offset) => offset + SECTION.bytes <= file.length && readUint64(offset + SECTION.flags) & SECTION.isCode)
-    .map((offset) => file.subarray(readUint64(offset + SECTION.offset)).subarray(0, readUint64(offset + SECTION.size)));
+  return (parseElf(file)?.sections ?? []).filter(({ flags }) => flags & SHF_EXECINSTR).map(({ read }) => read());
 }
 
 /**

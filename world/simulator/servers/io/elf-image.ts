@@ -1,25 +1,13 @@
 /** Reads a 64-bit little-endian ELF executable by address, as if it were loaded where its linker has placed it. */
 
+import { parseElf, readWord, WORD_BYTES } from '../../../../runtime/elf.ts';
+
 interface Segment {
   readonly address: number;
   readonly bytes: Buffer;
   readonly isWritable: boolean;
 }
 
-export const WORD_BYTES = 8;
-
-/** The offsets of fields in the structures of elf(5). */
-export const FILE_HEADER = {
-  entry: 24,
-  segments: 32,
-  sections: 40,
-  segmentCount: 56,
-  sectionCount: 60,
-  nameSection: 62,
-  bytes: 64,
-};
-const SEGMENT_HEADER = { type: 0, flags: 4, offset: 8, address: 16, size: 32, bytes: 56 };
-export const SECTION_HEADER = { name: 0, type: 4, offset: 24, size: 32, bytes: 64 };
 const RELOCATION = { address: 0, type: 8, addend: 16, bytes: 24 };
 const PT_LOAD = 1;
 const PF_W = 2;
@@ -28,9 +16,6 @@ const SHT_RELA = 4;
 const RELATIVE_TYPES = [8, 1027];
 const STRING_BYTES_MAX = 1024;
 
-export const readWord = (bytes: Buffer, offset: number): number =>
-  bytes.readUInt32LE(offset) + bytes.readUInt32LE(offset + 4) * 2 ** 32;
-
 /** The constructor and all reads throw RangeError for what lies outside the file. */
 export class ElfImage {
   readonly entryAddress: number;
@@ -38,17 +23,13 @@ export class ElfImage {
 
   /** Changes `file`. */
   constructor(file: Buffer) {
-    this.entryAddress = readWord(file, FILE_HEADER.entry);
-    this.segments = listHeaders(file, FILE_HEADER.segments, FILE_HEADER.segmentCount, SEGMENT_HEADER.bytes)
-      .filter((header) => header.readUInt32LE(SEGMENT_HEADER.type) === PT_LOAD)
-      .map((header) => ({
-        address: readWord(header, SEGMENT_HEADER.address),
-        bytes: contentsOf(file, header, SEGMENT_HEADER),
-        isWritable: (header.readUInt32LE(SEGMENT_HEADER.flags) & PF_W) !== 0,
-      }));
-    for (const header of listHeaders(file, FILE_HEADER.sections, FILE_HEADER.sectionCount, SECTION_HEADER.bytes))
-      if (header.readUInt32LE(SECTION_HEADER.type) === SHT_RELA)
-        this.#relocate(contentsOf(file, header, SECTION_HEADER));
+    const elf = parseElf(file);
+    if (elf === null) throw new RangeError('the executable is no 64-bit ELF file');
+    this.entryAddress = elf.entryAddress;
+    this.segments = elf.segments
+      .filter(({ type }) => type === PT_LOAD)
+      .map(({ address, flags, read }) => ({ address, bytes: read(), isWritable: (flags & PF_W) !== 0 }));
+    for (const section of elf.sections) if (section.type === SHT_RELA) this.#relocate(section.read());
   }
 
   contains(address: number, length: number): boolean {
@@ -87,16 +68,4 @@ export class ElfImage {
       table.copy(this.bytesFrom(readWord(table, start + RELOCATION.address)), 0, addend, addend + WORD_BYTES);
     }
   }
-}
-
-function listHeaders(file: Buffer, startField: number, countField: number, headerBytes: number): Buffer[] {
-  const start = readWord(file, startField);
-  return Array.from({ length: file.readUInt16LE(countField) }, (_, index) =>
-    file.subarray(start + index * headerBytes),
-  );
-}
-
-function contentsOf(file: Buffer, header: Buffer, fields: { offset: number; size: number }): Buffer {
-  const start = readWord(header, fields.offset);
-  return file.subarray(start, start + readWord(header, fields.size));
 }

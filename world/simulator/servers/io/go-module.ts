@@ -4,7 +4,8 @@
  * Go's code begins after the start of .text, and counting from there gives plausible but wrong lines.
  */
 
-import { type ElfImage, readWord, WORD_BYTES } from './elf-image.ts';
+import { readWord, WORD_BYTES } from '../../../../runtime/elf.ts';
+import type { ElfImage } from './elf-image.ts';
 
 /** The minor version of Go that introduced a format, or the first one that is supported. */
 export type GoTableFormat = 13 | 16 | 18 | 20;

@@ -3,8 +3,9 @@
 import fs from 'node:fs';
 import type { CallFrame } from '../../../../history/io-events.ts';
 import { countLeading } from '../../../../history/lists.ts';
+import { WORD_BYTES } from '../../../../runtime/elf.ts';
 import { STACK_FRAMES_MAX } from '../../protocol/constants.ts';
-import { ElfImage, WORD_BYTES } from './elf-image.ts';
+import { ElfImage } from './elf-image.ts';
 import { findGoModule, type GoModule } from './go-module.ts';
 
 /** Offsets in a function's description (`_func` in Go's runtime), after its first field. */

@@ -2,9 +2,9 @@
 
 import { getSystemErrorName } from 'node:util';
 import type { FileCallEvent } from '../../../../history/io-events.ts';
+import { readWord, WORD_BYTES } from '../../../../runtime/elf.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { decodeEnum, IO_REPORTS } from '../../protocol/enums.ts';
-import { readWord, WORD_BYTES } from './elf-image.ts';
 
 export const START_RECORDING: StepRecord = { subject: 'io', kind: 0, values: [] };
 
