@@ -1,29 +1,16 @@
 /** Detects a request to shut down. That is a signal, or the exit of a parent shell that did not forward its signal. */
 
-import { closeSync, writeFileSync } from 'node:fs';
+import { closeSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { EXIT_INTERRUPTED } from '../history/outcome.ts';
+import { notifyParent } from '../runtime/process/watch-child.ts';
 
 const PARENT_POLL_INTERVAL_MS = 250;
 /** Ctrl-C arrives twice, from the terminal and from npm. Signals this close together count as one request. */
 const DUPLICATE_SIGNAL_WINDOW_MS = 1000;
 
-/** Holds the pid of the parent that watches this process for hangs and crashes (see run/parent-process.ts). */
-export const PARENT_PID_ENV = 'ORDEAL_SUPERVISOR';
-
-/** Names the file to which this process writes its state for that parent. Set only on Windows, which has no signals. */
-export const STATE_FILE_ENV = 'ORDEAL_SUPERVISOR_PROGRESS';
+/** What a command tells the parent that watches it for hangs and crashes (see run/parent-process.ts). */
 export type RunProcessState = 'running' | 'ending' | 'exited';
-
-export function notifyParent(state: RunProcessState): void {
-  const { [PARENT_PID_ENV]: pid, [STATE_FILE_ENV]: file } = process.env;
-  try {
-    if (file !== undefined) writeFileSync(file, state);
-    else if (pid !== undefined && state === 'ending') process.kill(Number(pid), 'SIGUSR2');
-  } catch {
-    // The parent has already exited, or the temporary folder cannot be written.
-  }
-}
 
 /**
  * Calls back on the first shutdown request and exits immediately on the second. Returns a function that stops
@@ -39,7 +26,7 @@ export function onShutdownRequest(callback: () => void): () => void {
     if (requestedAtMs !== null && now - requestedAtMs > DUPLICATE_SIGNAL_WINDOW_MS) process.exit(EXIT_INTERRUPTED);
     if (requestedAtMs !== null) return;
     requestedAtMs = now;
-    notifyParent('ending');
+    notifyParent<RunProcessState>('ending');
     // The terminal or the reader of a pipe may be gone by now, which must not cut the clean-up short.
     for (const stream of [process.stdout, process.stderr]) stream.removeAllListeners('error').on('error', () => {});
     // Node aborts at its exit if it cannot restore the settings of a terminal that it still has open.

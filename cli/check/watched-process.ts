@@ -3,8 +3,7 @@
  * of V8's crash. A second process costs more than most checks, so small files are checked without one.
  */
 
-import { once } from 'node:events';
-import { statSync, writeSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { buildBrokenResult } from '../../checker/files/checked-file.ts';
 import { type HistoryFile, listHistoryFiles, STANDARD_INPUT } from '../../history/files/history-files.ts';
@@ -12,6 +11,7 @@ import { exitCodeOf, worstOf } from '../../history/outcome.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { describeFullHeap, readHeapLimitBytes } from '../../runtime/heap.ts';
+import { mayRerunInChild, notifyParent, rerunInChild } from '../../runtime/process/watch-child.ts';
 import { isFileName } from '../../trial/spec/file-name.ts';
 import type { JudgeFlags } from '../flags/checker.ts';
 import { print, printJson, printProblem } from '../output/print.ts';
@@ -26,8 +26,6 @@ export interface WatchFlags extends JudgeFlags {
 /** What the child has finished: printing a verdict, or all work on a file. */
 type Progress = TrialOutcome | 'file';
 
-const PARENT_ENV = 'ORDEAL_CHECK_PARENT';
-const PROGRESS_DESCRIPTOR = 3;
 /** Generous bounds on the heap that a byte of input needs, and on how far gzip packs a history. */
 const HEAP_PER_BYTE = 100;
 const GZIP_RATIO = 50;
@@ -37,15 +35,10 @@ const CRASH_DUMP = /\n?<--- Last few GCs|FATAL ERROR: |\n*#\n# Fatal /;
 const OUT_OF_MEMORY = /out of memory|\bOOM\b|invalid (?:table )?size/i;
 const KILLED = 'the check was killed, probably for too little memory; lower --memory, or use a larger machine';
 
-const isWatched = process.env[PARENT_ENV] === String(process.ppid);
-
-export function reportProgress(progress: Progress): void {
-  if (isWatched) writeSync(PROGRESS_DESCRIPTOR, `${progress}\n`);
-}
+export const reportProgress = notifyParent<Progress>;
 
 export function needsWatching(paths: readonly string[], flags: WatchFlags, loadsProject: boolean): boolean {
-  const isDebugged = [...process.execArgv, process.env.NODE_OPTIONS].some((flag) => flag?.includes('--inspect'));
-  if (isWatched || isDebugged) return false;
+  if (!mayRerunInChild()) return false;
   // A child would not inherit the descriptor that a shell opens for `<(command)`.
   if (paths.some((path) => /^\/(?:dev|proc\/self)\/fd\//.test(path))) return false;
   // A project may name a user's model, and beside loading the project a child costs little.
@@ -77,28 +70,20 @@ const estimateBytes = ({ path, bytes }: HistoryFile): number =>
 
 /** Runs this process's command line again. Returns the exit code. */
 export async function runWatchedCheck(paths: readonly string[], flags: WatchFlags): Promise<number> {
-  const { spawn } = await import('node:child_process');
-  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
-    stdio: ['inherit', 'inherit', 'pipe', 'pipe'],
-    env: { ...process.env, [PARENT_ENV]: String(process.pid) },
-  });
+  const { child, ended, listNotes } = rerunInChild<Progress>('pipe');
   for (const signal of FORWARDED_SIGNALS) process.on(signal, () => child.kill(signal));
-  let progress = '';
   let dump = '';
-  child.stdio[PROGRESS_DESCRIPTOR]?.on('data', (text) => {
-    progress += text;
-  });
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     const dumpStart = dump === '' ? (CRASH_DUMP.exec(text)?.index ?? text.length) : 0;
     process.stderr.write(text.slice(0, dumpStart));
     dump += text.slice(dumpStart);
   });
-  const [code, signal] = (await once(child, 'close')) as [number | null, NodeJS.Signals];
+  const { code, signal } = await ended;
   const hasCrashed = code === null || code > 128;
   const why = hasCrashed && OUT_OF_MEMORY.test(dump) ? describeFullHeap() : signal === 'SIGKILL' ? KILLED : null;
-  if (why !== null) return printRefusal(why, progress.split('\n').slice(0, -1) as Progress[], paths, flags);
+  if (why !== null) return printRefusal(why, listNotes(), paths, flags);
   process.stderr.write(dump);
-  return code ?? 128 + constants.signals[signal];
+  return code ?? 128 + constants.signals[signal as NodeJS.Signals];
 }
 
 /** Returns the exit code, in which the verdicts that were already printed still count. */

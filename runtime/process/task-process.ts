@@ -8,6 +8,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { compiledPath } from '../compiled.ts';
 import { IS_WINDOWS, NEW_PROCESS_GROUP } from '../platform.ts';
 import { maskSecrets } from '../secrets/mask.ts';
+import { waitForEnd } from './watch-child.ts';
 import { killTree } from './windows-processes.ts';
 
 export interface TaskProcessOptions {
@@ -34,8 +35,6 @@ export type FromChild<Event, Result> = { readonly event: Event } | { readonly re
 
 /** The time to heal the faults and judge what was recorded. CI systems do not wait much longer. */
 export const STOP_GRACE_MS = 6000;
-/** Output may arrive after the exit, and a grandchild may keep the pipe open. */
-const DRAIN_MS = 500;
 const STDERR_TAIL_CHARS = 4000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
@@ -65,15 +64,13 @@ export class TaskProcess<Task, Event, Result> {
     child.on('message', (message: FromChild<Event, Result>) =>
       'event' in message ? this.#onEvent(message.event) : this.#onEnd(message),
     );
-    this.#ended = new Promise<string>((resolve) => {
-      child.on('error', ({ message }) => resolve(`could not be started: ${message}`));
-      child.on('exit', (code, signal) => {
-        this.isAlive = false;
-        const end = (): void => resolve(signal === null ? `exit code ${code}` : `signal ${signal}`);
-        child.on('close', end);
-        setTimeout(end, DRAIN_MS).unref();
-      });
+    child.on('exit', () => {
+      this.isAlive = false;
     });
+    this.#ended = waitForEnd(child).then(
+      ({ exitReason }) => exitReason,
+      ({ message }: Error) => `could not be started: ${message}`,
+    );
     void this.#ended.then((exitReason) => {
       this.isAlive = false;
       this.#onEnd({ exitReason, stderrTail: maskSecrets(this.#stderrTail.trim()), wasKilled: this.#wasKilled });

@@ -26,6 +26,8 @@ function projectWhoseClientDoes(statement: string): string {
 
 it.each([
   ['run', 'process.exit(0)', /process\.exit\(0\) at fatal\.mjs:2:/],
+  // As a native addon exits, without running any more JavaScript.
+  ['run', 'process.reallyExit(0)', /exit code 0/],
   ['run', 'for (;;);', /fatal\.mjs:2:\d+ loops/],
   ['run', CRASH, /crashed \(signal SIGSEGV\)/],
   ['hunt --world processes --seeds 100 --workload register --threads 1', CRASH, /crashed \(signal SIGSEGV\)/],
