@@ -1,9 +1,10 @@
 /**
  * Imports a module that a user wrote (a system, a workload or a model), after registering the loader hooks that it
- * needs.
+ * needs. tsx compiles every TypeScript file, whichever file imports it. It is slow to load, so it is registered only
+ * when the first one is imported.
  */
 
-import { registerHooks } from 'node:module';
+import { createRequire, registerHooks } from 'node:module';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledPath } from '../compiled.ts';
@@ -23,13 +24,8 @@ export const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file)
  * file throws or cannot be read. Each thread must call this itself, because functions cannot be sent between threads.
  */
 export async function importUserModule(file: string): Promise<{ readonly [name: string]: unknown }> {
-  if (isTypeScript(file) && registeredHooks !== 'TypeScript') {
-    const { register } = await import('tsx/esm/api');
-    register();
-    // Register our hooks after tsx's, so that ours run first.
-    registerImportHooks();
-    registeredHooks = 'TypeScript';
-  } else if (registeredHooks === 'nothing' && !isPlainModule(file)) {
+  if (isTypeScript(file)) registerTsx();
+  else if (registeredHooks === 'nothing' && !isPlainModule(file)) {
     registerImportHooks();
     registeredHooks = 'JavaScript';
   }
@@ -37,8 +33,30 @@ export async function importUserModule(file: string): Promise<{ readonly [name: 
   return typeof importFromHost === 'undefined' ? import(url) : importFromHost(url);
 }
 
+function registerTsx(): void {
+  if (registeredHooks === 'TypeScript') return;
+  registeredHooks = 'TypeScript';
+  // A hook is synchronous, and so cannot use `import()`.
+  const tsx: typeof import('tsx/esm/api') = createRequire(import.meta.url)('tsx/esm/api');
+  tsx.register();
+  // Register our hooks after tsx's, so that ours run first.
+  registerImportHooks();
+}
+
 function registerImportHooks(): void {
   const urlOf = (name: string): string => pathToFileURL(compiledPath(name)).href;
-  const ordealUrls = { ordeal: urlOf('index.mjs'), 'ordeal/checker': urlOf('checker.mjs') };
-  registerHooks({ resolve: createResolveHook(ordealUrls) });
+  const resolveImport = createResolveHook({ ordeal: urlOf('index.mjs'), 'ordeal/checker': urlOf('checker.mjs') });
+  registerHooks({
+    resolve(specifier, context, next) {
+      const resolved = resolveImport(specifier, context, next);
+      const { pathname } = new URL(resolved.url);
+      if (!isTypeScript(pathname)) return resolved;
+      // Node resolves a file before it loads it, so tsx is in time to compile this one.
+      registerTsx();
+      // Without a format, Node would strip the types to detect one. With 'commonjs', tsx would make a required file an
+      // ES module.
+      const isModule = resolved.format?.startsWith('module') ?? pathname.endsWith('.mts');
+      return { ...resolved, format: isModule ? 'module' : 'commonjs-typescript' };
+    },
+  });
 }

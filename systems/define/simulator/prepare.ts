@@ -11,6 +11,7 @@ import path from 'node:path';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { hasModuleSyntax } from '../../../runtime/user-code/import-hooks.ts';
+import { listFileAndImports } from '../../../runtime/user-code/user-file.ts';
 import { isTypeScript } from '../../../runtime/user-code/user-module.ts';
 import { type MachineView, VIRTUAL_PATHS } from '../../../world/simulator/servers/view.ts';
 import type { AnySystem } from '../system.ts';
@@ -37,7 +38,7 @@ export async function prepareSource(
   const { file, description } = source;
   const common = { file: view.toVirtualPath(file), fields: Object.keys(system) };
   if (description !== undefined) return { is: 'description', ...common, description };
-  const modules = isTypeScript(file) ? await memoize(moduleCache, () => compileUserModules(file, view)) : {};
+  const modules = await memoize(moduleCache, () => compileUserModules(file, view));
   return { is: 'module', ...common, modules };
 }
 
@@ -57,6 +58,7 @@ async function bundleDriver(driver: string): Promise<Uint8Array> {
 }
 
 async function compileUserModules(entry: string, view: MachineView): Promise<PreparedModules> {
+  if (!listFileAndImports(entry).some(isTypeScript)) return {};
   const search = { entryPoints: [entry], absWorkingDir: '/', bundle: true, plugins: [userFilesPlugin] };
   const { inputs } = await build({ ...search, format: 'esm' });
   const toVirtualPath = (name: string): string => {

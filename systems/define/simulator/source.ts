@@ -37,7 +37,7 @@ export type PreparedSource =
 /** The fields that the system has. */
 type Fields = readonly string[];
 
-/** The user's own modules by their paths, if the system file is TypeScript. */
+/** The user's own modules by their paths, if any of them is TypeScript. */
 export type PreparedModules = { readonly [file: string]: PreparedModule };
 
 export interface PreparedModule {

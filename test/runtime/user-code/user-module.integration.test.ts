@@ -44,9 +44,13 @@ it('a user’s TypeScript may import it too, even with syntax that needs compili
   expect(loadExport('system.ts', text)).toEqual({ level: 3, port: 5, isOurs: true });
 });
 
-it('a user’s JavaScript may import TypeScript, as in plain Node', () => {
-  writeFileSync(path.join(directory, 'typed.ts'), 'export const port: number = 5;');
-  expect(loadExport('plain.mjs', "import { port } from './typed.ts'; export default { port };")).toMatchObject({
-    port: 5,
-  });
+it.each([
+  ['plain.mjs', 'module.ts', "import { Port } from './module.ts'; export default { port: Port.First };"],
+  ['plain.mjs', 'common.ts', "import all from './common.ts'; export default { port: all.Port.First };"],
+  ['plain.cjs', 'common.cts', "const { Port } = require('./common.cts'); exports.port = Port.First;"],
+  ['typed.cts', 'common.cts', "const { Port } = require('./common.cts'); exports.port = Port.First;"],
+])('%s may import %s, whose syntax needs compiling', (file, helper, text) => {
+  const exported = helper.startsWith('common') ? 'module.exports = { Port };' : 'export { Port };';
+  writeFileSync(path.join(directory, helper), `enum Port { First = 5 }\n${exported}`);
+  expect(loadExport(file, text)).toMatchObject({ port: 5 });
 });

@@ -47,6 +47,12 @@ const TYPESCRIPT = {
   'node_modules/numbers/one.js': 'module.exports = 1;',
   'tsconfig.json': '{ "compilerOptions": { "paths": { "@own/*": ["./parts/*"] } } }',
 };
+const MIXED = {
+  'system.mjs': `import { fail } from './fail.ts';
+    export default { name: 'store', command: fail, client: () => ({}) };`,
+  'fail.ts': `enum Code { three = 3 }
+    export function fail(): never { throw new Error('code ' + Code.three); }`,
+};
 const COMMON_JS = {
   'system.cjs': `module.exports = { name: 'store', command: require(__dirname + '/fail'), client: () => ({}) };`,
   'fail.js': `module.exports = () => { throw new Error('no'); };`,
@@ -55,6 +61,7 @@ const COMMON_JS = {
 describe.skipIf(await lacksPtrace())('the agent loads', () => {
   it.each([
     ['TypeScript', TYPESCRIPT, / parts\/fail.ts:7:\d+: 1,2,3,4/],
+    ['JavaScript that imports TypeScript', MIXED, / fail.ts:2:\d+: code 3/],
     ['CommonJS', COMMON_JS, / fail.js:1:\d+: no/],
   ])('%s with its imports, and knows its lines', async (_, files, words) => {
     const file = writeProject(folder, files, 'a project ');
