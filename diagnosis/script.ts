@@ -35,17 +35,18 @@ export interface ScriptCounts {
 export const hasScript = ({ verdict }: Pick<TrialRecord, 'verdict'>): boolean =>
   verdict.coverage?.load?.firstScripted !== undefined;
 
+export const listStruckPeriods = (record: TrialRecord): FaultPeriod[] =>
+  diagnose(record).periods.filter(({ targets, tookEffect }) => targets.length > 0 || tookEffect);
+
 /** Null if the trial ran no script. */
 export function listScript(record: TrialRecord): ListedScript | null {
   if (!hasScript(record)) return null;
-  const { anomalies, periods } = diagnose(record);
-  const [anomaly] = anomalies;
+  const [anomaly] = diagnose(record).anomalies;
   const scripted = record.operations.filter(({ index }) => isScriptedCall(record, index));
   const proof = anomaly ? listProofCalls(record, diagnoseAnomaly(record, anomaly), scripted.length > 0) : [];
   const calls = addDependencies(record.operations, [...scripted, ...proof]);
   const until = calls.reduce((last, call) => Math.max(last, observedUntil(call)), anomaly?.at ?? Infinity);
-  const struck = periods.filter(({ targets, tookEffect }) => targets.length > 0 || tookEffect);
-  return { calls, periods: struck.filter(({ startedAt }) => startedAt <= until), until };
+  return { calls, periods: listStruckPeriods(record).filter(({ startedAt }) => startedAt <= until), until };
 }
 
 export function countScript(record: TrialRecord): ScriptCounts | undefined {

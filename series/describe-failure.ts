@@ -2,8 +2,7 @@
 
 import { diagnose } from '../diagnosis/diagnose.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import { formatShrunkSteps } from '../reports/trial/scenario-steps.ts';
-import { BRIEF_STEPS_MAX } from '../reports/trial/script-steps.ts';
+import { BRIEF_STEPS_MAX, formatShrunkSteps } from '../reports/trial/script-steps.ts';
 import { describeShapes } from '../reports/trial/sentence/shapes.ts';
 import { summarizeVerdict } from '../reports/trial/sentence/short-verdict.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';

@@ -1,15 +1,17 @@
 /**
- * Tells a trial that ran a script as numbered steps, which can be pasted into a bug report. They come from the record,
- * so they show what each call answered and when each fault really struck. diagnosis/script.ts chooses them.
+ * Tells a trial as numbered steps, which can be pasted into a bug report. They come from the record, so they show what
+ * each call answered and when each fault really struck. diagnosis/script.ts chooses the steps of a script.
  */
 
 import { formatClientCall } from '../../checker/explain/client-call.ts';
+import { findAnomalyEndNs } from '../../diagnosis/anomaly-times.ts';
 import { diagnose } from '../../diagnosis/diagnose.ts';
 import { type FaultPeriod, isDownAt, isStall } from '../../diagnosis/faults/periods.ts';
 import { isScriptedCall } from '../../diagnosis/ranking.ts';
-import { listScript } from '../../diagnosis/script.ts';
+import { hasScript, listScript, listStruckPeriods } from '../../diagnosis/script.ts';
 import { reportsFoundValue } from '../../history/declarations/questions.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
+import { readSpecSettings } from '../../history/schemas/spec.ts';
 import { crashesNodes, stopsCleanly } from '../../nemesis/lookup.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { joinWithAnd, pluralize, truncate } from '../../runtime/text.ts';
@@ -27,9 +29,13 @@ interface TimedStep {
   readonly text: string;
   /** For a call that was answered: when. */
   readonly answeredAt?: number;
+  readonly note?: string;
+  /** Is kept when the steps are abridged. */
+  readonly isEssential?: boolean;
 }
 
 const ANSWER_CHARACTERS_MAX = 80;
+const FAULT_STEPS_MAX = 15;
 
 /** For a terminal or a summary. */
 export const BRIEF_STEPS_MAX = 25;
@@ -47,19 +53,36 @@ export function formatScriptSteps(data: TrialData, max = Infinity): readonly str
     note: `${isScriptedCall(data, operation.index) ? '' : ' (added by Ordeal)'}${operation.index === anomaly?.culprit ? '  ← wrong' : ''}`,
   }));
   const finding = anomaly?.core.length === 0 ? String(anomaly.facts.summary ?? anomaly.argument[0]?.text) : null;
-  const padding = listShapeSteps(data.verdict)
-    .map((step) => `; ${step}`)
-    .join('');
-  const steps: (TimedStep & { readonly note?: string; readonly isEssential?: boolean })[] = [
-    {
-      at: 0,
-      text: `start ${describeTrialSystem(data.trial)} with ${pluralize(data.trial.nodes.length, 'node')}${padding}`,
-    },
+  const steps = [
+    describeStart(data),
     ...calls,
     ...script.periods.flatMap((period) => describeFault(period, data)).map((step) => ({ ...step, isEssential: true })),
     ...(anomaly && finding ? [{ at: anomaly.at, text: truncate(finding, 200), note: '  ← wrong' }] : []),
-  ].sort((a, b) => a.at - b.at);
-  const shown = steps.filter(({ at }) => at <= script.until);
+  ];
+  return formatSteps(steps, script.until, max);
+}
+
+/** For a trial whose calls are not scripted: its faults, up to the anomaly in its picture. */
+export function formatFaultSteps(data: TrialData): readonly string[] {
+  const { primary } = diagnose(data);
+  const until = findAnomalyEndNs(primary ? [primary] : [], data.operations);
+  const clients = readSpecSettings(data.trial.spec)?.clients;
+  const steps = [
+    describeStart(data, typeof clients === 'number' ? `, and then ${pluralize(clients, 'client')}` : ''),
+    ...listStruckPeriods(data).flatMap((period) => describeFault(period, data)),
+    ...(primary ? [{ at: until, text: 'the anomaly shows' }] : []),
+  ];
+  return formatSteps(steps, until, FAULT_STEPS_MAX);
+}
+
+/** The steps of a shrunk trial, in whichever world it ran. Only shrinking on processes stores a `scenario`. */
+export const formatShrunkSteps = (data: TrialData, max?: number): readonly string[] =>
+  hasScript(data) || data.trial.provenance.scenario === undefined
+    ? formatScriptSteps(data, max)
+    : formatFaultSteps(data);
+
+function formatSteps(steps: readonly TimedStep[], until: number, max: number): readonly string[] {
+  const shown = steps.filter(({ at }) => at <= until).sort((a, b) => a.at - b.at);
   const timeWidth = formatTime(shown.at(-1)?.at ?? 0).length;
   const lines = shown.map(({ at, text, answeredAt = 0, note = '' }, position) => {
     const number = String(position + 1).padStart(String(shown.length).length);
@@ -68,6 +91,11 @@ export function formatScriptSteps(data: TrialData, max = Infinity): readonly str
   });
   const essential = shown.flatMap(({ isEssential }, position) => (isEssential ? position : []));
   return abridgeSteps(lines, essential, max);
+}
+
+function describeStart({ trial, verdict }: TrialData, suffix = ''): TimedStep {
+  const start = `start ${describeTrialSystem(trial)} with ${pluralize(trial.nodes.length, 'node')}${suffix}`;
+  return { at: 0, text: [start, ...listShapeSteps(verdict)].join('; ') };
 }
 
 function describeCall(operation: Operation): TimedStep {

@@ -93,7 +93,7 @@ const omitPaths = (name: string, value: unknown): unknown => (name === 'path' ? 
 export function renderProvenanceSection(data: TrialData, downloads: Markup | null): Markup | null {
   const { trial } = data;
   const recorded = Object.entries(trial.provenance).filter(
-    ([name, value]) => value !== null && !['storeKey', 'idsHaveCauses', 'scenarioSteps'].includes(name),
+    ([name, value]) => value !== null && !['storeKey', 'idsHaveCauses'].includes(name),
   );
   const rows: (readonly [string, string | null])[] = [
     [isImportedHistory(trial) ? 'File' : 'Trial', trial.id],

@@ -5,6 +5,7 @@
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
+import { listFirstAnomalyTimes } from '../../diagnosis/anomaly-times.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -49,11 +50,6 @@ export function rankSuspectFaults(
     .map(({ fault }) => fault);
 }
 
-/** When the first of the anomalies was complete, on the clock of the records. Infinity if there is none. */
-export function findAnomalyEndNs(anomalies: readonly Anomaly[], operations: readonly Operation[]): number {
-  return anomalies.length === 0 ? Infinity : Math.max(...listFirstAnomalyTimes(anomalies, operations));
-}
-
 /** Drops the faults that began after the anomaly, and ends the trial soon after it. All else stays as it was. */
 export function cutAfterAnomaly(
   spec: CompleteSpec,
@@ -70,12 +66,4 @@ export function cutAfterAnomaly(
   const delayNs = nearest ? nearest.startedAt - (spec.schedule[nearest.index]?.at ?? 0) : 0;
   const timeMs = Math.min(spec.timeMs, Math.ceil((Math.max(0, anomalyEndNs - delayNs) + TAIL_NS) / MS));
   return keepFaults({ ...spec, timeMs }, spec.schedule.slice(0, lastIndex + 1));
-}
-
-function listFirstAnomalyTimes(anomalies: readonly Anomaly[], operations: readonly Operation[]): number[] {
-  const listTimes = ({ at, core }: Anomaly): number[] => [
-    at,
-    ...core.map((index) => operations[index]?.completedAt ?? at),
-  ];
-  return anomalies.map(listTimes).sort((a, b) => Math.max(...a) - Math.max(...b))[0] ?? [];
 }

@@ -93,7 +93,7 @@ export async function shrinkHistory(
   const source = historySourceOf(trial);
   const spec = source === null ? trial.spec : { ...source, operations: operations.length };
   // The steps of a shrunk trial are about faults, which the core does not have.
-  const { scenario: _, scenarioSteps: __, anomalyName: ___, ...provenance } = trial.provenance;
+  const { scenario: _, anomalyName: __, ...provenance } = trial.provenance;
   // The core alone cannot show what became of a missed write, and would get another name.
   const { primary } = diagnose(loadTrialHistory(database, trial));
   const isPrimary = primary !== undefined && primary.core.join() === findAnomalyWithCore(verdict)?.core.join();

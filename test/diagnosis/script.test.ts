@@ -3,7 +3,7 @@ import { judge } from '../../checker/judge.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { countScript, listScript } from '../../diagnosis/script.ts';
 import type { Operation } from '../../history/operation.ts';
-import { formatScriptSteps } from '../../reports/trial/script-steps.ts';
+import { formatFaultSteps, formatScriptSteps } from '../../reports/trial/script-steps.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -120,4 +120,35 @@ it('an abridged script keeps the write that was lost', async () => {
   ];
   const lines = formatScriptSteps(withScript(await trialWith({ operations }), 0, operations.length), 25);
   expect(lines.join('\n')).toMatch(/more steps\n.*write\(.*77\) succeeds\n… \d+ more steps/);
+});
+
+it('the steps of a trial without a script tell when its node was really down, and end at the anomaly', async () => {
+  const data = await trialWith({
+    operations: [operation(1, 'write', 1), read(11, null)],
+    faults: [fault('kill', 5, 9.2), fault('pause', 15, 16)],
+    nodeEvents: [event(5.05, 'n1', 'exited', { asked: true }), event(8.05, 'n1', 'started')],
+  });
+  expect(formatFaultSteps(data).slice(1)).toEqual([
+    '2.  5.050 s  kill n1',
+    '3.  8.050 s  restart n1',
+    expect.stringMatching(/^4\. 11\.\d+ s {2}the anomaly shows$/),
+  ]);
+});
+
+it('of many faults, the steps spell out those nearest to the anomaly', async () => {
+  const faults = Array.from({ length: 15 }, (_, index) => fault('pause', index + 2, index + 2.25));
+  const steps = formatFaultSteps(await trialWith({ operations: [operation(1, 'write', 1), read(18, null)], faults }));
+  expect([steps[1], steps.at(-3)]).toEqual(['… 18 more steps', '30. 16.000 s  pause n1']);
+});
+
+it('the steps tell the restart at the end of a disk fault, and the kill after the final reads', async () => {
+  const data = await trialWith({
+    operations: [operation(1, 'write', 1), read(15, null)],
+    faults: [
+      fault('disk', 5, 9.2, { asked: { summary: 'full' } }),
+      fault('kill', 12, 13, { asked: { isFinal: true } }),
+    ],
+    nodeEvents: [9, 12].flatMap((at) => [event(at, 'n1', 'exited', { asked: true }), event(at + 0.1, 'n1', 'started')]),
+  });
+  expect(formatFaultSteps(data).join('\n')).toMatch(/kill n1 \(part of the disk fault\).*12\.000 s {2}kill n1\n/s);
 });

@@ -15,7 +15,7 @@ import { formatSystemLabel } from '../../tested-system.ts';
 import { formatDuration, hasTimeUnit } from '../../times.ts';
 import { capitalize } from '../../wording.ts';
 import { describeUnusedLinks } from '../coverage.ts';
-import { readScenarioSteps } from '../scenario-steps.ts';
+import { formatFaultSteps } from '../script-steps.ts';
 import { summarizeVerdict } from '../sentence/short-verdict.ts';
 import { listMissedSites } from '../sentence/verdict.ts';
 import { renderConsistencyLevels } from '../transaction-levels.ts';
@@ -44,12 +44,12 @@ ${renderNextCommand(data)}
 </header>`;
 }
 
-/** For a trial that was shrunk on processes. Earlier versions stored its steps in the same text as its rate. */
+/** For a trial that was shrunk on processes: how often it fails, and its steps. */
 function renderScenario(data: TrialData): Markup | null {
   const { scenario } = data.trial.provenance;
   if (typeof scenario !== 'string') return null;
-  const steps = readScenarioSteps(data).map((step) => html`<li>${step}</li>`);
-  return html`<div class="scenario"><p><strong>To reproduce:</strong> ${truncate(scenario, 1500)}</p>${steps.length > 0 ? html`<ol>${steps}</ol>` : null}</div>`;
+  const steps = formatFaultSteps(data).map((step) => html`<li>${step}</li>`);
+  return html`<div class="scenario"><p><strong>To reproduce:</strong> ${truncate(scenario, 1500)}</p><ol>${steps}</ol></div>`;
 }
 
 /** Renders reasons to doubt a violation: signs that the history or the setup is at fault, and not the system. */

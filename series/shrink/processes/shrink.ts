@@ -3,10 +3,12 @@
  * that still fails (search.ts), and stores one failing run of that with a description and its failure rate.
  */
 
+import { findAnomalyEndNs } from '../../../diagnosis/anomaly-times.ts';
 import { diagnose } from '../../../diagnosis/diagnose.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
+import { formatFaultSteps } from '../../../reports/trial/script-steps.ts';
 import { testedCommit } from '../../../trial/provenance.ts';
 import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
 import { withOriginal } from '../../../trial/spec/original.ts';
@@ -17,10 +19,10 @@ import { importTrialBundle, type KeptTrial } from '../../import-bundle.ts';
 import { keepAnomalyName } from '../../repro/keep-anomaly-name.ts';
 import { readSymptoms } from '../../repro/recorded-failure.ts';
 import { buildRerunSpec } from '../../repro/rerun-spec.ts';
-import { cutAfterAnomaly, findAnomalyEndNs, rankSuspectFaults } from '../../repro/suspects.ts';
+import { cutAfterAnomaly, rankSuspectFaults } from '../../repro/suspects.ts';
 import type { ShrinkOptions } from '../shrink.ts';
 import { isSmaller, sizeOf, sizeOfStored, type TrialSize } from '../size.ts';
-import { describeFailureRate, listScenarioSteps } from './describe-scenario.ts';
+import { describeFailureRate } from './failure-rate.ts';
 import { type ProcessSearchResult, searchSmallerTrial } from './search.ts';
 
 export interface ShrunkScenario {
@@ -68,14 +70,11 @@ export async function shrinkByRerunning(
   let scenario = '';
   const trial = importTrialBundle(database, smallest.failed.bundle, spec, (id) => {
     const data = loadTrialHistory(database, database.getTrial(id));
-    // The steps lead to the anomaly in the picture, which need not be the earliest.
-    const { primary, periods } = diagnose(data);
+    const { primary } = diagnose(data);
     const anomalyEndNs = findAnomalyEndNs(primary ? [primary] : [], data.operations);
-    const run = { faults: data.faults, periods, anomalyEndNs };
-    const scenarioSteps = listScenarioSteps(smallest.spec, run);
-    const rate = describeFailureRate(smallest, control, run);
-    scenario = [...scenarioSteps, rate].join('\n');
-    database.addProvenance(id, { scenarioSteps, scenario: rate, shrunkFrom: original.id });
+    const rate = describeFailureRate(smallest, control, { faults: data.faults, anomalyEndNs });
+    scenario = [...formatFaultSteps(data), rate].join('\n');
+    database.addProvenance(id, { scenario: rate, shrunkFrom: original.id });
     saveReproCount(database.directory, id, {
       commit: testedCommit(database.getTrial(id).provenance),
       at: Date.now(),

@@ -89,7 +89,7 @@ describe('a hunt of a system file', () => {
       store,
     );
     const { scenario, report } = JSON.parse(out).processes;
-    expect(scenario).toMatch(/kill n1 and keep it down for .*\nFails in \d+ of/s);
+    expect(scenario).toMatch(/and then \d+ clients?\n.*kill n1.*the anomaly shows\nFails in \d+ of/s);
     const [header] = readFileSync(report, 'utf8').split('</header>');
     for (const line of scenario.split('\n')) expect(header).toContain(line);
   });

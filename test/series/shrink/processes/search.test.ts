@@ -4,7 +4,7 @@ import { because } from '../../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../../history/trial-records.ts';
 import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../../../runtime/draw.ts';
-import { describeFailureRate, listScenarioSteps } from '../../../../series/shrink/processes/describe-scenario.ts';
+import { describeFailureRate } from '../../../../series/shrink/processes/failure-rate.ts';
 import { searchSmallerTrial } from '../../../../series/shrink/processes/search.ts';
 import { sizeOf } from '../../../../series/shrink/size.ts';
 import { summarizeWithoutVerdict } from '../../../../series/summary.ts';
@@ -56,8 +56,7 @@ describe('shrinking on processes', () => {
       has(spec, 'partition', 1000) && spec.clients >= 5 ? 100 : 0,
     );
     expect(smallest).toMatchObject({ spec: { faults: ['partition'], clients: 5 }, same: 10, tries: 10 });
-    const [{ kind, asked }] = smallest!.spec.schedule as [ScheduledFault];
-    const cut = { ...smallest!.spec.schedule[0]!, asked: { ...(asked as object), shape: 'one' } };
+    const [{ kind, durationNs }] = smallest!.spec.schedule as [ScheduledFault];
     const record = parseFault({
       index: 0,
       kind,
@@ -69,9 +68,8 @@ describe('shrinking on processes', () => {
       bit: true,
     });
     expect(smallest?.spec.schedule).toHaveLength(1);
-    expect(cut.durationNs).toBeLessThanOrEqual(1.3e9);
+    expect(durationNs).toBeLessThanOrEqual(1.3e9);
     const run = { faults: [record], anomalyEndNs: 2e9 };
-    expect(listScenarioSteps({ ...smallest!.spec, schedule: [cut] }, run)[1]).toBe('2. 0.000 s  cut n1 off for 1 s');
     expect(describeFailureRate(smallest!, control, run)).toBe('Fails in 10 of 10 runs; without the cut in 0 of 10.');
   });
 
@@ -81,7 +79,6 @@ describe('shrinking on processes', () => {
     const kill = { index: 0, kind: 'kill', targets: ['n1'], startedAt: 0, endedAt: 1, effect: null, bit: true };
     const record = parseFault({ ...kill, asked: { isFinal: true } });
     const run = { faults: [record], anomalyEndNs: 2e9 };
-    expect(listScenarioSteps(smallest!.spec, run)[1]).toContain('kill and restart n1');
     expect(describeFailureRate(smallest!, control, run)).toBe('Fails in 10 of 10 runs; without the kill in 0 of 10.');
     expect(sizeOf(smallest!.spec, smallest!.failed!).faults).toBe(1);
   });
