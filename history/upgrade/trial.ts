@@ -5,7 +5,7 @@ import { type Fields, fieldsOf, textsOf } from './stored-json.ts';
 import { upgradeVerdict } from './verdict.ts';
 
 export function upgradeTrial(trial: TrialRow): TrialRow {
-  const { idsHaveCauses: _, ...provenance } = trial.provenance;
+  const { idsHaveCauses: _, scenarioSteps: __, ...provenance } = trial.provenance;
   const verdict = upgradeVerdict(trial.verdict, fieldsOf(trial.spec), trial.workload);
   if (!isRecord(trial.spec)) return { ...trial, provenance, verdict };
   // The network was recorded only in the provenance.
