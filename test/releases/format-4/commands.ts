@@ -40,7 +40,7 @@ const OPENING: readonly Asked[] = [
 
 const RUNNING = [
   ask(
-    'hunt --system raft --config /dev/null --continue --seeds 1 --threads 1 --no-shrink --store store --json --quiet',
+    'hunt --system raft --config /dev/null --workload register --continue --seeds 1 --threads 1 --no-shrink --store store --json --quiet',
     fields('from'),
   ),
 ];
